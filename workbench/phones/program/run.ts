@@ -1,8 +1,9 @@
-import { Phone } from '../phone.ts';
+import type { Phone } from '../phone.ts';
 import { TimerSet } from '../../timer-set.ts';
 import { pause, until } from '../../until.ts';
 import { wallClockMs } from '../../wall-clock.ts';
 import type { Callees } from './callees.ts';
+import { openCallers } from './callers.ts';
 import { ProxyAddresses } from './proxy-addresses.ts';
 import { RunCall } from './run-call.ts';
 import type { CallSummary, RunContacts, RunLedger, RunRequest } from './run-type.ts';
@@ -34,10 +35,7 @@ export class Run {
 
   /** Opens the sockets of the callers at `address`. */
   static async open(request: RunRequest, address: string, callees: Callees): Promise<Run> {
-    const { transport, sockets } = request;
-    const callers = await Promise.all(
-      Array.from({ length: sockets }, () => Phone.open({ address, transport })),
-    );
+    const callers = await openCallers(address, request.transport, request.sockets);
     return new Run(request, callers, callees);
   }
 
