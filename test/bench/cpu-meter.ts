@@ -11,11 +11,15 @@ export class CpuMeter {
     this.#pids = pids;
   }
 
-  /** Measures the processes while they have nothing to do. Without this, their CPU time at rest counts as part of the work. */
+  /**
+   * Measures the processes while they have nothing to do; of several measurements, the lowest counts. Without this, their CPU time at rest
+   * counts as part of the work.
+   */
   async rest(ms: number): Promise<void> {
+    const before = this.#atRest;
     this.#atRest = [];
     const { perProcessMs } = await this.measure(() => pause(ms));
-    this.#atRest = perProcessMs.map((used) => used / ms);
+    this.#atRest = perProcessMs.map((used, index) => Math.min(used / ms, before[index] ?? Infinity));
   }
 
   /** Resolves to the result of the work, and to the CPU time that each process used for it in ms. */

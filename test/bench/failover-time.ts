@@ -68,9 +68,11 @@ export async function failOver(
 ): Promise<Failover> {
   if (victim === undefined) throw new Error('no pod');
   const pod = victim.place.public;
+  const meter = new CpuMeter(survivors.map(({ pid = 0 }) => pid));
+  // Also before the calls, because they may start the warm-up of the survivors.
+  await meter.rest(REST_MS);
   const held = await holders.ask({ do: 'hold', calls, perSecond: CALLS_PER_SECOND, pod });
   await pause(PROTECTED_AFTER_MS);
-  const meter = new CpuMeter(survivors.map(({ pid = 0 }) => pid));
   await meter.rest(REST_MS);
   const failedAtMs = wallClockMs();
   const { result: moved, perProcessMs } = await meter.measure(() => {

@@ -8,6 +8,8 @@ const CONFIG = fileURLToPath(new URL('kamailio.cfg', import.meta.url));
 const STARTS_WITHIN_MS = 10_000;
 /** From its first worker to its last. */
 const FORKS_MS = 500;
+/** The default of 64 MB runs out at 500 calls per second. Kamailio then spends its time on errors and retransmissions. */
+const SHARED_MEMORY_MB = '1024';
 const LOG_CHARACTERS = 1000;
 
 /** Whether Kamailio is installed. Without it, the comparison fails in CI and is skipped elsewhere. */
@@ -24,16 +26,19 @@ export class Kamailio {
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
   #log = '';
+  #firstError: string | undefined;
 
   private constructor(address: SocketAddress, callee: string) {
     this.address = address;
     // -DD -E: in the foreground, logging to stderr, with the workers as children.
-    const options = ['-f', CONFIG, '-DD', '-E', '-l', `udp:${hostPort(address)}`];
+    const options = ['-f', CONFIG, '-DD', '-E', '-m', SHARED_MEMORY_MB, '-l', `udp:${hostPort(address)}`];
     this.#child = spawn('kamailio', [...options, '-A', `CALLEE="sip:${callee}"`], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
     this.#child.stderr?.on('data', (bytes: Buffer) => {
-      this.#log = (this.#log + bytes.toString('latin1')).slice(-LOG_CHARACTERS);
+      const log = this.#log + bytes.toString('latin1');
+      this.#firstError ??= /ERROR: .*/.exec(log)?.[0];
+      this.#log = log.slice(-LOG_CHARACTERS);
     });
     this.#exited = new Promise((resolve) => {
       this.#child.once('exit', resolve);
@@ -61,6 +66,11 @@ export class Kamailio {
     if (pid === undefined || exitCode !== null) return [];
     const children = readFileSync(`/proc/${String(pid)}/task/${String(pid)}/children`, 'latin1');
     return [pid, ...children.split(' ').filter(Boolean).map(Number)];
+  }
+
+  /** Throws if it has logged an error, since its CPU time is then not that of ordinary calls. */
+  assertHealthy(): void {
+    if (this.#firstError !== undefined) throw new Error(`Kamailio has logged ${this.#firstError}`);
   }
 
   async stop(): Promise<void> {

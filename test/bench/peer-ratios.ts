@@ -58,6 +58,7 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     };
     await pause(SETTLES_MS);
     const rounds = await measure(contestants, load, options);
+    kamailio.assertHealthy();
     await load.stop();
     const perDialogMs = options.held > 0 ? await rehome(pods, network, options.held) : undefined;
     return figures(rounds, perDialogMs);
@@ -165,7 +166,7 @@ function figures(rounds: readonly Round[], perDialogMs: number | undefined): Fig
     {
       ...ratio('CPU per call over that of Kamailio', alone, costOf('kamailio', 'all')),
       bar: { atMost: 0.3 },
-      shortRunBar: 1,
+      shortRunBar: 0.6,
     },
     {
       ...ratio('CPU per call with one standby over that without', costOf('copied', 'all'), alone),
@@ -179,7 +180,7 @@ function figures(rounds: readonly Round[], perDialogMs: number | undefined): Fig
     perDialogMs,
     costOf('copied', 'carrier'),
   );
-  return [...found, { ...rehomed, bar: { atMost: 0.5 } }];
+  return [...found, { ...rehomed, bar: { atMost: 0.5 }, shortRunBar: 1 }];
 }
 
 function ratio(name: string, one: number, other: number): Figure {
