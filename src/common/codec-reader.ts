@@ -117,7 +117,8 @@ export class CodecReader {
   }
 
   #uint32(at: number): number {
-    const [a = 0, b = 0, c = 0, d = 0] = this.#message.subarray(at, at + 4);
-    return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0;
+    let value = 0;
+    for (let index = at; index < at + 4; index++) value = value * 256 + (this.#message[index] ?? 0);
+    return value;
   }
 }

@@ -111,11 +111,14 @@ export function list<T>(item: FieldType<T>): FieldType<T[]> {
   };
 }
 
-export function struct<T extends object>(fields: Fields<T>): FieldType<T> {
-  const body = new StructBody(fields);
+/**
+ * A nested object. `empty` returns a new one whose fields all have the value of a missing field. It is optional, and makes decoding faster.
+ */
+export function struct<T extends object>(fields: Fields<T>, empty?: () => T): FieldType<T> {
+  const body = new StructBody(fields, {}, empty);
   return {
     absent: undefined,
-    create: () => body.create(),
+    create: body.create,
     write: (id, value) => {
       writer.number(id * KEY_STEP + Kind.Struct);
       body.write(value);
@@ -134,9 +137,9 @@ export interface MessageType<T> {
   read(reader: CodecReader): T | undefined;
 }
 
-/** Messages that all have the same fields. */
-export function record<T extends object>(fields: Fields<T>): MessageType<T> {
-  return new StructBody(fields);
+/** Messages that all have the same fields; `empty` as in {@link struct}. */
+export function record<T extends object>(fields: Fields<T>, empty?: () => T): MessageType<T> {
+  return new StructBody(fields, {}, empty);
 }
 
 /** The id and fields of each kind of message. Ids are append-only. */
@@ -195,12 +198,11 @@ class StructBody<T extends object> {
   readonly #fields: readonly Field[];
   readonly #byId: (Field | undefined)[] = [];
   readonly #byName: ReadonlyMap<string, Field>;
-  /** Members that each object needs its own value of. */
-  readonly #created: readonly Field[];
-  readonly #template: object;
+  /** Returns what an object without any field is read as. */
+  readonly create: () => T;
 
   /** `constants`: members that are not written. */
-  constructor(fields: Fields<T>, constants: object = {}) {
+  constructor(fields: Fields<T>, constants: object, empty?: () => T) {
     this.#fields = Object.entries<readonly [number, FieldType<unknown>]>(fields).map(
       ([name, [id, type]]): Field => ({ name, id, type, absent: type.absent }),
     );
@@ -210,13 +212,7 @@ class StructBody<T extends object> {
       this.#byId[field.id] = field;
     }
     this.#byName = new Map(this.#fields.map((field) => [field.name, field]));
-    this.#created = this.#fields.filter(({ type }) => type.create !== undefined);
-    const absent = this.#fields.map((field): [string, unknown] => [field.name, field.absent]);
-    this.#template = { ...constants, ...Object.fromEntries(absent) };
-  }
-
-  create(): T {
-    return this.#complete({ ...this.#template });
+    this.create = empty ?? (emptyOf(this.#fields, constants) as () => T);
   }
 
   /** `for in` is several times faster than reading each field by its name, above all if the members are in the order of the fields. */
@@ -234,7 +230,7 @@ class StructBody<T extends object> {
   }
 
   read(reader: CodecReader): T {
-    const value: Record<string, unknown> = { ...this.#template };
+    const value = this.create() as Record<string, unknown>;
     for (let key = reader.number(); key !== END; key = reader.number()) {
       const kind = key % KEY_STEP;
       const field = this.#byId[(key - kind) / KEY_STEP];
@@ -245,13 +241,18 @@ class StructBody<T extends object> {
       const { name, type } = field;
       value[name] = type.isList === true ? type.read(reader, kind, value[name]) : type.read(reader, kind);
     }
-    return this.#complete(value);
-  }
-
-  #complete(value: Record<string, unknown>): T {
-    for (const { name, type } of this.#created) value[name] ??= type.create?.();
     return value as T;
   }
+}
+
+function emptyOf(fields: readonly Field[], constants: object): () => object {
+  const template = { ...constants, ...Object.fromEntries(fields.map(({ name, absent }) => [name, absent])) };
+  const created = fields.filter(({ type }) => type.create !== undefined);
+  return () => {
+    const value: Record<string, unknown> = { ...template };
+    for (const { name, type } of created) value[name] = type.create?.();
+    return value;
+  };
 }
 
 function readNumber(reader: CodecReader, kind: number): number {

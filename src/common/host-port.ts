@@ -1,7 +1,7 @@
 import { decimal } from './decimal.ts';
 import { isIPv6 } from './ip-address.ts';
 
-const MAX_PORT = 65_535;
+export const MAX_PORT = 65_535;
 const MAX_PORT_DIGITS = 5;
 
 /** A host and, where written, its port. */

@@ -5,6 +5,7 @@ export function printable(text: string): string {
 
 /** Escapes the control characters above 0x7e in JSON, which has escaped all others. */
 export function printableJson(json: string): string {
+  if (!/[\u007f-\u009f]/.test(json)) return json;
   return json.replaceAll(/[\u007f-\u009f]/g, (character) => `\\u00${hexOf(character)}`);
 }
 

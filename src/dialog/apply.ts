@@ -277,7 +277,7 @@ function noteFlow(
   request: SipMessage,
   { connectedTo, home, peer, transport }: RequestContext,
 ): void {
-  leg.isDirect = request.list(H.Via).length === 1;
+  leg.isDirect = request.vias.length === 1;
   if (leg.peer.address !== peer.address || leg.peer.port !== peer.port) {
     leg.firstPeer ??= leg.peer;
     leg.peer = { ...peer };

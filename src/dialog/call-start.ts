@@ -1,7 +1,8 @@
 import type { Transport } from '../common/transport.ts';
 import { flat, H, uriOf, withoutParam, type SipMessage } from '../sip/index.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
-import type { DialogRecord, Home, Leg, PeerAddress } from './record.ts';
+import { emptyLeg, emptyRecord } from './empty-record.ts';
+import type { DialogRecord, Leg, PeerAddress } from './record.ts';
 import { rewriteAddress, type Rewrite } from './rewrite.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 
@@ -54,9 +55,9 @@ export interface CallStart extends TargetStart {
 /** Creates the record of a call from its initial INVITE. */
 export function startCall(start: CallStart): DialogRecord {
   const { invite, mask } = start;
-  const home: Home = { pod: start.pod, epoch: start.epoch };
-  const caller = emptyLeg(start.callerLeg, home, start.nowMs);
-  const callee = emptyLeg(start.calleeLeg, home, start.nowMs);
+  const caller = newLeg(start);
+  const callee = newLeg(start);
+  reachAt(caller, start.callerLeg);
   caller.callId = flat(invite.callId);
   caller.local = flat(withoutParam(invite.to, 'tag'));
   caller.remote = flat(withoutParam(invite.from, 'tag'));
@@ -72,28 +73,14 @@ export function startCall(start: CallStart): DialogRecord {
   callee.callId = mask?.callId ?? caller.callId;
   callee.localTag = mask?.tag ?? caller.remoteTag;
   callee.contactUser = contactUser(invite) ?? '';
-  const record: DialogRecord = {
-    id: start.id,
-    shard: start.shard,
-    epoch: start.epoch,
-    version: 1,
-    state: 'early',
-    createdMs: start.nowMs,
-    answeredMs: 0,
-    legs: [caller, callee],
-    open: [],
-    ringMs: 0,
-    requestUri: invite.requestUri === uriOf(invite.to) ? '' : flat(invite.requestUri),
-    target: '',
-    route: start.route ?? '',
-    rewrites: [],
-    formerPods: [],
-    formerShards: [],
-    hangUp: undefined,
-    media: undefined,
-    refers: [],
-    subscription: undefined,
-  };
+  const record = emptyRecord([caller, callee]);
+  record.id = start.id;
+  record.shard = start.shard;
+  record.epoch = start.epoch;
+  record.version = 1;
+  record.createdMs = start.nowMs;
+  if (invite.requestUri !== uriOf(invite.to)) record.requestUri = flat(invite.requestUri);
+  record.route = start.route ?? '';
   retargetCall(record, start, start.calleeLeg);
   return record;
 }
@@ -109,49 +96,23 @@ export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg
   callee.remoteTag = '';
   callee.routeSet = [];
   callee.remoteTarget = flat(requestUri);
-  callee.listener = calleeLeg.listener;
-  callee.transport = calleeLeg.transport;
-  callee.peer = calleeLeg.peer;
-  callee.connectedTo = calleeLeg.connectedTo ?? '';
-  callee.account = calleeLeg.account ?? '';
-  callee.isDirect = calleeLeg.isDirect === true;
-  callee.firstPeer = undefined;
+  reachAt(callee, calleeLeg);
 }
 
-function emptyLeg(start: LegStart, home: Home, nowMs: number): Leg {
-  return {
-    callId: '',
-    local: '',
-    localTag: '',
-    remote: '',
-    remoteTag: '',
-    remoteTarget: '',
-    routeSet: [],
-    listener: start.listener,
-    transport: start.transport,
-    peer: start.peer,
-    connectedTo: start.connectedTo ?? '',
-    account: start.account ?? '',
-    isDirect: start.isDirect === true,
-    secret: '',
-    contactUser: '',
-    contactParams: '',
-    localCSeq: 0,
-    localCSeqEpoch: home.epoch,
-    remoteCSeq: 0,
-    endpointChoseCallId: false,
-    sdpSent: '',
-    sdpReceived: '',
-    sdpOriginal: '',
-    allow: '',
-    supported: '',
-    userAgent: '',
-    assertedIdentity: '',
-    remotePartyId: '',
-    privacy: '',
-    session: undefined,
-    home: { ...home },
-    rehomeResult: { state: 'settled', status: 0, sinceMs: nowMs, attempts: 0 },
-    firstPeer: undefined,
-  };
+function newLeg({ epoch, nowMs, pod }: CallStart): Leg {
+  const leg = emptyLeg();
+  leg.localCSeqEpoch = epoch;
+  leg.home = { pod, epoch };
+  leg.rehomeResult.sinceMs = nowMs;
+  return leg;
+}
+
+function reachAt(leg: Leg, start: LegStart): void {
+  leg.listener = start.listener;
+  leg.transport = start.transport;
+  leg.peer = start.peer;
+  leg.connectedTo = start.connectedTo ?? '';
+  leg.account = start.account ?? '';
+  leg.isDirect = start.isDirect === true;
+  leg.firstPeer = undefined;
 }

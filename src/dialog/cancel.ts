@@ -3,7 +3,7 @@ import { buildRequest, H, type HeaderLine, type SipMessage } from '../sip/index.
 /** Writes the CANCEL of an INVITE that the pod sent (RFC 3261 §9.1); `reasons` are values of Reason (RFC 3326). */
 export function buildCancel(invite: SipMessage, reasons: readonly string[]): string {
   const headers: HeaderLine[] = [
-    [H.Via, invite.list(H.Via)[0] ?? ''],
+    [H.Via, invite.vias[0] ?? ''],
     [H.MaxForwards, '70'],
     ...invite.list(H.Route).map((route): HeaderLine => [H.Route, route]),
     [H.From, invite.from],

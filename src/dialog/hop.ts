@@ -49,7 +49,7 @@ export function viaOver(request: string, transport: Transport): string {
   if (request.startsWith(`Via: SIP/2.0/${transport} `, request.indexOf('\r\n') + 2)) return request;
   const message = parseMessage(request);
   if (!(message instanceof SipMessage)) return request;
-  const vias = message.list(H.Via).map((via) => via.replace(/^SIP\/2\.0\/\w+/, `SIP/2.0/${transport}`));
+  const vias = message.vias.map((via) => via.replace(/^SIP\/2\.0\/\w+/, `SIP/2.0/${transport}`));
   return new MessageEdit(message).setAll(H.Via, vias).toString();
 }
 

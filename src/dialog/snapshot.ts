@@ -10,10 +10,19 @@ import {
   struct,
   text,
   uint,
+  type Fields,
   type FieldType,
   type MessageType,
 } from '../common/codec.ts';
 import { TRANSPORTS } from '../common/transport.ts';
+import {
+  emptyHome,
+  emptyLeg,
+  emptyOpenRequest,
+  emptyPeer,
+  emptyRecord,
+  emptyRehomeResult,
+} from './empty-record.ts';
 import type {
   AddedCredentials,
   DialogRecord,
@@ -30,7 +39,7 @@ import type {
 } from './record.ts';
 import type { AddressRewrite, Rewrite } from './rewrite.ts';
 
-const peer: FieldType<PeerAddress> = struct<PeerAddress>({ address: [1, text], port: [2, uint] });
+const peer: FieldType<PeerAddress> = struct<PeerAddress>({ address: [1, text], port: [2, uint] }, emptyPeer);
 
 const addressRewrite: FieldType<AddressRewrite> = struct<AddressRewrite>({
   prefixes: [1, readonlyList(struct<{ strip: string; add: string }>({ strip: [1, text], add: [2, text] }))],
@@ -52,7 +61,7 @@ const rewrite: FieldType<Rewrite> = struct<Rewrite>({
 });
 
 /** The two legs share many strings: what one shows as local is often remote on the other. */
-const leg: FieldType<Leg> = struct<Leg>({
+const legFields: Fields<Leg> = {
   callId: [1, sharedText],
   local: [2, sharedText],
   localTag: [3, sharedText],
@@ -84,15 +93,18 @@ const leg: FieldType<Leg> = struct<Leg>({
       }),
     ),
   ],
-  home: [23, struct<Home>({ pod: [1, text], epoch: [2, uint] })],
+  home: [23, struct<Home>({ pod: [1, text], epoch: [2, uint] }, emptyHome)],
   rehomeResult: [
     24,
-    struct<RehomeResult>({
-      state: [1, oneOf('settled', 'refused', 'unreached')],
-      status: [2, uint],
-      sinceMs: [3, uint],
-      attempts: [4, uint],
-    }),
+    struct<RehomeResult>(
+      {
+        state: [1, oneOf('settled', 'refused', 'unreached')],
+        status: [2, uint],
+        sinceMs: [3, uint],
+        attempts: [4, uint],
+      },
+      emptyRehomeResult,
+    ),
   ],
   contactParams: [25, text],
   remotePartyId: [26, text],
@@ -103,9 +115,9 @@ const leg: FieldType<Leg> = struct<Leg>({
   connectedTo: [31, text],
   account: [32, text],
   secret: [33, text],
-});
+};
 
-const openRequest: FieldType<OpenRequest> = struct<OpenRequest>({
+const openRequestFields: Fields<OpenRequest> = {
   method: [1, oneOf('INVITE', 'UPDATE')],
   from: [2, oneOf(0, 1)],
   cseqIn: [3, uint],
@@ -125,9 +137,9 @@ const openRequest: FieldType<OpenRequest> = struct<OpenRequest>({
       struct<AddedCredentials>({ authorization: [1, list(text)], proxyAuthorization: [2, list(text)] }),
     ),
   ],
-});
+};
 
-const dialogRecord: MessageType<DialogRecord> = record<DialogRecord>({
+const recordFields: Fields<DialogRecord> = {
   id: [1, text],
   shard: [2, text],
   epoch: [3, uint],
@@ -136,8 +148,8 @@ const dialogRecord: MessageType<DialogRecord> = record<DialogRecord>({
   createdMs: [6, uint],
   answeredMs: [7, uint],
   // `decodeRecord` checks that there are two.
-  legs: [8, list(leg) as FieldType<unknown> as FieldType<DialogRecord['legs']>],
-  open: [9, list(openRequest)],
+  legs: [8, list(struct(legFields, emptyLeg)) as FieldType<unknown> as FieldType<DialogRecord['legs']>],
+  open: [9, list(struct(openRequestFields, emptyOpenRequest))],
   ringMs: [10, uint],
   requestUri: [11, text],
   target: [12, text],
@@ -164,7 +176,11 @@ const dialogRecord: MessageType<DialogRecord> = record<DialogRecord>({
       struct<Subscription>({ event: [1, text], accept: [2, text], seconds: [3, uint], untilMs: [4, uint] }),
     ),
   ],
-});
+};
+
+const dialogRecord: MessageType<DialogRecord> = record(recordFields, () =>
+  emptyRecord([] as Leg[] as DialogRecord['legs']),
+);
 
 function readonlyList<T>(item: FieldType<T>): FieldType<readonly T[]> {
   return list(item) as FieldType<unknown> as FieldType<readonly T[]>;

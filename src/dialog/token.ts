@@ -1,4 +1,5 @@
 import { fnv1a } from '../common/fnv.ts';
+import { hex32 } from '../common/hex.ts';
 import { uriParam } from '../sip/index.ts';
 
 /** The endpoint that a token stands for: `a` for the caller, `b` for the callee, `c` for a registered phone. */
@@ -34,7 +35,7 @@ const TOKEN_PARAMETER = 'rh';
 
 /** Eight hex digits that stand for a shard in tokens (32-bit FNV-1a). */
 export function shardHash(shard: string): string {
-  return fnv1a(shard).toString(16).padStart(HASH_DIGITS, '0');
+  return hex32(fnv1a(shard));
 }
 
 /** Creates the id of a dialog from the hash of its shard and at least 18 random hex digits. */

@@ -98,7 +98,7 @@ export class CopyStore {
   /** Merges ends; returns the ones that were not known, and the keys of the live records that they end. */
   endAll(ends: readonly EndedKey[], nowMs: number): { newEnds: EndedKey[]; keys: string[] } {
     const newEnds = ends.filter((end) => this.#addEnd(end, nowMs));
-    const keys = this.liveAmong(newEnds);
+    const keys = newEnds.length === 0 ? [] : this.keys().filter((key) => this.isEnded(key));
     for (const key of keys) this.#drop(key, hashText(key));
     return { newEnds, keys };
   }
@@ -175,6 +175,7 @@ export class CopyStore {
 
   /** Versions of the live records in those buckets. */
   inventory(buckets: Bits): InventoryItem[] {
+    if (buckets.empty) return [];
     const items: InventoryItem[] = [];
     for (const [key, copy] of this.#copies)
       if (buckets.has(bucketOf(hashText(key)))) items.push({ key, epoch: copy.epoch, version: copy.version });
@@ -185,8 +186,7 @@ export class CopyStore {
     const held = this.#copies.get(key);
     if (held !== undefined) this.#digest.toggle(hash, held.epoch, held.version);
     this.#digest.toggle(hash, copy.epoch, copy.version);
-    if (held === undefined) this.#copies.set(key, copy);
-    else Object.assign(held, copy);
+    this.#copies.set(key, copy);
   }
 
   #addEnd(end: EndedKey, nowMs: number): boolean {

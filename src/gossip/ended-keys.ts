@@ -55,6 +55,7 @@ export class EndedKeys {
 
   /** The ends in those buckets. */
   inBuckets(buckets: Bits): EndedKey[] {
+    if (buckets.empty) return [];
     const found: EndedKey[] = [];
     for (const [minute, hashes] of this.#minutes)
       hashes.forEach((hash) => {

@@ -17,7 +17,18 @@ export class Lease {
   /** When the lease ends, if it takes `votes` of the `voters` and each renewal lasts `lengthMs`; -Infinity without enough renewals. */
   until(voters: readonly string[], votes: number, lengthMs: number): number {
     if (votes <= 0) return Infinity;
-    const renewed = voters.map((voter) => this.#sentAt.get(voter) ?? -Infinity).sort((a, b) => b - a);
-    return (renewed[votes - 1] ?? -Infinity) + lengthMs;
+    // This runs before each act, and sorting a few numbers takes longer than counting them.
+    let fromMs = -Infinity;
+    for (const voter of voters) {
+      const sentAtMs = this.#sentAt.get(voter) ?? -Infinity;
+      if (sentAtMs > fromMs && this.#renewalsSince(voters, sentAtMs) >= votes) fromMs = sentAtMs;
+    }
+    return fromMs + lengthMs;
+  }
+
+  #renewalsSince(voters: readonly string[], sinceMs: number): number {
+    let count = 0;
+    for (const voter of voters) if ((this.#sentAt.get(voter) ?? -Infinity) >= sinceMs) count++;
+    return count;
   }
 }

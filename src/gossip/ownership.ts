@@ -257,7 +257,13 @@ export class Ownership {
       const version = state.store.version(key);
       const bytes = state.store.bytes(key);
       if (version !== undefined && bytes !== undefined)
-        records.push({ ...version, bytes, doubtful: state.store.doubtful(key) });
+        records.push({
+          key,
+          epoch: version.epoch,
+          version: version.version,
+          bytes,
+          doubtful: state.store.doubtful(key),
+        });
     }
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
     const { epoch, reason, previous, inSync, why } = tenure;

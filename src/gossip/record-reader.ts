@@ -16,7 +16,15 @@ export function readItem(core: MeshCore, state: ShardState, key: string): Record
     return { key, epoch: 0, version: 0, ended: true, doubtful: false, bytes: NO_BYTES };
   }
   const bytes = store.bytes(key) ?? core.settings.source.read(state.shard, key);
-  if (bytes !== undefined) return { ...version, ended: false, doubtful: store.doubtful(key), bytes };
+  if (bytes !== undefined)
+    return {
+      key,
+      epoch: version.epoch,
+      version: version.version,
+      ended: false,
+      doubtful: store.doubtful(key),
+      bytes,
+    };
   store.delete(key);
   core.note('record-missing', { shard: state.shard }, `record ${key} is missing although it has not ended`);
   return undefined;

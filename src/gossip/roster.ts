@@ -144,9 +144,11 @@ export class Roster {
 
   /** The other pods whose current process has a vote. */
   voters(): string[] {
-    return this.#stored.members
-      .map((member) => member.pod)
-      .filter((pod) => pod !== this.#core.pod && this.isVoter(pod, this.#core.peers.get(pod)?.voterId ?? ''));
+    const voters: string[] = [];
+    for (const { pod } of this.#stored.members)
+      if (pod !== this.#core.pod && this.isVoter(pod, this.#core.peers.get(pod)?.voterId ?? ''))
+        voters.push(pod);
+    return voters;
   }
 
   /** Binds a peer's voter id to its name, unless another one is bound. */

@@ -6,6 +6,8 @@ import type { ProxyMetrics } from './metrics.ts';
 
 /** Random bytes that are fetched at once, because a large request takes no longer than a small one. */
 const POOL_BYTES = 4096;
+/** When the monotonic clock was 0, in ms since 1970. */
+const START_MS = performance.timeOrigin;
 
 /** Unpredictable values. */
 export interface RandomSource {
@@ -36,12 +38,21 @@ export function newRuntime(log: Logger, metrics: ProxyMetrics): Runtime {
     metrics,
     wheel: new TimingWheel(systemClock),
     random: new RandomPool(),
-    monotonicMs: () => systemClock.nowMs(),
-    wallMs: () => performance.timeOrigin + performance.now(),
+    monotonicMs,
+    wallMs,
     writeLine: (line) => {
       process.stdout.write(`${line}\n`);
     },
   };
+}
+
+// All runtimes share these two functions, so that code which V8 has compiled for the simulated pod also fits the real one.
+function monotonicMs(): number {
+  return systemClock.nowMs();
+}
+
+function wallMs(): number {
+  return START_MS + systemClock.nowMs();
 }
 
 /** Counts and logs the error that ended the handling of one message or event; everything else goes on (promise 7). */

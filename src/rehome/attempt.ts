@@ -84,17 +84,15 @@ export function sendAttempt(
   const refreshed = subscription ? refreshHeaders(subscription) : sessionHeaders(record.legs[leg], progress);
   const extraHeaders = [...refreshed, ...progress.credentials];
   const text = buildLegRequest(record, leg, { method, hop, cseq, sdp, extraHeaders });
-  Object.assign(progress, {
-    phase: 'inFlight',
-    dueMs: Infinity,
-    text,
-    offered: sdp,
-    cseq,
-    boundMs: Infinity,
-    cancelled: false,
-    lastRSeq: 0,
-    earlyAnswer: '',
-  } satisfies Partial<LegProgress>);
+  progress.phase = 'inFlight';
+  progress.dueMs = Infinity;
+  progress.text = text;
+  progress.offered = sdp;
+  progress.cseq = cseq;
+  progress.boundMs = Infinity;
+  progress.cancelled = false;
+  progress.lastRSeq = 0;
+  progress.earlyAnswer = '';
   if (progress.firstSentMs === 0) progress.firstSentMs = nowMs;
   return { type: 'request', leg, method, text, branch: hop.branch, cseq };
 }

@@ -9,7 +9,9 @@ import type { RehomeJob } from './job.ts';
 
 /** When a leg may be re-homed despite inherited exchanges; 0 for at once. */
 export function heldUntilMs(job: RehomeJob, leg: LegIndex): number {
-  return Math.max(0, ...job.inherited.map((inherited) => holdMs(inherited, leg)));
+  let untilMs = 0;
+  for (const inherited of job.inherited) untilMs = Math.max(untilMs, holdMs(inherited, leg));
+  return untilMs;
 }
 
 function holdMs(inherited: Inherited, leg: LegIndex): number {
@@ -21,6 +23,7 @@ function holdMs(inherited: Inherited, leg: LegIndex): number {
 
 /** The first requests and responses of a new owner: it acknowledges answered INVITEs and rejects unanswered ones. */
 export function beginInherited(job: RehomeJob, nowMs: number, random: () => number): RehomeEffect[] {
+  if (job.inherited.length === 0) return [];
   const acks = job.inherited
     .filter(({ kind, open }) => kind === 'answer' && !ackNeedsAnswer(open))
     .map(({ open }) => ackOpen(job, open, '', random));
@@ -86,5 +89,6 @@ export function stopRetransmitting(job: RehomeJob, leg: LegIndex): void {
 
 /** Drops each 2xx whose ACK has arrived. */
 export function dropAcknowledged(job: RehomeJob): void {
+  if (job.inherited.length === 0) return;
   job.inherited = job.inherited.filter(({ kind, open }) => !(kind === 'answer' && open.acked));
 }

@@ -1,3 +1,5 @@
+import { emptyOpenRequest } from '../dialog/empty-record.ts';
+import { isBusy } from '../dialog/open-request.ts';
 import type { DialogRecord, LegIndex, OpenRequest } from '../dialog/record.ts';
 import { transactionLifeMs, type RehomePolicy } from './policy.ts';
 
@@ -26,24 +28,10 @@ const REFUSALS = 3;
 
 /** An ACK of an INVITE that nothing is known about is repeated for this many times T1: two more times. */
 const ACKS_FOR = 3;
-const UNKNOWN_INVITE: Omit<OpenRequest, 'cseqOut' | 'from'> = {
-  method: 'INVITE',
-  cseqIn: 0,
-  branchOut: '',
-  vias: [],
-  recordRoutes: [],
-  peer: { address: '', port: 0 },
-  offer: '',
-  lateOffer: false,
-  settled: true,
-  answer: '',
-  acked: false,
-  credentials: undefined,
-};
 
 /** The unfinished exchanges in a confirmed record. */
 export function inheritedOf(record: DialogRecord, policy: RehomePolicy, nowMs: number): Inherited[] {
-  if (record.state !== 'confirmed') return [];
+  if (record.state !== 'confirmed' || !isBusy(record)) return [];
   const untilMs = nowMs + transactionLifeMs(policy);
   const start = { nextMs: nowMs, intervalMs: policy.t1Ms };
   return record.open
@@ -72,7 +60,7 @@ export function uncopiedInvites(
   nowMs: number,
 ): Inherited[] {
   const ack = (from: LegIndex, cseqOut: number): Inherited => {
-    const open = { ...UNKNOWN_INVITE, from, cseqOut };
+    const open = { ...emptyOpenRequest(), from, cseqOut, settled: true };
     return {
       kind: 'ack',
       open,

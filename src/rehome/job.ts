@@ -109,11 +109,12 @@ export function createJob(
   const formerCSeqs =
     epoch < owner.epoch ? ([nextCSeq(legs[0], epoch), nextCSeq(legs[1], epoch)] as const) : undefined;
   takeOverRecord(record, owner.epoch, owner.inSync);
+  const away = legsAway(record, owner);
   return {
     record,
     owner,
     policy,
-    legs: [newLegProgress(record, owner, 0), newLegProgress(record, owner, 1)],
+    legs: [newLegProgress(record, 0, away), newLegProgress(record, 1, away)],
     beganMs: nowMs,
     relayDueMs: owner.awaitsRelay === true ? nowMs + RELAY_WAIT_MS : 0,
     inherited: inheritedOf(record, policy, nowMs),
@@ -163,10 +164,10 @@ export function methodFor(
   return mayUpdate && followsUpdate(leg) ? 'UPDATE' : 'INVITE';
 }
 
-function newLegProgress(record: DialogRecord, owner: NewOwner, leg: LegIndex): LegProgress {
+function newLegProgress(record: DialogRecord, leg: LegIndex, away: readonly LegIndex[]): LegProgress {
   return {
     leg,
-    phase: legsAway(record, owner).includes(leg) ? 'held' : 'home',
+    phase: away.includes(leg) ? 'held' : 'home',
     dueMs: Infinity,
     peer: record.legs[leg].peer,
     method: 'INVITE',

@@ -27,7 +27,7 @@ export function next(
   nowMs: number,
   random: () => number,
 ): RehomeEffect[] {
-  const wasInFlight = job.legs.map((progress) => progress.phase === 'inFlight');
+  const wasInFlight = [job.legs[0].phase === 'inFlight', job.legs[1].phase === 'inFlight'];
   dropAcknowledged(job);
   const effects = react(job, event, { nowMs, random });
   if (job.state === 'active') effects.push(...queueDue(job, nowMs));
@@ -250,8 +250,7 @@ function isFinished(job: RehomeJob): boolean {
 
 function wakeAt(job: RehomeJob): number {
   if (job.state !== 'active') return Infinity;
-  return Math.min(
-    ...job.legs.map((progress) => legWakesAt(job, progress)),
-    ...job.inherited.map(({ nextMs }) => nextMs),
-  );
+  let atMs = Math.min(legWakesAt(job, job.legs[0]), legWakesAt(job, job.legs[1]));
+  for (const { nextMs } of job.inherited) atMs = Math.min(atMs, nextMs);
+  return atMs;
 }

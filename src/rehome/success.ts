@@ -37,20 +37,18 @@ export function succeed(
     if (!progress.reoffer) leg.sdpSent = progress.offered;
   }
   dropInheritedAcks(job, progress.leg);
-  Object.assign(progress, {
-    phase: 'home',
-    text: '',
-    reoffer: progress.reoffer && progress.offered !== leg.sdpSent,
-    glares: 0,
-    silences: 0,
-    firstSentMs: 0,
-    refusals: 0,
-    isReported: false,
-    waitedOnRequest: false,
-    triedOtherMethod: false,
-    credentials: [],
-    challenges: 0,
-  } satisfies Partial<LegProgress>);
+  progress.phase = 'home';
+  progress.text = '';
+  progress.reoffer = progress.reoffer && progress.offered !== leg.sdpSent;
+  progress.glares = 0;
+  progress.silences = 0;
+  progress.firstSentMs = 0;
+  progress.refusals = 0;
+  progress.isReported = false;
+  progress.waitedOnRequest = false;
+  progress.triedOtherMethod = false;
+  progress.credentials = [];
+  progress.challenges = 0;
   if (needsProof(job, progress)) {
     Object.assign(progress, { phase: 'waiting', dueMs: nowMs + PROOF_MS, tookUpdate: true });
     job.record.version++;
@@ -118,7 +116,7 @@ function takeAnswer(
   const late = unansweredOffer(job, progress.leg);
   if (answer === '') return [];
   const known = leg.sdpReceived;
-  leg.sdpReceived = flat(answer);
+  if (answer !== known) leg.sdpReceived = flat(answer);
   if (late !== undefined) {
     leg.sdpSent = progress.offered;
     far.sdpReceived = progress.offered;

@@ -1,3 +1,6 @@
+// The global of this name is a getter, which takes as long as reading the clock.
+import { performance } from 'node:perf_hooks';
+
 /** Monotonic time and timers. Tests use a virtual clock. */
 export interface Clock {
   /** Returns milliseconds that never decrease. */

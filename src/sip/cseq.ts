@@ -1,4 +1,5 @@
 import { decimal } from '../common/decimal.ts';
+import { methodIn } from './method.ts';
 import { isToken } from './token.ts';
 import { indexOfWhitespace } from './whitespace.ts';
 
@@ -12,7 +13,7 @@ export interface CSeq {
 export function parseCSeq(value: string): CSeq | undefined {
   const end = indexOfWhitespace(value);
   const number = decimal(value.slice(0, end));
-  const method = value.slice(end + 1);
+  const method = methodIn(value, end + 1, value.length);
   if (number === undefined) return undefined;
   if (isToken(method)) return { number, method };
   return isToken(method.trimStart()) ? { number, method: method.trimStart() } : undefined;

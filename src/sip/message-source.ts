@@ -34,7 +34,8 @@ export function withSource({ headers, text, via }: Received, { address, port }: 
   const withAddress = `${withPort};received=${address}`;
   const at = text.indexOf(written, start);
   shiftAfter(headers, line, withAddress.length - written.length);
-  return text.slice(0, at) + withAddress + text.slice(at + written.length);
+  // join() makes a string whose characters are faster to read than those of a concatenation.
+  return [text.slice(0, at), withAddress, text.slice(at + written.length)].join('');
 }
 
 function shiftAfter({ starts, colons }: HeaderTable, line: number, distance: number): void {

@@ -30,6 +30,7 @@ export class SipMessage {
   #fromTag: string | undefined;
   #toTag: string | undefined;
   #callId: string | undefined;
+  #vias: readonly string[] | undefined;
   #topVia: string | undefined;
   #via: Via | undefined;
   #branch: string | undefined;
@@ -159,6 +160,11 @@ export class SipMessage {
     return (this.#toTag ??= headerParam(this.to, 'tag') ?? '');
   }
 
+  /** Values of Via, top first. */
+  get vias(): readonly string[] {
+    return (this.#vias ??= this.list(H.Via));
+  }
+
   /** The top Via, undefined when absent or malformed. */
   get via(): Via | undefined {
     return (this.#via ??= parseVia(this.#firstVia()));
@@ -166,8 +172,10 @@ export class SipMessage {
 
   /** Branch of the top Via; undefined when it does not start with the magic cookie, or is only that. */
   get branch(): string | undefined {
-    const branch = (this.#branch ??= headerParam(this.#firstVia(), 'branch') ?? '');
-    return branch.length > MAGIC_COOKIE.length && branch.startsWith(MAGIC_COOKIE) ? branch : undefined;
+    if (this.#branch !== undefined) return this.#branch;
+    const branch = headerParam(this.#firstVia(), 'branch') ?? '';
+    if (branch.length > MAGIC_COOKIE.length && branch.startsWith(MAGIC_COOKIE)) this.#branch = branch;
+    return this.#branch;
   }
 
   /** The first Contact, undefined without a valid URI. Its name and header parameters may be malformed. */

@@ -90,7 +90,7 @@ function withLastLineBreak(sdp: string): string {
  */
 export function changesSession(answer: string, last: string): boolean {
   // Most endpoints repeat their description, with a new version at most.
-  if (answer.replace(ORIGIN, '') === last.replace(ORIGIN, '')) return false;
+  if (answer === last || answer.replace(ORIGIN, '') === last.replace(ORIGIN, '')) return false;
   const sections = sectionsOf(answer);
   const lastSections = sectionsOf(last);
   return (

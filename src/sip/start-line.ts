@@ -1,3 +1,5 @@
+import { methodIn } from './method.ts';
+
 const SPACE = 32;
 const VERSION = ' SIP/2.0';
 
@@ -23,7 +25,7 @@ function parseRequestLine(text: string, end: number): StartLine | undefined {
     ? end - VERSION.length
     : text.slice(0, end).toUpperCase().lastIndexOf(' SIP/');
   if (methodEnd < 1 || versionAt <= methodEnd) return undefined;
-  const method = text.slice(0, methodEnd);
+  const method = methodIn(text, 0, methodEnd);
   return {
     method,
     requestUri: text.slice(methodEnd + 1, versionAt),

@@ -97,7 +97,7 @@ function repeatedHeader({ headers: { ids } }: SipMessage): Fault {
 }
 
 function malformedVia(message: SipMessage): Fault {
-  const areValid = message.list(H.Via).every((via, at) => at === 0 || parseVia(via) !== undefined);
+  const areValid = message.vias.every((via, at) => at === 0 || parseVia(via) !== undefined);
   return areValid && message.via !== undefined ? undefined : 'Malformed Via';
 }
 
@@ -110,10 +110,13 @@ function malformedParty(message: SipMessage): Fault {
   return isAddress(message.to) ? undefined : 'Malformed To';
 }
 
+/** How nearly every From and To is written. */
+const USUAL_PARTY = /^(?:"[ +\w]*" ?|[ \w]*)<sip:[-+.:;=@\w]+>(?:;tag=[-.\w]+)?$/;
+
 /** Checks only that the tags of From and To can be found: a relay needs nothing else of them. */
 function malformedRelayedParty({ from, to }: SipMessage): Fault {
-  if (!isTagged(withoutPlainName(from))) return 'Malformed From';
-  return isTagged(withoutPlainName(to)) ? undefined : 'Malformed To';
+  if (!USUAL_PARTY.test(from) && !isTagged(withoutPlainName(from))) return 'Malformed From';
+  return USUAL_PARTY.test(to) || isTagged(withoutPlainName(to)) ? undefined : 'Malformed To';
 }
 
 /** Whether it is clear where the header parameters start. */

@@ -1,4 +1,5 @@
-import { bracketed, type HostPort } from '../common/host-port.ts';
+import { decimal } from '../common/decimal.ts';
+import { bracketed, MAX_PORT, type HostPort } from '../common/host-port.ts';
 import { defaultPort } from '../common/transport.ts';
 import { parseHostPort } from './host.ts';
 
@@ -62,11 +63,16 @@ export function uriTransport(uri: string, isSecured: boolean = isSips(uri)): str
 
 /** Parses a SIP, SIPS or tel URI; undefined when it is malformed or has another scheme. */
 export function parseUri(text: string): SipUri | undefined {
-  if (text.startsWith('sip:')) return parseSip(text, 'sip', 4);
+  const usual = USUAL_URI.exec(text);
+  const port = decimal(usual?.[2] ?? '');
+  if (usual && (port ?? 0) <= MAX_PORT) return new SipUri(text, 'sip', { host: usual[1] ?? '', port });
   const scheme = uriScheme(text);
   if (scheme === 'sip' || scheme === 'sips') return parseSip(text, scheme, scheme.length + 1);
   return scheme === 'tel' ? parseTel(text) : undefined;
 }
+
+/** How nearly every URI is written: without escapes and header fields, and with its host in lower case. */
+const USUAL_URI = /^sip:(?:[-+.\w]+@)?([-.0-9a-z]+)(?::(\d{1,5}))?(?:;\w[-.=\w]*)*$/;
 
 /** The scheme of any URI in lower case, '' when the text does not begin with one (RFC 3986 §3.1). */
 export function uriScheme(text: string): string {

@@ -1,5 +1,4 @@
 import { isGroupAddress } from './host.ts';
-import { H } from './header-names.ts';
 import type { SipMessage } from './message.ts';
 import { responseFault, type Fault } from './syntax.ts';
 import { parseVia } from './via.ts';
@@ -22,11 +21,11 @@ export function validateResponse(response: SipMessage, rules: ResponseRules = {}
 }
 
 function versionFault({ version }: SipMessage): Fault {
-  return version.toUpperCase() === 'SIP/2.0' ? undefined : 'Version Not Supported';
+  return version === 'SIP/2.0' || version.toUpperCase() === 'SIP/2.0' ? undefined : 'Version Not Supported';
 }
 
 function viaFault(response: SipMessage, { isUserAgent = false }: ResponseRules): Fault {
-  const vias = response.list(H.Via);
+  const vias = response.vias;
   if (isUserAgent && vias.length > 1) return 'More Than One Via';
   const isToGroup = vias.some((via, at) =>
     isGroupAddress((at === 0 ? response.via : parseVia(via))?.host ?? ''),

@@ -1,5 +1,5 @@
 import { decimal } from '../common/decimal.ts';
-import type { HostPort } from '../common/host-port.ts';
+import { MAX_PORT, type HostPort } from '../common/host-port.ts';
 import { parseHostPort } from './host.ts';
 import { parseParameters, type Parameters } from './parameters.ts';
 import { isToken } from './token.ts';
@@ -43,15 +43,24 @@ export class Via {
 export function parseVia(value: string): Via | undefined {
   const semicolon = value.indexOf(';');
   const paramsAt = semicolon < 0 ? value.length : semicolon;
-  const sent = parseSentProtocol(value.slice(0, paramsAt));
-  const sentBy = sent === undefined ? undefined : parseHostPort(sent.sentBy);
   const params = parseParameters(value, paramsAt);
-  if (sent === undefined || sentBy === undefined || params === undefined) return undefined;
-  return new Via(sent.transport, sentBy, params);
+  if (params === undefined) return undefined;
+  const usual = parseUsualVia(value, params);
+  if (usual) return usual;
+  const sent = parseSentProtocol(value.slice(0, paramsAt));
+  const sentBy = sent && parseHostPort(sent.sentBy);
+  return sent && sentBy && new Via(sent.transport, sentBy, params);
 }
 
 /** How nearly every sender starts a Via; RFC 3261 §25.1 also allows white space around the slashes. */
-const COMPACT_PROTOCOL = 'SIP/2.0/';
+const USUAL_START = /^SIP\/2\.0\/([A-Z]+) ([-.0-9a-z]+)(?::(\d{1,5}))?;/;
+
+function parseUsualVia(value: string, params: Parameters): Via | undefined {
+  const found = USUAL_START.exec(value);
+  if (!found) return undefined;
+  const port = decimal(found[3] ?? '');
+  return (port ?? 0) > MAX_PORT ? undefined : new Via(found[1] ?? '', { host: found[2] ?? '', port }, params);
+}
 
 interface SentProtocol {
   transport: string;
@@ -59,23 +68,11 @@ interface SentProtocol {
 }
 
 function parseSentProtocol(head: string): SentProtocol | undefined {
-  const gap = head.indexOf(' ');
-  const transport = head.slice(COMPACT_PROTOCOL.length, gap);
-  if (gap > 0 && head.startsWith(COMPACT_PROTOCOL) && isToken(transport))
-    return { transport: upperCase(transport), sentBy: withoutSpaces(head.slice(gap + 1)) };
-  return parseSpacedProtocol(head);
-}
-
-function parseSpacedProtocol(head: string): SentProtocol | undefined {
   const [protocol = '', version = '', rest = '', more] = head.split('/').map((part) => part.trim());
   const gap = indexOfWhitespace(rest);
   const transport = rest.slice(0, gap);
   if (more !== undefined || ![protocol, version, transport].every(isToken)) return undefined;
   return { transport: transport.toUpperCase(), sentBy: withoutSpaces(rest.slice(gap + 1)) };
-}
-
-function upperCase(transport: string): string {
-  return transport === 'UDP' || transport === 'TCP' ? transport : transport.toUpperCase();
 }
 
 /** RFC 3261 §25.1 allows white space around the colon before the port. */

@@ -147,7 +147,7 @@ export class InDialogRequests {
     });
     if (request.method === 'BYE') noteHangUp(call.record, from, request, this.#runtime.wallMs());
     const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh.pod);
-    const vias = request.list(H.Via);
+    const vias = request.vias;
     const context = { ...forwarded, vias, connectedTo, peer, transport };
     const applied = applyRequest(call.record, from, request, context);
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
@@ -326,7 +326,7 @@ export class InDialogRequests {
 
   /** Makes an endpoint's response into the other one's, and applies it to the record. */
   #translate({ call, from, request, back }: Relay, response: SipMessage): { text: string; applied: Applied } {
-    const exchange = { response, request, vias: request.list(H.Via) };
+    const exchange = { response, request, vias: request.vias };
     const text = forwardResponse(call.record, otherLeg(from), exchange, back);
     const nowMs = this.#runtime.wallMs();
     return { text, applied: applyResponse(call.record, otherLeg(from), exchange, { text, nowMs }) };

@@ -220,7 +220,7 @@ export class InitialInvite implements Setup {
     const forwarded = forwardInvite(record, request, { ...hop, mayRepeat: hasCredentials });
     applyRequest(record, 0, request, {
       ...forwarded,
-      vias: request.list(H.Via),
+      vias: request.vias,
       peer: record.legs[0].peer,
     });
     return {
@@ -350,7 +350,7 @@ export class InitialInvite implements Setup {
   #translate(response: SipMessage): { text: string; applied: Applied } {
     const { record } = this.#call;
     const request = this.#invite;
-    const exchange = { response, request, vias: request.list(H.Via) };
+    const exchange = { response, request, vias: request.vias };
     const text = forwardResponse(record, 1, exchange, this.#callerHop);
     return { text, applied: applyResponse(record, 1, exchange, { text, nowMs: this.#runtime.wallMs() }) };
   }

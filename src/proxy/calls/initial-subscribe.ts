@@ -145,7 +145,7 @@ export class InitialSubscribe {
     const { request } = this.#server;
     const isAccepted = response.status < 300;
     if (isAccepted && record.state === 'early') confirmSubscription(record, response);
-    const exchange = { request, response, vias: request.list(H.Via) };
+    const exchange = { request, response, vias: request.vias };
     const text = forwardResponse(record, 1, exchange, this.#start.callerHop);
     // RFC 4488 §4: no NOTIFY follows.
     const isWithoutNotify = /^false\b/i.test(response.get(H.ReferSub) ?? '');

@@ -62,7 +62,7 @@ export class InviteClient {
 
   /** Replaces the user that gets the reports. */
   handOn(user: ClientUser): void {
-    if (this.#client) this.#parts.transactions.handOn(this.#client, user);
+    this.#parts.transactions.handOn(this.#invite.branch, user);
   }
 
   /**

@@ -67,8 +67,9 @@ export class OwnRequests {
 
   /** Sends a finished request to a leg's endpoint, and retransmits it only while the pod may act for the call. */
   open(record: DialogRecord, leg: LegIndex, request: OwnRequest, user: OwnRequestUser): void {
+    const { branch, method, text } = request;
     this.#parts.nextHops.ofLeg(record, leg, (flow) => {
-      this.#openAt(flow, record, { ...request, text: viaOver(request.text, flow.transport) }, user);
+      this.#openAt(flow, record, { method, text: viaOver(text, flow.transport), branch }, user);
     });
   }
 
@@ -83,6 +84,14 @@ export class OwnRequests {
     this.#withHop(record, leg, (hop, flow) => {
       this.#parts.send(flow, buildLegRequest(record, leg, { method: 'ACK', hop, cseq: ack.cseq }));
     });
+  }
+
+  /** Answers each further 2xx to the INVITE with this branch with the same ACK, instead of reporting it (RFC 3261 §13.2.2.4). */
+  acknowledgeRepeats(record: DialogRecord, leg: LegIndex, branch: string, ack: string): void {
+    const response = (): void => {
+      this.acknowledge(record, leg, ack);
+    };
+    this.#parts.transactions.handOn(branch, { response, failed: () => undefined, unusable: response });
   }
 
   /** Ends one leg. A challenge is answered if the leg's target has credentials. An endpoint that has to connect again gets another BYE then. */

@@ -6,6 +6,7 @@ import {
   legsAway,
   next,
   Pacing,
+  type PacedLeg,
   type PacingPolicy,
   refusesPeer,
   type NewOwner,
@@ -26,6 +27,7 @@ import type { Call } from './call.ts';
 import type { CallCloser } from './call-closer.ts';
 import type { CallTable } from './call-table.ts';
 import type { OwnRequests } from './own-requests.ts';
+import { PaceTimer } from './pace-timer.ts';
 import { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
 import type { Replicator } from './replicator.ts';
@@ -40,7 +42,7 @@ export interface RehomingParts {
   readonly media: Pick<MediaSessions, 'answerOffer' | 'restore' | 'translate'>;
   readonly mesh: Pick<MeshView, 'mayAct' | 'pod'>;
   readonly replicator: Pick<Replicator, 'replicate'>;
-  readonly requests: Pick<OwnRequests, 'acknowledge' | 'hangUp' | 'open'>;
+  readonly requests: Pick<OwnRequests, 'acknowledge' | 'acknowledgeRepeats' | 'hangUp' | 'open'>;
   readonly send: Send;
 }
 
@@ -59,9 +61,6 @@ interface Work {
 const RETRY_MS = 100;
 /** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
 const LATE_BYE_MS = 500;
-/** How long sending requests may block the event loop, in ms, and how many are sent between two looks at the clock. */
-const TURN_MS = 10;
-const LEGS_PER_STEP = 8;
 /** Methods that re-home a leg. */
 const REHOMES: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE']);
 
@@ -70,12 +69,11 @@ export class Rehoming {
   readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>;
   readonly #parts: RehomingParts;
   readonly #pacing: Pacing;
+  readonly #paceTimer: PaceTimer;
   readonly #work = new Map<Call, Work>();
   readonly #peers = new ReachedPeers();
   #policy: RehomePolicy;
   #pace: PacingPolicy;
-  #paceTimer: TimerEntry | undefined;
-  #paceAtMs = 0;
 
   constructor(
     runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>,
@@ -87,6 +85,9 @@ export class Rehoming {
     this.#policy = { method: rehoming.method, body: rehoming.body, t1Ms: sip.t1Ms, t2Ms: sip.t2Ms };
     this.#pace = rehoming;
     this.#pacing = new Pacing(rehoming, runtime.wallMs());
+    this.#paceTimer = new PaceTimer(runtime, this.#pacing, (paced) => {
+      this.#start(paced);
+    });
     parts.absent.over = (call, leg, isBack): void => {
       this.#notify(call, { type: 'awaited', leg, isBack });
     };
@@ -97,7 +98,12 @@ export class Rehoming {
     this.#policy = { ...this.#policy, method: rehoming.method, body: rehoming.body };
     this.#pace = rehoming;
     this.#pacing.adjust(rehoming, this.#runtime.wallMs());
-    this.#schedule();
+    this.#paceTimer.update();
+  }
+
+  /** Which requests are sent. */
+  get policy(): RehomePolicy {
+    return this.#policy;
   }
 
   /** The limits on requests to endpoints. */
@@ -210,20 +216,20 @@ export class Rehoming {
     this.#notify(call, { type: 'proved', leg });
   }
 
-  #hopsOf(record: DialogRecord): NewOwner['hops'] | undefined {
-    const [caller, callee] = record.legs.map(({ listener, transport }) =>
-      this.#parts.listeners.hop(listener, transport),
-    );
+  #hopsOf({ legs }: DialogRecord): NewOwner['hops'] | undefined {
+    const { listeners } = this.#parts;
+    const caller = listeners.hop(legs[0].listener, legs[0].transport);
+    const callee = listeners.hop(legs[1].listener, legs[1].transport);
     return caller && callee ? [caller, callee] : undefined;
   }
 
-  /** Gives an event to a call's job, or to an earlier `job` of it: one that is done still acknowledges repeats of a 2xx. */
+  /** Gives an event to a call's job, or to an earlier `job` of it: one that is done still acknowledges a late 2xx. */
   #notify(call: Call, event: RehomeEvent, job: RehomeJob | undefined = this.#work.get(call)?.job): void {
     if (!job) return;
     const { random, wallMs } = this.#runtime;
     for (const effect of next(job, event, wallMs(), () => random.next())) this.#perform(call, job, effect);
     this.#wakeLater(call, job);
-    this.#schedule();
+    this.#paceTimer.update();
   }
 
   #perform(call: Call, job: RehomeJob, effect: RehomeEffect): void {
@@ -298,6 +304,10 @@ export class Rehoming {
         const translate = bringsOffer(job.legs[leg], message) ? 'answerOffer' : 'translate';
         this.#parts.media[translate](call, leg, message, (translated) => {
           this.#judge(call, job, { type: 'response', leg, message: translated, othersReached, credentials });
+          // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
+          const { ack } = job.legs[leg];
+          if (method === 'INVITE' && ack?.cseq === cseq)
+            this.#parts.requests.acknowledgeRepeats(call.record, leg, effect.branch, ack.text);
         });
       },
       failed: (flow, cause) => {
@@ -355,43 +365,17 @@ export class Rehoming {
     else this.#setWake(call, work, RETRY_MS);
   }
 
-  /** Sets the timer for the next leg whose turn it is. */
-  #schedule(): void {
-    const { wallMs, wheel } = this.#runtime;
-    const nowMs = wallMs();
-    const atMs = this.#pacing.nextTakeMs(nowMs);
-    if (!Number.isFinite(atMs) || (this.#paceTimer && this.#paceAtMs <= atMs)) return;
-    if (this.#paceTimer) wheel.clear(this.#paceTimer);
-    this.#paceAtMs = atMs;
-    this.#paceTimer = wheel.set(Math.max(0, atMs - nowMs), () => {
-      this.#paceTimer = undefined;
-      this.#startDueLegs();
-      this.#schedule();
-    });
-  }
-
-  /** Legs that are left when a turn is over follow at once, after sockets and other timers. */
-  #startDueLegs(): void {
-    const endsAtMs = this.#runtime.monotonicMs() + TURN_MS;
-    while (this.#startPaced() && this.#runtime.monotonicMs() < endsAtMs);
-  }
-
-  /** Whether any leg had its turn. */
-  #startPaced(): boolean {
+  /** Lets a leg whose turn it is send its request, or queues it again if this pod may not act for the call now. */
+  #start(paced: PacedLeg): void {
     const { calls, mesh } = this.#parts;
-    const nowMs = this.#runtime.wallMs();
-    const legs = this.#pacing.take(nowMs, LEGS_PER_STEP);
-    for (const paced of legs) {
-      const call = calls.get(paced.id);
-      const isActive = call !== undefined && this.#work.has(call);
-      if (isActive && call.phase.name !== 'ending' && mesh.mayAct(call.record.shard)) {
-        this.#notify(call, { type: 'go', leg: paced.leg });
-      } else {
-        this.#pacing.release(paced.peer);
-        if (isActive) this.#pacing.queue({ ...paced, notBeforeMs: nowMs + RETRY_MS });
-      }
+    const call = calls.get(paced.id);
+    const isActive = call !== undefined && this.#work.has(call);
+    if (isActive && call.phase.name !== 'ending' && mesh.mayAct(call.record.shard)) {
+      this.#notify(call, { type: 'go', leg: paced.leg });
+    } else {
+      this.#pacing.release(paced.peer);
+      if (isActive) this.#pacing.queue({ ...paced, notBeforeMs: this.#runtime.wallMs() + RETRY_MS });
     }
-    return legs.length > 0;
   }
 
   #reachesOthers(flow: Flow): boolean {

@@ -134,7 +134,7 @@ export class StandaloneRequest {
   #answer(response: SipMessage): void {
     const { request } = this.#server;
     const edit = new MessageEdit(response);
-    edit.setAll(H.Via, request.list(H.Via));
+    edit.setAll(H.Via, request.vias);
     edit.set(H.From, request.from);
     edit.set(H.CSeq, request.get(H.CSeq) ?? '');
     edit.set(H.To, withTag(request.to, response.toTag));

@@ -93,7 +93,7 @@ export class RegisterTranslation implements Translation {
     }
     if (contact !== this.#contact) edit.setAll(H.Contact, [contact, ...request.list(H.Contact).slice(1)]);
     // RFC 5626 §5.1: `ob` says that this is the phone's first hop, which keeps its flow.
-    const isFirstHop = headerParam(contact, 'reg-id') !== undefined && request.list(H.Via).length === 1;
+    const isFirstHop = headerParam(contact, 'reg-id') !== undefined && request.vias.length === 1;
     const path = `<sip:${this.#id}c@${this.#hostOf(hop)};lr${isFirstHop ? ';ob' : ''}>`;
     edit.setAll(H.Path, [path, ...request.list(H.Path)]);
     // RFC 3327 §5.1: registrars refuse a Path without it.

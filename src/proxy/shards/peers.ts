@@ -146,7 +146,7 @@ function outlineOf(request: SipMessage): string {
     method,
     uri: requestUri,
     headers: [
-      [H.Via, request.list(H.Via)[0] ?? ''],
+      [H.Via, request.vias[0] ?? ''],
       [H.From, party(fromTag)],
       [H.To, party(toTag)],
       [H.CallId, callId],

@@ -1,4 +1,5 @@
 import { fnv1a } from '../../common/fnv.ts';
+import { hex32 } from '../../common/hex.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 
 /** Length of a request hash. */
@@ -11,5 +12,5 @@ export const HASH_DIGITS = 16;
 export function requestHash(request: SipMessage): string {
   const key = `${request.callId}\n${serverKey(request) ?? ''}`;
   const hash = fnv1a(key);
-  return [hash, fnv1a(key, hash)].map((part) => part.toString(16).padStart(HASH_DIGITS / 2, '0')).join('');
+  return hex32(hash) + hex32(fnv1a(key, hash));
 }

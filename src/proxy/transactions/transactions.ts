@@ -178,10 +178,12 @@ export class Transactions {
     this.#measure(running);
   }
 
-  /** Replaces the user that gets the reports. */
-  handOn(client: ClientHandle, user: ClientUser): void {
-    const running = this.#clients.get(client.key);
-    if (running?.handle === client && running.user) running.user = user;
+  /** Replaces the user of an INVITE that has its 2xx, so that whatever the former one refers to can be freed. */
+  handOn(branch: string, user: ClientUser): void {
+    const running = this.#clients.get(clientKeyOf(branch, 'INVITE'));
+    if (!running?.user) return;
+    running.user = user;
+    running.mayAct = undefined;
   }
 
   /** Closes the transaction of a request that will get no response. */
@@ -390,9 +392,7 @@ function newRunning(
 /** Whether this is a sent request that nobody has answered yet. */
 function isWithoutResponse(handle: Running['handle']): handle is ClientHandle {
   const { kind, state } = handle.tx;
-  return (
-    (kind === 'invite-client' && state === 'calling') || (kind === 'non-invite-client' && state === 'trying')
-  );
+  return kind === 'invite-client' ? state === 'calling' : kind === 'non-invite-client' && state === 'trying';
 }
 
 function withoutRequest({ tx, key, flow }: ServerHandle): ServerEntry {

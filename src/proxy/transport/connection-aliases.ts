@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { defaultPort } from '../../common/transport.ts';
-import { H, headerParam, parseMessage, SipMessage } from '../../sip/index.ts';
+import { headerParam, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MessageConnection } from './tcp-connection.ts';
 import { isForDomain } from './tls-identity.ts';
 
@@ -25,7 +25,7 @@ export class ConnectionAliases {
     if (alias === undefined || alias.port !== undefined) return;
     const message = parseMessage(text);
     if (!(message instanceof SipMessage)) return;
-    const [via = ''] = message.list(H.Via);
+    const [via = ''] = message.vias;
     if (message.isRequest && headerParam(via, 'alias') !== undefined)
       alias.port = message.via?.port ?? defaultPort('TLS');
     else this.#aliases.delete(connection);

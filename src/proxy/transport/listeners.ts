@@ -12,7 +12,7 @@ const BRANCH_DIGITS = 20;
 /** The addresses that endpoints see of each listener, in Via and Contact. */
 export class Listeners {
   readonly #random: Pick<RandomSource, 'hex'>;
-  readonly #hops = new Map<string, Partial<Record<Transport, LegHop>>>();
+  readonly #hops = new Map<string, ReadonlyMap<Transport, LegHop>>();
   readonly #endpoints = new Map<string, ListenerConfig['endpoints']>();
   /** Names of the listeners that advertise the external address of the node. */
   readonly #external = new Set<string>();
@@ -43,12 +43,9 @@ export class Listeners {
       const hostPort = formatHostPort(advertise.address, advertise.port);
       this.#own.add(hostPort.toLowerCase());
       this.#addresses.add(hostPort.toLowerCase()).add(formatHostPort(bind, port));
-      const hops: Partial<Record<Transport, LegHop>> = {};
+      const hops = new Map<Transport, LegHop>();
       for (const transport of transports)
-        hops[transport] = {
-          ...{ transport, sentBy: hostPort, contact: hostPort },
-          ...(!trusted && { isUntrusted: true }),
-        };
+        hops.set(transport, { transport, sentBy: hostPort, contact: hostPort, isUntrusted: !trusted });
       this.#hops.set(name, hops);
     }
   }
@@ -68,7 +65,7 @@ export class Listeners {
 
   /** Undefined if this pod has no such listener, or not on that transport. */
   hop(listener: string, transport: Transport): LegHop | undefined {
-    return this.#hops.get(listener)?.[transport];
+    return this.#hops.get(listener)?.get(transport);
   }
 
   /** The hop of one request: as `hop()`, with a branch that no other request has (RFC 3261 §8.1.1.7). */

@@ -18,6 +18,8 @@ export class UdpSocket {
   readonly #socket: Socket;
   readonly #events: UdpEvents;
   readonly #out = Buffer.allocUnsafe(MAX_DATAGRAM);
+  /** The last destination that was a literal address. Checking that takes a regular expression. */
+  #literal: string | undefined;
 
   constructor(family: 4 | 6, events: UdpEvents, resolve?: ResolveName) {
     const names = new AddressLookup(family === 6 ? '::' : '0.0.0.0', () => performance.now(), resolve);
@@ -28,8 +30,7 @@ export class UdpSocket {
       recvBufferSize: RECEIVE_BUFFER_BYTES,
       lookup: (host, options, callback) => {
         // Literal addresses need no look-up, not even a turn of the event loop.
-        const literal = isIP(host);
-        if (literal !== 0) callback(null, host, literal);
+        if (host === this.#literal || isIP(host) !== 0) callback(null, host, family);
         else names.one(host, options, callback);
       },
     });
@@ -58,8 +59,9 @@ export class UdpSocket {
 
   /** `failed` is called, later, when the kernel refuses the datagram. */
   send(text: string, to: { address: string; port: number }, failed: (() => void) | undefined): void {
+    if (to.address !== this.#literal && isIP(to.address) !== 0) this.#literal = to.address;
     // With a literal address and an empty queue the bytes are in the kernel when `send` returns, so one buffer serves all.
-    const keeps = this.#socket.getSendQueueCount() > 0 || isIP(to.address) === 0;
+    const keeps = this.#socket.getSendQueueCount() > 0 || to.address !== this.#literal;
     const buffer = keeps ? Buffer.from(text, 'latin1') : this.#out;
     const length = keeps ? buffer.length : this.#out.write(text, 0, 'latin1');
     if (!failed) {

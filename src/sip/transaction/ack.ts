@@ -6,7 +6,7 @@ export function buildAck(invite: SipMessage, response: SipMessage): string {
   const routes = invite.all(H.Route).map((value) => `Route: ${value}\r\n`);
   return (
     `ACK ${invite.requestUri} SIP/2.0\r\n` +
-    `Via: ${invite.list(H.Via)[0] ?? ''}\r\n` +
+    `Via: ${invite.vias[0] ?? ''}\r\n` +
     'Max-Forwards: 70\r\n' +
     routes.join('') +
     `From: ${invite.from}\r\n` +

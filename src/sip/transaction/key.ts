@@ -1,4 +1,3 @@
-import { H } from '../header-names.ts';
 import type { SipMessage } from '../message.ts';
 
 // Header values contain no line feed, so different parts never produce the same key.
@@ -24,7 +23,7 @@ export function clientKey(response: SipMessage): string | undefined {
 
 /** Key of the client transaction of a request sent with this branch. */
 export function clientKeyOf(branch: string, method: string): string {
-  return branch + SEPARATOR + method;
+  return [branch, method].join(SEPARATOR);
 }
 
 function keyOf(request: SipMessage, method: string): string | undefined {
@@ -39,7 +38,7 @@ function keyOf(request: SipMessage, method: string): string | undefined {
 function legacyKey(request: SipMessage, method: string): string {
   // An ACK has the To tag of the response; its INVITE had none.
   const toTag = method === 'INVITE' ? '' : request.toTag;
-  const via = request.list(H.Via)[0] ?? '';
+  const via = request.vias[0] ?? '';
   const number = String(request.cseq);
   return [request.requestUri, request.fromTag, toTag, request.callId, number, via, method].join(SEPARATOR);
 }

@@ -88,8 +88,9 @@ export function startTimer(timer: TimerName): Action<Machine> {
 
 /** Stops a running timer; one that is zero over this transport never ran. */
 export function stopTimer(timer: TimerName): Action<Machine> {
+  const effect = clearTimer(timer);
   return ({ options }, effects) => {
-    if (durationMs(timer, options) > 0) effects.push(clearTimer(timer));
+    if (!options.reliable || durationMs(timer, options) > 0) effects.push(effect);
   };
 }
 

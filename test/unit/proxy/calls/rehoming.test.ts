@@ -143,3 +143,15 @@ test('sockets and timers are served while many requests are sent', () => {
   expect(sent.at(-1)).toBe(40);
   expect(Math.max(...sent.map((count, index) => count - (sent[index - 1] ?? 0)))).toBe(8);
 });
+
+test('a 2xx that is repeated after the re-home gets the same ACK again', () => {
+  begin(EPOCH);
+  const sent = invites();
+  for (const invite of sent) pod.answer(invite, 200);
+  const acks = pod.sent.slice(-2);
+  pod.clock.advance(20_000);
+  pod.sent.length = 0;
+  for (const invite of sent) pod.answer(invite, 200);
+  expect(pod.sent).toEqual(acks);
+  expect(pod.sentTo(BOB, 'ACK')).toHaveLength(1);
+});

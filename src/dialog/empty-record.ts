@@ -1,0 +1,100 @@
+import type { DialogRecord, Home, Leg, OpenRequest, PeerAddress, RehomeResult } from './record.ts';
+
+/*
+ * The parts of a record before anything is filled in. Each member has the value that a snapshot leaves out. New and decoded records both
+ * start from these, so V8 gives them the same layout, and code that it has compiled for new calls also serves those that are taken over.
+ */
+
+export function emptyRecord(legs: DialogRecord['legs']): DialogRecord {
+  return {
+    id: '',
+    shard: '',
+    epoch: 0,
+    version: 0,
+    state: 'early',
+    createdMs: 0,
+    answeredMs: 0,
+    legs,
+    open: [],
+    ringMs: 0,
+    requestUri: '',
+    target: '',
+    formerPods: [],
+    formerShards: [],
+    route: '',
+    rewrites: [],
+    hangUp: undefined,
+    media: undefined,
+    refers: [],
+    subscription: undefined,
+  };
+}
+
+export function emptyLeg(): Leg {
+  return {
+    callId: '',
+    local: '',
+    localTag: '',
+    remote: '',
+    remoteTag: '',
+    remoteTarget: '',
+    routeSet: [],
+    listener: '',
+    transport: 'UDP',
+    peer: emptyPeer(),
+    contactUser: '',
+    localCSeq: 0,
+    localCSeqEpoch: 0,
+    remoteCSeq: 0,
+    endpointChoseCallId: false,
+    sdpSent: '',
+    sdpReceived: '',
+    allow: '',
+    supported: '',
+    userAgent: '',
+    assertedIdentity: '',
+    session: undefined,
+    home: emptyHome(),
+    rehomeResult: emptyRehomeResult(),
+    contactParams: '',
+    remotePartyId: '',
+    privacy: '',
+    isDirect: false,
+    firstPeer: undefined,
+    sdpOriginal: '',
+    connectedTo: '',
+    account: '',
+    secret: '',
+  };
+}
+
+export function emptyOpenRequest(): OpenRequest {
+  return {
+    method: 'INVITE',
+    from: 0,
+    cseqIn: 0,
+    cseqOut: 0,
+    branchOut: '',
+    vias: [],
+    recordRoutes: [],
+    peer: emptyPeer(),
+    offer: '',
+    lateOffer: false,
+    settled: false,
+    answer: '',
+    acked: false,
+    credentials: undefined,
+  };
+}
+
+export function emptyPeer(): PeerAddress {
+  return { address: '', port: 0 };
+}
+
+export function emptyHome(): Home {
+  return { pod: '', epoch: 0 };
+}
+
+export function emptyRehomeResult(): RehomeResult {
+  return { state: 'settled', status: 0, sinceMs: 0, attempts: 0 };
+}
