@@ -26,6 +26,8 @@ import { TargetHosts } from './dns/target-hosts.ts';
 import { TargetTls } from './transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TransportEvents } from './transport/tcp-listener.ts';
 import { Transports, type Binding } from './transport/transports.ts';
+import { SimulatedPod } from './warm-up/simulated-pod.ts';
+import { WarmUp } from './warm-up/warm-up.ts';
 
 const VOTER_FILE = 'voter';
 const STATE_FILE = 'state';
@@ -72,6 +74,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, addresses.complete]);
   if (!isOpen && addresses.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
+  startWarmUp(runtime, node, pod);
   await stop;
 
   log.info('shutting down');
@@ -96,6 +99,15 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
     code: 'POD_REMOVED',
     exitCode: EXIT_REMOVED,
   });
+}
+
+function startWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Pod): void {
+  let silent: Runtime | undefined;
+  const newSimulatedPod = (): SimulatedPod => {
+    silent ??= { ...newRuntime(newLogger('silent', {}), new ProxyMetrics()), writeLine: () => undefined };
+    return new SimulatedPod(silent, rehoming.policy);
+  };
+  new WarmUp(runtime, { mesh, newSimulatedPod, rehoming }).start();
 }
 
 function newTransports(

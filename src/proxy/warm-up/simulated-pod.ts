@@ -1,0 +1,140 @@
+import { parseProxyConfig, type ProxyConfig } from '../../api/proxy-config.ts';
+import { SIP_PORT } from '../../common/transport.ts';
+import { flat } from '../../common/flat.ts';
+import type { Owner, ReplicatedRecord } from '../../gossip/index.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { copyOf } from '../calls/replicator.ts';
+import { TargetHosts } from '../dns/target-hosts.ts';
+import { TokenKeys } from '../keys.ts';
+import { MeshEvents } from '../mesh-events.ts';
+import { Pod, type PodBase } from '../pod.ts';
+import type { Runtime } from '../runtime.ts';
+import { MeshView, type ViewedMesh } from '../shards/mesh-view.ts';
+import type { Send } from '../transport/flow.ts';
+import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
+
+/** Calls in each takeover. They block the event loop for a few milliseconds. */
+export const SIMULATED_CALLS = 20;
+/** Name of the cluster, and of its only pod, shard, listener and target. */
+const NAME = 'simulated';
+/** At this pace, no leg waits for its turn. */
+const LEGS_PER_SECOND = 10_000;
+
+/** A pod that takes over the same simulated calls again and again. It has no sockets and no peers, and shares no state with the real pod. */
+export class SimulatedPod {
+  readonly #pod: Pod;
+  readonly #events: MeshEvents;
+  /** Messages that the endpoints have not replied to yet. */
+  readonly #sent: { address: string; text: string }[] = [];
+  #calls = 0;
+  #owner: Owner = { epoch: 1, pod: NAME, boot: NAME };
+
+  /** `runtime` must not be that of the real pod, whose log and metrics would show the calls. */
+  constructor(runtime: Runtime, rehoming: Pick<ProxyConfig['rehoming'], 'body' | 'method'>) {
+    const config = simulatedConfig(rehoming);
+    const mesh = new MeshView(
+      NAME,
+      meshWithoutPeers(() => this.#owner),
+    );
+    const replies = new RepeatedTask(runtime.wheel, 0, () => {
+      this.#reply();
+      return false;
+    });
+    this.#pod = new Pod({
+      ...{ config, mesh, runtime },
+      relayClient: { ask: () => undefined, close: () => Promise.resolve() },
+      targetHosts: new TargetHosts(runtime),
+      tokens: new TokenKeys(config.mesh.keys),
+      transports: transportsWithoutSockets(({ address }, text) => {
+        this.#sent.push({ address, text });
+        replies.wake();
+      }),
+      touchReport: () => undefined,
+    });
+    this.#events = new MeshEvents(runtime);
+    this.#events.connect(this.#pod.receivers);
+  }
+
+  /** Begins the next takeover, unless the last one is still under way. The first steps also add a call each. */
+  step(): void {
+    if (this.#pod.calls.rehoming.waiting > 0 || this.#sent.length > 0) return;
+    this.#takeOver();
+    if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
+  }
+
+  #reply(): void {
+    for (let sent = this.#sent.shift(); sent; sent = this.#sent.shift()) {
+      const reply = replyTo(sent.text, sent.address);
+      if (reply !== undefined) this.#receive(reply, sent.address);
+    }
+  }
+
+  #receive(text: string, address: string): void {
+    const flow = { listener: NAME, transport: 'UDP', address, port: SIP_PORT } as const;
+    this.#pod.routing.dispatcher.receive(flat(text), flow);
+  }
+
+  /** Turns the calls into copies, as a standby has them, and takes them over in the next epoch. */
+  #takeOver(): void {
+    const records = [...this.#pod.calls.table.values()].map((call): ReplicatedRecord => {
+      const { id: key, epoch, version, bytes } = copyOf(call);
+      return { key, epoch, version, bytes, doubtful: false };
+    });
+    for (const { key } of records)
+      this.#events.dispatch({ kind: 'merged', shard: NAME, key, ended: true, record: undefined });
+    const previous = { ...this.#owner, pod: 'dead' };
+    const epoch = previous.epoch + 1;
+    this.#owner = { epoch, pod: NAME, boot: NAME };
+    this.#events.dispatch({
+      ...{ kind: 'takenOver', shard: NAME, epoch, reason: 'dead' },
+      ...{ previous, inSync: true, records, why: '' },
+    });
+  }
+}
+
+function simulatedConfig({ body, method }: Pick<ProxyConfig['rehoming'], 'body' | 'method'>): ProxyConfig {
+  const parsed = parseProxyConfig({
+    cluster: NAME,
+    pod: NAME,
+    dataDir: '/nonexistent',
+    roster: { members: [{ pod: NAME, mesh: `${ADDRESSES.pod}:7946` }] },
+    shards: [NAME],
+    mesh: { keys: [{ id: NAME, secret: 'this key signs only simulated calls' }] },
+    listeners: [{ name: NAME, bind: ADDRESSES.pod, transports: ['UDP'], sources: [ADDRESSES.caller] }],
+    routes: [{ from: NAME, to: NAME, via: NAME }],
+    targets: [{ name: NAME, addresses: [ADDRESSES.callee] }],
+    // Transactions end after 6.4 instead of 32 s.
+    sip: { t1: '100ms' },
+    rehoming: { body, method, legsPerSecond: LEGS_PER_SECOND, perPeer: { legsPerSecond: LEGS_PER_SECOND } },
+  });
+  if (!parsed.ok) throw new Error(`invalid config of the simulated pod: ${JSON.stringify(parsed.problems)}`);
+  return parsed.value;
+}
+
+function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
+  return {
+    ownerOf,
+    mayAct: () => true,
+    put: () => 1,
+    end: () => 1,
+    merge: () => false,
+    send: () => false,
+    hasJustWoken: () => false,
+    silentMembers: () => [],
+    handOver: () => 'there is no other pod',
+    report: () => {
+      throw new Error('the simulated pod has no mesh');
+    },
+  };
+}
+
+function transportsWithoutSockets(send: Send): PodBase['transports'] {
+  return {
+    send,
+    start: () => Promise.resolve(),
+    close: () => Promise.resolve(),
+    connectionTo: () => undefined,
+    hasConnection: () => false,
+    isConnected: () => false,
+  };
+}

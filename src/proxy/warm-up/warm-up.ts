@@ -1,0 +1,74 @@
+import type { MeshReport } from '../../gossip/index.ts';
+import type { Rehoming } from '../calls/rehoming.ts';
+import type { Runtime } from '../runtime.ts';
+import type { SimulatedPod } from './simulated-pod.ts';
+
+/** Dependencies of `WarmUp`. */
+export interface WarmUpParts {
+  readonly mesh: { report(): MeshReport };
+  readonly rehoming: Pick<Rehoming, 'waiting'>;
+  readonly newSimulatedPod: () => Pick<SimulatedPod, 'step'>;
+}
+
+/** A takeover of fewer records is quick without a warm-up. */
+const START_AT_RECORDS = 500;
+const STOP_BELOW_RECORDS = 100;
+/** After this many steps, V8 has compiled the code of a takeover. */
+export const WARM_UP_STEPS = 700;
+/** Pause between these steps, in ms. */
+const STEP_MS = 20;
+/** Interval of later steps, because V8 discards code that does not run, and of the checks whether a warm-up is needed, in ms. */
+const CHECK_MS = 5_000;
+/** The simulated pod is replaced after this many steps. Otherwise V8 would compile code that fits this one instance only. */
+const STEPS_PER_POD = 100;
+/** A timer that is later than this shows that the pod is short of CPU time, in ms. The warm-up then pauses. */
+const BUSY_MS = 40;
+const BUSY_PAUSE_MS = 1_000;
+
+/** Simulates takeovers, so that V8 has compiled their code before another pod dies (decision 0016). Real work goes first. */
+export class WarmUp {
+  readonly #runtime: Pick<Runtime, 'log' | 'monotonicMs' | 'wheel'>;
+  readonly #parts: WarmUpParts;
+  #pod: Pick<SimulatedPod, 'step'> | undefined;
+  #steps = 0;
+
+  constructor(runtime: Pick<Runtime, 'log' | 'monotonicMs' | 'wheel'>, parts: WarmUpParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Starts to check whether a warm-up is needed. An error in a step ends the warm-up for good. */
+  start(): void {
+    this.#runAfter(CHECK_MS);
+  }
+
+  #runAfter(delayMs: number): void {
+    const { monotonicMs, wheel } = this.#runtime;
+    const dueMs = monotonicMs() + delayMs;
+    wheel.set(delayMs, () => {
+      this.#runAfter(this.#run(monotonicMs() - dueMs));
+    });
+  }
+
+  /** Returns the time until the next run, in ms. */
+  #run(lateMs: number): number {
+    const { mesh, newSimulatedPod, rehoming } = this.#parts;
+    if (recordsOf(mesh.report()) < (this.#pod ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
+      this.#pod = undefined;
+      this.#steps = 0;
+      return CHECK_MS;
+    }
+    if (rehoming.waiting > 0) return CHECK_MS;
+    if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
+    if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
+    this.#pod?.step();
+    if (++this.#steps === WARM_UP_STEPS) this.#runtime.log.info('warm-up for takeovers finished');
+    return this.#steps < WARM_UP_STEPS ? STEP_MS : CHECK_MS;
+  }
+}
+
+/** How busy the cluster is: its live records, and those that have ended in the last ten minutes. 0 if there is no proxy to take over from. */
+function recordsOf({ members, shards }: MeshReport): number {
+  if (!members.some(({ role }) => role === 'proxy')) return 0;
+  return shards.reduce((sum, { ended, records }) => sum + ended + records, 0);
+}

@@ -1,0 +1,83 @@
+import { beforeEach, expect, jest, test } from '@jest/globals';
+import type { MeshReport } from '../../../../src/gossip/index.ts';
+import { WARM_UP_STEPS, WarmUp } from '../../../../src/proxy/warm-up/warm-up.ts';
+import { fakeRuntime, ManualClock, meshReport, shardReport } from '../fakes.ts';
+
+const MINUTE_MS = 60_000;
+/** One step every five seconds. */
+const STEPS_WHEN_WARM = 12;
+
+const step = jest.fn<() => void>();
+const rehoming = { waiting: 0 };
+let clock: ManualClock;
+let report: MeshReport;
+
+beforeEach(() => {
+  clock = new ManualClock();
+  rehoming.waiting = 0;
+  step.mockReset();
+  setRecords(1_000);
+  const parts = { mesh: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
+  new WarmUp(fakeRuntime(clock), parts).start();
+});
+
+function setRecords(records: number, ended = 0): void {
+  report = meshReport({ shards: [shardReport({ ended, records })] });
+}
+
+function stepsInAMinute(): number {
+  step.mockClear();
+  clock.advance(MINUTE_MS);
+  return step.mock.calls.length;
+}
+
+test('a pod of a busy cluster warms up once, and then only keeps the code in use', () => {
+  expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
+  expect(stepsInAMinute()).toBe(STEPS_WHEN_WARM);
+});
+
+test('the warm-up begins at 500 records, including those that have recently ended', () => {
+  setRecords(99, 400);
+  expect(stepsInAMinute()).toBe(0);
+  setRecords(100, 400);
+  expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
+});
+
+test('a pod without another proxy does not warm up', () => {
+  report.members = report.members.map((member) => ({ ...member, role: 'witness' }));
+  expect(stepsInAMinute()).toBe(0);
+});
+
+test('the warm-up waits while real legs are queued for re-homing', () => {
+  rehoming.waiting = 1;
+  expect(stepsInAMinute()).toBe(0);
+  rehoming.waiting = 0;
+  expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
+});
+
+test('the warm-up waits while timers are late', () => {
+  for (let turn = 0; turn < 10; turn++) {
+    clock.sleep(6_000);
+    clock.advance(0);
+  }
+  expect(step).not.toHaveBeenCalled();
+});
+
+test.each([
+  [499, false],
+  [99, true],
+])('after a time with %i records, a busy pod warms up again: %s', (records, isRepeated) => {
+  stepsInAMinute();
+  setRecords(records);
+  stepsInAMinute();
+  setRecords(1_000);
+  expect(stepsInAMinute() >= WARM_UP_STEPS).toBe(isRepeated);
+});
+
+test('an error ends the warm-up', () => {
+  step.mockImplementation(() => {
+    throw new Error('broken');
+  });
+  expect(stepsInAMinute).toThrow('broken');
+  expect(stepsInAMinute()).toBe(0);
+});
