@@ -105,19 +105,19 @@ export class Peers {
 
   /** Asks every other pod; false if there are too many questions, or this is too long. */
   #ask(length: number, messageOf: (offerId: number) => PodMessage, settle: Question['settle']): boolean {
-    const isAlone = this.#mesh.alivePods().length === 0;
-    if (!isAlone && (length > MAX_OUTLINE || !this.#mayOffer())) return false;
-    const offerId = ++this.#lastOffer;
-    const payload = encodePodMessage(messageOf(offerId));
-    const receivers = this.#mesh.alivePods().filter((pod) => this.#mesh.send(pod, payload));
-    if (receivers.length === 0) {
+    // This includes pods whose stream is not open yet, as after a restart: they may have what is asked for.
+    const waitsFor = new Set(this.#mesh.alivePods());
+    if (waitsFor.size === 0) {
       settle('declined');
       return true;
     }
+    if (length > MAX_OUTLINE || !this.#mayOffer()) return false;
+    const offerId = ++this.#lastOffer;
+    this.broadcast(messageOf(offerId));
     const timer = this.#wheel.set(OFFER_TIMEOUT_MS, () => {
       this.#settle(offerId, 'unanswered');
     });
-    this.#questions.set(offerId, { waitsFor: new Set(receivers), settle, timer });
+    this.#questions.set(offerId, { waitsFor, settle, timer });
     return true;
   }
 

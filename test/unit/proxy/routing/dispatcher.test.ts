@@ -289,6 +289,16 @@ describe('a request that no pod knows', () => {
     pod.clock.advance(RETRIED_MS);
     expect([held.size, finals(), pod.mesh.sent.length]).toEqual([0, [], 2]);
   });
+
+  test.each(['BYE', 'CANCEL'])('waits for a pod that is alive, but not connected yet: %s', (method) => {
+    pod.mesh.setAlive('b');
+    pod.mesh.isLinked = false;
+    pod.receive(requestText(method, OWN_URI, { toTag: '2' }));
+    pod.mesh.isLinked = true;
+    pod.clock.advance(510 + RETRIED_MS);
+    expect(finals()).toEqual([]);
+    expect(pod.mesh.sent.map(({ message }) => message.kind)).toEqual(['offer']);
+  });
 });
 
 test('a request waits behind an answer that no standby has acknowledged', () => {
