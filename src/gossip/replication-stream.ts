@@ -11,6 +11,9 @@ import { chooseStandbys, type StandbyCandidate } from './standby-choice.ts';
 
 /** How long changes wait to leave together. A prompt one waits only if others have left just before it. */
 export const BATCH_MS = 5;
+/** A batch costs more CPU time than the changes in it. So after a large one, the next waits this long per change, up to a maximum. */
+const PAUSE_PER_CHANGE_MS = 2;
+const MAX_PAUSE_MS = 15;
 /** Interval of the heartbeats to standbys. */
 export const HEARTBEAT_MS = 500;
 /** Interval at which copies in sync are compared by digest. */
@@ -32,8 +35,8 @@ export class ReplicationStreams {
   readonly #evidence: Evidence;
   readonly #repairs: Repairs;
   readonly #directory: Directory;
-  /** When pending changes were last sent. */
-  #sentAtMs = -Infinity;
+  /** The earliest time for the next batch. */
+  #nextBatchAtMs = -Infinity;
 
   constructor(parts: StreamsParts) {
     this.#core = parts.core;
@@ -53,13 +56,25 @@ export class ReplicationStreams {
       // Without a standby there is nothing to batch.
       if (tenure?.streams.size === 0) this.flush(state, tenure);
       if (tenure === undefined || tenure.flushed === tenure.log.sequence) dirty.delete(state);
-      else dueAtMs = Math.min(dueAtMs, (tenure.prompt ? this.#sentAtMs : tenure.dirtySinceMs) + BATCH_MS);
+      else dueAtMs = Math.min(dueAtMs, tenure.prompt ? -Infinity : tenure.dirtySinceMs + BATCH_MS);
     }
+    dueAtMs = Math.max(dueAtMs, this.#nextBatchAtMs);
     if (dueAtMs > this.#core.nowMs) return dueAtMs;
-    this.#sentAtMs = this.#core.nowMs;
-    for (const state of dirty) if (state.tenure) this.flush(state, state.tenure);
+    this.#sendBatch(dirty);
     dirty.clear();
     return Infinity;
+  }
+
+  #sendBatch(states: ReadonlySet<ShardState>): void {
+    let changes = 0;
+    for (const state of states) {
+      const { tenure } = state;
+      if (tenure === undefined) continue;
+      changes += tenure.log.sequence - tenure.flushed;
+      this.flush(state, tenure);
+    }
+    const pauseMs = Math.max(BATCH_MS, Math.min(changes * PAUSE_PER_CHANGE_MS, MAX_PAUSE_MS));
+    this.#nextBatchAtMs = this.#core.nowMs + pauseMs;
   }
 
   /** Sends all pending changes. */

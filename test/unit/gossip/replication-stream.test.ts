@@ -54,6 +54,21 @@ describe('Replication', () => {
     expect(acknowledged()).toEqual(['T', 'T', 'U']);
   });
 
+  it('pauses for 15 ms after a large batch, and for 5 ms again after a small one', () => {
+    const world = settled();
+    world.node('A').call((mesh, nowMs) => {
+      for (let version = 1; version <= 100; version++)
+        mesh.put({ shard: 'T', key: 'busy', version, prompt: true }, nowMs);
+    });
+    const untilAcknowledged = (count: number): number =>
+      world.runUntil(() => world.effects('A', 'acknowledged').length === count, 100);
+    untilAcknowledged(1);
+    world.put('A', 'second');
+    expect(Math.abs(untilAcknowledged(2) - 15)).toBeLessThanOrEqual(1);
+    world.put('A', 'third');
+    expect(Math.abs(untilAcknowledged(3) - 5)).toBeLessThanOrEqual(1);
+  });
+
   it('sends changes that are not prompt together', () => {
     const world = settled();
     world.put('A', 'call');
