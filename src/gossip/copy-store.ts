@@ -98,14 +98,14 @@ export class CopyStore {
   /** Merges ends; returns the ones that were not known, and the keys of the live records that they end. */
   endAll(ends: readonly EndedKey[], nowMs: number): { newEnds: EndedKey[]; keys: string[] } {
     const newEnds = ends.filter((end) => this.#addEnd(end, nowMs));
-    const keys = newEnds.length === 0 ? [] : this.keys().filter((key) => this.isEnded(key));
+    const keys = this.liveAmong(newEnds);
     for (const key of keys) this.#drop(key, hashText(key));
     return { newEnds, keys };
   }
 
   /** Keys of the live records that have ended according to `ends`. */
   liveAmong(ends: readonly EndedKey[]): string[] {
-    if (ends.length === 0) return [];
+    if (ends.length === 0 || this.size === 0) return [];
     const hashes = new Set(ends.map((end) => end.hash));
     return this.keys().filter((key) => hashes.has(hashText(key)));
   }

@@ -74,8 +74,10 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, addresses.complete]);
   if (!isOpen && addresses.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
-  startWarmUp(runtime, node, pod);
+  const warmUp = newWarmUp(runtime, node, pod);
+  warmUp.start();
   await stop;
+  warmUp.stop();
 
   log.info('shutting down');
   readiness.isDraining = true;
@@ -101,13 +103,13 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
   });
 }
 
-function startWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Pod): void {
+function newWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Pod): WarmUp {
   let silent: Runtime | undefined;
   const newSimulatedPod = (): SimulatedPod => {
     silent ??= { ...newRuntime(newLogger('silent', {}), new ProxyMetrics()), writeLine: () => undefined };
     return new SimulatedPod(silent, rehoming.policy);
   };
-  new WarmUp(runtime, { mesh, newSimulatedPod, rehoming }).start();
+  return new WarmUp(runtime, { mesh, newSimulatedPod, rehoming });
 }
 
 function newTransports(

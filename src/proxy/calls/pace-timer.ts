@@ -7,6 +7,8 @@ import type { Runtime } from '../runtime.ts';
  * responses would pile up until their requests are retransmitted.
  */
 const TURN_MS = 2;
+/** If other work has delayed a turn, it may take half as long as that work, up to this limit in ms. */
+const MAX_TURN_MS = 10;
 /** Number of legs that start between two looks at the clock. */
 const LEGS_PER_STEP = 8;
 
@@ -39,15 +41,16 @@ export class PaceTimer {
     this.#atMs = atMs;
     this.#timer = wheel.set(atMs - nowMs, () => {
       this.#atMs = Infinity;
-      this.#startDueLegs();
+      const lateMs = wallMs() - Math.max(atMs, nowMs);
+      this.#startDueLegs(Math.max(TURN_MS, Math.min(lateMs / 2, MAX_TURN_MS)));
       this.update();
     });
   }
 
   /** Legs that are left when the turn is over follow after sockets and other timers. */
-  #startDueLegs(): void {
+  #startDueLegs(turnMs: number): void {
     const { monotonicMs, wallMs } = this.#runtime;
-    const endsAtMs = monotonicMs() + TURN_MS;
+    const endsAtMs = monotonicMs() + turnMs;
     let legs: PacedLeg[];
     do {
       legs = this.#pacing.take(wallMs(), LEGS_PER_STEP);

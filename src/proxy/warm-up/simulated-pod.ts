@@ -13,7 +13,7 @@ import { MeshView, type ViewedMesh } from '../shards/mesh-view.ts';
 import type { Send } from '../transport/flow.ts';
 import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
 
-/** Calls in each takeover. They block the event loop for a few milliseconds. */
+/** Calls in each takeover. */
 export const SIMULATED_CALLS = 20;
 /** Name of the cluster, and of its only pod, shard, listener and target. */
 const NAME = 'simulated';
@@ -103,8 +103,8 @@ function simulatedConfig({ body, method }: Pick<ProxyConfig['rehoming'], 'body' 
     listeners: [{ name: NAME, bind: ADDRESSES.pod, transports: ['UDP'], sources: [ADDRESSES.caller] }],
     routes: [{ from: NAME, to: NAME, via: NAME }],
     targets: [{ name: NAME, addresses: [ADDRESSES.callee] }],
-    // Transactions end after 6.4 instead of 32 s.
-    sip: { t1: '100ms' },
+    // Transactions end after 1.6 instead of 32 s, and so take less memory.
+    sip: { t1: '25ms' },
     rehoming: { body, method, legsPerSecond: LEGS_PER_SECOND, perPeer: { legsPerSecond: LEGS_PER_SECOND } },
   });
   if (!parsed.ok) throw new Error(`invalid config of the simulated pod: ${JSON.stringify(parsed.problems)}`);

@@ -1,4 +1,5 @@
 import type { MeshReport } from '../../gossip/index.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Rehoming } from '../calls/rehoming.ts';
 import type { Runtime } from '../runtime.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
@@ -31,21 +32,26 @@ export class WarmUp {
   readonly #parts: WarmUpParts;
   #pod: Pick<SimulatedPod, 'step'> | undefined;
   #steps = 0;
+  #timer: TimerEntry | undefined;
 
   constructor(runtime: Pick<Runtime, 'log' | 'monotonicMs' | 'wheel'>, parts: WarmUpParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
 
-  /** Starts to check whether a warm-up is needed. An error in a step ends the warm-up for good. */
+  /** Starts to check whether a warm-up is needed. */
   start(): void {
     this.#runAfter(CHECK_MS);
+  }
+
+  stop(): void {
+    this.#runtime.wheel.clear(this.#timer);
   }
 
   #runAfter(delayMs: number): void {
     const { monotonicMs, wheel } = this.#runtime;
     const dueMs = monotonicMs() + delayMs;
-    wheel.set(delayMs, () => {
+    this.#timer = wheel.set(delayMs, () => {
       this.#runAfter(this.#run(monotonicMs() - dueMs));
     });
   }
@@ -53,12 +59,13 @@ export class WarmUp {
   /** Returns the time until the next run, in ms. */
   #run(lateMs: number): number {
     const { mesh, newSimulatedPod, rehoming } = this.#parts;
-    if (recordsOf(mesh.report()) < (this.#pod ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
+    const report = mesh.report();
+    if (recordsOf(report) < (this.#pod ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
       this.#pod = undefined;
       this.#steps = 0;
       return CHECK_MS;
     }
-    if (rehoming.waiting > 0) return CHECK_MS;
+    if (rehoming.waiting > 0 || isChangingOwners(report)) return CHECK_MS;
     if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
     if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
     this.#pod?.step();
@@ -67,7 +74,13 @@ export class WarmUp {
   }
 }
 
-/** How busy the cluster is: its live records, and those that have ended in the last ten minutes. 0 if there is no proxy to take over from. */
+/** Whether this pod takes over or hands over a shard, or may be about to. */
+function isChangingOwners({ members, shards }: MeshReport): boolean {
+  const isDead = (pod?: string): boolean => members.some((member) => member.pod === pod && !member.alive);
+  return shards.some(({ owner, phase }) => phase === 'gathering' || phase === 'paused' || isDead(owner?.pod));
+}
+
+/** How busy the cluster is: its live records, and those that have ended in the last ten minutes. 0 if this is its only proxy. */
 function recordsOf({ members, shards }: MeshReport): number {
   if (!members.some(({ role }) => role === 'proxy')) return 0;
   return shards.reduce((sum, { ended, records }) => sum + ended + records, 0);

@@ -90,7 +90,7 @@ export function startTimer(timer: TimerName): Action<Machine> {
 export function stopTimer(timer: TimerName): Action<Machine> {
   const effect = clearTimer(timer);
   return ({ options }, effects) => {
-    if (!options.reliable || durationMs(timer, options) > 0) effects.push(effect);
+    if (durationMs(timer, options) > 0) effects.push(effect);
   };
 }
 

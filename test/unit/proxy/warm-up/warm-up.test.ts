@@ -11,6 +11,7 @@ const step = jest.fn<() => void>();
 const rehoming = { waiting: 0 };
 let clock: ManualClock;
 let report: MeshReport;
+let warmUp: WarmUp;
 
 beforeEach(() => {
   clock = new ManualClock();
@@ -18,7 +19,8 @@ beforeEach(() => {
   step.mockReset();
   setRecords(1_000);
   const parts = { mesh: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
-  new WarmUp(fakeRuntime(clock), parts).start();
+  warmUp = new WarmUp(fakeRuntime(clock), parts);
+  warmUp.start();
 });
 
 function setRecords(records: number, ended = 0): void {
@@ -53,6 +55,23 @@ test('the warm-up waits while real legs are queued for re-homing', () => {
   expect(stepsInAMinute()).toBe(0);
   rehoming.waiting = 0;
   expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
+});
+
+test.each(['gathering', 'paused'] as const)('the warm-up waits while a shard is %s', (phase) => {
+  report.shards.push(shardReport({ phase }));
+  expect(stepsInAMinute()).toBe(0);
+});
+
+test('the warm-up waits while the owner of a shard is dead', () => {
+  report.members = report.members.map((member) => ({ ...member, pod: 'dead', alive: false }));
+  report.shards.push(shardReport({ owner: { pod: 'dead', epoch: 1, boot: '1' } }));
+  expect(stepsInAMinute()).toBe(0);
+});
+
+test('a warm-up that was stopped takes no more steps', () => {
+  clock.advance(6_000);
+  warmUp.stop();
+  expect(stepsInAMinute()).toBe(0);
 });
 
 test('the warm-up waits while timers are late', () => {
