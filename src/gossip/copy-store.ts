@@ -81,7 +81,8 @@ export class CopyStore {
     this.#set(held === undefined ? flat(item.key) : item.key, hash, {
       epoch: item.epoch,
       version: item.version,
-      bytes: item.bytes.slice(),
+      // Not `slice`, which returns a view if this is a Buffer.
+      bytes: new Uint8Array(item.bytes),
       doubtful: item.doubtful,
       putAtSeconds: NEVER,
     });

@@ -22,6 +22,12 @@ describe('CopyStore', () => {
     expect(store.version('a')).toEqual({ key: 'a', epoch: 3, version: 1 });
   });
 
+  it('does not keep the Buffer that a record arrived in, which holds many other records', () => {
+    const store = new CopyStore();
+    store.merge({ ...item('a', 1, 1), bytes: Buffer.alloc(16_384).subarray(100, 200) }, 0);
+    expect(store.bytes('a')?.buffer.byteLength).toBe(100);
+  });
+
   it('lets an end win over every live version, older or newer', () => {
     const store = new CopyStore();
     store.merge(item('a', 1, 1), 0);
