@@ -278,7 +278,10 @@ export class ReplicationStreams {
     this.#reportProgress(state, tenure);
   }
 
-  /** Chooses standbys, preferring those of the placement, then current ones, then pods that have copies. */
+  /**
+   * Chooses standbys, preferring those of the placement, then current ones, then pods that have copies. Among equals, the pod that would
+   * take over the fewest shards of this one comes first, so that all survivors share the work of a takeover.
+   */
   #desiredStandbys(state: ShardState, tenure: Tenure): string[] {
     const { placement = [] } = state;
     const before = tenure.standbys.filter((pod) => this.#evidence.alive(pod));
@@ -289,7 +292,12 @@ export class ReplicationStreams {
     const available = new Set([...before, ...connected]);
     const ring = ringOrder(state.shard, [...available]);
     const holders = ring.filter((pod) => this.#holds(pod, state.shard));
-    const order = new Set([...placement, ...before, ...holders, ...ring]);
+    const shares = this.#successorsBefore(state);
+    const byShare = (a: string, b: string): number => (shares.get(a) ?? 0) - (shares.get(b) ?? 0);
+    const order = new Set([
+      ...placement,
+      ...[before, holders, ring].flatMap((pods) => pods.toSorted(byShare)),
+    ]);
     const candidates = [...order]
       .filter((pod) => available.has(pod))
       .map((pod): StandbyCandidate => ({
@@ -299,6 +307,17 @@ export class ReplicationStreams {
       }));
     const own = this.#directory.locate(this.#core.pod);
     return chooseStandbys(own, candidates, this.#core.settings.replicationFactor).map(({ pod }) => pod);
+  }
+
+  /** How many of the shards that precede this one each pod would take over from this pod. */
+  #successorsBefore(state: ShardState): Map<string, number> {
+    const shares = new Map<string, number>();
+    for (const other of this.#core.shards.values()) {
+      if (other === state) break;
+      const pod = other.tenure?.standbys[0];
+      if (pod !== undefined) shares.set(pod, (shares.get(pod) ?? 0) + 1);
+    }
+    return shares;
   }
 
   #holds(pod: string, shard: string): boolean {

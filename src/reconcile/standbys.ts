@@ -15,7 +15,8 @@ export interface Placement {
 
 /**
  * Chooses the standbys of all shards. The destination of a move comes first, then pods on other nodes and in other zones than the owner and
- * the other standbys, then pods that already have a copy, then those with the fewest copies.
+ * the other standbys, then pods that already have a copy, then those with the fewest copies. The first standby succeeds the owner,
+ * so the shards of one owner get different first standbys: all survivors then share the work of a takeover.
  */
 export function placeStandbys(
   world: World,
@@ -25,13 +26,19 @@ export function placeStandbys(
 ): Placement[] {
   const holders = world.pods.filter((pod) => mayHold(pod, candidates));
   const held = new Map<PodView, number>();
+  const successorsOf = new Map<PodView, PodView[]>();
   return assignments.map((assignment) => {
     const { shard } = assignment;
     const owner = shard.owner ?? assignment.owner;
-    const standbys =
-      owner === undefined
-        ? []
-        : chooseFor({ world, candidates, holders, held }, shard, owner, receiverOf(shard));
+    if (owner === undefined) return { shard, owner, standbys: [] };
+    const successors = successorsOf.get(owner) ?? [];
+    const standbys = chooseFor(
+      { world, candidates, holders, held, successors },
+      shard,
+      owner,
+      receiverOf(shard),
+    );
+    successorsOf.set(owner, [...successors, ...standbys.slice(0, 1)]);
     for (const pod of standbys) held.set(pod, (held.get(pod) ?? 0) + 1);
     return { shard, owner, standbys };
   });
@@ -49,6 +56,8 @@ interface Choice {
   holders: readonly PodView[];
   /** Number of copies that each pod has got so far. */
   held: ReadonlyMap<PodView, number>;
+  /** The first standby of each of the owner's shards so far. */
+  successors: readonly PodView[];
 }
 
 /** A cordoned pod comes back, so it can have copies if no other pod can. */
@@ -76,7 +85,7 @@ function chooseFor(
 
 /** The disadvantages of a pod, most important first. */
 function costs(
-  { candidates, held }: Choice,
+  { candidates, held, successors }: Choice,
   pod: PodView,
   { standbys }: ShardView,
   copies: readonly PodView[],
@@ -88,7 +97,9 @@ function costs(
     owner !== undefined && isSame(pod.node, owner.node) ? 1 : 0,
     copies.filter((copy) => isSame(pod.node, copy.node)).length,
     copies.filter((copy) => isSame(pod.zone, copy.zone)).length === copies.length ? 1 : 0,
-    index < 0 ? standbys.length : index,
+    index < 0 ? 1 : 0,
+    copies.length === 1 ? successors.filter((successor) => successor === pod).length : 0,
+    index,
     held.get(pod) ?? 0,
   ];
 }

@@ -69,6 +69,13 @@ describe('Replication', () => {
     expect(Math.abs(untilAcknowledged(3) - 5)).toBeLessThanOrEqual(1);
   });
 
+  it.each([1, 2, 3])('spreads the shards of a pod evenly over its successors (seed %i)', (seed) => {
+    const shards = ['T', 'U', 'V', 'W', 'X', 'Y'];
+    const node = settled({ shards, preferred: new Map(shards.map((shard) => [shard, 'A'])) }, seed).node('A');
+    const successors = node.mesh?.report(node.clockMs).shards.map(({ standbys }) => standbys[0]);
+    expect(successors?.sort()).toEqual(['B', 'B', 'B', 'C', 'C', 'C']);
+  });
+
   it('sends changes that are not prompt together', () => {
     const world = settled();
     world.put('A', 'call');

@@ -7,6 +7,7 @@ describe('parseVia', () => {
       'SIP/2.0/udp Host.Example:5070;branch=z9hG4bK1;received=192.0.2.1;rport=5060;maddr=224.2.0.1',
       ['UDP', 'host.example', 5070, '192.0.2.1', 5060],
     ],
+    ['SIP/2.0/UDP h:50 ;x=y', ['UDP', 'h', 50, '', undefined]],
     ['SIP/2.0/TCP h', ['TCP', 'h', undefined, '', undefined]],
     ['SIP/2.0/UDP h;rport', ['UDP', 'h', undefined, '', 0]],
     ['SIP  /  2.0 /\tUDP   192.0.2.2 : 5061 ;  rport  =  7', ['UDP', '192.0.2.2', 5061, '', 7]],
