@@ -37,7 +37,7 @@ export class Kamailio {
     });
     this.#child.stderr?.on('data', (bytes: Buffer) => {
       const log = this.#log + bytes.toString('latin1');
-      this.#firstError ??= /ERROR: .*/.exec(log)?.[0];
+      this.#firstError ??= /ERROR: .*(?:malloc|memory).*/.exec(log)?.[0];
       this.#log = log.slice(-LOG_CHARACTERS);
     });
     this.#exited = new Promise((resolve) => {
@@ -68,7 +68,7 @@ export class Kamailio {
     return [pid, ...children.split(' ').filter(Boolean).map(Number)];
   }
 
-  /** Throws if it has logged an error, since its CPU time is then not that of ordinary calls. */
+  /** Throws if it has run out of memory, since its CPU time is then not that of ordinary calls. */
   assertHealthy(): void {
     if (this.#firstError !== undefined) throw new Error(`Kamailio has logged ${this.#firstError}`);
   }

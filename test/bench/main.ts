@@ -98,7 +98,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     run: (short) =>
       benchPeer(
         short
-          ? { perSecond: 500, seconds: 3, warmUpSeconds: 25, held: 1000 }
+          ? { perSecond: 500, seconds: 3, warmUpSeconds: 20, held: 3000 }
           : { perSecond: 500, seconds: 15, warmUpSeconds: 60, held: 1000 },
       ),
   },

@@ -16,7 +16,7 @@ export interface PeerOptions {
   /** Duration of one measurement. */
   seconds: number;
   warmUpSeconds: number;
-  /** Number of calls that are re-homed; 0 leaves that ratio out. */
+  /** Number of calls that are re-homed. */
   held: number;
 }
 
@@ -60,8 +60,7 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     const rounds = await measure(contestants, load, options);
     kamailio.assertHealthy();
     await load.stop();
-    const perDialogMs = options.held > 0 ? await rehome(pods, network, options.held) : undefined;
-    return figures(rounds, perDialogMs);
+    return figures(rounds, await rehome(pods, network, options.held));
   } finally {
     for (const each of running.reverse()) await each.stop();
   }
@@ -76,6 +75,8 @@ function withOneCopy(config: Record<string, unknown>): void {
 interface CallCost {
   all: number;
   carrier: number;
+  /** Share of the calls that succeeded. The costs are per such call, so overload makes them look higher. */
+  completed: number;
 }
 
 /** Processes under load. */
@@ -105,6 +106,7 @@ class Contestant {
     return {
       all: sum(perProcessMs) / result.successful,
       carrier: (perProcessMs[carrier] ?? 0) / result.successful,
+      completed: result.successful / (perSecond * seconds),
     };
   }
 }
@@ -133,7 +135,9 @@ async function measure(
 ): Promise<Round[]> {
   const contestants = [kamailio, alone, copied];
   await Promise.all(contestants.map((contestant) => contestant.rest()));
-  for (const contestant of contestants) await contestant.warmUp(load, options);
+  // Kamailio has nothing to compile.
+  await kamailio.warmUp(load, { ...options, warmUpSeconds: options.seconds });
+  for (const contestant of [alone, copied]) await contestant.warmUp(load, options);
   const rounds: Round[] = [];
   for (let round = 0; round < ROUNDS; round += 1) {
     rounds.push({
@@ -158,29 +162,33 @@ async function rehome(pods: readonly StaticPod[], network: number, calls: number
   }
 }
 
-function figures(rounds: readonly Round[], perDialogMs: number | undefined): Figure[] {
+function figures(rounds: readonly Round[], perDialogMs: number): Figure[] {
   const costOf = (name: keyof Contestants, part: keyof CallCost): number =>
     median(rounds.map((round) => round[name][part]));
   const alone = costOf('alone', 'all');
-  const found: Figure[] = [
+  return [
     {
       ...ratio('CPU per call over that of Kamailio', alone, costOf('kamailio', 'all')),
       bar: { atMost: 0.3 },
       shortRunBar: 0.6,
     },
     {
+      name: 'calls that Kamailio completed',
+      value: 100 * costOf('kamailio', 'completed'),
+      unit: '%',
+      note: 'below 100, it was overloaded, and the ratio above favours Rehome',
+    },
+    {
       ...ratio('CPU per call with one standby over that without', costOf('copied', 'all'), alone),
       bar: { atMost: 1.25 },
       shortRunBar: 2.5,
     },
+    {
+      ...ratio('CPU per re-homed dialog over that per call', perDialogMs, costOf('copied', 'carrier')),
+      bar: { atMost: 0.5 },
+      shortRunBar: 1,
+    },
   ];
-  if (perDialogMs === undefined) return found;
-  const rehomed = ratio(
-    'CPU per re-homed dialog over that per call',
-    perDialogMs,
-    costOf('copied', 'carrier'),
-  );
-  return [...found, { ...rehomed, bar: { atMost: 0.5 }, shortRunBar: 1 }];
 }
 
 function ratio(name: string, one: number, other: number): Figure {

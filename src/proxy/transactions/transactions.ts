@@ -183,7 +183,7 @@ export class Transactions {
     const running = this.#clients.get(clientKeyOf(branch, 'INVITE'));
     if (!running?.user) return;
     running.user = user;
-    running.mayAct = undefined;
+    if (running.handle.tx.state === 'accepted') running.mayAct = undefined;
   }
 
   /** Closes the transaction of a request that will get no response. */

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { emptyLeg, emptyOpenRequest, emptyRecord } from '../../../src/dialog/empty-record.ts';
 import { decodeRecord, encodeRecord } from '../../../src/dialog/snapshot.ts';
 import fc from '../../fast-check.ts';
 import {
@@ -16,7 +17,21 @@ import {
 
 const KEPT_BYTES = new URL('../../wire/dialog-snapshots/', import.meta.url);
 
+/** A copy of a value in which all texts, numbers and flags have the value that a snapshot leaves out. */
+function blank(value: unknown, name = ''): unknown {
+  if (['method', 'state', 'transport'].includes(name)) return value;
+  if (Array.isArray(value)) return value.map((item) => blank(item));
+  if (typeof value === 'object' && value !== null)
+    return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, blank(member, key)]));
+  return ['', 0, false].find((absent) => typeof absent === typeof value);
+}
+
 describe('decodeRecord', () => {
+  test('starts from a record whose members have the values that a snapshot leaves out', () => {
+    const record = { ...emptyRecord([emptyLeg(), emptyLeg()]), open: [emptyOpenRequest()] };
+    expect(record).toEqual(blank(record));
+  });
+
   test.each([
     ['a confirmed call', sampleRecord()],
     ['a call with an open INVITE', sampleWithOpenInvite()],
