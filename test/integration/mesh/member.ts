@@ -35,6 +35,10 @@ setInterval(() => {
     acting.set(shard, mayAct);
   }
 }, 5);
+// The interval prints changes only, so it cannot show what holds at the moment of waking up.
+process.on('SIGCONT', () => {
+  print({ kind: 'awake', mayAct: config.shards.some((shard) => node.mayAct(shard)) });
+});
 await node.start();
 
 function print(line: object): void {

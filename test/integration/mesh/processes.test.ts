@@ -18,6 +18,7 @@ interface Line {
   kind: string;
   pod?: string;
   alive?: boolean;
+  mayAct?: boolean;
   why?: string;
   keys?: string[];
   atMs: number;
@@ -99,13 +100,14 @@ describe('A mesh of three processes', () => {
       const next = await until('another owner', () => others.find(({ isActing }) => isActing), LIMIT_MS);
       expect(next.since(stoppedMs, 'takenOver')[0]?.why).toMatch(SILENCE);
       const awakeMs = owner.signal('SIGCONT');
+      const awake = await until('the former owner to wake up', () => owner.since(0, 'awake')[0], LIMIT_MS);
+      expect(awake.mayAct).toBe(false);
       await until(
         'the former owner to learn of its successor',
-        () => owner.since(awakeMs, 'lost').length > 0,
+        () => owner.since(awakeMs, 'lost').length > 0 && !owner.isActing,
         LIMIT_MS,
       );
       expect(owner.since(awakeMs, 'acting')).toEqual([]);
-      expect(owner.isActing).toBe(false);
       await until(
         'the former owner to be alive again',
         () => next.since(awakeMs, 'member').some(({ alive }) => alive),
