@@ -109,10 +109,10 @@ export class PhoneClientTransaction {
     });
   }
 
+  /** A response that is merely late is no stray, so the transaction stays. That of an INVITE does not, since a 2xx would begin a dialog. */
   #giveUp(): void {
-    this.#stopRepeating();
-    this.#state = 'completed';
-    this.#use.finished();
+    this.#complete();
+    if (this.#invite) this.#use.finished();
     this.#use.timeout();
   }
 }

@@ -118,6 +118,20 @@ describe.each(['UDP', 'TCP'] as const)('two phones over %s', (transport) => {
     expect(caller.ledger.errors[0]).toMatch(/^no response to INFO at 127\.0\.0\.1:/);
   }, 10_000);
 
+  test('do not take a response that comes after the 408 for a stray', async () => {
+    const { caller } = await talking();
+    let late = '';
+    callers.loss = (message, way) => {
+      if (way === 'received') late = message.text;
+      return way === 'received';
+    };
+    expect((await caller.request('INFO')).status).toBe(408);
+    callers.loss = undefined;
+    callers.receive(late, callees.local);
+    expect(caller.ledger.entries.at(-1)).toMatchObject({ way: 'received', status: 200 });
+    expect(callers.strays).toEqual([]);
+  });
+
   test.each([false, true])('support reliable provisional responses (with a late offer: %s)', async (late) => {
     callees.rule = (request) =>
       request.method === 'INVITE'
