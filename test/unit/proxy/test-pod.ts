@@ -99,6 +99,11 @@ export class TestPod {
     return this.sent.map(({ text }) => text.slice(0, text.indexOf('\r\n')));
   }
 
+  /** Status of each final response that the pod has sent. */
+  get finals(): string[] {
+    return this.lines.filter((line) => /^SIP\/2\.0 [2-6]/.test(line)).map((line) => line.slice(8, 11));
+  }
+
   /** Messages to an address that start like this, without retransmissions. */
   sentTo(address: string, start = ''): SipMessage[] {
     const texts = this.sent.filter(({ flow, text }) => flow.address === address && text.startsWith(start));

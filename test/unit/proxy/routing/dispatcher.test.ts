@@ -18,11 +18,6 @@ function byeOf(token: string, branch = 'bye'): string {
   return requestText('BYE', `${OWN_URI};rh=${token}a`, { toTag: '2', branch });
 }
 
-/** Status of each final response that the pod has sent. */
-function finals(): string[] {
-  return pod.lines.filter((line) => /^SIP\/2\.0 [2-6]/.test(line)).map((line) => line.slice(8, 11));
-}
-
 describe('OPTIONS to the pod', () => {
   test('gets 503 once the callers of a cordoned pod have noticed, unless there is no other pod', () => {
     const { placement } = pod.pod.routing;
@@ -37,7 +32,7 @@ describe('OPTIONS to the pod', () => {
     ask('later');
     placement.isCordoned = false;
     ask('uncordoned');
-    expect(finals()).toEqual(['200', '200', '503', '200']);
+    expect(pod.finals).toEqual(['200', '200', '503', '200']);
     expect(pod.sent[2]?.text).toContain('Retry-After: 5');
   });
 });
@@ -66,7 +61,7 @@ describe('an INVITE', () => {
     expect(pod.lines).toEqual(['SIP/2.0 100 Trying', 'INVITE sip:c@10.0.0.9:5060 SIP/2.0']);
     expect(pod.pod.calls.table.size).toBe(1);
     pod.receive(requestText('CANCEL', OWN_URI, { branch: 'INVITE' }));
-    expect(finals()).toEqual(['200', '487']);
+    expect(pod.finals).toEqual(['200', '487']);
     expect(pod.pod.calls.table.size).toBe(0);
   });
 
@@ -87,7 +82,7 @@ describe('an INVITE', () => {
     pod.mesh.isLinked = false;
     pod.receive(requestText('INVITE', OWN_URI, { branch: 'other' }));
     pod.clock.advance(2_200);
-    expect(finals()).toEqual(['503']);
+    expect(pod.finals).toEqual(['503']);
   });
 });
 
@@ -103,7 +98,7 @@ describe('a request that the pod rejects', () => {
     pod.receive(requestText(method, OWN_URI), fromTrunk);
     pod.receive(requestText(method, OWN_URI), fromTrunk);
     pod.clock.advance(1_000);
-    expect(finals()).toEqual([status, status]);
+    expect(pod.finals).toEqual([status, status]);
     expect(new Set(pod.sent.map(({ text }) => text)).size).toBe(1);
     expect(transactions.count).toBe(0);
   });
@@ -139,7 +134,7 @@ describe('a request that the pod rejects', () => {
     pod.clock.advance(1_500);
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
-    expect(new Set(finals())).toEqual(new Set(['503']));
+    expect(new Set(pod.finals)).toEqual(new Set(['503']));
     expect(pod.pod.calls.table.size).toBe(0);
   });
 });
@@ -154,7 +149,7 @@ describe('a pod with as many transactions as it may have', () => {
 
   test('rejects new calls without another transaction, and counts them', async () => {
     pod.receive(requestText('INVITE', OWN_URI));
-    expect(finals()).toEqual(['503']);
+    expect(pod.finals).toEqual(['503']);
     expect(pod.sent[0]?.text).toContain('Retry-After: 5');
     expect(pod.pod.transport.transactions.count).toBe(100);
     expect(await pod.metric('rehome_drops_total{reason="transaction_limit"}')).toBe(1);
@@ -181,10 +176,10 @@ describe('a held request', () => {
     pod.mesh.owners.clear();
     pod.receive(byeOf(pod.newToken()));
     dispatcher.retryHeld(SHARD);
-    expect([held.size, finals()]).toEqual([1, []]);
+    expect([held.size, pod.finals]).toEqual([1, []]);
     pod.mesh.own();
     dispatcher.retryHeld(SHARD);
-    expect([held.size, finals()]).toEqual([0, ['481']]);
+    expect([held.size, pod.finals]).toEqual([0, ['481']]);
   });
 
   test('that causes an error does not stop the others', async () => {
@@ -196,7 +191,7 @@ describe('a held request', () => {
       throw new Error('injected');
     });
     dispatcher.retryHeld(SHARD);
-    expect(finals()).toEqual(['481']);
+    expect(pod.finals).toEqual(['481']);
     expect(await pod.metric('rehome_drops_total{reason="internal_error"}')).toBe(1);
   });
 
@@ -207,7 +202,7 @@ describe('a held request', () => {
     pod.clock.advance(1000);
     expect([pod.pod.routing.held.size, find.mock.calls]).toEqual([1, []]);
     pod.events.dispatch(takenOver([]));
-    expect([pod.pod.routing.held.size, finals()]).toEqual([0, ['481']]);
+    expect([pod.pod.routing.held.size, pod.finals]).toEqual([0, ['481']]);
   });
 
   test('is located again every 100 ms, even after an error', async () => {
@@ -221,7 +216,7 @@ describe('a held request', () => {
     expect(pod.pod.routing.held.size).toBe(1);
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
-    expect([pod.pod.routing.held.size, finals()]).toEqual([0, ['481']]);
+    expect([pod.pod.routing.held.size, pod.finals]).toEqual([0, ['481']]);
   });
 });
 
@@ -239,65 +234,6 @@ describe('a request for another pod', () => {
     pod.mesh.lose(SHARD, 'c');
     pod.pod.routing.dispatcher.retryForwarded('b');
     expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'c']);
-  });
-});
-
-describe('a request that no pod knows', () => {
-  test('gets 481 when all other pods have declined it', () => {
-    pod.mesh.setAlive('b');
-    pod.receive(requestText('INFO', OWN_URI, { toTag: '2' }));
-    const [offered] = pod.mesh.sent;
-    if (offered?.message.kind !== 'offer') throw new Error('nothing was offered');
-    expect(finals()).toEqual([]);
-    pod.pod.transport.peers.declined('b', offered.message.offerId);
-    expect(finals()).toEqual(['481']);
-  });
-
-  test('is dropped if there are more than 500 in a second', async () => {
-    pod.mesh.setAlive('b');
-    const ask = (count: number): void => {
-      for (let index = 0; index < count; index++) pod.receive(requestText('INFO', OWN_URI, { toTag: '2' }));
-    };
-    ask(600);
-    expect(pod.mesh.sent).toHaveLength(500);
-    expect(await pod.metric('rehome_drops_total{reason="offer_limit"}')).toBe(100);
-    pod.clock.advance(1_100);
-    expect(finals()).toEqual([]);
-    ask(1);
-    expect(pod.mesh.sent).toHaveLength(501);
-  });
-
-  test('is dropped if its Call-ID is too long to ask other pods for it, and gets 481 if there are none', () => {
-    const text = requestText('INFO', OWN_URI, { toTag: '2' }).replace(
-      'Call-ID: x',
-      `Call-ID: ${'x'.repeat(3000)}`,
-    );
-    pod.receive(text);
-    expect(finals()).toEqual(['481']);
-    pod.mesh.setAlive('b');
-    pod.receive(text);
-    pod.clock.advance(1_000);
-    expect([pod.mesh.sent, finals()]).toEqual([[], ['481']]);
-  });
-
-  test('is held and offered again if another pod says nothing for 500 ms', () => {
-    const { held } = pod.pod.routing;
-    pod.mesh.setAlive('b');
-    pod.receive(requestText('INFO', OWN_URI, { toTag: '2' }));
-    pod.clock.advance(510);
-    expect([held.size, finals(), pod.mesh.sent.length]).toEqual([1, [], 1]);
-    pod.clock.advance(RETRIED_MS);
-    expect([held.size, finals(), pod.mesh.sent.length]).toEqual([0, [], 2]);
-  });
-
-  test.each(['BYE', 'CANCEL'])('waits for a pod that is alive, but not connected yet: %s', (method) => {
-    pod.mesh.setAlive('b');
-    pod.mesh.isLinked = false;
-    pod.receive(requestText(method, OWN_URI, { toTag: '2' }));
-    pod.mesh.isLinked = true;
-    pod.clock.advance(510 + RETRIED_MS);
-    expect(finals()).toEqual([]);
-    expect(pod.mesh.sent.map(({ message }) => message.kind)).toEqual(['offer']);
   });
 });
 
@@ -352,7 +288,7 @@ describe('a listener without sources', () => {
     const invite = (token: string): string => requestText('INVITE', `${OWN_URI};rh=${token}b`);
     pod.receive(invite(pod.addCall().record.id), stranger);
     pod.receive(invite(pod.newToken()), stranger);
-    expect(finals()).toEqual(['403', '403']);
+    expect(pod.finals).toEqual(['403', '403']);
   });
 
   test('answers OPTIONS, and relays requests of existing calls, from everywhere', () => {
