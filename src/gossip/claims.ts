@@ -58,8 +58,9 @@ export class Claims {
     const candidacy = this.#parts.candidates.of(state);
     if (candidacy === undefined) return;
     const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs);
-    if (atMs <= this.#core.nowMs) this.#startPreVote(state, candidacy);
-    else this.#core.wakeAt(atMs);
+    if (atMs > this.#core.nowMs) this.#core.wakeAt(atMs);
+    else if (this.#parts.voter.hasRecentGrant(state, this.#core)) this.#yield(state);
+    else this.#startPreVote(state, candidacy);
   }
 
   /** Sends the requests that are due, several claims in each. */
@@ -151,7 +152,7 @@ export class Claims {
       roster.resets * EPOCHS_PER_RESET,
     );
     if (granted === undefined || granted.epoch < highest) return highest + 1;
-    const isOwn = granted.pod === this.#core.pod && granted.boot === this.#core.boot;
+    const isOwn = memory.isOwnGrant(state.shard, granted.epoch);
     return isOwn && granted.epoch > highest ? granted.epoch : granted.epoch + 1;
   }
 

@@ -171,7 +171,9 @@ export class Ownership {
   /** A voter has granted a higher epoch and no longer renews the lease, so this owner claims an even higher one. */
   reclaimAbove(state: ShardState, granted: number): void {
     const { tenure, highestGrantSeen } = state;
-    state.highestGrantSeen = Math.max(highestGrantSeen, granted);
+    // Voters also report the epoch that this owner is claiming. If another process got it, their votes say so.
+    if (!this.#parts.memory.isOwnGrant(state.shard, granted))
+      state.highestGrantSeen = Math.max(highestGrantSeen, granted);
     if (tenure === undefined || granted <= tenure.epoch) return;
     // The receiver of a handover is at work, so it gets the same time again, once.
     if (tenure.phase === 'paused' && highestGrantSeen <= tenure.epoch) tenure.pausedAtMs = this.#core.nowMs;

@@ -132,7 +132,7 @@ export interface ShardState {
   copy: StandbyCopy;
   /** Whether changes are waiting to be acknowledged. */
   ackDue: boolean;
-  /** When this voter last granted the shard to another pod. */
+  /** When this voter last granted the shard, or repeated that grant. */
   grantedAtMs: number;
   /** Highest epoch that a voter has reported as granted to another process. */
   highestGrantSeen: number;

@@ -18,6 +18,7 @@ export class VoterMemory {
   /** Token of the latest `save` effect. */
   #token = 0;
   #savedToken = 0;
+  #savedAtMs = -Infinity;
   /** Callbacks that wait for the next save. */
   #waiting: (() => void)[] = [];
   /** Callbacks that wait for a save in progress. */
@@ -32,9 +33,20 @@ export class VoterMemory {
     for (const { shard, epoch } of stored?.floor ?? []) this.#floor.set(shard, epoch);
   }
 
+  /** Since when everything is on disk; Infinity while something is not. */
+  get savedAtMs(): number {
+    return this.#dirty || this.#savedToken < this.#token ? Infinity : this.#savedAtMs;
+  }
+
   /** The highest grant for a shard. */
   granted(shard: string): Owner | undefined {
     return this.#grants.get(shard);
+  }
+
+  /** Whether this voter's highest grant for a shard is that epoch, to its own process. */
+  isOwnGrant(shard: string, epoch: number): boolean {
+    const granted = this.#grants.get(shard);
+    return granted?.epoch === epoch && granted.pod === this.#core.pod && granted.boot === this.#core.boot;
   }
 
   /** The epoch up to which nothing may be granted for a shard. */
@@ -61,6 +73,7 @@ export class VoterMemory {
 
   /** Records a grant that the caller has found valid. */
   grant(state: ShardState, owner: Owner): void {
+    state.grantedAtMs = this.#core.nowMs;
     const held = this.#grants.get(state.shard);
     if (held?.epoch === owner.epoch) return;
     this.#grants.set(state.shard, owner);
@@ -99,6 +112,7 @@ export class VoterMemory {
   /** The file with that token, or a later one, is on disk. */
   saved(token: number): void {
     this.#savedToken = Math.max(this.#savedToken, Math.min(token, this.#token));
+    this.#savedAtMs = this.#core.nowMs;
     const done = this.#writing.filter((entry) => entry.token <= this.#savedToken);
     this.#writing = this.#writing.filter((entry) => entry.token > this.#savedToken);
     for (const { callbacks } of done) for (const callback of callbacks) callback();

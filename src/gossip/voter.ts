@@ -14,6 +14,8 @@ import type { VoterMemory } from './voter-memory.ts';
 const YIELD_MS = 1000;
 /** How long a grant blocks pre-votes of other pods: the election may just have been won. */
 const ELECTION_MS = 200;
+/** That time begins when the grant is on disk, but at most this long after its claimant last asked for it: a disk may hang for good. */
+const DISK_WAIT_MS = 2000;
 
 /** Dependencies of the voter. */
 export interface VoterParts {
@@ -78,6 +80,16 @@ export class Voter {
     return this.#isReasonValid(state, claim, claimant) ? 'yes' : 'reason';
   }
 
+  /** Whether this voter has granted the shard to another pod, which may have won or may still wait for a disk. */
+  hasRecentGrant(state: ShardState, claimant: Claimant): boolean {
+    const granted = this.#parts.memory.granted(state.shard);
+    if (granted === undefined || isSameProcess(granted, claimant)) return false;
+    if (granted.epoch <= (state.owner?.epoch ?? 0)) return false;
+    const { grantedAtMs } = state;
+    const savedAtMs = Math.min(this.#parts.memory.savedAtMs, grantedAtMs + DISK_WAIT_MS);
+    return this.#core.nowMs - Math.max(grantedAtMs, savedAtMs) < ELECTION_MS;
+  }
+
   /** Whether an epoch belongs to the time since the last reset of the roster. */
   #isInForce(epoch: number): boolean {
     return epoch <= MAX_EPOCH && resetsOf(epoch) === this.#parts.roster.resets;
@@ -98,10 +110,7 @@ export class Voter {
     const claimant = { pod: peer.pod, boot: request.boot };
     let answer: VoteAnswer = request.roster === roster.number ? this.judge(state, claim, claimant) : 'roster';
     if (answer === 'yes' && claim.preVote && this.#hasRival(state, claim, claimant)) answer = 'yield';
-    if (answer === 'yes' && !claim.preVote) {
-      memory.grant(state, { epoch: claim.epoch, ...claimant });
-      state.grantedAtMs = this.#core.nowMs;
-    }
+    if (answer === 'yes' && !claim.preVote) memory.grant(state, { epoch: claim.epoch, ...claimant });
     const { shard, epoch, preVote, attempt } = claim;
     return { shard, epoch, preVote, attempt, answer, granted: memory.granted(shard), owner: state.owner };
   }
@@ -120,10 +129,10 @@ export class Voter {
     }
   }
 
-  /** Whether another pod should win the shard instead. Only successors of a dead owner compete. */
+  /** Whether another pod should win the shard instead. Only successors of a dead owner have ranks. */
   #hasRival(state: ShardState, claim: Claim, claimant: Claimant): boolean {
-    if (!isSuccession(claim.reason)) return false;
-    return this.#isBetterCandidate(state, claim, claimant) || this.#hasRecentGrant(state, claimant);
+    if (this.hasRecentGrant(state, claimant)) return true;
+    return isSuccession(claim.reason) && this.#isBetterCandidate(state, claim, claimant);
   }
 
   /** Whether this pod is itself about to claim the shard, with a better rank. */
@@ -134,13 +143,6 @@ export class Voter {
     const dueForMs = this.#core.nowMs - own.dueAtMs;
     if (dueForMs < 0 || dueForMs > YIELD_MS) return false;
     return own.rank < claim.rank || (own.rank === claim.rank && this.#core.pod < claimant.pod);
-  }
-
-  /** Whether this voter has just granted the shard to another pod, which may have won. */
-  #hasRecentGrant(state: ShardState, claimant: Claimant): boolean {
-    const granted = this.#parts.memory.granted(state.shard);
-    if (granted === undefined || isSameProcess(granted, claimant)) return false;
-    return this.#core.nowMs - state.grantedAtMs < ELECTION_MS && granted.epoch > (state.owner?.epoch ?? 0);
   }
 }
 
