@@ -100,7 +100,7 @@ export class TestPod {
   }
 
   /** Status of each final response that the pod has sent. */
-  get finals(): string[] {
+  get finalStatuses(): string[] {
     return this.lines.filter((line) => /^SIP\/2\.0 [2-6]/.test(line)).map((line) => line.slice(8, 11));
   }
 

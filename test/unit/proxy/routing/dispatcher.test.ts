@@ -32,7 +32,7 @@ describe('OPTIONS to the pod', () => {
     ask('later');
     placement.isCordoned = false;
     ask('uncordoned');
-    expect(pod.finals).toEqual(['200', '200', '503', '200']);
+    expect(pod.finalStatuses).toEqual(['200', '200', '503', '200']);
     expect(pod.sent[2]?.text).toContain('Retry-After: 5');
   });
 });
@@ -61,7 +61,7 @@ describe('an INVITE', () => {
     expect(pod.lines).toEqual(['SIP/2.0 100 Trying', 'INVITE sip:c@10.0.0.9:5060 SIP/2.0']);
     expect(pod.pod.calls.table.size).toBe(1);
     pod.receive(requestText('CANCEL', OWN_URI, { branch: 'INVITE' }));
-    expect(pod.finals).toEqual(['200', '487']);
+    expect(pod.finalStatuses).toEqual(['200', '487']);
     expect(pod.pod.calls.table.size).toBe(0);
   });
 
@@ -82,7 +82,7 @@ describe('an INVITE', () => {
     pod.mesh.isLinked = false;
     pod.receive(requestText('INVITE', OWN_URI, { branch: 'other' }));
     pod.clock.advance(2_200);
-    expect(pod.finals).toEqual(['503']);
+    expect(pod.finalStatuses).toEqual(['503']);
   });
 });
 
@@ -98,7 +98,7 @@ describe('a request that the pod rejects', () => {
     pod.receive(requestText(method, OWN_URI), fromTrunk);
     pod.receive(requestText(method, OWN_URI), fromTrunk);
     pod.clock.advance(1_000);
-    expect(pod.finals).toEqual([status, status]);
+    expect(pod.finalStatuses).toEqual([status, status]);
     expect(new Set(pod.sent.map(({ text }) => text)).size).toBe(1);
     expect(transactions.count).toBe(0);
   });
@@ -134,7 +134,7 @@ describe('a request that the pod rejects', () => {
     pod.clock.advance(1_500);
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
-    expect(new Set(pod.finals)).toEqual(new Set(['503']));
+    expect(new Set(pod.finalStatuses)).toEqual(new Set(['503']));
     expect(pod.pod.calls.table.size).toBe(0);
   });
 });
@@ -149,7 +149,7 @@ describe('a pod with as many transactions as it may have', () => {
 
   test('rejects new calls without another transaction, and counts them', async () => {
     pod.receive(requestText('INVITE', OWN_URI));
-    expect(pod.finals).toEqual(['503']);
+    expect(pod.finalStatuses).toEqual(['503']);
     expect(pod.sent[0]?.text).toContain('Retry-After: 5');
     expect(pod.pod.transport.transactions.count).toBe(100);
     expect(await pod.metric('rehome_drops_total{reason="transaction_limit"}')).toBe(1);
@@ -176,10 +176,10 @@ describe('a held request', () => {
     pod.mesh.owners.clear();
     pod.receive(byeOf(pod.newToken()));
     dispatcher.retryHeld(SHARD);
-    expect([held.size, pod.finals]).toEqual([1, []]);
+    expect([held.size, pod.finalStatuses]).toEqual([1, []]);
     pod.mesh.own();
     dispatcher.retryHeld(SHARD);
-    expect([held.size, pod.finals]).toEqual([0, ['481']]);
+    expect([held.size, pod.finalStatuses]).toEqual([0, ['481']]);
   });
 
   test('that causes an error does not stop the others', async () => {
@@ -191,7 +191,7 @@ describe('a held request', () => {
       throw new Error('injected');
     });
     dispatcher.retryHeld(SHARD);
-    expect(pod.finals).toEqual(['481']);
+    expect(pod.finalStatuses).toEqual(['481']);
     expect(await pod.metric('rehome_drops_total{reason="internal_error"}')).toBe(1);
   });
 
@@ -202,7 +202,7 @@ describe('a held request', () => {
     pod.clock.advance(1000);
     expect([pod.pod.routing.held.size, find.mock.calls]).toEqual([1, []]);
     pod.events.dispatch(takenOver([]));
-    expect([pod.pod.routing.held.size, pod.finals]).toEqual([0, ['481']]);
+    expect([pod.pod.routing.held.size, pod.finalStatuses]).toEqual([0, ['481']]);
   });
 
   test('is located again every 100 ms, even after an error', async () => {
@@ -216,7 +216,7 @@ describe('a held request', () => {
     expect(pod.pod.routing.held.size).toBe(1);
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
-    expect([pod.pod.routing.held.size, pod.finals]).toEqual([0, ['481']]);
+    expect([pod.pod.routing.held.size, pod.finalStatuses]).toEqual([0, ['481']]);
   });
 });
 
@@ -288,7 +288,7 @@ describe('a listener without sources', () => {
     const invite = (token: string): string => requestText('INVITE', `${OWN_URI};rh=${token}b`);
     pod.receive(invite(pod.addCall().record.id), stranger);
     pod.receive(invite(pod.newToken()), stranger);
-    expect(pod.finals).toEqual(['403', '403']);
+    expect(pod.finalStatuses).toEqual(['403', '403']);
   });
 
   test('answers OPTIONS, and relays requests of existing calls, from everywhere', () => {

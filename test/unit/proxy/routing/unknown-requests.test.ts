@@ -18,9 +18,9 @@ describe('a request that no pod knows', () => {
     pod.receive(requestText('INFO', OWN_URI, { toTag: '2' }));
     const [offered] = pod.mesh.sent;
     if (offered?.message.kind !== 'offer') throw new Error('nothing was offered');
-    expect(pod.finals).toEqual([]);
+    expect(pod.finalStatuses).toEqual([]);
     pod.pod.transport.peers.declined('b', offered.message.offerId);
-    expect(pod.finals).toEqual(['481']);
+    expect(pod.finalStatuses).toEqual(['481']);
   });
 
   test('is dropped if there are more than 500 in a second', async () => {
@@ -32,7 +32,7 @@ describe('a request that no pod knows', () => {
     expect(pod.mesh.sent).toHaveLength(500);
     expect(await pod.metric('rehome_drops_total{reason="offer_limit"}')).toBe(100);
     pod.clock.advance(1_100);
-    expect(pod.finals).toEqual([]);
+    expect(pod.finalStatuses).toEqual([]);
     ask(1);
     expect(pod.mesh.sent).toHaveLength(501);
   });
@@ -43,11 +43,11 @@ describe('a request that no pod knows', () => {
       `Call-ID: ${'x'.repeat(3000)}`,
     );
     pod.receive(text);
-    expect(pod.finals).toEqual(['481']);
+    expect(pod.finalStatuses).toEqual(['481']);
     pod.mesh.setAlive('b');
     pod.receive(text);
     pod.clock.advance(1_000);
-    expect([pod.mesh.sent, pod.finals]).toEqual([[], ['481']]);
+    expect([pod.mesh.sent, pod.finalStatuses]).toEqual([[], ['481']]);
   });
 
   test('is held and offered again if another pod says nothing for 500 ms', () => {
@@ -55,9 +55,9 @@ describe('a request that no pod knows', () => {
     pod.mesh.setAlive('b');
     pod.receive(requestText('INFO', OWN_URI, { toTag: '2' }));
     pod.clock.advance(510);
-    expect([held.size, pod.finals, pod.mesh.sent.length]).toEqual([1, [], 1]);
+    expect([held.size, pod.finalStatuses, pod.mesh.sent.length]).toEqual([1, [], 1]);
     pod.clock.advance(RETRIED_MS);
-    expect([held.size, pod.finals, pod.mesh.sent.length]).toEqual([0, [], 2]);
+    expect([held.size, pod.finalStatuses, pod.mesh.sent.length]).toEqual([0, [], 2]);
   });
 
   test.each(['BYE', 'CANCEL'])('waits for a pod that is alive, but not connected yet: %s', (method) => {
@@ -66,7 +66,7 @@ describe('a request that no pod knows', () => {
     pod.receive(requestText(method, OWN_URI, { toTag: '2' }));
     pod.mesh.isLinked = true;
     pod.clock.advance(510 + RETRIED_MS);
-    expect(pod.finals).toEqual([]);
+    expect(pod.finalStatuses).toEqual([]);
     expect(pod.mesh.sent.map(({ message }) => message.kind)).toEqual(['offer']);
   });
 });
