@@ -125,7 +125,7 @@ function figures({ signal, legsPerSecond }: FailoverTimeOptions, failover: Failo
       value: since(moved.lastAtMs),
       unit: 's',
       ...(killed ? { bar: { atMost: legsPerSecond === undefined ? 1.5 : 3 } } : {}),
-      note: `${String(moved.moved)} legs moved`,
+      note: `${String(moved.moved)} legs moved, ${String(moved.repeats ?? 0)} re-INVITEs repeated`,
     },
     { name: `${what}, ${calls}: calls lost`, value: held - ended, unit: '', bar: { atMost: 0 } },
     {

@@ -21,6 +21,8 @@ export interface HolderReport {
   calls: number;
   /** Legs that got a re-INVITE since the given time. */
   moved: number;
+  /** Re-INVITEs beyond the first of each leg; only calls that do not talk count them. */
+  repeats?: number;
   /** Legs whose far Contact is not in `living`. */
   wrong: number;
   /** Wall-clock times in ms of the first re-INVITE and of the last 2xx to one; 0 without any. */

@@ -67,6 +67,7 @@ export class SilentCalls implements Holder {
     return {
       calls: this.#caller.ends.size,
       moved: times.length,
+      repeats: this.#caller.reinvites + this.#callee.reinvites - times.length,
       // The Contacts are not worth their parsing before the last end has moved: until then this is asked again and again.
       wrong: times.length < ends.length ? ends.length - times.length : ends.filter(isWrong).length,
       firstAtMs: times.reduce((first, atMs) => Math.min(first, atMs), times[0] ?? 0),
@@ -79,6 +80,8 @@ export class SilentCalls implements Holder {
 class Line {
   /** By Call-ID. */
   readonly ends: Map<string, End> = new Map<string, End>();
+  /** Number of re-INVITEs, with their retransmissions. */
+  reinvites = 0;
   readonly #socket: PhoneSocket;
   readonly #contact: string;
   /** Takes the final response to the open request of a call, by Call-ID. */
@@ -172,6 +175,7 @@ class Line {
     if (!isInvite) return;
     const contact = request.get(H.Contact) ?? '';
     const movedAtMs = request.toTag === '' ? 0 : wallClockMs();
+    if (movedAtMs > 0) this.reinvites++;
     this.ends.set(request.callId, { contact, far: request.from, movedAtMs });
   }
 

@@ -3,12 +3,12 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../runtime.ts';
 
 /**
- * How long one turn of the event loop may send requests, in ms. A turn reads at most 32 datagrams from a socket. If it sent many more,
- * responses would pile up until their requests are retransmitted.
+ * Number of legs that start in one turn of the event loop, at most. A turn reads 32 datagrams from each socket, and legs use two sockets as a
+ * rule. If it sent more requests, responses would pile up until their requests are retransmitted.
  */
-const TURN_MS = 2;
-/** If other work has delayed a turn, it may take half as long as that work, up to this limit in ms. */
-const MAX_TURN_MS = 10;
+const LEGS_PER_TURN = 64;
+/** How long a turn may take for that, in ms. */
+const TURN_MS = 10;
 /** Number of legs that start between two looks at the clock. */
 const LEGS_PER_STEP = 8;
 
@@ -41,20 +41,19 @@ export class PaceTimer {
     this.#atMs = atMs;
     this.#timer = wheel.set(atMs - nowMs, () => {
       this.#atMs = Infinity;
-      const lateMs = wallMs() - Math.max(atMs, nowMs);
-      this.#startDueLegs(Math.max(TURN_MS, Math.min(lateMs / 2, MAX_TURN_MS)));
+      this.#startDueLegs();
       this.update();
     });
   }
 
   /** Legs that are left when the turn is over follow after sockets and other timers. */
-  #startDueLegs(turnMs: number): void {
+  #startDueLegs(): void {
     const { monotonicMs, wallMs } = this.#runtime;
-    const endsAtMs = monotonicMs() + turnMs;
-    let legs: PacedLeg[];
-    do {
-      legs = this.#pacing.take(wallMs(), LEGS_PER_STEP);
+    const endsAtMs = monotonicMs() + TURN_MS;
+    for (let started = 0; started < LEGS_PER_TURN && monotonicMs() < endsAtMs; started += LEGS_PER_STEP) {
+      const legs = this.#pacing.take(wallMs(), LEGS_PER_STEP);
+      if (legs.length === 0) return;
       for (const leg of legs) this.#start(leg);
-    } while (legs.length > 0 && monotonicMs() < endsAtMs);
+    }
   }
 }

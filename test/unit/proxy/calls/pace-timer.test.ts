@@ -1,17 +1,15 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { PaceTimer } from '../../../../src/proxy/calls/pace-timer.ts';
 import { Pacing } from '../../../../src/rehome/index.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 const LEGS = 200;
-const SEND_MS = 0.1;
-const DATAGRAMS_PER_TURN = 32;
+/** What Node reads from two sockets in a turn of the event loop. */
+const DATAGRAMS_PER_TURN = 64;
 
-let clock: ManualClock;
-let started: number;
-
-beforeEach(() => {
-  clock = new ManualClock();
+/** Queues legs that take this long each, and returns how many start in the first turn, which is `lateMs` late, and in all turns. */
+function start(sendMs: number, lateMs: number): { first: number; all: number } {
+  const clock = new ManualClock();
   const pacing = new Pacing(
     { legsPerSecond: 10_000, perPeer: { legsPerSecond: 10_000, maxInFlight: LEGS } },
     0,
@@ -19,22 +17,22 @@ beforeEach(() => {
   const peer = { address: '192.0.2.1', port: 5060 };
   for (let id = 0; id < LEGS; id++)
     pacing.queue({ id: String(id), leg: 0, peer, notBeforeMs: 0, dueAtMs: 0 });
-  started = 0;
+  let started = 0;
   new PaceTimer(fakeRuntime(clock), pacing, () => {
     started++;
-    clock.sleep(SEND_MS);
+    clock.sleep(sendMs);
   }).update();
-});
-
-test('re-homing gets a longer turn when other work keeps the event loop busy', () => {
-  clock.sleep(50);
+  clock.sleep(lateMs);
   clock.advance(0);
-  expect(started * SEND_MS).toBeCloseTo(10, 0);
+  const first = started;
+  clock.advance(1000);
+  return { first, all: started };
+}
+
+test('a turn starts no more legs than the next one can read responses for, however late it is', () => {
+  expect(start(0.01, 100)).toEqual({ first: DATAGRAMS_PER_TURN, all: LEGS });
 });
 
-test('a turn of the event loop starts no more legs than the next one can read responses for', () => {
-  while (started === 0) clock.advance(1);
-  expect(started).toBeLessThanOrEqual(DATAGRAMS_PER_TURN);
-  clock.advance(100);
-  expect(started).toBe(LEGS);
+test('a turn on a slow machine ends after 10 ms', () => {
+  expect(start(0.625, 100)).toEqual({ first: 16, all: LEGS });
 });
