@@ -28,36 +28,37 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
   const headers: HeaderLine[] = [
     [H.Via, viaOf(hop)],
     [H.MaxForwards, MAX_FORWARDS],
-    ...routes.map((route): HeaderLine => [H.Route, route]),
+  ];
+  for (const route of routes) headers.push([H.Route, route]);
+  headers.push(
     [H.From, withTag(leg.local, leg.localTag)],
     [H.To, withTag(leg.remote, leg.remoteTag)],
     [H.CallId, leg.callId],
     [H.CSeq, `${String(request.cseq)} ${method}`],
-  ];
-  if (TARGET_REFRESH.has(method)) headers.push(...targetHeaders(record, index, hop));
+  );
+  if (TARGET_REFRESH.has(method)) addTargetHeaders(headers, record, index, hop);
   if (request.extraHeaders !== undefined) headers.push(...request.extraHeaders);
   const body = { type: 'application/sdp', text: sdp ?? '' };
-  const text = buildRequest({ method, uri: requestUri, headers, ...(body.text !== '' && { body }) });
+  const text = buildRequest({ method, uri: requestUri, headers, body });
   return index === 1 ? rewriteOwnRequest(text, record.rewrites) : text;
 }
 
-/** Additional header fields of a target refresh: Contact, and the capabilities and identity of the far endpoint. */
-function targetHeaders(record: DialogRecord, index: LegIndex, hop: Hop): HeaderLine[] {
+/** Adds the header fields of a target refresh: Contact, and the capabilities and identity of the far endpoint. */
+function addTargetHeaders(headers: HeaderLine[], record: DialogRecord, index: LegIndex, hop: Hop): void {
   const far = record.legs[otherLeg(index)];
-  const headers: HeaderLine[] = [[H.Contact, contactOf(record, index, hop, far.contactParams)]];
+  headers.push([H.Contact, contactOf(record, index, hop, far.contactParams)]);
   if (far.allow !== '') headers.push([H.Allow, far.allow]);
   const supported = supportedBy(far, record.legs[index]);
   if (supported !== '') headers.push([H.Supported, supported]);
   const sessionExpires = sessionExpiresOf(record.legs[index]);
   if (sessionExpires !== undefined) headers.push([H.SessionExpires, sessionExpires]);
-  for (const [id, value] of [
-    [H.PAssertedIdentity, far.assertedIdentity],
-    [H.RemotePartyId, far.remotePartyId],
-  ] as const)
-    if (value !== '' && !(hop.isUntrusted === true && isWithheld(value, far.privacy)))
-      headers.push([id, value]);
+  if (isShown(far.assertedIdentity, far, hop)) headers.push([H.PAssertedIdentity, far.assertedIdentity]);
+  if (isShown(far.remotePartyId, far, hop)) headers.push([H.RemotePartyId, far.remotePartyId]);
   if (far.privacy !== '') headers.push([H.Privacy, far.privacy]);
-  return headers;
+}
+
+function isShown(identity: string, { privacy }: Leg, { isUntrusted }: Hop): boolean {
+  return identity !== '' && !(isUntrusted === true && isWithheld(identity, privacy));
 }
 
 /** The option tags of the far endpoint. The pod itself keeps the session timer of the leg (RFC 4028 §7.1). */

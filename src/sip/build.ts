@@ -1,4 +1,4 @@
-import { H, headerName, type HeaderId, type HeaderLine } from './header-names.ts';
+import { H, headerPrefix, type HeaderId, type HeaderLine } from './header-names.ts';
 import type { SipMessage } from './message.ts';
 import { withTag } from './name-addr.ts';
 import { reasonPhrase } from './reason-phrase.ts';
@@ -60,21 +60,21 @@ export function buildResponse(request: SipMessage, status: number, parts: Respon
 
 function writeHeaders(headers: readonly HeaderLine[]): string {
   let lines = '';
-  for (const [header, value] of headers) {
-    const name = typeof header === 'number' ? headerName(header) : onOneLine(header);
-    lines += `${name}: ${onOneLine(value)}\r\n`;
+  for (const line of headers) {
+    const header = line[0];
+    lines += `${typeof header === 'number' ? headerPrefix(header) : `${onOneLine(header)}: `}${onOneLine(line[1])}\r\n`;
   }
   return lines;
 }
 
 function copyLines(request: SipMessage, id: HeaderId): string {
   let lines = '';
-  for (const value of request.all(id)) lines += `${headerName(id)}: ${value}\r\n`;
+  for (const value of request.all(id)) lines += `${headerPrefix(id)}${value}\r\n`;
   return lines;
 }
 
 function copyLine(id: HeaderId, value: string): string {
-  return value === '' ? '' : `${headerName(id)}: ${value}\r\n`;
+  return value === '' ? '' : `${headerPrefix(id)}${value}\r\n`;
 }
 
 function endOf(body: Body | undefined): string {

@@ -120,6 +120,8 @@ const NAMES: readonly string[] = (Object.keys(H) as (keyof typeof H)[]).map(
   (key) => IRREGULAR[key] ?? key.replace(/(?<=.)[A-Z]/g, '-$&'),
 );
 
+const PREFIXES: readonly string[] = NAMES.map((name) => `${name}: `);
+
 /** All names as a trie over ASCII, in both cases: `NEXT[node * 128 + code]` is the next node, 0 for none. */
 const NEXT: Uint16Array = new Uint16Array(640 * 128);
 
@@ -157,6 +159,11 @@ export function headerAtNode(node: number): HeaderId {
 /** Long name of a header as it is written, such as `Call-ID`. */
 export function headerName(id: HeaderId): string {
   return NAMES[id] ?? '';
+}
+
+/** What precedes the value of a header, such as `Call-ID: `. */
+export function headerPrefix(id: HeaderId): string {
+  return PREFIXES[id] ?? '';
 }
 
 /** Id of a header name, case-insensitive, long or compact; `H.Other` for an unknown name. */

@@ -1,4 +1,4 @@
-import { H, headerId, headerName, type HeaderId } from './header-names.ts';
+import { H, headerId, headerPrefix, type HeaderId } from './header-names.ts';
 import type { SipMessage } from './message.ts';
 import { onOneLine } from './whitespace.ts';
 
@@ -132,9 +132,9 @@ export class MessageEdit {
   }
 
   #linesOf(edit: number): string {
-    const name = headerName(this.#ids[edit] ?? H.Other);
+    const prefix = headerPrefix(this.#ids[edit] ?? H.Other);
     let lines = '';
-    for (const value of this.#values[edit] ?? []) lines += `${name}: ${onOneLine(value)}\r\n`;
+    for (const value of this.#values[edit] ?? []) lines += `${prefix}${onOneLine(value)}\r\n`;
     return lines;
   }
 }

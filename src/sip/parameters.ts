@@ -4,6 +4,8 @@ import { isWhitespace, skipWhitespace, trimEnd } from './whitespace.ts';
 const QUOTE = 34;
 const SEMICOLON = 59;
 const EQUALS = 61;
+/** The bit in which the cases of an ASCII letter differ. */
+const LOWER_CASE = 0x20;
 
 /** Positions of one parameter in a string; a quoted value includes its quotes. */
 interface Span {
@@ -121,12 +123,21 @@ function findValue(text: string, from: number, name: string): string | undefined
 }
 
 function findSpan(text: string, from: number, name: string): Span | undefined {
+  if (!mayHave(text, from, name)) return undefined;
   for (let at = from; at < text.length;) {
     const span = spanAt(text, at);
     if (span.nameEnd - span.nameStart === name.length && isSameName(text, span, name)) return span;
     at = span.end;
   }
   return undefined;
+}
+
+/** Most parameters that are looked for are absent, and their first letter shows that. */
+function mayHave(text: string, from: number, name: string): boolean {
+  const letter = name.charCodeAt(0) | LOWER_CASE;
+  for (let at = from; at < text.length; at = indexOrEnd(text, ';', at + 1))
+    if ((text.charCodeAt(skipWhitespace(text, at + 1, text.length)) | LOWER_CASE) === letter) return true;
+  return false;
 }
 
 function isSameName(text: string, span: Span, name: string): boolean {

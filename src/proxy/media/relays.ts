@@ -84,8 +84,9 @@ export class MediaRelays {
 
   /** The working relays of a target, in an order that differs from call to call; those to avoid come last. */
   inOrder(target: string, call: string): PeerAddress[] {
+    const names = this.#targets.get(target)?.addresses.map(nameOfRelay);
+    if (!names) return [];
     const nowMs = this.#runtime.monotonicMs();
-    const names = this.#targets.get(target)?.addresses.map(nameOfRelay) ?? [];
     return names
       .flatMap((name) => this.#relays.get(name) ?? [])
       .filter(({ isUp }) => isUp)

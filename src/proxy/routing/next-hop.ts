@@ -95,42 +95,43 @@ export class NextHops {
   }
 
   #findByUri(leg: Leg, use: (flow: Flow) => void): void {
-    const { listener, transport, peer } = leg;
     const uri = nextHopUri(leg);
     const { host = '', port: named } = parseUri(uri) ?? {};
-    const toTransport = this.#transportTo(leg, uri, host);
-    const source = (): Flow => ({ listener, transport, ...sourceOf(leg, named) });
     if (host === '' || this.#isAtSource(leg, host)) {
-      use(source());
+      use(sourceFlow(leg, named));
       return;
     }
-    const useAddresses = (found: readonly PeerAddress[]): void => {
-      const [first, ...others] = this.#usable(found, peer);
-      const flow = first && this.#flow(listener, toTransport, first, host);
-      use(flow && others.length > 0 ? { ...flow, others } : (flow ?? source()));
-    };
-    const isKnown = isIP(host) !== 0;
+    const { listener, peer } = leg;
+    const isAddress = isIP(host) !== 0;
+    const transport = this.#transportTo(leg, uri, isAddress);
+    const serverName = isAddress ? undefined : host;
     // The name of a target may be in /etc/hosts only.
-    if (isKnown || this.#parts.targetHosts.hostsAt(peer.address).includes(host))
-      useAddresses([{ address: isKnown ? host : peer.address, port: named ?? defaultPort(toTransport) }]);
-    else {
-      const lookup = { callId: leg.callId, family: familyOf(leg), port: named, transport: toTransport };
-      this.#parts.names.find(host, lookup, useAddresses);
+    if (isAddress || this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
+      const server = { address: isAddress ? host : peer.address, port: named ?? defaultPort(transport) };
+      const isUsable = mayDirect(peer, server);
+      use(isUsable ? this.#flow(listener, transport, server, serverName) : sourceFlow(leg, named));
+      return;
     }
+    const lookup = { callId: leg.callId, family: familyOf(leg), port: named, transport };
+    this.#parts.names.find(host, lookup, (found) => {
+      const [first, ...others] = this.#usable(found, peer);
+      const flow = first && this.#flow(listener, transport, first, serverName);
+      use(flow && others.length > 0 ? { ...flow, others } : (flow ?? sourceFlow(leg, named)));
+    });
   }
 
-  /** An endpoint elsewhere must not direct requests to services of this machine. Only the first address may be a pod. */
+  /** Only the first address may be a pod. */
   #usable(found: readonly PeerAddress[], peer: PeerAddress): PeerAddress[] {
     const { addresses } = this.#parts;
     return found
-      .filter(({ address }) => !isLocalAddress(address) || isLocalAddress(peer.address))
+      .filter((server) => mayDirect(peer, server))
       .filter(({ address, port }, at) => at === 0 || !addresses.has(address, port));
   }
 
   /** The transport that the URI names, if the listener has it. */
-  #transportTo({ listener, transport }: Leg, uri: string, host: string): Transport {
+  #transportTo({ listener, transport }: Leg, uri: string, isAddress: boolean): Transport {
     // RFC 3263 §4.1: UDP for a literal address. But what came encrypted is not answered in the clear.
-    const implied = isIP(host) === 0 || isSecure(transport) ? transport : 'UDP';
+    const implied = !isAddress || isSecure(transport) ? transport : 'UDP';
     const named = uriTransport(uri) ?? implied;
     // RFC 7118 §5.2: WS stands for both.
     const isWss = named === 'WS' && isSecure(transport);
@@ -138,10 +139,15 @@ export class NextHops {
     return this.#parts.listeners.hop(listener, toTransport) ? toTransport : transport;
   }
 
-  #flow(listener: string, transport: Transport, { address, port }: PeerAddress, host: string): Flow {
+  #flow(
+    listener: string,
+    transport: Transport,
+    { address, port }: PeerAddress,
+    serverName: string | undefined,
+  ): Flow {
     const flow: Flow = { listener, transport, address, port };
     if (transport === 'TCP' && this.#parts.listeners.hop(listener, 'UDP')) flow.orUdp = true;
-    if (isSecure(transport) && isIP(host) === 0) flow.serverName = host;
+    if (isSecure(transport) && serverName !== undefined) flow.serverName = serverName;
     return flow;
   }
 
@@ -165,7 +171,17 @@ function familyOf({ peer }: Leg): 4 | 6 {
  * Where an endpoint is reached as far as the source of its requests says. It takes new connections, if any, at the port of its
  * Contact, `named`.
  */
-function sourceOf({ peer: { address, port }, transport }: Leg, named: number | undefined): PeerAddress {
-  if (transport === 'UDP') return { address, port };
-  return { address, port: isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport)) };
+function sourceFlow({ listener, peer: { address, port }, transport }: Leg, named: number | undefined): Flow {
+  if (transport === 'UDP') return { listener, transport, address, port };
+  return {
+    listener,
+    transport,
+    address,
+    port: isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport)),
+  };
+}
+
+/** An endpoint elsewhere must not direct requests to services of this machine. */
+function mayDirect(endpoint: PeerAddress, { address }: PeerAddress): boolean {
+  return address === endpoint.address || !isLocalAddress(address) || isLocalAddress(endpoint.address);
 }

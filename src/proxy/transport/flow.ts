@@ -41,7 +41,9 @@ export function responseFlow({ via }: SipMessage, flow: Flow): Flow {
 
 /** Whether maddr is another host in the network of the sender. Otherwise a sender could direct responses to anyone. */
 function hasUsableMaddr({ maddr }: Via, { address }: Flow): boolean {
-  return isIP(maddr) !== 0 && !isGroupAddress(maddr) && networkOf(maddr) === networkOf(address);
+  return (
+    maddr !== '' && isIP(maddr) !== 0 && !isGroupAddress(maddr) && networkOf(maddr) === networkOf(address)
+  );
 }
 
 /** The first 64 bits of an IPv6 address, and 24 of an IPv4 address. */
