@@ -11,6 +11,11 @@ export interface Figure {
   note?: string;
 }
 
+/** The ratio of two CPU times in ms. */
+export function ratioOf(name: string, one: number, other: number): Figure {
+  return { name, value: one / other, unit: '', note: `${one.toFixed(2)} ms over ${other.toFixed(2)} ms` };
+}
+
 /** Whether a value meets its requirement; undefined without one. */
 export function keeps(figure: Figure): boolean | undefined {
   if (figure.bar === undefined) return undefined;

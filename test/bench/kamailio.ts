@@ -22,16 +22,15 @@ export function kamailioThere(): boolean {
 
 /** A Kamailio with one UDP worker that sends all calls to one callee. */
 export class Kamailio {
-  readonly address: SocketAddress;
   readonly #child: ChildProcess;
   readonly #exited: Promise<unknown>;
   #log = '';
   #firstError: string | undefined;
 
-  private constructor(address: SocketAddress, callee: string) {
-    this.address = address;
+  private constructor(address: SocketAddress, callee: string, allocator: string | undefined) {
     // -DD -E: in the foreground, logging to stderr, with the workers as children.
     const options = ['-f', CONFIG, '-DD', '-E', '-m', SHARED_MEMORY_MB, '-l', `udp:${hostPort(address)}`];
+    if (allocator !== undefined) options.push('-x', allocator, '-X', allocator);
     this.#child = spawn('kamailio', [...options, '-A', `CALLEE="sip:${callee}"`], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
@@ -46,9 +45,9 @@ export class Kamailio {
     });
   }
 
-  /** Starts it at an address of this machine; `callee` is host:port. */
-  static async start(address: SocketAddress, callee: string): Promise<Kamailio> {
-    const kamailio = new Kamailio(address, callee);
+  /** Starts it at an address of this machine; `callee` is host:port, `allocator` the memory manager instead of the default one. */
+  static async start(address: SocketAddress, callee: string, allocator?: 'tlsf'): Promise<Kamailio> {
+    const kamailio = new Kamailio(address, callee, allocator);
     const hasWorkers = (): Promise<boolean> => Promise.resolve(kamailio.pids.length > 1);
     try {
       await until(hasWorkers, STARTS_WITHIN_MS, 'the workers of Kamailio');

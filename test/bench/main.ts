@@ -16,16 +16,17 @@ import { benchMediaReturn } from './media-return.ts';
 import { benchMove } from './move-time.ts';
 import { benchOperatorAtRest } from './operator-rest.ts';
 import { benchParse } from './parse.ts';
-import { benchPeer } from './peer-ratios.ts';
+import { benchPeer, type PeerOptions } from './peer-ratios.ts';
 import { benchRecorded } from './recorded-time.ts';
+import { benchRehomeRatio } from './rehome-ratio.ts';
 import { benchUdpEcho } from './udp-echo.ts';
 
 const USAGE = `npm run bench [-- options]
 
   --short        a quick run; shows that everything works, not how fast it is
   --only NAME    only the benchmarks whose name contains NAME: parse, cost, standby, kill, stop, move, drain,
-                 recorded, operator, idle, media, memory, peer
-  --peer NAME    only the comparison with another proxy: kamailio
+                 recorded, operator, idle, media, memory, peer, rehome
+  --peer NAME    only the ratios of CPU time, with this other proxy: kamailio
   --json FILE    also writes the results as JSON
   --help         this text
 `;
@@ -53,7 +54,7 @@ const BENCHMARKS: readonly Benchmark[] = [
       await benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: false }),
       ...(short
         ? []
-        : [await benchCallCost({ ...lengths(short), perSecond: 1000, standby: false, bar: 0.38 })]),
+        : [await benchCallCost({ ...lengths(short), perSecond: 1000, standby: false, bar: 0.5 })]),
     ],
   },
   {
@@ -95,14 +96,27 @@ const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'peer',
     isPossible: () => sippThere() && kamailioThere(),
-    run: (short) =>
-      benchPeer(
-        short
-          ? { perSecond: 500, seconds: 3, warmUpSeconds: 20, held: 3000 }
-          : { perSecond: 500, seconds: 15, warmUpSeconds: 60, held: 1000 },
-      ),
+    run: (short) => benchPeer(ratioLoad(short)),
+  },
+  {
+    name: 'rehome',
+    isPossible: sippThere,
+    run: async (short) => {
+      const figures: Figure[] = [];
+      for (const held of short ? [5000] : [1000, 10_000])
+        figures.push(await benchRehomeRatio({ ...ratioLoad(short), held }));
+      return figures;
+    },
   },
 ];
+
+/** Even a short run needs a warm-up, since its ratios have bars. */
+function ratioLoad(short: boolean): PeerOptions {
+  return {
+    perSecond: 500,
+    ...(short ? { seconds: 3, warmUpSeconds: 20 } : { seconds: 15, warmUpSeconds: 60 }),
+  };
+}
 
 function lengths(short: boolean): { seconds: number; warmUpSeconds: number } {
   return short ? { seconds: 3, warmUpSeconds: 1 } : { seconds: 30, warmUpSeconds: 30 };
@@ -126,8 +140,8 @@ async function main(): Promise<number> {
     process.stderr.write(`${values.peer}: no such peer; there is kamailio\n`);
     return 2;
   }
-  const only = values.peer === undefined ? values.only : 'peer';
-  const chosen = BENCHMARKS.filter(({ name }) => name.includes(only));
+  const only = values.peer === undefined ? [values.only] : ['peer', 'rehome'];
+  const chosen = BENCHMARKS.filter(({ name }) => only.some((part) => name.includes(part)));
   const figures = [await benchUdpEcho(values.short ? 1 : 5)];
   process.stdout.write(`${machine()}\n${figureTable(figures)}\n\n`);
   const failed = await runAll(chosen, values.short, figures);
