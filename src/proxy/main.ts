@@ -113,7 +113,7 @@ function newWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Po
 }
 
 function newTransports(
-  { limits, listeners }: ProxyConfig,
+  { limits, listeners, sip }: ProxyConfig,
   runtime: Runtime,
   targetTls: TargetTls,
 ): Transports {
@@ -138,7 +138,8 @@ function newTransports(
     },
   };
   const { connections, connectionsPerSource } = limits;
-  return new Transports(bindings, events, { ...DEFAULT_TCP_LIMITS, connections, connectionsPerSource });
+  const tcpLimits = { ...DEFAULT_TCP_LIMITS, connections, connectionsPerSource };
+  return new Transports(bindings, events, tcpLimits, sip.batchDelayMs);
 }
 
 function openMesh(

@@ -27,7 +27,7 @@ export interface Runtime {
   readonly monotonicMs: () => number;
   /** Milliseconds since 1970, for what other pods read. */
   readonly wallMs: () => number;
-  /** Writes a line to standard output, whatever the log level is. */
+  /** Writes a line to standard output when the current task has ended, whatever the log level is. */
   readonly writeLine: (line: string) => void;
 }
 
@@ -40,9 +40,7 @@ export function newRuntime(log: Logger, metrics: ProxyMetrics): Runtime {
     random: new RandomPool(),
     monotonicMs,
     wallMs,
-    writeLine: (line) => {
-      process.stdout.write(`${line}\n`);
-    },
+    writeLine,
   };
 }
 
@@ -53,6 +51,20 @@ function monotonicMs(): number {
 
 function wallMs(): number {
   return START_MS + systemClock.nowMs();
+}
+
+/** Lines for standard output. Those of one task take one system call. */
+let lines = '';
+
+function writeLine(line: string): void {
+  if (lines === '') process.nextTick(flushLines);
+  lines += `${line}\n`;
+}
+
+function flushLines(): void {
+  const text = lines;
+  lines = '';
+  process.stdout.write(text);
 }
 
 /** Counts and logs the error that ended the handling of one message or event; everything else goes on (promise 7). */

@@ -135,7 +135,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },
     topologyHiding: { callId: 'mask', untrustedHeaders: ['P-*', 'Diversion'] },
-    sip: { t1: '500ms', t2: '4s', t4: '5s' },
+    sip: { t1: '500ms', t2: '4s', t4: '5s', batchDelay: '8ms' },
     log: { level: 'debug' },
     limits: {
       ...{ maxDialogs: 1000, heldMessages: 100, transactions: 5000, transactionBytes: 20_000_000 },

@@ -1,7 +1,9 @@
 import { isIPv6 } from 'node:net';
 import type { ListenerConfig } from '../../api/proxy-config.ts';
 import { defaultPort } from '../../common/transport.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
+import { DatagramBatches } from './datagram-batches.ts';
 import type { Flow } from './flow.ts';
 import type { ListenerTls } from './listener-tls.ts';
 import type { TargetTls } from './target-tls.ts';
@@ -23,13 +25,22 @@ export class Transports {
   readonly #bindings: readonly Binding[];
   readonly #events: TransportEvents;
   readonly #limits: TcpLimits;
+  readonly #batchDelayMs: number;
   readonly #udp = new Map<string, UdpSocket>();
   readonly #tcp = new Map<string, TcpListener>();
+  #datagrams: DatagramBatches | undefined;
 
-  constructor(bindings: readonly Binding[], events: TransportEvents, limits: TcpLimits = DEFAULT_TCP_LIMITS) {
+  /** `batchDelayMs`: see `DatagramBatches`. */
+  constructor(
+    bindings: readonly Binding[],
+    events: TransportEvents,
+    limits: TcpLimits = DEFAULT_TCP_LIMITS,
+    batchDelayMs = 0,
+  ) {
     this.#bindings = bindings;
     this.#events = events;
     this.#limits = limits;
+    this.#batchDelayMs = batchDelayMs;
   }
 
   /** Names of the listeners to which nobody can connect over TLS, because they have no valid certificate yet. */
@@ -44,9 +55,11 @@ export class Transports {
 
   /** Binds every listener and passes on what arrives. Rejects, with nothing left open, if one cannot be bound. */
   async start(receive: Receive): Promise<void> {
+    const datagrams = new DatagramBatches(systemClock, this.#batchDelayMs, receive);
+    this.#datagrams = datagrams;
     try {
       for (const binding of this.#bindings) {
-        if (binding.transports.includes('UDP')) await this.#openUdp(binding, receive);
+        if (binding.transports.includes('UDP')) await this.#openUdp(binding, datagrams);
         if (binding.transports.some((each) => each !== 'UDP')) await this.#openTcp(binding, receive);
       }
     } catch (error) {
@@ -57,6 +70,7 @@ export class Transports {
 
   /** Closes all sockets; sending fails from then on. */
   async close(): Promise<void> {
+    this.#datagrams?.flush();
     const sockets = [...this.#udp.values(), ...this.#tcp.values()];
     this.#udp.clear();
     this.#tcp.clear();
@@ -105,10 +119,10 @@ export class Transports {
     return true;
   }
 
-  async #openUdp({ bind, name, port }: Binding, receive: Receive): Promise<void> {
+  async #openUdp({ bind, name, port }: Binding, datagrams: DatagramBatches): Promise<void> {
     const socket = new UdpSocket(isIPv6(bind) ? 6 : 4, {
       message: (text, from, fromPort) => {
-        receive(text, { listener: name, transport: 'UDP', address: from, port: fromPort });
+        datagrams.add(text, { listener: name, transport: 'UDP', address: from, port: fromPort });
       },
       error: () => {
         this.#events.drop('udp_error');

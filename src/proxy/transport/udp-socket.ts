@@ -13,6 +13,14 @@ export interface UdpEvents {
   error(error: Error): void;
 }
 
+/** A datagram that is about to be sent. */
+interface Outgoing {
+  readonly text: string;
+  readonly address: string;
+  readonly port: number;
+  readonly failed: (() => void) | undefined;
+}
+
 /** One bound UDP socket: datagrams as latin1 text. */
 export class UdpSocket {
   readonly #socket: Socket;
@@ -20,6 +28,7 @@ export class UdpSocket {
   readonly #out = Buffer.allocUnsafe(MAX_DATAGRAM);
   /** The last destination that was a literal address. Checking that takes a regular expression. */
   #literal: string | undefined;
+  #outgoing: Outgoing[] = [];
 
   constructor(family: 4 | 6, events: UdpEvents, resolve?: ResolveName) {
     const names = new AddressLookup(family === 6 ? '::' : '0.0.0.0', () => performance.now(), resolve);
@@ -57,23 +66,39 @@ export class UdpSocket {
     });
   }
 
-  /** `failed` is called, later, when the kernel refuses the datagram. */
+  /**
+   * Sends a datagram as soon as the current task has ended, so that system calls do not interrupt a batch of messages (decision 0016).
+   * `failed` is called if the kernel refuses it.
+   */
   send(text: string, to: { address: string; port: number }, failed: (() => void) | undefined): void {
-    if (to.address !== this.#literal && isIP(to.address) !== 0) this.#literal = to.address;
+    const { address, port } = to;
+    if (this.#outgoing.push({ text, address, port, failed }) === 1) process.nextTick(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    const outgoing = this.#outgoing;
+    this.#outgoing = [];
+    for (const datagram of outgoing) this.#write(datagram);
+  };
+
+  #write({ text, address, port, failed }: Outgoing): void {
+    if (address !== this.#literal && isIP(address) !== 0) this.#literal = address;
     // With a literal address and an empty queue the bytes are in the kernel when `send` returns, so one buffer serves all.
-    const keeps = this.#socket.getSendQueueCount() > 0 || to.address !== this.#literal;
+    const keeps = this.#socket.getSendQueueCount() > 0 || address !== this.#literal;
     const buffer = keeps ? Buffer.from(text, 'latin1') : this.#out;
     const length = keeps ? buffer.length : this.#out.write(text, 0, 'latin1');
     if (!failed) {
-      this.#socket.send(buffer, 0, length, to.port, to.address);
+      this.#socket.send(buffer, 0, length, port, address);
       return;
     }
-    this.#socket.send(buffer, 0, length, to.port, to.address, (error) => {
+    this.#socket.send(buffer, 0, length, port, address, (error) => {
       if (error) failed();
     });
   }
 
+  /** Sends what waits, and closes the socket. */
   close(): Promise<void> {
+    this.#flush();
     return new Promise((resolve) => {
       this.#socket.close(() => {
         resolve();

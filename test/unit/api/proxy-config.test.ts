@@ -27,7 +27,7 @@ describe('the defaults of a config file', () => {
 
   test('convert durations to milliseconds', () => {
     expect(config.failover).toEqual({ suspectAfterMs: 1_000, delayMs: 0, trustReset: true });
-    expect(config.sip).toEqual({ t1Ms: 500, t2Ms: 4_000, t4Ms: 5_000 });
+    expect(config.sip).toEqual({ t1Ms: 500, t2Ms: 4_000, t4Ms: 5_000, batchDelayMs: 8 });
     expect(config.replication).toEqual({ factor: 2, durability: 'acknowledged', protectTimeoutMs: 50 });
   });
 

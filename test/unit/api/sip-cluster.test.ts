@@ -93,7 +93,7 @@ test('a spec needs only listeners; all other fields have a default', () => {
       callId: 'pass',
       untrustedHeaders: ['P-*', 'X-*', 'Remote-Party-ID', 'Diversion', 'History-Info'],
     },
-    sip: { t1Ms: 500, t2Ms: 4_000, t4Ms: 5_000 },
+    sip: { t1Ms: 500, t2Ms: 4_000, t4Ms: 5_000, batchDelayMs: 8 },
     registrations: { header: 'Path', registrarExpiresMs: 3_600_000 },
     log: { level: 'info' },
     limits: {

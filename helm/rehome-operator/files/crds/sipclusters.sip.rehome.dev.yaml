@@ -1505,7 +1505,7 @@ spec:
                       default: Outbound
                       type: string
                     legsPerSecond:
-                      description: "Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. From 1 to 1000000. Default: 4000."
+                      description: "Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod manages about 12,000 at most. From 1 to 1000000. Default: 4000."
                       minimum: 1
                       maximum: 1000000
                       default: 4000
@@ -1590,7 +1590,7 @@ spec:
                         maxLength: 128
                         type: string
                 sip:
-                  description: Timers of SIP transactions (RFC 3261, section 17).
+                  description: Timers of SIP transactions (RFC 3261, section 17), and the batching of messages.
                   default: {}
                   type: object
                   properties:
@@ -1617,6 +1617,14 @@ spec:
                           message: must be a duration from 10ms to 1m
                       maxLength: 16
                       default: 5s
+                      type: string
+                    batchDelay:
+                      description: "How long a pod that receives more than 500 datagrams a second collects them before it handles them. This saves about a third of its CPU time, and delays each message by up to this time. 0s turns it off. A duration from 0s to 50ms. Default: 8ms."
+                      x-kubernetes-validations:
+                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('50ms')
+                          message: must be a duration from 0s to 50ms
+                      maxLength: 16
+                      default: 8ms
                       type: string
                 log:
                   description: Log lines on standard output.

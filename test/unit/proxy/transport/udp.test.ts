@@ -98,6 +98,18 @@ describe('UDP', () => {
     expect(peer.received.sort()).toEqual(['first', 'second', 'third']);
   });
 
+  it('sends what was given to it just before it is closed', async () => {
+    const pod = await startPod('127.0.77.1');
+    const peer = await startPeer('127.0.77.1');
+    pod.transports.send(
+      { listener: 'public', transport: 'UDP', address: '127.0.77.1', port: peer.port },
+      'last',
+    );
+    await pod.transports.close();
+    await until(() => peer.received.length === 1, 'the last message');
+    expect(peer.received).toEqual(['last']);
+  });
+
   it('delivers any bytes as text', async () => {
     const pod = await startPod('127.0.77.1');
     const peer = await startPeer('127.0.77.1');
@@ -161,5 +173,6 @@ it('UDP asks for a name once while the name servers say nothing, however many da
   closers.push(() => socket.close());
   for (let sent = 0; sent < 100; sent++)
     socket.send(request('x'), { address: 'pbx.example', port: 5060 }, undefined);
+  await until(() => asked.length > 0, 'a query');
   expect(asked).toEqual(['pbx.example']);
 });

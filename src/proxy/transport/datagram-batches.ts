@@ -1,0 +1,60 @@
+import type { Clock } from '../../runtime/clock.ts';
+import type { Flow } from './flow.ts';
+
+/** A batch of this size is handled at once, so that the backlog of an overloaded pod stays in the buffers of its sockets. */
+export const MAX_BATCH = 128;
+/** A pod is busy if datagrams follow each other more closely than this on average, in ms. */
+const BUSY_GAP_MS = 2;
+/** So many datagrams in a row do not make it busy yet. */
+export const BURST = 32;
+
+/**
+ * Passes on the datagrams of a busy pod in batches, in the order in which they arrived. The code that handles them then stays in the caches
+ * of the processor, from which each wake-up and system call displaces it (decision 0016). A pod that is not busy delays nothing.
+ */
+export class DatagramBatches {
+  readonly #clock: Clock;
+  readonly #delayMs: number;
+  readonly #receive: (text: string, flow: Flow) => void;
+  #batch: { text: string; flow: Flow }[] = [];
+  #isTimerSet = false;
+  /** When the datagrams so far would have ended if they had come `BUSY_GAP_MS` apart. */
+  #spacedUntilMs = -Infinity;
+
+  /** `delayMs`: how long a datagram waits at most; 0 for no batches. */
+  constructor(clock: Clock, delayMs: number, receive: (text: string, flow: Flow) => void) {
+    this.#clock = clock;
+    this.#delayMs = delayMs;
+    this.#receive = receive;
+  }
+
+  add(text: string, flow: Flow): void {
+    const waits = this.#delayMs > 0 && this.#count();
+    const size = this.#batch.push({ text, flow });
+    if (!waits || size === MAX_BATCH) this.flush();
+    else if (!this.#isTimerSet) this.#flushLater();
+  }
+
+  /** Passes on all datagrams that wait. */
+  flush(): void {
+    const batch = this.#batch;
+    this.#batch = [];
+    for (const { text, flow } of batch) this.#receive(text, flow);
+  }
+
+  /** Counts a datagram, and returns whether the pod is busy. */
+  #count(): boolean {
+    const nowMs = this.#clock.nowMs();
+    const aheadMs = Math.max(0, this.#spacedUntilMs - nowMs);
+    this.#spacedUntilMs = nowMs + Math.min(aheadMs + BUSY_GAP_MS, 2 * BURST * BUSY_GAP_MS);
+    return aheadMs >= BURST * BUSY_GAP_MS;
+  }
+
+  #flushLater(): void {
+    this.#isTimerSet = true;
+    this.#clock.after(this.#delayMs, () => {
+      this.#isTimerSet = false;
+      this.flush();
+    });
+  }
+}
