@@ -171,7 +171,7 @@ export class Ownership {
   /** A voter has granted a higher epoch and no longer renews the lease, so this owner claims an even higher one. */
   reclaimAbove(state: ShardState, granted: number): void {
     const { tenure, highestGrantSeen } = state;
-    // Voters also report the epoch that this owner is claiming. If another process got it, their votes say so.
+    // Voters also report the epoch that this owner is claiming, which it must not outbid. Votes tell it if another process got that epoch.
     if (!this.#parts.memory.isOwnGrant(state.shard, granted))
       state.highestGrantSeen = Math.max(highestGrantSeen, granted);
     if (tenure === undefined || granted <= tenure.epoch) return;

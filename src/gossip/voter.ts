@@ -14,7 +14,7 @@ import type { VoterMemory } from './voter-memory.ts';
 const YIELD_MS = 1000;
 /** How long a grant blocks pre-votes of other pods: the election may just have been won. */
 const ELECTION_MS = 200;
-/** That time begins when the grant is on disk, but at most this long after its claimant last asked for it: a disk may hang for good. */
+/** `ELECTION_MS` starts when the grant is on disk. A disk may hang, so it starts at most this long after the last request of the claimant. */
 const DISK_WAIT_MS = 2000;
 
 /** Dependencies of the voter. */
@@ -80,7 +80,7 @@ export class Voter {
     return this.#isReasonValid(state, claim, claimant) ? 'yes' : 'reason';
   }
 
-  /** Whether this voter has granted the shard to another pod, which may have won or may still wait for a disk. */
+  /** Whether this voter has just granted the shard to a process other than `claimant`, which may have won or may still wait for a disk. */
   hasRecentGrant(state: ShardState, claimant: Claimant): boolean {
     const granted = this.#parts.memory.granted(state.shard);
     if (granted === undefined || isSameProcess(granted, claimant)) return false;
@@ -109,7 +109,7 @@ export class Voter {
     ownership.updateOrphan(state);
     const claimant = { pod: peer.pod, boot: request.boot };
     let answer: VoteAnswer = request.roster === roster.number ? this.judge(state, claim, claimant) : 'roster';
-    if (answer === 'yes' && claim.preVote && this.#hasRival(state, claim, claimant)) answer = 'yield';
+    if (answer === 'yes' && claim.preVote) answer = this.#preVoteOn(state, claim, claimant);
     if (answer === 'yes' && !claim.preVote) memory.grant(state, { epoch: claim.epoch, ...claimant });
     const { shard, epoch, preVote, attempt } = claim;
     return { shard, epoch, preVote, attempt, answer, granted: memory.granted(shard), owner: state.owner };
@@ -129,10 +129,11 @@ export class Voter {
     }
   }
 
-  /** Whether another pod should win the shard instead. Only successors of a dead owner have ranks. */
-  #hasRival(state: ShardState, claim: Claim, claimant: Claimant): boolean {
-    if (this.hasRecentGrant(state, claimant)) return true;
-    return isSuccession(claim.reason) && this.#isBetterCandidate(state, claim, claimant);
+  /** The answer to a pre-vote that breaks no rule. Only successors of a dead owner have ranks. */
+  #preVoteOn(state: ShardState, claim: Claim, claimant: Claimant): VoteAnswer {
+    if (isSuccession(claim.reason) && this.#isBetterCandidate(state, claim, claimant)) return 'yield';
+    // Not `yield`, which ends the attempt: a voter whose disk hangs must not stop a majority that can do without it.
+    return this.hasRecentGrant(state, claimant) ? 'reason' : 'yes';
   }
 
   /** Whether this pod is itself about to claim the shard, with a better rank. */

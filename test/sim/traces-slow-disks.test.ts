@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { RELIABLE } from './network.ts';
-import { FIVE, granted, settled, standbys, THREE } from './settled-world.ts';
+import { cutBoth, FIVE, granted, settled, standbys, THREE } from './settled-world.ts';
 import { World } from './world.ts';
 
 /* Protocol §9 lists the traces and their tests. */
@@ -50,20 +50,54 @@ describe.each([{ pods: THREE }, { pods: FIVE }])('Trace 29: slow disks, $pods.le
   });
 });
 
+/** Gives a pod a disk of its own, and returns the function that makes it hang for good. */
+function withFailingDisk(world: World, pod: string): () => void {
+  let hangs = false;
+  world.add(pod, world.node(pod).options, {
+    role: 'proxy',
+    store: (_, saved) => {
+      if (!hangs) world.network.events.put(world.nowMs + 1, saved);
+    },
+  });
+  return () => {
+    hangs = true;
+  };
+}
+
+/** Makes the datagrams from and to a pod take a millisecond longer, so that its answers come last. */
+function moveAway({ network }: World, pod: string): void {
+  const send = network.sendDatagram.bind(network);
+  network.sendDatagram = (from, to, bytes) => {
+    if (from === pod || to === pod) network.after(1, () => send(from, to, bytes));
+    else send(from, to, bytes);
+  };
+}
+
 describe('Trace 29: a disk that hangs for good', () => {
+  it('a claimant that cannot write its own grant does not hold up a majority without it', () => {
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const world = new World(seed, { pods: ['A', 'B'], witnesses: ['W'], preferred: new Map([['T', 'A']]) });
+      const hang = withFailingDisk(world, 'B');
+      world.startAll();
+      world.run(10_000);
+      moveAway(world, 'W');
+      cutBoth(world, 'B', 'W');
+      world.run(3000);
+      hang();
+      world.node('A').call((mesh, nowMs) => {
+        expect(mesh.handOver('T', 'B', nowMs)).toBeUndefined();
+      });
+      expect(world.actsWithin(5000, 'A')).toBeLessThan(5000);
+    }
+  });
+
   it('a voter that cannot write its grant to a dead claimant does not hold up the next one', () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const world = new World(seed, { pods: FIVE, preferred: new Map([['T', 'A']]) });
-      let hangs = false;
-      world.add('C', world.node('C').options, {
-        role: 'proxy',
-        store: (_, saved) => {
-          if (!hangs) world.network.events.put(world.nowMs + 1, saved);
-        },
-      });
+      const hang = withFailingDisk(world, 'C');
       world.startAll();
       world.run(10_000);
-      hangs = true;
+      hang();
       const [receiver = ''] = standbys(world).filter((pod) => pod !== 'C');
       world.node('A').call((mesh, nowMs) => mesh.handOver('T', receiver, nowMs));
       world.runUntil(() => granted(world.node('C')) === NEXT_EPOCH, 1000);
