@@ -151,8 +151,9 @@ export class Pod {
     this.routing.targets.stop();
     this.routing.targetRegistrations.stop();
     await this.calls.relays.stop();
-    this.calls.cdrs.flush();
+    // The last batch of datagrams may end calls.
     await this.#base.transports.close();
+    this.calls.cdrs.flush();
   }
 
   /** What drains the pod before it stops; `planned` returns the moves that an operator has planned. */

@@ -5,7 +5,7 @@ import type { Flow } from './flow.ts';
 export const MAX_BATCH = 128;
 /** A pod is busy if datagrams follow each other more closely than this on average, in ms. */
 const BUSY_GAP_MS = 2;
-/** So many datagrams in a row do not make it busy yet. */
+/** A burst of up to this many datagrams does not make a pod busy. */
 export const BURST = 32;
 
 /**
@@ -18,7 +18,7 @@ export class DatagramBatches {
   readonly #receive: (text: string, flow: Flow) => void;
   #batch: { text: string; flow: Flow }[] = [];
   #isTimerSet = false;
-  /** When the datagrams so far would have ended if they had come `BUSY_GAP_MS` apart. */
+  /** A leaky bucket: each datagram adds `BUSY_GAP_MS`, and the bucket is empty at this time. */
   #spacedUntilMs = -Infinity;
 
   /** `delayMs`: how long a datagram waits at most; 0 for no batches. */

@@ -57,10 +57,15 @@ export class Transports {
   async start(receive: Receive): Promise<void> {
     const datagrams = new DatagramBatches(systemClock, this.#batchDelayMs, receive);
     this.#datagrams = datagrams;
+    // An endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1).
+    const receiveInOrder: Receive = (text, flow) => {
+      datagrams.flush();
+      receive(text, flow);
+    };
     try {
       for (const binding of this.#bindings) {
         if (binding.transports.includes('UDP')) await this.#openUdp(binding, datagrams);
-        if (binding.transports.some((each) => each !== 'UDP')) await this.#openTcp(binding, receive);
+        if (binding.transports.some((each) => each !== 'UDP')) await this.#openTcp(binding, receiveInOrder);
       }
     } catch (error) {
       await this.close();

@@ -43,7 +43,7 @@ export class Loopback {
   /** The sources of refused connections. */
   readonly refused: string[] = [];
 
-  constructor(bindings: readonly Binding[], limits?: TcpLimits) {
+  constructor(bindings: readonly Binding[], limits?: TcpLimits, batchDelayMs?: number) {
     this.transports = new Transports(
       bindings,
       {
@@ -62,6 +62,7 @@ export class Loopback {
         },
       },
       limits,
+      batchDelayMs,
     );
   }
 

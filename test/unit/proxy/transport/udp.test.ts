@@ -1,5 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createSocket, type Socket } from 'node:dgram';
+import { connect } from 'node:net';
+import { BURST } from '../../../../src/proxy/transport/datagram-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
 
@@ -175,4 +177,27 @@ it('UDP asks for a name once while the name servers say nothing, however many da
     socket.send(request('x'), { address: 'pbx.example', port: 5060 }, undefined);
   await until(() => asked.length > 0, 'a query');
   expect(asked).toEqual(['pbx.example']);
+});
+
+it('a message over TCP does not overtake the datagrams that wait in a batch', async () => {
+  const address = '127.0.77.1';
+  const port = await freePort(address);
+  const pod = new Loopback(
+    [{ name: 'public', bind: address, port, transports: ['UDP', 'TCP'] }],
+    undefined,
+    5000,
+  );
+  await pod.start();
+  closers.push(() => pod.transports.close());
+  const { socket } = await startPeer(address);
+  const datagrams = Array.from({ length: 3 * BURST }, (_, index) => request(`udp${String(index)}`));
+  for (const text of datagrams) socket.send(text, port, address);
+  await until(() => pod.received.length >= BURST, 'the first datagrams');
+  // Node reads up to 32 datagrams in each turn of its event loop.
+  for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
+  const connection = connect(port, address);
+  closers.push(() => connection.destroy());
+  connection.write(request('tcp'));
+  await until(() => pod.texts.includes(request('tcp')), 'the message over TCP');
+  expect(pod.texts).toEqual([...datagrams, request('tcp')]);
 });
