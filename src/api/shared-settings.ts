@@ -182,7 +182,7 @@ export const sharedSettings = {
       },
       legsPerSecond: {
         schema: integer(1, 1_000_000),
-        doc: 'Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod manages about 12,000 at most.',
+        doc: 'Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is.',
         default: 4_000,
       },
       perPeer: {

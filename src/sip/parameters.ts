@@ -132,7 +132,7 @@ function findSpan(text: string, from: number, name: string): Span | undefined {
   return undefined;
 }
 
-/** Most parameters that are looked for are absent, and their first letter shows that. */
+/** Whether a parameter starts with the first letter of `name`. Most look-ups are for absent parameters, and end here. */
 function mayHave(text: string, from: number, name: string): boolean {
   const letter = name.charCodeAt(0) | LOWER_CASE;
   for (let at = from; at < text.length; at = indexOrEnd(text, ';', at + 1))

@@ -109,7 +109,7 @@ export class PhoneClientTransaction {
     });
   }
 
-  /** A response that is merely late is no stray, so the transaction stays. That of an INVITE does not, since a 2xx would begin a dialog. */
+  /** Times out. A non-INVITE transaction stays, so that a late response does not count as a stray; a late 2xx to an INVITE would start a dialog. */
   #giveUp(): void {
     this.#complete();
     if (this.#invite) this.#use.finished();

@@ -1505,7 +1505,7 @@ spec:
                       default: Outbound
                       type: string
                     legsPerSecond:
-                      description: "Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod manages about 12,000 at most. From 1 to 1000000. Default: 4000."
+                      description: "Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is. From 1 to 1000000. Default: 4000."
                       minimum: 1
                       maximum: 1000000
                       default: 4000
