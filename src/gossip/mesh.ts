@@ -132,7 +132,7 @@ export class Mesh {
 
   /** When `tick` must be called at the latest. */
   get nextTickAt(): number {
-    return Math.min(this.#core.wakeAtMs, this.#membership.repeatAtMs, this.#flushAtMs);
+    return Math.min(this.#core.wakeAtMs, this.#membership.repeatAtMs, this.#flushAtMs, this.#standby.ackAtMs);
   }
 
   /** Takes a datagram from a member. The caller has authenticated the sender. */
@@ -314,6 +314,7 @@ export class Mesh {
   takeEffects(): MeshEffect[] {
     if (Math.min(this.#core.wakeAtMs, this.#membership.repeatAtMs) <= this.#core.nowMs) this.#run();
     this.#flushAtMs = this.#streams.flushDue(this.#dirty);
+    this.#standby.acknowledgeDue();
     this.#claims.sendDue();
     this.#memory.flush(this.#roster.latest);
     return this.#core.takeEffects();
@@ -352,6 +353,5 @@ export class Mesh {
     const isRound = this.#membership.tick();
     this.#roster.reportConflict();
     this.#streams.heartbeats(isRound);
-    this.#standby.tick();
   }
 }

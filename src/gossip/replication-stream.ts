@@ -13,7 +13,7 @@ import { chooseStandbys, type StandbyCandidate } from './standby-choice.ts';
 export const BATCH_MS = 5;
 /** A batch costs more CPU time than the changes in it. So after a large one, the next waits this long per change, up to a maximum. */
 const PAUSE_PER_CHANGE_MS = 2;
-const MAX_PAUSE_MS = 15;
+const MAX_PAUSE_MS = 25;
 /** Interval of the heartbeats to standbys. */
 export const HEARTBEAT_MS = 500;
 /** Interval at which copies in sync are compared by digest. */

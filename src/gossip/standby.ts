@@ -36,6 +36,11 @@ export class Standby {
     this.#memory = memory;
   }
 
+  /** When `acknowledgeDue` has something to send, in ms; Infinity if nothing is pending. */
+  get ackAtMs(): number {
+    return this.#ackAtMs;
+  }
+
   /** Answers a comparison with an inventory of the buckets that differ. `attach` makes this pod a standby. */
   compare(peer: Peer, message: Compare): void {
     const state = this.#fence(peer, message);
@@ -118,8 +123,8 @@ export class Standby {
     for (const item of message.items) store.merge(item, this.#core.nowMs);
     copy.sequence = Math.max(copy.sequence, message.to);
     store.currentAtMs = this.#core.nowMs;
-    if (message.prompt) this.#acknowledge(peer, [position(state)]);
-    else this.#acknowledgeLater(state);
+    state.ackDue = true;
+    this.#ackAtMs = Math.min(this.#ackAtMs, this.#core.nowMs + (message.prompt ? 0 : ACK_DELAY_MS));
   }
 
   /** Learns the owner's position and standbys. */
@@ -170,12 +175,9 @@ export class Standby {
     }
   }
 
-  /** Sends the acknowledgements that are due. */
-  tick(): void {
-    if (this.#core.nowMs < this.#ackAtMs) {
-      this.#core.wakeAt(this.#ackAtMs);
-      return;
-    }
+  /** Once the first acknowledgement is due, sends all pending ones, in one frame per owner. */
+  acknowledgeDue(): void {
+    if (this.#core.nowMs < this.#ackAtMs) return;
     this.#ackAtMs = Infinity;
     const due = new Map<string, Position[]>();
     for (const state of this.#core.shards.values()) {
@@ -210,12 +212,6 @@ export class Standby {
       if (state !== undefined) state.ackDue = false;
     }
     this.#core.sendFrame(peer, { kind: 'ack', positions });
-  }
-
-  #acknowledgeLater(state: ShardState): void {
-    state.ackDue = true;
-    if (this.#ackAtMs === Infinity) this.#ackAtMs = this.#core.nowMs + ACK_DELAY_MS;
-    this.#core.wakeAt(this.#ackAtMs);
   }
 }
 

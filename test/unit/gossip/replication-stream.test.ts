@@ -54,7 +54,18 @@ describe('Replication', () => {
     expect(acknowledged()).toEqual(['T', 'T', 'U']);
   });
 
-  it('pauses for 15 ms after a large batch, and for 5 ms again after a small one', () => {
+  it('gets the changes of other shards acknowledged together with a prompt one', () => {
+    const shards = ['T', 'U'];
+    const world = settled({ shards, preferred: new Map(shards.map((shard) => [shard, 'A'])) });
+    world
+      .node('A')
+      .call((mesh, nowMs) => mesh.put({ shard: 'U', key: 'other', version: 1, prompt: false }, nowMs));
+    world.put('A', 'call', 'T');
+    world.run(2);
+    expect(world.effects('A', 'acknowledged')).toMatchObject([{ shard: 'T' }, { shard: 'U' }]);
+  });
+
+  it('pauses for 25 ms after a large batch, and for 5 ms again after a small one', () => {
     const world = settled();
     world.node('A').call((mesh, nowMs) => {
       for (let version = 1; version <= 100; version++)
@@ -64,7 +75,7 @@ describe('Replication', () => {
       world.runUntil(() => world.effects('A', 'acknowledged').length === count, 100);
     untilAcknowledged(1);
     world.put('A', 'second');
-    expect(Math.abs(untilAcknowledged(2) - 15)).toBeLessThanOrEqual(1);
+    expect(Math.abs(untilAcknowledged(2) - 25)).toBeLessThanOrEqual(1);
     world.put('A', 'third');
     expect(Math.abs(untilAcknowledged(3) - 5)).toBeLessThanOrEqual(1);
   });
