@@ -174,13 +174,15 @@ export function newShard(shard: string, removed: boolean, nowMs: number): ShardS
 /** The state of a new owner, which still has to fetch the copies of the pods in `gather`. */
 export function newTenure(state: ShardState, attempt: Attempt, gather: Set<string>, nowMs: number): Tenure {
   const { tenure: former, copy, owner } = state;
-  const { epoch, reason, inSync, why } = attempt;
+  // An owner that renews before it has acted still has to report its takeover.
+  const { reason, previous, inSync, why } =
+    former?.phase === 'gathering' ? former : { ...attempt, previous: owner };
   const sequence = Math.max(former?.log.sequence ?? 0, copy.sequence);
   return {
-    epoch,
+    epoch: attempt.epoch,
     reason,
-    previous: owner,
-    inSync: inSync || former !== undefined,
+    previous,
+    inSync,
     why,
     phase: 'gathering',
     electedAtMs: nowMs,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { RELIABLE } from './network.ts';
 import { THREE, settled, standbys, cutBoth, granted, expectSettled } from './settled-world.ts';
 import { World } from './world.ts';
 
@@ -59,6 +60,35 @@ describe('Trace 7: a grant ends the lease of the former owner', () => {
     expect(world.node('A').mesh?.ownerOf('T')?.epoch).toBeGreaterThan(2);
     world.network.healAll();
     expectSettled(world);
+  });
+
+  it('a successor that claims a higher epoch before it has acted still reports the death of the former owner', () => {
+    const shards = ['T', 'U', 'V', 'W'];
+    let reelections = 0;
+    for (let seed = 1; seed <= 15; seed++) {
+      const world = settled({ shards, preferred: new Map(shards.map((shard) => [shard, 'A'])) }, seed);
+      world.network.conditions = { ...RELIABLE, delayMs: [0.1, 500], diskMs: [1, 400], loss: 0.25 };
+      world.node('A').crash(true);
+      world.run(8000);
+      for (const shard of shards) {
+        const log = world.log.filter(
+          ({ pod, effect }) => pod !== 'A' && 'shard' in effect && effect.shard === shard,
+        );
+        const at = log.findIndex(({ effect }) => effect.kind === 'takenOver');
+        const first = log[at];
+        if (first === undefined) continue;
+        expect(first.effect).not.toMatchObject({ reason: 'renew' });
+        expect(first.effect).not.toMatchObject({ previous: { pod: first.pod } });
+        const elections = log
+          .slice(0, at)
+          .filter(
+            ({ pod, effect }) =>
+              pod === first.pod && effect.kind === 'note' && effect.code === 'claim-elected',
+          );
+        if (elections.length > 1) reelections++;
+      }
+    }
+    expect(reelections).toBeGreaterThan(0);
   });
 });
 
