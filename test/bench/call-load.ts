@@ -44,6 +44,7 @@ const CALLEE: readonly Step[] = [
 /** The outcomes of the calls of one run. */
 export interface LoadResult {
   successful: number;
+  /** Includes calls that had not ended when the time was up. */
   failed: number;
   /** Messages that sipp has repeated. */
   repeats: number;
@@ -82,7 +83,7 @@ export class CallLoad {
   /** Makes calls through a proxy, and resolves when all have ended. */
   async run(proxy: SocketAddress, perSecond: number, seconds: number): Promise<LoadResult> {
     const calls = Math.ceil(perSecond * seconds);
-    const { successful, failed, retransmissions } = await new Sipp({
+    const { successful, retransmissions } = await new Sipp({
       side: 'caller',
       steps: CALLER,
       local: this.#caller,
@@ -92,7 +93,7 @@ export class CallLoad {
       timeoutS: seconds + LATE_S,
     }).result;
     if (successful === 0) throw new Error(`no call through ${hostPort(proxy)} succeeded`);
-    return { successful, failed, repeats: retransmissions };
+    return { successful, failed: calls - successful, repeats: retransmissions };
   }
 
   async stop(): Promise<void> {

@@ -46,6 +46,8 @@ export interface SippResult {
 }
 
 const DEFAULT_TIMEOUT_S = 30;
+/** With its default of 64 kB, sipp loses messages at 1,000 calls per second. */
+const SOCKET_BUFFER_BYTES = 1_048_576;
 
 /** A sipp process that runs until all its calls have ended. */
 export class Sipp {
@@ -84,6 +86,7 @@ function arguments_(options: SippOptions, dir: string): string[] {
     ...['-i', local.address.includes(':') ? `[${local.address}]` : local.address, '-p', String(local.port)],
     ...['-m', String(calls), '-r', String(rate), '-l', String(limit), '-s', 'callee'],
     ...['-t', tcp ? 't1' : 'u1', '-timeout', `${String(timeoutS)}s`, '-timeout_error', '-nostdin'],
+    ...['-buff_size', String(SOCKET_BUFFER_BYTES)],
     ...['-trace_stat', '-stf', join(dir, 'counts.csv'), '-fd', '1'],
     ...['-trace_err', '-error_file', join(dir, 'errors.log')],
     ...(options.lengthMs === undefined ? [] : ['-d', String(options.lengthMs)]),
