@@ -68,8 +68,11 @@ function withFailingDisk(world: World, pod: string): () => void {
 function moveAway({ network }: World, pod: string): void {
   const send = network.sendDatagram.bind(network);
   network.sendDatagram = (from, to, bytes) => {
-    if (from === pod || to === pod) network.after(1, () => send(from, to, bytes));
-    else send(from, to, bytes);
+    const sendNow = (): void => {
+      send(from, to, bytes);
+    };
+    if (from === pod || to === pod) network.after(1, sendNow);
+    else sendNow();
   };
 }
 
