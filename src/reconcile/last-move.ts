@@ -87,10 +87,10 @@ function causeOf(
   }
 }
 
-/** Whether the shard had an owner before. Another pod may have reported the new owner first. */
-function hadOwner({ resource: { status } }: ShardView, { epoch }: TakeoverReport): boolean {
+/** Whether the shard had an owner before. The status may already name the new one, also in an epoch in which it never acted. */
+function hadOwner({ resource: { status }, owner }: ShardView, { epoch }: TakeoverReport): boolean {
   if (status === undefined || status.epoch === 0) return false;
-  return status.lastMove !== undefined || status.epoch < epoch;
+  return status.lastMove !== undefined || (status.epoch < epoch && status.owner !== owner?.name);
 }
 
 /** The requested move, or the reason for draining the former owner: a pod that shuts down starts handovers by itself. */

@@ -23,7 +23,7 @@ import { benchUdpEcho } from './udp-echo.ts';
 
 const USAGE = `npm run bench [-- options]
 
-  --short        a quick run; shows that everything works, not how fast it is
+  --short        a quick run; shows that everything works, and checks three ratios
   --only NAME    only the benchmarks whose name contains NAME: parse, cost, standby, kill, stop, move, drain,
                  recorded, operator, idle, media, memory, peer, rehome
   --peer NAME    only the ratios of CPU time, with this other proxy: kamailio

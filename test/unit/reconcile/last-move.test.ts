@@ -16,6 +16,7 @@ test.each([
   ['without a status', undefined, 1, 'FirstPlacement'],
   ['that never had an owner', { epoch: 0 }, 1, 'FirstPlacement'],
   ['whose first owner was reported by another pod', { epoch: 1 }, 1, 'FirstPlacement'],
+  ['whose first owner needed a second epoch', { epoch: 1, owner: 'edge-1' }, 3, 'FirstPlacement'],
   ['whose owner is gone', { epoch: 1, lastMove: record }, 2, 'PodDied'],
   ['whose second owner was reported by another pod', { epoch: 2, lastMove: record }, 2, 'PodDied'],
   ['with an epoch and no recorded move', { epoch: 1 }, 2, 'PodDied'],
