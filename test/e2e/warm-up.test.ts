@@ -8,7 +8,7 @@ import { metricOf } from './pod-metrics.ts';
 const TIMEOUT_MS = 600_000;
 const CALLS_AT_ONCE = 25;
 /** So many calls start the warm-up, even if they have ended. */
-const CALLS = 2_000;
+const CALLS = 500;
 
 let fleet: Fleet;
 

@@ -11,8 +11,8 @@ export interface WarmUpParts {
   readonly newSimulatedPod: () => Pick<SimulatedPod, 'step'>;
 }
 
-/** With fewer records, a warm-up takes more CPU time from calls than it saves in a takeover. */
-const START_AT_RECORDS = 2_000;
+/** A takeover of fewer records is quick without a warm-up. */
+const START_AT_RECORDS = 500;
 const STOP_BELOW_RECORDS = 100;
 /** After this many steps, V8 has compiled the code of a takeover. */
 export const WARM_UP_STEPS = 700;

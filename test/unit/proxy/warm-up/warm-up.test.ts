@@ -17,7 +17,7 @@ beforeEach(() => {
   clock = new ManualClock();
   rehoming.waiting = 0;
   step.mockReset();
-  setRecords(2_000);
+  setRecords(1_000);
   const parts = { mesh: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
   warmUp = new WarmUp(fakeRuntime(clock), parts);
   warmUp.start();
@@ -38,10 +38,10 @@ test('a pod of a busy cluster warms up once, and then only keeps the code in use
   expect(stepsInAMinute()).toBe(STEPS_WHEN_WARM);
 });
 
-test('the warm-up begins at 2,000 records, including those that have recently ended', () => {
-  setRecords(99, 1_900);
+test('the warm-up begins at 500 records, including those that have recently ended', () => {
+  setRecords(99, 400);
   expect(stepsInAMinute()).toBe(0);
-  setRecords(100, 1_900);
+  setRecords(100, 400);
   expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
 });
 
@@ -83,13 +83,13 @@ test('the warm-up waits while timers are late', () => {
 });
 
 test.each([
-  [1_999, false],
+  [499, false],
   [99, true],
 ])('after a time with %i records, a busy pod warms up again: %s', (records, isRepeated) => {
   stepsInAMinute();
   setRecords(records);
   stepsInAMinute();
-  setRecords(2_000);
+  setRecords(1_000);
   expect(stepsInAMinute() >= WARM_UP_STEPS).toBe(isRepeated);
 });
 
