@@ -197,6 +197,16 @@ describe('a shard that another pod gets', () => {
       pod.clock.advance(EXPIRED_MS);
       expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
     });
+
+    test('keeps that call if this pod needs a second epoch before it acts', () => {
+      call.record.open = [];
+      pod.pod.calls.replicator.replicate(call, true);
+      pod.mesh.epoch++;
+      owners.ownerChanged(SHARD);
+      takeOver([]);
+      pod.clock.advance(EXPIRED_MS);
+      expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
+    });
   });
 
   test('forgets the CSeqs that its endpoints have skipped, because the new owner may have seen them', () => {
