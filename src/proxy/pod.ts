@@ -150,9 +150,9 @@ export class Pod {
   async stop(): Promise<void> {
     this.routing.targets.stop();
     this.routing.targetRegistrations.stop();
-    await this.calls.relays.stop();
-    // The last batch of datagrams may end calls.
+    // The last batch of datagrams may end calls, and the CDRs of those may wait for a media relay.
     await this.#base.transports.close();
+    await this.calls.relays.stop();
     this.calls.cdrs.flush();
   }
 

@@ -45,6 +45,8 @@ export class TestPod {
   readonly connections: Set<string> = new Set();
   /** Hosts that refuse TCP connections. */
   readonly refusing: Set<string> = new Set();
+  /** Datagrams that the pod handles when it closes its sockets. */
+  readonly lastBatch: string[] = [];
   /** What the pod has sent. */
   readonly sent: { flow: Flow; text: string }[] = [];
 
@@ -62,14 +64,20 @@ export class TestPod {
         ask: (...[relay, command, settled]: RelayArguments) => {
           this.relayed.push({ relay, command, settled: settled ?? ((): void => undefined) });
         },
-        close: () => Promise.resolve(),
+        close: () => {
+          for (const { settled } of this.relayed.splice(0)) settled(undefined);
+          return Promise.resolve();
+        },
       },
       tokens: this.tokens,
       targetHosts: new TargetHosts(this.runtime, resolve, findServers),
       touchReport: () => undefined,
       transports: {
         start: () => Promise.resolve(),
-        close: () => Promise.resolve(),
+        close: () => {
+          for (const text of this.lastBatch.splice(0)) this.receive(text);
+          return Promise.resolve();
+        },
         connectionTo: ({ address, port }) =>
           this.connections.has(`${address}:${String(port)}`) ? this.connections : undefined,
         hasConnection: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),

@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD } from '../fakes.ts';
-import { TestPod } from '../test-pod.ts';
+import { BOB, callersRequest, TestPod } from '../test-pod.ts';
 
 const LINE = '{"cdr":"of another pod"}';
 
@@ -72,6 +73,15 @@ describe('a pod that sees the end of a call', () => {
     close();
     await pod.pod.stop();
     expect(pod.cdrs).toHaveLength(1);
+  });
+
+  test('does so for a call with a media relay that ends in the last batch of datagrams, too', async () => {
+    call.record.media = { target: 'relays', relay: { address: '10.0.0.31', port: 2223 } };
+    pod.receive(callersRequest(call, 'BYE', 200));
+    pod.lastBatch.push(...pod.sentTo(BOB, 'BYE').map((bye) => buildResponse(bye, 200)));
+    pod.mesh.hasLease = false;
+    await pod.pod.stop();
+    expect(pod.cdrs).toMatchObject([{ cause: 'bye' }]);
   });
 });
 
