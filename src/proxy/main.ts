@@ -31,6 +31,7 @@ import { WarmUp } from './warm-up/warm-up.ts';
 
 const VOTER_FILE = 'voter';
 const STATE_FILE = 'state';
+const US_PER_MS = 1000;
 
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -109,7 +110,12 @@ function newWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Po
     silent ??= { ...newRuntime(newLogger('silent', {}), new ProxyMetrics()), writeLine: () => undefined };
     return new SimulatedPod(silent, rehoming.policy);
   };
-  return new WarmUp(runtime, { mesh, newSimulatedPod, rehoming });
+  return new WarmUp(runtime, { cpuMs, mesh, newSimulatedPod, rehoming });
+}
+
+function cpuMs(): number {
+  const { system, user } = process.cpuUsage();
+  return (system + user) / US_PER_MS;
 }
 
 function newTransports(

@@ -9,6 +9,8 @@ export interface WarmUpParts {
   readonly mesh: { report(): MeshReport };
   readonly rehoming: Pick<Rehoming, 'waiting'>;
   readonly newSimulatedPod: () => Pick<SimulatedPod, 'step'>;
+  /** CPU time that this process has used, in ms. */
+  readonly cpuMs: () => number;
 }
 
 /** A takeover of fewer records is quick without a warm-up. */
@@ -25,6 +27,8 @@ const STEPS_PER_POD = 100;
 /** A timer that is later than this shows that the pod is short of CPU time, in ms. The warm-up then pauses. */
 const BUSY_MS = 40;
 const BUSY_PAUSE_MS = 1_000;
+/** A step that had to wait for a processor took it from others, too. The next step is delayed by this many times that wait. */
+const YIELD_FACTOR = 100;
 
 /** Simulates takeovers, so that V8 has compiled their code before another pod dies (decision 0016). Real work goes first. */
 export class WarmUp {
@@ -58,7 +62,7 @@ export class WarmUp {
 
   /** Returns the time until the next run, in ms. */
   #run(lateMs: number): number {
-    const { mesh, newSimulatedPod, rehoming } = this.#parts;
+    const { mesh, rehoming } = this.#parts;
     const report = mesh.report();
     if (recordsOf(report) < (this.#pod ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
       this.#pod = undefined;
@@ -67,10 +71,19 @@ export class WarmUp {
     }
     if (rehoming.waiting > 0 || isChangingOwners(report)) return CHECK_MS;
     if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
+    const waitedMs = this.#step();
+    return this.#steps < WARM_UP_STEPS ? Math.min(STEP_MS + YIELD_FACTOR * waitedMs, CHECK_MS) : CHECK_MS;
+  }
+
+  /** Returns how long the step waited for a processor, in ms. */
+  #step(): number {
+    const { log, monotonicMs } = this.#runtime;
+    const { cpuMs, newSimulatedPod } = this.#parts;
+    const idleMs = monotonicMs() - cpuMs();
     if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
     this.#pod?.step();
-    if (++this.#steps === WARM_UP_STEPS) this.#runtime.log.info('warm-up for takeovers finished');
-    return this.#steps < WARM_UP_STEPS ? STEP_MS : CHECK_MS;
+    if (++this.#steps === WARM_UP_STEPS) log.info('warm-up for takeovers finished');
+    return Math.max(0, monotonicMs() - cpuMs() - idleMs);
   }
 }
 

@@ -10,6 +10,7 @@ const STEPS_WHEN_WARM = 12;
 const step = jest.fn<() => void>();
 const rehoming = { waiting: 0 };
 let clock: ManualClock;
+let cpuMs = 0;
 let report: MeshReport;
 let warmUp: WarmUp;
 
@@ -19,7 +20,7 @@ beforeEach(() => {
   step.mockReset();
   setRecords(1_000);
   const parts = { mesh: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
-  warmUp = new WarmUp(fakeRuntime(clock), parts);
+  warmUp = new WarmUp(fakeRuntime(clock), { ...parts, cpuMs: () => cpuMs });
   warmUp.start();
 });
 
@@ -80,6 +81,18 @@ test('the warm-up waits while timers are late', () => {
     clock.advance(0);
   }
   expect(step).not.toHaveBeenCalled();
+});
+
+test('the warm-up slows down while its steps have to wait for a processor, but not because they take long', () => {
+  step.mockImplementation(() => {
+    clock.sleep(10);
+  });
+  expect(stepsInAMinute()).toBeLessThan(60);
+  step.mockImplementation(() => {
+    clock.sleep(10);
+    cpuMs += 10;
+  });
+  expect(stepsInAMinute()).toBeGreaterThan(WARM_UP_STEPS - 60);
 });
 
 test.each([
