@@ -8,8 +8,11 @@ const START_MS = 300_000;
 const TIMEOUT_MS = 600_000;
 const REPLICAS = 3;
 const MANY_CALLS = 500;
-/** A thousand requests a second would take both cores of a small machine, phones included, and nothing would be left for new pods. */
-const MANY_TALK_EVERY_MS = 3000;
+/**
+ * Three nodes, the phones and the control plane share the two cores of a small machine. At twice this rate they take both during a rollout, and
+ * a new pod gets too little CPU time for the calls that it takes over.
+ */
+const MANY_TALK_EVERY_MS = 6000;
 
 describe('changes of a cluster during live calls', () => {
   let cluster: E2eCluster;
