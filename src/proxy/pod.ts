@@ -53,6 +53,7 @@ import { CallSources } from './admission/call-sources.ts';
 import { newDns } from './dns/domain-servers.ts';
 import { EndpointNames } from './dns/endpoint-names.ts';
 import { FloodGuard } from './admission/flood-guard.ts';
+import { Backlog } from './transport/backlog.ts';
 import type { Send } from './transport/flow.ts';
 import { Listeners } from './transport/listeners.ts';
 import { NextHops } from './routing/next-hop.ts';
@@ -173,6 +174,7 @@ export class Pod {
 /** What sends messages. */
 interface TransportParts {
   addresses: ClusterAddresses;
+  backlog: Backlog;
   sharedConnections: SharedConnections;
   listeners: Listeners;
   nextHops: NextHops;
@@ -215,14 +217,13 @@ function newTransportParts({
   const reconnections = new Reconnections(peers, monotonicMs);
   const refusedCalls = new RefusedCalls(runtime, { config, limitReports: new LimitReports(runtime), mesh });
   return {
-    addresses,
+    backlog: new Backlog(runtime),
     sharedConnections: new SharedConnections({ connections: transports, peers }, runtime),
     nextHops: new NextHops({
       ...{ addresses, connections: transports, listeners, mesh, names, reconnections, targetHosts },
     }),
     responder: new Responder({ random, refusedCalls, send, transactions }),
-    targetHosts,
-    ...{ listeners, peers, reconnections, refusedCalls, send, transactions },
+    ...{ addresses, targetHosts, listeners, peers, reconnections, refusedCalls, send, transactions },
   };
 }
 

@@ -1,6 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { ClientUser } from '../transactions/transactions.ts';
+import type { ClientUser } from '../transactions/handles.ts';
 import type { Forks } from './forks.ts';
 import type { OwnRequests } from './own-requests.ts';
 

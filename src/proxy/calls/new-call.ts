@@ -7,7 +7,7 @@ import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import { legAt } from '../transport/flow.ts';
 import type { RequestTargets } from '../routing/request-targets.ts';
-import type { ServerHandle } from '../transactions/transactions.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 
 /** How a call or subscription starts, besides its request. */
 export interface NewCall {

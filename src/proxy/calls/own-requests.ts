@@ -8,7 +8,7 @@ import type { MeshView } from '../shards/mesh-view.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { NextHops } from '../routing/next-hop.ts';
-import type { ClientUser } from '../transactions/transactions.ts';
+import type { ClientUser } from '../transactions/handles.ts';
 import { ABSENT_MS, connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { Credentials } from './credentials.ts';
 import { InviteClient, TIMER_C_MS, type InviteClientParts } from './invite-client.ts';

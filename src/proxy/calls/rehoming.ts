@@ -20,6 +20,7 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
+import type { Backlog } from '../transport/backlog.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { AbsentEndpoints } from './absent-endpoints.ts';
@@ -35,12 +36,13 @@ import type { Replicator } from './replicator.ts';
 /** Dependencies of `Rehoming`. */
 export interface RehomingParts {
   readonly absent: Pick<AbsentEndpoints, 'add' | 'forget' | 'has' | 'over'>;
+  readonly backlog: Pick<Backlog, 'append' | 'isEmpty'>;
   readonly config: Pick<ProxyConfig, 'rehoming' | 'sip'>;
   readonly calls: Pick<CallTable, 'get'>;
   readonly closer: Pick<CallCloser, 'close'>;
   readonly listeners: Pick<Listeners, 'hop' | 'isOwnUri'>;
   readonly media: Pick<MediaSessions, 'answerOffer' | 'restore' | 'translate'>;
-  readonly mesh: Pick<MeshView, 'mayAct' | 'pod'>;
+  readonly mesh: Pick<MeshView, 'isBlocked' | 'mayAct' | 'pod'>;
   readonly replicator: Pick<Replicator, 'replicate'>;
   readonly requests: Pick<OwnRequests, 'acknowledge' | 'acknowledgeRepeats' | 'hangUp' | 'open'>;
   readonly send: Send;
@@ -85,7 +87,7 @@ export class Rehoming {
     this.#policy = { method: rehoming.method, body: rehoming.body, t1Ms: sip.t1Ms, t2Ms: sip.t2Ms };
     this.#pace = rehoming;
     this.#pacing = new Pacing(rehoming, runtime.wallMs());
-    this.#paceTimer = new PaceTimer(runtime, this.#pacing, (paced) => {
+    this.#paceTimer = new PaceTimer(runtime, { backlog: parts.backlog, pacing: this.#pacing }, (paced) => {
       this.#start(paced);
     });
     parts.absent.over = (call, leg, isBack): void => {
@@ -328,15 +330,19 @@ export class Rehoming {
     this.#parts.requests.hangUp(call.record, leg, { reasons, credentials: [credentials] });
   }
 
-  /** Passes on a response. After a 481 it waits first: the endpoint's BYE may be on its way here, by the former owner. */
+  /** Passes on a response. After a 481 it waits first: the endpoint's BYE may be on its way here by the former owner, held, or in the backlog. */
   #judge(call: Call, job: RehomeJob, event: RehomeEvent & { type: 'response' }): void {
     if (event.message.status !== 481) {
       this.#notify(call, event, job);
       return;
     }
-    this.#runtime.wheel.set(LATE_BYE_MS, () => {
-      if (call.phase.name === 'ending') this.#judge(call, job, event);
+    const { backlog, mesh } = this.#parts;
+    const handle = (): void => {
+      if (call.phase.name === 'ending' || mesh.isBlocked(call.record.shard)) this.#judge(call, job, event);
       else this.#notify(call, event, job);
+    };
+    this.#runtime.wheel.set(LATE_BYE_MS, () => {
+      backlog.append({ text: '', handle });
     });
   }
 

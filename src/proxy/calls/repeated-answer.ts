@@ -2,7 +2,8 @@ import { findOpen } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
-import type { ServerHandle, Transactions } from '../transactions/transactions.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Call } from './call.ts';
 
 /** Dependencies of `repeatAnswer`. */

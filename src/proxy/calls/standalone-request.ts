@@ -9,7 +9,8 @@ import { flowTo } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { RequestTargets } from '../routing/request-targets.ts';
 import type { Responder } from '../transactions/responder.ts';
-import type { ServerHandle, Transactions } from '../transactions/transactions.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Credentials, SentRequest } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 

@@ -16,7 +16,7 @@ import type { Translation } from '../calls/standalone-request.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import { localFlow } from '../shards/peers.ts';
-import type { ServerHandle } from '../transactions/transactions.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import {
   aorOf,
   expiresIn,

@@ -21,11 +21,13 @@ import type { FloodGuard } from '../admission/flood-guard.ts';
 import { acknowledgesStateless, type Answer, type Responder } from '../transactions/responder.ts';
 import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
-import type { ServerEntry, Transactions } from '../transactions/transactions.ts';
+import type { ServerEntry } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
+import type { Backlog, Waiting } from '../transport/backlog.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
-import { OVERLOADED, type Location } from './location.ts';
+import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type Location } from './location.ts';
 import type { NewRequests } from './new-requests.ts';
 import type { ForwardedRequests, HeldRequests } from './pending-requests.ts';
 import type { Addressee } from './routes.ts';
@@ -33,6 +35,7 @@ import type { Addressee } from './routes.ts';
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts {
   readonly addresses: Pick<ClusterAddresses, 'announceTo'>;
+  readonly backlog: Backlog;
   readonly callLimits: Pick<CallLimits, 'enter'>;
   readonly floodGuard: Pick<FloodGuard, 'admits' | 'drops'>;
   readonly forwarded: ForwardedRequests;
@@ -42,7 +45,7 @@ export interface DispatcherParts {
   readonly sharedConnections: Pick<SharedConnections, 'passBack'>;
   readonly limitReports: Pick<LimitReports, 'add' | 'forbid' | 'targetFull'>;
   readonly locator: Pick<RequestLocator, 'locate'>;
-  readonly mesh: Pick<MeshView, 'isReady' | 'isUp' | 'owns'>;
+  readonly mesh: Pick<MeshView, 'isBlocked' | 'isUp'>;
   readonly newRequests: Pick<NewRequests, 'begin'>;
   readonly peers: Pick<Peers, 'offer' | 'send'>;
   readonly phones: Pick<Phones, 'received'>;
@@ -65,18 +68,6 @@ interface Entered {
 /** What a pod sends along with a request that it forwards. */
 export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isResumed'>;
 
-/** Locations that mean that an offered request belongs to this pod. */
-const TAKEN: ReadonlySet<Location['kind']> = new Set<Location['kind']>([
-  'transaction',
-  'cancel',
-  'call',
-  'hold',
-  'refuse',
-]);
-
-/** Locations of an INVITE whose call can go on after its pod died. A registered phone may be another pod's. */
-const RESUMABLE: ReadonlySet<Location['kind']> = new Set<Location['kind']>(['hold', 'newCall', 'pod']);
-
 /** Requests are held under this name until every pod has said whether it knows them. */
 const UNKNOWN_SHARD = '';
 /** How often held requests are located again, besides after each change of an owner, in ms. */
@@ -95,7 +86,7 @@ export class Dispatcher {
     this.#parts = parts;
     this.#retries = new RepeatedTask(runtime.wheel, RETRY_HELD_MS, () => {
       const { held, mesh } = parts;
-      for (const shard of held.shards()) this.retryHeld(shard, mesh.owns(shard) && !mesh.isReady(shard));
+      for (const shard of held.shards()) this.retryHeld(shard, mesh.isBlocked(shard));
       return held.size > 0;
     });
   }
@@ -105,20 +96,20 @@ export class Dispatcher {
     this.#guard(() => {
       if (this.#parts.floodGuard.drops(text, flow)) return;
       const message = this.#parse(text, flow);
-      if (message?.isRequest === true) this.#dispatch(message, responseFlow(message, flow));
-      else if (message && !this.#parts.sharedConnections.passBack(message, flow))
-        this.#receiveResponse(message);
+      if (!message || (!message.isRequest && this.#parts.sharedConnections.passBack(message, flow))) return;
+      const replyFlow = message.isRequest ? responseFlow(message, flow) : flow;
+      if (this.#parts.backlog.isEmpty) this.#dispatch(message, replyFlow);
+      else this.#dispatchInOrder(message, replyFlow);
     });
   };
 
   /** A message that another pod forwarded, and what that pod knows of it. */
   receiveForwarded(text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
-    const request = this.#parse(text);
-    if (request?.isRequest === false) this.#receiveResponse(request);
-    if (request?.isRequest !== true) return;
-    if (binding) this.#parts.phones.received(request, binding);
-    if (isResumed === true) this.#resumed.add(request);
-    this.#dispatch(request, flow);
+    const message = this.#parse(text);
+    if (!message) return;
+    if (binding) this.#parts.phones.received(message, binding);
+    if (isResumed === true) this.#resumed.add(message);
+    this.#dispatchInOrder(message, flow);
   }
 
   /** Whether a request that another pod offers belongs to something here; undefined while this pod cannot tell. */
@@ -129,12 +120,15 @@ export class Dispatcher {
     return kind === 'hold' ? undefined : TAKEN.has(kind);
   }
 
-  /** Locates the held requests of a shard again. Those that belong to calls wait until the takeover of the shard is over. */
-  retryHeld(shard: string, isTakenOver = false): void {
+  /** Locates the held requests of a shard again. Those that belong to calls keep waiting if the shard `isBlocked`. */
+  retryHeld(shard: string, isBlocked = false): void {
     const nowMs = this.#runtime.monotonicMs();
+    const released: Waiting[] = [];
     for (const pending of this.#parts.held.take(shard, nowMs))
-      if (isTakenOver && pending.request.toTag !== '') this.#parts.held.hold(shard, pending, nowMs);
-      else this.#retry(pending.request, pending.flow);
+      if (pending.request.toTag === '') this.#retry(pending.request, pending.flow);
+      else if (isBlocked) this.#parts.held.hold(shard, pending, nowMs);
+      else released.push(this.#waiting(pending.request, pending.flow));
+    this.#parts.backlog.prepend(released);
   }
 
   /** Locates again what was forwarded to a pod that has died. */
@@ -166,7 +160,8 @@ export class Dispatcher {
   /** Whether no request is open or waits. */
   isIdle(): boolean {
     const { forwarded, held, transactions } = this.#parts;
-    return held.size === 0 && transactions.count === 0 && !forwarded.isAwaited(this.#runtime.monotonicMs());
+    const hasWaiting = held.size > 0 || !this.#parts.backlog.isEmpty;
+    return !hasWaiting && transactions.count === 0 && !forwarded.isAwaited(this.#runtime.monotonicMs());
   }
 
   /**
@@ -192,10 +187,18 @@ export class Dispatcher {
     }
   }
 
-  #retry(request: SipMessage, flow: Flow): void {
-    this.#guard(() => {
-      this.#dispatch(request, flow);
-    });
+  #retry(message: SipMessage, flow: Flow): void {
+    this.#guard(this.#dispatch.bind(this, message, flow));
+  }
+
+  /** A request outside dialogs does not wait: its sender would repeat it, and through a Service the repeat may reach another pod. */
+  #dispatchInOrder(message: SipMessage, flow: Flow): void {
+    if (message.isRequest && message.toTag === '') this.#dispatch(message, flow);
+    else this.#parts.backlog.append(this.#waiting(message, flow));
+  }
+
+  #waiting(message: SipMessage, flow: Flow): Waiting {
+    return { text: message.text, handle: this.#retry.bind(this, message, flow) };
   }
 
   #receiveResponse(response: SipMessage): void {
@@ -205,9 +208,13 @@ export class Dispatcher {
     else if (!this.#parts.transactions.receiveResponse(response)) drops.inc({ reason: 'stray_response' });
   }
 
-  #dispatch(request: SipMessage, flow: Flow): void {
+  #dispatch(message: SipMessage, flow: Flow): void {
+    if (!message.isRequest) this.#receiveResponse(message);
     // Nothing waits for the ACK of a response without a transaction.
-    if (acknowledgesStateless(request)) return;
+    else if (!acknowledgesStateless(message)) this.#receiveRequest(message, flow);
+  }
+
+  #receiveRequest(request: SipMessage, flow: Flow): void {
     const location = this.#parts.locator.locate(request, flow);
     if (mayBeInCall(location, request) || this.#isAdmitted(request, flow)) this.#act(location, request, flow);
   }
@@ -331,9 +338,7 @@ export class Dispatcher {
     } else if (gate.isFull) {
       this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
     } else {
-      gate.push(() => {
-        this.#retry(request, flow);
-      });
+      gate.push(this.#retry.bind(this, request, flow));
     }
   }
 
@@ -391,10 +396,4 @@ export class Dispatcher {
     this.#answer(request, flow, OVERLOADED);
     return false;
   }
-}
-
-/** Whether a request belongs to a call or a transaction, or another pod may know that it does. */
-function mayBeInCall({ kind }: Location, { toTag }: SipMessage): boolean {
-  if (kind === 'pod' || kind === 'hold') return toTag !== '';
-  return kind === 'transaction' || kind === 'cancel' || kind === 'call' || kind === 'offer';
 }

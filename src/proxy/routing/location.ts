@@ -1,9 +1,9 @@
 import type { LegHop } from '../../dialog/hop.ts';
-import { H } from '../../sip/index.ts';
+import { H, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { Binding } from '../registrations/binding.ts';
 import type { Answer } from '../transactions/responder.ts';
-import type { ServerEntry } from '../transactions/transactions.ts';
+import type { ServerEntry } from '../transactions/handles.ts';
 import type { Addressee } from './routes.ts';
 
 /** What the owner of a shard knows of a REGISTER. */
@@ -56,3 +56,21 @@ export const OVERLOADED: Answer = { status: 503, headers: [[H.RetryAfter, RETRY_
 export const UNAVAILABLE: Location = { kind: 'respond', answer: OVERLOADED };
 /** No route takes the method. */
 export const NOT_ALLOWED: Location = { kind: 'respond', answer: { status: 405 } };
+
+/** Locations that mean that an offered request belongs to this pod. */
+export const TAKEN: ReadonlySet<Location['kind']> = new Set<Location['kind']>([
+  'transaction',
+  'cancel',
+  'call',
+  'hold',
+  'refuse',
+]);
+
+/** Locations of an INVITE whose call can go on after its pod died. A registered phone may be another pod's. */
+export const RESUMABLE: ReadonlySet<Location['kind']> = new Set<Location['kind']>(['hold', 'newCall', 'pod']);
+
+/** Whether a request belongs to a call or a transaction, or another pod may know that it does. */
+export function mayBeInCall({ kind }: Location, { toTag }: SipMessage): boolean {
+  if (kind === 'pod' || kind === 'hold') return toTag !== '';
+  return kind === 'transaction' || kind === 'cancel' || kind === 'call' || kind === 'offer';
+}

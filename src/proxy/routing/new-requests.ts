@@ -6,7 +6,7 @@ import type { TokenKeys } from '../keys.ts';
 import { RegisterTranslation, type RegisterParts } from '../registrations/register-translation.ts';
 import type { Refreshes } from '../registrations/refreshes.ts';
 import type { Runtime } from '../runtime.ts';
-import type { ServerHandle } from '../transactions/transactions.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import type { Location, Registering } from './location.ts';
 import { RequestTargets, type RequestTargetParts } from './request-targets.ts';
 import type { Destinations } from './routes.ts';

@@ -15,7 +15,8 @@ const MAX_BYTES = 16 * 1024 * 1024;
 
 /** Requests that wait because nobody can act for their shard at the moment (design §4). Bounded in number and time. */
 export class HeldRequests {
-  readonly #byShard = new Map<string, PendingRequest[]>();
+  /** By shard and text, so that a request is held once however often its sender repeats it. */
+  readonly #byShard = new Map<string, Map<string, PendingRequest>>();
   /** A request that is held again keeps its first deadline. */
   readonly #deadlines = new WeakMap<SipMessage, number>();
   readonly #limit: number;
@@ -35,14 +36,14 @@ export class HeldRequests {
 
   hold(shard: string, pending: PendingRequest, nowMs: number): void {
     const { request } = pending;
+    const others = this.#byShard.get(shard) ?? new Map<string, PendingRequest>();
+    if (others.has(request.text)) return;
     if (this.#count >= this.#limit || this.#bytes >= MAX_BYTES) {
       this.#dropped();
       return;
     }
     if (!this.#deadlines.has(request)) this.#deadlines.set(request, nowMs + SENDER_TIMEOUT_MS);
-    const others = this.#byShard.get(shard) ?? [];
-    others.push(pending);
-    this.#byShard.set(shard, others);
+    this.#byShard.set(shard, others.set(request.text, pending));
     this.#count++;
     this.#bytes += request.text.length;
   }
@@ -64,7 +65,7 @@ export class HeldRequests {
 
   /** Removes and returns the requests of a shard in order of arrival; expired ones are dropped. */
   take(shard: string, nowMs: number): PendingRequest[] {
-    const held = this.#byShard.get(shard) ?? [];
+    const held = [...(this.#byShard.get(shard)?.values() ?? [])];
     this.#byShard.delete(shard);
     this.#count -= held.length;
     for (const { request } of held) this.#bytes -= request.text.length;

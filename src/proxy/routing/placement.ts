@@ -104,7 +104,7 @@ export class NewCallPlacement {
     if (this.isClosed) return { kind: 'nowhere' };
     const owns = this.#owned(group).length > 0;
     if (owns && (isForwarded || !this.isPastGrace())) return { kind: 'here' };
-    const others = this.#othersWith(group);
+    const others = this.#withoutBusy(this.#othersWith(group));
     const other = others[parseInt(shardHash(callId), 16) % others.length];
     if (other !== undefined) return { kind: 'pod', ...other };
     if (owns) return { kind: 'here' };
@@ -133,6 +133,16 @@ export class NewCallPlacement {
       const pod = this.#mesh.ownerOf(shard)?.pod;
       return pod !== undefined && alive.has(pod) ? [{ pod, shard }] : [];
     });
+  }
+
+  /**
+   * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the caller would repeat its
+   * INVITE, and the Service, which no longer leads here, would start a second call at another pod.
+   */
+  #withoutBusy<Owner extends { pod: string }>(owners: Owner[]): Owner[] {
+    if (this.#cordonedSinceMs === Infinity) return owners;
+    const calm = owners.filter(({ pod }) => !this.#mesh.isSuccessor(pod));
+    return calm.length > 0 ? calm : owners;
   }
 
   /** A shard of the group that is being handed over, or taken over from a dead pod. */

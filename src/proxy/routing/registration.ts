@@ -21,7 +21,8 @@ import type { Flow } from '../transport/flow.ts';
 import type { Transports } from '../transport/transports.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { TargetHosts, TargetServer } from '../dns/target-hosts.ts';
-import type { ClientHandle, Transactions } from '../transactions/transactions.ts';
+import type { ClientHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
 
 /** A target that wants a REGISTER. */

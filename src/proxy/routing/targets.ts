@@ -14,7 +14,8 @@ import type { Runtime } from '../runtime.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { writeOptions } from '../transactions/options-request.ts';
 import type { TargetHosts, TargetServer } from '../dns/target-hosts.ts';
-import type { ClientHandle, Transactions } from '../transactions/transactions.ts';
+import type { ClientHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;

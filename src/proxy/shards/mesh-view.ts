@@ -25,6 +25,8 @@ export class MeshView {
   readonly #ready = new Set<string>();
   readonly #standbys = new Map<string, number>();
   readonly #alive = new Set<string>();
+  /** For each shard that this pod has lost, the pod that got it. */
+  readonly #lostTo = new Map<string, string>();
   /** Resolves when the cluster has given this pod up. */
   readonly removed: Promise<void>;
   #isRemoved = false;
@@ -54,6 +56,7 @@ export class MeshView {
       case 'lost':
         this.#ready.delete(effect.shard);
         this.#standbys.delete(effect.shard);
+        this.#lostTo.set(effect.shard, effect.owner.pod);
         return;
       case 'standbys':
         this.#standbys.set(effect.shard, effect.inSync);
@@ -120,6 +123,11 @@ export class MeshView {
     return this.#ready.has(shard) && this.owns(shard);
   }
 
+  /** Whether this pod owns the shard but relays nothing for it now: it is not ready, or may have been superseded during a pause. */
+  isBlocked(shard: string): boolean {
+    return this.owns(shard) && (!this.#ready.has(shard) || (this.hasJustWoken() && !this.mayAct(shard)));
+  }
+
   /** The shards that are ready. */
   ownedShards(): readonly string[] {
     return [...this.#ready].filter((shard) => this.owns(shard));
@@ -141,6 +149,11 @@ export class MeshView {
   /** Whether `pod` is this pod, or another one that is alive. */
   isUp(pod = ''): boolean {
     return pod === this.pod || this.isAlive(pod);
+  }
+
+  /** Whether a pod has got a shard from this one. */
+  isSuccessor(pod: string): boolean {
+    return [...this.#lostTo.values()].includes(pod);
   }
 
   /** Pods that are not heard and not proven to have ended: they may still act for calls. */

@@ -3,7 +3,8 @@ import type { RefusedCalls } from '../cdr/refused-calls.ts';
 import type { RandomSource } from '../runtime.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import { requestHash, HASH_DIGITS } from './request-hash.ts';
-import type { ServerHandle, Transactions } from './transactions.ts';
+import type { ServerHandle } from './handles.ts';
+import type { Transactions } from './transactions.ts';
 
 /** Methods that the pod relays inside a dialog, as Allow names them (RFC 3261 §20.5). */
 export const ALLOW =

@@ -11,49 +11,17 @@ import {
   type ClientTransaction,
   type Effect,
   type Input,
-  type ServerTransaction,
   type SipMessage,
   type TimerConfig,
   type TimerName,
   type TransactionOptions,
 } from '../../sip/index.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { Flow, Send } from '../transport/flow.ts';
+import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
+import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import { acceptsInvite, isValidResponse } from './responses.ts';
 import { bytesOf, type TransactionOwner } from './transaction-bytes.ts';
-
-/** What the sender of a request is notified of. */
-export interface ClientUser {
-  /** Every provisional, the final response, and for an INVITE each 2xx after it. */
-  response(message: SipMessage): void;
-  /** No final response came, or the transport could not send: 408 or 503 in RFC 3261 §8.1.3.1's terms. */
-  failed(cause: 'timeout' | 'transport'): void;
-  /** The 2xx to an INVITE is malformed: its sender must get an ACK, but the call cannot go on. If left out, the request failed. */
-  unusable?(success: SipMessage): void;
-}
-
-/** The transaction of a received request, as the repeats of the request, its ACK and its CANCEL find it. */
-export interface ServerEntry {
-  readonly tx: ServerTransaction;
-  readonly key: string;
-  readonly flow: Flow;
-  /** Runs on a CANCEL of this INVITE, with that CANCEL; set by its user. */
-  cancel?: (cancel: SipMessage) => void;
-}
-
-/** A server transaction with its request, which the pod keeps until the final response; for a 2xx to an INVITE, longer. */
-export interface ServerHandle extends ServerEntry {
-  readonly request: SipMessage;
-}
-
-/** A sent request whose transaction is still open. */
-export interface ClientHandle {
-  /** Replaced, with the flow, if the request is sent again another way. */
-  tx: ClientTransaction;
-  readonly key: string;
-  flow: Flow;
-}
 
 interface Running {
   /** The table that it is in. */
@@ -68,6 +36,8 @@ interface Running {
   /** Estimated memory. */
   bytes: number;
   owner: TransactionOwner | undefined;
+  /** Whether a received INVITE has had a final response. */
+  isAnswered: boolean;
   isOver: boolean;
 }
 
@@ -323,11 +293,20 @@ export class Transactions {
     // A response that could not be sent changes nothing (RFC 6026 §8.8), so its failure is not reported.
     if (running.user === undefined) {
       this.#send(running.handle.flow, text);
+      if (running.handle.tx.kind === 'invite-server') this.#repeatToSentBy(running, text);
       return;
     }
     this.#send(running.handle.flow, text, () => {
       this.#notSent(running);
     });
+  }
+
+  /** A caller that has had a provisional response sends nothing more, so it cannot show that the way back has changed. */
+  #repeatToSentBy(running: Running, response: string): void {
+    const { flow, tx } = running.handle;
+    const sentBy = running.isAnswered ? sentByFlow(response, flow) : undefined;
+    running.isAnswered = tx.state !== 'proceeding';
+    if (sentBy) this.#send(sentBy, response);
   }
 
   #notSent(running: Running): void {
@@ -386,7 +365,7 @@ function newRunning(
   mayAct?: () => boolean,
 ): Running {
   const [repeats, ends, owner] = [undefined, undefined, undefined];
-  return { table, handle, user, mayAct, repeats, ends, owner, bytes: 0, isOver: false };
+  return { table, handle, user, mayAct, repeats, ends, owner, bytes: 0, isAnswered: false, isOver: false };
 }
 
 /** Whether this is a sent request that nobody has answered yet. */

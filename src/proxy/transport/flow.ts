@@ -3,7 +3,7 @@ import { subscriberOf } from '../../common/ip-address.ts';
 import { SIP_PORT, type Transport } from '../../common/transport.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import { isGroupAddress, type SipMessage, type Via } from '../../sip/index.ts';
+import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 
 /** Where a message came from and how to answer it: a listener's socket or connection, of this pod or of `via`. */
 export interface Flow {
@@ -37,6 +37,17 @@ export function responseFlow({ via }: SipMessage, flow: Flow): Flow {
   if (address === flow.address && via.rport !== undefined) return flow;
   const port = via.port ?? SIP_PORT;
   return port === flow.port && address === flow.address ? flow : { ...flow, address, port };
+}
+
+/**
+ * The flow to the sent-by of a response's top Via, if only its port differs from that of `flow`. The port was then translated on the way to a
+ * Service, and kube-proxy deletes the translation when this pod stops being ready (design §5).
+ */
+export function sentByFlow(response: string, flow: Flow): Flow | undefined {
+  const message = flow.transport === 'UDP' ? parseMessage(response) : undefined;
+  const via = message instanceof SipMessage ? message.via : undefined;
+  const port = via?.port ?? SIP_PORT;
+  return via?.host === flow.address && port !== flow.port ? { ...flow, port } : undefined;
 }
 
 /** Whether maddr is another host in the network of the sender. Otherwise a sender could direct responses to anyone. */

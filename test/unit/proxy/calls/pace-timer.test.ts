@@ -7,8 +7,8 @@ const LEGS = 200;
 /** What Node reads from two sockets in a turn of the event loop. */
 const DATAGRAMS_PER_TURN = 64;
 
-/** Queues legs that take this long each, and returns how many start in the first turn, which is `lateMs` late, and in all turns. */
-function start(sendMs: number, lateMs: number): { first: number; all: number } {
+/** Queues legs that take this long each, and returns how many start in the first turn, which is `lateMs` late, and in a second. */
+function start(sendMs: number, lateMs: number, isEmpty = true): { first: number; all: number } {
   const clock = new ManualClock();
   const pacing = new Pacing(
     { legsPerSecond: 10_000, perPeer: { legsPerSecond: 10_000, maxInFlight: LEGS } },
@@ -18,7 +18,7 @@ function start(sendMs: number, lateMs: number): { first: number; all: number } {
   for (let id = 0; id < LEGS; id++)
     pacing.queue({ id: String(id), leg: 0, peer, notBeforeMs: 0, dueAtMs: 0 });
   let started = 0;
-  new PaceTimer(fakeRuntime(clock), pacing, () => {
+  new PaceTimer(fakeRuntime(clock), { backlog: { isEmpty }, pacing }, () => {
     started++;
     clock.sleep(sendMs);
   }).update();
@@ -35,4 +35,8 @@ test('a turn starts no more legs than the next one can read responses for, howev
 
 test('a turn on a slow machine ends after 10 ms', () => {
   expect(start(0.625, 100)).toEqual({ first: 16, all: LEGS });
+});
+
+test('a pod with a backlog starts legs four times a second', () => {
+  expect(start(0.625, 100, false)).toEqual({ first: 16, all: 16 + 4 * 16 });
 });

@@ -2,7 +2,7 @@ import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { RehomeObserver } from '../../../../src/proxy/calls/rehome-observer.ts';
 import { buildResponse, type SipMessage } from '../../../../src/sip/index.ts';
-import { EPOCH, POD } from '../fakes.ts';
+import { EPOCH, POD, SHARD, takenOver } from '../fakes.ts';
 import { ALICE, BOB, callersRequest, TestPod } from '../test-pod.ts';
 
 /** Longer than a 491 keeps a leg waiting (RFC 3261 §14.1). */
@@ -154,4 +154,18 @@ test('a 2xx that is repeated after the re-home gets the same ACK again', () => {
   for (const invite of sent) pod.answer(invite, 200);
   expect(pod.sent).toEqual(acks);
   expect(pod.sentTo(BOB, 'ACK')).toHaveLength(1);
+});
+
+test('a 481 does not end a call whose BYE is held until the takeover of the shard is over', () => {
+  begin(EPOCH);
+  pod.mesh.view.update(takenOver([]));
+  pod.receive(callersRequest(call, 'BYE', 200));
+  pod.answer(pod.sentTo(ALICE, 'INVITE')[0], 481);
+  pod.clock.advance(2_000);
+  pod.mesh.view.setReady(SHARD);
+  pod.clock.advance(200);
+  pod.answer(pod.sentTo(BOB, 'BYE')[0], 200);
+  pod.clock.advance(1_000);
+  expect(pod.finalStatuses).toEqual(['200']);
+  expect(results).not.toContain('ended');
 });

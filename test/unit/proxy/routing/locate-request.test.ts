@@ -297,8 +297,10 @@ describe('a request without a token that matches nothing here', () => {
     pod.mesh.owners.clear();
     expect(locate(request)).toEqual({ kind: 'hold', shard: SHARD });
     const { held } = pod.pod.routing;
-    for (let count = 0; count < proxyConfig().limits.heldMessages / 2; count++)
-      held.hold(SHARD, { request: message(request), flow: CALLER }, 0);
+    for (let count = 0; count < proxyConfig().limits.heldMessages / 2; count++) {
+      const other = requestText('INFO', OWN_URI, { toTag: '2', branch: String(count) });
+      held.hold(SHARD, { request: message(other), flow: CALLER }, 0);
+    }
     expect(locate(request)).toEqual({ kind: 'offer' });
   });
 

@@ -42,6 +42,13 @@ describe('HeldRequests', () => {
     expect([held.size, held.shards()]).toEqual([1, ['t2']]);
   });
 
+  test('holds a request once, however often its sender repeats it', () => {
+    const first = pending('1');
+    for (const each of [first, pending('1'), pending('1'), pending('1')]) held.hold('t', each, 0);
+    expect([held.size, dropped]).toEqual([1, 0]);
+    expect(held.take('t', 1)[0]).toBe(first);
+  });
+
   test('drops a request after 32 s, however often it was held again', () => {
     held.hold('t', pending('1'), 0);
     for (let nowMs = 100; nowMs < TIMEOUT_MS; nowMs += 100)

@@ -65,6 +65,15 @@ describe('a cordoned pod', () => {
     placement.isCordoned = true;
   });
 
+  test('gives new calls to the pod that takes over its own only if there is no other', () => {
+    mesh.lose('plain', 'b');
+    const pods = (): unknown[] =>
+      Array.from({ length: 20 }, (_, call) => placement.place('', String(call), false));
+    expect(pods()).toEqual(Array(20).fill({ kind: 'pod', pod: 'c', shard: 'more' }));
+    mesh.setAlive('c', false);
+    expect(pods()).toEqual(Array(20).fill({ kind: 'pod', pod: 'b', shard: 'plain' }));
+  });
+
   test('takes new calls for another three seconds; then other pods do', () => {
     nowMs = 2999;
     placement.isCordoned = true;

@@ -1,0 +1,34 @@
+import type { ClientTransaction, ServerTransaction, SipMessage } from '../../sip/index.ts';
+import type { Flow } from '../transport/flow.ts';
+
+/** What the sender of a request is notified of. */
+export interface ClientUser {
+  /** Every provisional, the final response, and for an INVITE each 2xx after it. */
+  response(message: SipMessage): void;
+  /** No final response came, or the transport could not send: 408 or 503 in RFC 3261 §8.1.3.1's terms. */
+  failed(cause: 'timeout' | 'transport'): void;
+  /** The 2xx to an INVITE is malformed: its sender must get an ACK, but the call cannot go on. If left out, the request failed. */
+  unusable?(success: SipMessage): void;
+}
+
+/** The transaction of a received request, as the repeats of the request, its ACK and its CANCEL find it. */
+export interface ServerEntry {
+  readonly tx: ServerTransaction;
+  readonly key: string;
+  readonly flow: Flow;
+  /** Runs on a CANCEL of this INVITE, with that CANCEL; set by its user. */
+  cancel?: (cancel: SipMessage) => void;
+}
+
+/** A server transaction with its request, which the pod keeps until the final response; for a 2xx to an INVITE, longer. */
+export interface ServerHandle extends ServerEntry {
+  readonly request: SipMessage;
+}
+
+/** A sent request whose transaction is still open. */
+export interface ClientHandle {
+  /** Replaced, with the flow, if the request is sent again another way. */
+  tx: ClientTransaction;
+  readonly key: string;
+  flow: Flow;
+}

@@ -1,0 +1,113 @@
+import { beforeEach, expect, jest, test } from '@jest/globals';
+import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { MAX_BACKLOG_BYTES } from '../../../../src/proxy/transport/backlog.ts';
+import { SHARD, takenOver } from '../fakes.ts';
+import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
+
+/** Each relayed request takes this long, so that a slice has time for three. */
+const RELAY_MS = 10;
+const FIRST_CSEQ = 200;
+
+let pod: TestPod;
+let call: Call;
+/** CSeq of each request that was given to the call, less `FIRST_CSEQ`. */
+let handled: number[];
+
+beforeEach(() => {
+  pod = new TestPod();
+  pod.mesh.setAlive('b');
+  call = pod.addCall();
+  handled = [];
+  const { inDialog } = pod.pod.calls;
+  const receive = inDialog.receive.bind(inDialog);
+  jest.spyOn(inDialog, 'receive').mockImplementation((...given) => {
+    pod.clock.sleep(RELAY_MS);
+    handled.push(given[1].cseq - FIRST_CSEQ);
+    receive(...given);
+  });
+});
+
+function info(number: number): string {
+  return callersRequest(call, 'INFO', FIRST_CSEQ + number);
+}
+
+function forward(...numbers: number[]): void {
+  for (const number of numbers)
+    pod.pod.routing.dispatcher.receiveForwarded(info(number), { ...CALLER, via: 'b' });
+}
+
+test('a burst of forwarded requests is handled in slices', () => {
+  forward(1, 2, 3, 4, 5, 6, 7);
+  expect(handled).toEqual([1, 2, 3]);
+  pod.clock.advance(200);
+  expect(handled).toEqual([1, 2, 3, 4, 5, 6, 7]);
+});
+
+test('requests and responses from the sockets do not overtake the backlog', () => {
+  forward(1, 2, 3, 4);
+  pod.answer(pod.sentTo(BOB, 'INFO')[0], 200);
+  pod.receive(info(5));
+  expect([handled, pod.mesh.sent]).toEqual([[1, 2, 3], []]);
+  pod.clock.advance(200);
+  expect(handled).toEqual([1, 2, 3, 4, 5]);
+  expect(pod.mesh.sent).toMatchObject([{ pod: 'b', message: { kind: 'emit' } }]);
+});
+
+test('a retransmission is dropped while its request waits, and answered afterwards', () => {
+  const find = jest.spyOn(pod.pod.transport.transactions, 'find');
+  forward(1, 2, 3, 4, 4, 4);
+  pod.clock.advance(200);
+  expect(find).toHaveBeenCalledTimes(4);
+  pod.answer(pod.sentTo(BOB, 'INFO').at(-1), 200);
+  forward(4);
+  expect(pod.mesh.sent).toMatchObject(Array(2).fill({ pod: 'b', message: { kind: 'emit' } }));
+});
+
+test('a new call gets its 100 at once', () => {
+  forward(1, 2, 3, 4);
+  pod.receive(requestText('INVITE', 'sip:c@203.0.113.1'));
+  expect(pod.lines).toContain('SIP/2.0 100 Trying');
+  expect(handled).toEqual([1, 2, 3]);
+});
+
+test('held requests are released in slices, ahead of later ones in the backlog', () => {
+  pod.events.dispatch({ kind: 'paused', shard: SHARD, epoch: pod.mesh.epoch, to: 'b' });
+  for (const number of [1, 2, 3, 4]) pod.receive(info(number));
+  forward(5);
+  // The slice that began with the forwarded request is over.
+  pod.clock.sleep(100);
+  forward(6);
+  pod.events.dispatch(takenOver([], { reason: 'renew' }));
+  expect(handled).toEqual([]);
+  pod.clock.advance(200);
+  expect(handled).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+test('a full backlog handles its oldest messages at once, and loses none', () => {
+  const padding = `X-Padding: ${'x'.repeat(10_000)}\r\nContact:`;
+  const fitting = Math.floor(MAX_BACKLOG_BYTES / padding.length);
+  const numbers = Array.from({ length: fitting + 20 }, (_, index) => index + 1);
+  for (const number of numbers) {
+    const text = info(number).replace('Contact:', padding);
+    pod.pod.routing.dispatcher.receiveForwarded(text, { ...CALLER, via: 'b' });
+    call.transactionBytes = 0;
+  }
+  expect(handled.length).toBeGreaterThanOrEqual(20);
+  expect(handled.length).toBeLessThan(fitting);
+  jest.spyOn(pod.pod.calls.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
+    handled.push(cseq - FIRST_CSEQ);
+  });
+  pod.clock.advance(200);
+  expect(handled).toEqual(numbers);
+});
+
+test('held requests are not located again while a pod that was paused waits for its lease', () => {
+  Object.assign(pod.mesh, { isFreshlyAwake: true, hasLease: false });
+  pod.receive(info(1));
+  const find = jest.spyOn(pod.pod.transport.transactions, 'find');
+  pod.clock.advance(500);
+  expect(find).not.toHaveBeenCalled();
+  pod.mesh.hasLease = true;
+  pod.clock.advance(200);
+  expect(handled).toEqual([1]);
+});
