@@ -9,7 +9,7 @@ import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import type { Figure } from './figure.ts';
-import { residentBytesOf } from './process-cost.ts';
+import { residentBytesOf, wakeUpsOf } from './process-cost.ts';
 
 const BUNDLE = fileURLToPath(new URL('../../scripts/bundle.mjs', import.meta.url));
 const FIRST_NETWORK = 62;
@@ -30,7 +30,9 @@ export async function benchIdlePods(settleSeconds: number, seconds: number): Pro
   try {
     await pause(settleSeconds * 1000);
     const pids = cluster.pods.map(({ pid = 0 }) => pid);
+    const wakeUpsBefore = sum(pids.map(wakeUpsOf));
     const { perProcessMs } = await new CpuMeter(pids).measure(() => pause(seconds * 1000));
+    const wakeUps = (sum(pids.map(wakeUpsOf)) - wakeUpsBefore) / pids.length / seconds;
     const note = `mean of ${String(pids.length)} pods with 12 shards, ${String(settleSeconds)} s after their start`;
     const share = sum(perProcessMs) / pids.length / (seconds * 10);
     const megabytes = sum(pids.map(residentBytesOf)) / pids.length / 1e6;
@@ -38,7 +40,15 @@ export async function benchIdlePods(settleSeconds: number, seconds: number): Pro
     if (pod === undefined) throw new Error('no pod');
     return [
       { name: 'idle pod: CPU', value: share, unit: '% of a core', bar: { atMost: 0.6 }, note },
-      { name: 'idle pod: resident memory', value: megabytes, unit: 'MB', bar: { atMost: 110 }, note },
+      { name: 'idle pod: wake-ups', value: wakeUps, unit: '/s', shortRunBar: 120, note },
+      {
+        name: 'idle pod: resident memory',
+        value: megabytes,
+        unit: 'MB',
+        bar: { atMost: 110 },
+        shortRunBar: 150,
+        note,
+      },
       {
         name: 'start of a pod until it is ready',
         value: await startSeconds(pod),

@@ -23,7 +23,7 @@ import { benchUdpEcho } from './udp-echo.ts';
 
 const USAGE = `npm run bench [-- options]
 
-  --short        a quick run; shows that everything works, and checks three ratios
+  --short        a quick run; shows that everything works, and checks the ratios and an idle pod
   --only NAME    only the benchmarks whose name contains NAME: parse, cost, standby, kill, stop, move, drain,
                  recorded, operator, idle, media, memory, peer, rehome
   --peer NAME    only the ratios of CPU time, with this other proxy: kamailio
@@ -82,7 +82,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     name: 'operator',
     run: (short) => (short ? benchOperatorAtRest(2, 5) : benchOperatorAtRest(10, 60)),
   },
-  { name: 'idle', run: (short) => (short ? benchIdlePods(0, 1) : benchIdlePods(60, 20)) },
+  { name: 'idle', run: (short) => (short ? benchIdlePods(5, 3) : benchIdlePods(60, 20)) },
   {
     name: 'media',
     isPossible: () => relaysThere() && sippThere(),

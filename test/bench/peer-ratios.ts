@@ -120,7 +120,10 @@ function figures(costs: Record<Name, readonly CallCost[]>): Figure[] {
       unit: '%',
       note: 'below 100, it was overloaded, and the ratio above favours Rehome',
     },
-    ratioOf('CPU per call over that of Kamailio, allocator tlsf', alone, cpuMsOf('tuned')),
+    {
+      ...ratioOf('CPU per call over that of Kamailio, allocator tlsf', alone, cpuMsOf('tuned')),
+      shortRunBar: 4,
+    },
     {
       ...ratioOf('CPU per call with one standby over that without', cpuMsOf('copied'), alone),
       bar: { atMost: 1.25 },

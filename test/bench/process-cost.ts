@@ -19,3 +19,9 @@ export function residentBytesOf(pid: number): number {
   const line = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${String(pid)}/status`, 'latin1'));
   return Number(line?.[1] ?? Number.NaN) * 1024;
 }
+
+/** How often the main thread of a process has gone to sleep, and so has been woken. */
+export function wakeUpsOf(pid: number): number {
+  const status = readFileSync(`/proc/${String(pid)}/status`, 'latin1');
+  return Number(/^voluntary_ctxt_switches:\s+(\d+)$/m.exec(status)?.[1] ?? Number.NaN);
+}
