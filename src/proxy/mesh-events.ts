@@ -20,6 +20,7 @@ import type { MeshView } from './shards/mesh-view.ts';
 import { localFlow, type LeavingPods, type Peers } from './shards/peers.ts';
 import type { LimitedCalls } from './shards/limited-calls.ts';
 import { decodePodMessage, type PodMessage } from './shards/pod-message.ts';
+import type { Backlog } from './transport/backlog.ts';
 import type { Flow, Send } from './transport/flow.ts';
 import type { Transactions } from './transactions/transactions.ts';
 
@@ -27,6 +28,8 @@ import type { Transactions } from './transactions/transactions.ts';
 export interface MeshReceivers {
   readonly absent: Pick<AbsentEndpoints, 'connected'>;
   readonly addresses: Pick<ClusterAddresses, 'announce' | 'learn'>;
+  /** Messages of other pods may wait there, and later events must not overtake them. */
+  readonly backlog: Pick<Backlog, 'append'>;
   readonly calls: Pick<CallTable, 'findReplaced' | 'get'>;
   readonly dispatcher: Pick<Dispatcher, 'receiveForwarded' | 'hasPlaceFor' | 'retryForwarded' | 'retryHeld'>;
   readonly forwarded: Pick<ForwardedRequests, 'answered' | 'copied' | 'size'>;
@@ -166,14 +169,16 @@ export class MeshEvents {
   }
 
   #memberChanged(
-    { dispatcher, leaving, owners, transactions }: MeshReceivers,
+    { backlog, dispatcher, leaving, owners, transactions }: MeshReceivers,
     { alive, pod }: ProgramEffect & { kind: 'member' },
   ): void {
     if (alive) return;
     leaving.remove(pod);
     for (const shard of owners.podDied(pod)) dispatcher.retryHeld(shard);
     dispatcher.retryForwarded(pod);
-    transactions.podDied(pod);
+    backlog.append(() => {
+      transactions.podDied(pod);
+    });
   }
 
   #receive(to: MeshReceivers, from: string, payload: Uint8Array): void {
@@ -188,7 +193,7 @@ export class MeshEvents {
         this.#handle(to, from, message);
         return;
       case 'offer':
-        this.#answerOffer(to, from, message);
+        to.backlog.append(this.#answerOffer.bind(this, to, from, message));
         return;
       case 'find':
         this.#answerFind(to, from, message);
@@ -203,7 +208,9 @@ export class MeshEvents {
         this.#emit(to, from, message);
         return;
       case 'unsent':
-        to.transactions.unsent(message.key);
+        to.backlog.append(() => {
+          to.transactions.unsent(message.key);
+        });
         return;
       case 'copied':
         to.forwarded.copied(message.key);

@@ -103,7 +103,7 @@ export class Pod {
   /** The parts that act on what the mesh reports. */
   get receivers(): MeshReceivers {
     const { mesh, touchReport, transports } = this.#base;
-    const { addresses, sharedConnections, peers, reconnections, transactions } = this.transport;
+    const { addresses, backlog, sharedConnections, peers, reconnections, transactions } = this.transport;
     const { absent, moved, registrations, replicator, ringing, table } = this.calls;
     const { dispatcher, forwarded, limitedCalls, targetRegistrations } = this.routing;
     const { handovers, leaving, owners } = this.handover;
@@ -111,6 +111,7 @@ export class Pod {
       ...{
         absent,
         addresses,
+        backlog,
         calls: table,
         dispatcher,
         forwarded,
@@ -151,6 +152,7 @@ export class Pod {
   async stop(): Promise<void> {
     this.routing.targets.stop();
     this.routing.targetRegistrations.stop();
+    this.transport.backlog.flush();
     // The last batch of datagrams may end calls, and the CDRs of those may wait for a media relay.
     await this.#base.transports.close();
     await this.calls.relays.stop();

@@ -337,12 +337,13 @@ export class Rehoming {
       return;
     }
     const { backlog, mesh } = this.#parts;
-    const handle = (): void => {
-      if (call.phase.name === 'ending' || mesh.isBlocked(call.record.shard)) this.#judge(call, job, event);
-      else this.#notify(call, event, job);
-    };
+    const wasBlocked = mesh.isBlocked(call.record.shard);
     this.#runtime.wheel.set(LATE_BYE_MS, () => {
-      backlog.append({ text: '', handle });
+      backlog.append(() => {
+        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
+        if (mayHaveBye) this.#judge(call, job, event);
+        else this.#notify(call, event, job);
+      });
     });
   }
 

@@ -25,7 +25,7 @@ import type { ServerEntry } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
-import type { Backlog, Waiting } from '../transport/backlog.ts';
+import type { Backlog } from '../transport/backlog.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type Location } from './location.ts';
 import type { NewRequests } from './new-requests.ts';
@@ -84,9 +84,13 @@ export class Dispatcher {
   constructor(runtime: Runtime, parts: DispatcherParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#retries = new RepeatedTask(runtime.wheel, RETRY_HELD_MS, () => {
-      const { held, mesh } = parts;
+    const { backlog, held, mesh } = parts;
+    const retryAll = (): void => {
       for (const shard of held.shards()) this.retryHeld(shard, mesh.isBlocked(shard));
+    };
+    this.#retries = new RepeatedTask(runtime.wheel, RETRY_HELD_MS, () => {
+      // Each round waits for its turn. Otherwise, rounds that take long would leave no time for other messages.
+      backlog.append(retryAll, 'retry held requests');
       return held.size > 0;
     });
   }
@@ -123,11 +127,11 @@ export class Dispatcher {
   /** Locates the held requests of a shard again. Those that belong to calls keep waiting if the shard `isBlocked`. */
   retryHeld(shard: string, isBlocked = false): void {
     const nowMs = this.#runtime.monotonicMs();
-    const released: Waiting[] = [];
-    for (const pending of this.#parts.held.take(shard, nowMs))
-      if (pending.request.toTag === '') this.#retry(pending.request, pending.flow);
-      else if (isBlocked) this.#parts.held.hold(shard, pending, nowMs);
-      else released.push(this.#waiting(pending.request, pending.flow));
+    const released: (() => void)[] = [];
+    for (const { request, flow } of this.#parts.held.take(shard, nowMs))
+      if (request.toTag === '') this.#retry(request, flow);
+      else if (isBlocked) this.#parts.held.hold(shard, { request, flow }, nowMs);
+      else released.push(this.#dispatch.bind(this, request, flow));
     this.#parts.backlog.prepend(released);
   }
 
@@ -194,11 +198,7 @@ export class Dispatcher {
   /** A request outside dialogs does not wait: its sender would repeat it, and through a Service the repeat may reach another pod. */
   #dispatchInOrder(message: SipMessage, flow: Flow): void {
     if (message.isRequest && message.toTag === '') this.#dispatch(message, flow);
-    else this.#parts.backlog.append(this.#waiting(message, flow));
-  }
-
-  #waiting(message: SipMessage, flow: Flow): Waiting {
-    return { text: message.text, handle: this.#retry.bind(this, message, flow) };
+    else this.#parts.backlog.append(this.#dispatch.bind(this, message, flow), message.text);
   }
 
   #receiveResponse(response: SipMessage): void {
@@ -318,7 +318,7 @@ export class Dispatcher {
       responder.respondStateless(request, flow, answer);
       return;
     }
-    // Repeats of a held request are held, too. With a transaction they start nothing after this response.
+    // Its sender may repeat a held request. With a transaction, the repeats start nothing after this response.
     refusedCalls.add(request, flow, answer.status);
     this.#respond(request, flow, answer);
   }

@@ -69,6 +69,8 @@ export class NewCallPlacement {
   readonly #mesh: MeshView;
   readonly #monotonicMs: Runtime['monotonicMs'];
   #cordonedSinceMs = Infinity;
+  /** The shards that this pod owned when it was cordoned; none if it is not. */
+  #leavingShards: readonly string[] = [];
   #lastShard = 0;
 
   constructor(shards: ShardTable, mesh: MeshView, monotonicMs: Runtime['monotonicMs']) {
@@ -79,8 +81,9 @@ export class NewCallPlacement {
 
   /** After 3 s, the new calls of a cordoned pod go to others, if there are any. */
   set isCordoned(isCordoned: boolean) {
-    if (!isCordoned) this.#cordonedSinceMs = Infinity;
-    else if (this.#cordonedSinceMs === Infinity) this.#cordonedSinceMs = this.#monotonicMs();
+    if (isCordoned === Number.isFinite(this.#cordonedSinceMs)) return;
+    this.#cordonedSinceMs = isCordoned ? this.#monotonicMs() : Infinity;
+    this.#leavingShards = isCordoned ? this.#shards.all.filter((shard) => this.#mesh.owns(shard)) : [];
   }
 
   /** Whether this pod has been cordoned long enough for its callers to have noticed. */
@@ -140,8 +143,8 @@ export class NewCallPlacement {
    * INVITE, and the Service, which no longer leads here, would start a second call at another pod.
    */
   #withoutBusy<Owner extends { pod: string }>(owners: Owner[]): Owner[] {
-    if (this.#cordonedSinceMs === Infinity) return owners;
-    const calm = owners.filter(({ pod }) => !this.#mesh.isSuccessor(pod));
+    const busy = this.#leavingShards.map((shard) => this.#mesh.ownerOf(shard)?.pod);
+    const calm = owners.filter(({ pod }) => !busy.includes(pod));
     return calm.length > 0 ? calm : owners;
   }
 

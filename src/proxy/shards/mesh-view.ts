@@ -25,8 +25,6 @@ export class MeshView {
   readonly #ready = new Set<string>();
   readonly #standbys = new Map<string, number>();
   readonly #alive = new Set<string>();
-  /** For each shard that this pod has lost, the pod that got it. */
-  readonly #lostTo = new Map<string, string>();
   /** Resolves when the cluster has given this pod up. */
   readonly removed: Promise<void>;
   #isRemoved = false;
@@ -56,7 +54,6 @@ export class MeshView {
       case 'lost':
         this.#ready.delete(effect.shard);
         this.#standbys.delete(effect.shard);
-        this.#lostTo.set(effect.shard, effect.owner.pod);
         return;
       case 'standbys':
         this.#standbys.set(effect.shard, effect.inSync);
@@ -123,7 +120,7 @@ export class MeshView {
     return this.#ready.has(shard) && this.owns(shard);
   }
 
-  /** Whether this pod owns the shard but relays nothing for it now: it is not ready, or may have been superseded during a pause. */
+  /** Whether this pod owns the shard but holds the requests of its established calls: it is not ready, or may have lost it during a pause. */
   isBlocked(shard: string): boolean {
     return this.owns(shard) && (!this.#ready.has(shard) || (this.hasJustWoken() && !this.mayAct(shard)));
   }
@@ -149,11 +146,6 @@ export class MeshView {
   /** Whether `pod` is this pod, or another one that is alive. */
   isUp(pod = ''): boolean {
     return pod === this.pod || this.isAlive(pod);
-  }
-
-  /** Whether a pod has got a shard from this one. */
-  isSuccessor(pod: string): boolean {
-    return [...this.#lostTo.values()].includes(pod);
   }
 
   /** Pods that are not heard and not proven to have ended: they may still act for calls. */

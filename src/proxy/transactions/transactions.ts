@@ -301,7 +301,7 @@ export class Transactions {
     });
   }
 
-  /** A caller that has had a provisional response sends nothing more, so it cannot show that the way back has changed. */
+  /** Sends a repeated final response to the port of the Via, too. After a provisional response, nothing tells the pod that `rport` is stale. */
   #repeatToSentBy(running: Running, response: string): void {
     const { flow, tx } = running.handle;
     const sentBy = running.isAnswered ? sentByFlow(response, flow) : undefined;

@@ -1,91 +1,91 @@
-import type { Runtime } from '../runtime.ts';
+import { reportFailure, type Runtime } from '../runtime.ts';
 
 /** How long the backlog may block the event loop at a time, in ms. A pod that answers probes much later loses its leases. */
 const SLICE_MS = 30;
-/** Beyond this size, each new message makes the oldest ones be handled at once, in bytes. */
+/** If more than this was appended and still waits, the pod works through the backlog without a pause until it fits again, in bytes. */
 export const MAX_BACKLOG_BYTES = 1_000_000;
-/** Estimated memory of a waiting message besides its text, in bytes. */
+/** Estimated memory of a task besides its key, in bytes. */
 const OVERHEAD_BYTES = 500;
 
-/** A message that waits for its turn. */
-export interface Waiting {
-  /** '' for other work that must not overtake the messages. */
-  readonly text: string;
-  readonly handle: () => void;
+interface Task {
+  readonly run: () => void;
+  readonly key: string;
+  /** Its share of {@link MAX_BACKLOG_BYTES}. */
+  readonly bytes: number;
 }
 
 /**
  * Handles bursts of messages in order and in time slices, so that the pod answers probes and new calls in between. A takeover brings such
- * bursts: the requests that were held, and those that the former owner forwards.
+ * bursts: the requests that were held, and those that the former owner forwards. Events that must not overtake a message wait here, too.
  */
 export class Backlog {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>;
-  #waiting: Waiting[] = [];
-  /** The texts of the waiting messages. */
-  readonly #texts = new Set<string>();
+  readonly #runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>;
+  #tasks: Task[] = [];
+  readonly #keys = new Set<string>();
   #bytes = 0;
   #isRunning = false;
   /** When the current slice ends; undefined once the event loop has gone on. */
   #endsAtMs: number | undefined;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>) {
+  constructor(runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>) {
     this.#runtime = runtime;
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.length === 0;
+    return this.#tasks.length === 0;
   }
 
-  /** Handles a message after all that wait; now if the slice has time left. A retransmission of a waiting message is dropped. */
-  append(message: Waiting): void {
-    if (message.text !== '' && this.#texts.has(message.text)) return;
-    this.#waiting.push(message);
-    this.#count(message);
-    this.#run();
+  /**
+   * Runs a task after all that wait, or now if the slice has time left. It is dropped if a task with the same `key` waits. The key of a
+   * message is its text, so that retransmissions cost nothing.
+   */
+  append(run: () => void, key = ''): void {
+    if (this.#keys.has(key)) return;
+    if (key !== '') this.#keys.add(key);
+    const bytes = key.length + OVERHEAD_BYTES;
+    this.#tasks.push({ run, key, bytes });
+    this.#bytes += bytes;
+    this.#runSlice();
   }
 
-  /** Handles messages before all that wait, because they arrived earlier. */
-  prepend(messages: readonly Waiting[]): void {
-    if (messages.length === 0) return;
-    this.#waiting = [...messages, ...this.#waiting];
-    for (const message of messages) this.#count(message);
-    this.#run();
+  /** Runs tasks before all that wait, because their messages arrived earlier. The caller bounds their number. */
+  prepend(runs: readonly (() => void)[]): void {
+    if (runs.length === 0) return;
+    this.#tasks = [...runs.map((run) => ({ run, key: '', bytes: 0 })), ...this.#tasks];
+    this.#runSlice();
   }
 
-  #count(message: Waiting): void {
-    this.#texts.add(message.text);
-    this.#bytes += bytesOf(message);
+  /** Runs all tasks now, because the pod stops. */
+  flush(): void {
+    this.#runUntil(Infinity);
   }
 
-  #run(): void {
-    // A message may release others.
+  #runSlice(): void {
+    if (this.#endsAtMs === undefined) {
+      this.#endsAtMs = this.#runtime.monotonicMs() + SLICE_MS;
+      this.#runtime.wheel.set(0, () => {
+        this.#endsAtMs = undefined;
+        if (!this.isEmpty) this.#runSlice();
+      });
+    }
+    this.#runUntil(this.#endsAtMs);
+  }
+
+  #runUntil(endsAtMs: number): void {
+    // A task may add others.
     if (this.#isRunning) return;
     this.#isRunning = true;
-    const endsAtMs = this.#endsAtMs ?? this.#beginSlice();
-    try {
-      while (this.#bytes > MAX_BACKLOG_BYTES || this.#runtime.monotonicMs() < endsAtMs) {
-        const message = this.#waiting.shift();
-        if (!message) break;
-        this.#texts.delete(message.text);
-        this.#bytes -= bytesOf(message);
-        message.handle();
+    while (this.#bytes > MAX_BACKLOG_BYTES || this.#runtime.monotonicMs() < endsAtMs) {
+      const task = this.#tasks.shift();
+      if (!task) break;
+      this.#keys.delete(task.key);
+      this.#bytes -= task.bytes;
+      try {
+        task.run();
+      } catch (error) {
+        reportFailure(this.#runtime, 'MESSAGE_FAILED', error);
       }
-    } finally {
-      this.#isRunning = false;
     }
+    this.#isRunning = false;
   }
-
-  /** Returns when the slice ends. */
-  #beginSlice(): number {
-    this.#runtime.wheel.set(0, () => {
-      this.#endsAtMs = undefined;
-      if (!this.isEmpty) this.#run();
-    });
-    this.#endsAtMs = this.#runtime.monotonicMs() + SLICE_MS;
-    return this.#endsAtMs;
-  }
-}
-
-function bytesOf({ text }: Waiting): number {
-  return text.length + OVERHEAD_BYTES;
 }

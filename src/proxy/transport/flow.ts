@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { subscriberOf } from '../../common/ip-address.ts';
+import { isPrivateAddress, subscriberOf } from '../../common/ip-address.ts';
 import { SIP_PORT, type Transport } from '../../common/transport.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
@@ -40,11 +40,12 @@ export function responseFlow({ via }: SipMessage, flow: Flow): Flow {
 }
 
 /**
- * The flow to the sent-by of a response's top Via, if only its port differs from that of `flow`. The port was then translated on the way to a
- * Service, and kube-proxy deletes the translation when this pod stops being ready (design §5).
+ * The flow to the sent-by of a response's top Via, if only its port differs from that of `flow`, as after a translation on the way to a
+ * Service (design §5). Undefined for a public address: there, the port may belong to another device behind the same NAT.
  */
 export function sentByFlow(response: string, flow: Flow): Flow | undefined {
-  const message = flow.transport === 'UDP' ? parseMessage(response) : undefined;
+  if (flow.transport !== 'UDP' || !isPrivateAddress(flow.address)) return undefined;
+  const message = parseMessage(response);
   const via = message instanceof SipMessage ? message.via : undefined;
   const port = via?.port ?? SIP_PORT;
   return via?.host === flow.address && port !== flow.port ? { ...flow, port } : undefined;

@@ -28,7 +28,8 @@ const STEPS_PER_POD = 100;
 const BUSY_MS = 40;
 const BUSY_PAUSE_MS = 1_000;
 /** A step that had to wait for a processor took it from others, too. The next step is delayed by this many times that wait. */
-const YIELD_FACTOR = 100;
+const YIELD_FACTOR = 25;
+const MAX_YIELD_MS = 500;
 
 /** Simulates takeovers, so that V8 has compiled their code before another pod dies (decision 0016). Real work goes first. */
 export class WarmUp {
@@ -72,7 +73,7 @@ export class WarmUp {
     if (rehoming.waiting > 0 || isChangingOwners(report)) return CHECK_MS;
     if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
     const waitedMs = this.#step();
-    return this.#steps < WARM_UP_STEPS ? Math.min(STEP_MS + YIELD_FACTOR * waitedMs, CHECK_MS) : CHECK_MS;
+    return this.#steps < WARM_UP_STEPS ? STEP_MS + Math.min(YIELD_FACTOR * waitedMs, MAX_YIELD_MS) : CHECK_MS;
   }
 
   /** Returns how long the step waited for a processor, in ms. */

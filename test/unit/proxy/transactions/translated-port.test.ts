@@ -4,6 +4,7 @@ import { CALLER, requestText } from '../test-pod.ts';
 import { TwoPhones } from '../two-phones.ts';
 
 const TRANSLATED_PORT = 31_287;
+const IN_CLUSTER = '10.244.1.13';
 
 let pod: TwoPhones;
 
@@ -12,9 +13,9 @@ beforeEach(() => {
 });
 
 /** The caller's INVITE arrives from another port than its Via names; returns the INVITE that the callee gets. */
-function invite(sentBy: string = CALLER.address): SipMessage {
+function invite(sentBy = IN_CLUSTER, address = sentBy): SipMessage {
   const text = requestText('INVITE', 'sip:c@203.0.113.1').replace(`${CALLER.address};`, `${sentBy};rport;`);
-  pod.receive(text, { ...CALLER, port: TRANSLATED_PORT });
+  pod.receive(text, { ...CALLER, address, port: TRANSLATED_PORT });
   return pod.atCallee('INVITE');
 }
 
@@ -40,8 +41,14 @@ test('so is a rejection that is not acknowledged', () => {
   expect(portsOf(486)).toEqual([TRANSLATED_PORT, TRANSLATED_PORT, CALLER.port]);
 });
 
-test('a caller behind a NAT gets responses only at the port that it has sent from', () => {
-  pod.calleeAnswers(invite('10.1.1.1'), 486);
-  pod.clock.advance(600);
-  expect(portsOf(486)).toEqual([TRANSLATED_PORT, TRANSLATED_PORT]);
-});
+test.each([
+  ['10.1.1.1', IN_CLUSTER],
+  [CALLER.address, CALLER.address],
+])(
+  'a caller that names %s and is behind a NAT at %s gets responses only at its source port',
+  (sentBy, address) => {
+    pod.calleeAnswers(invite(sentBy, address), 486);
+    pod.clock.advance(600);
+    expect(portsOf(486)).toEqual([TRANSLATED_PORT, TRANSLATED_PORT]);
+  },
+);

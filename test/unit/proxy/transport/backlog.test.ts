@@ -1,6 +1,7 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { MAX_BACKLOG_BYTES } from '../../../../src/proxy/transport/backlog.ts';
+import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
@@ -110,4 +111,61 @@ test('held requests are not located again while a pod that was paused waits for 
   pod.mesh.hasLease = true;
   pod.clock.advance(200);
   expect(handled).toEqual([1]);
+});
+
+test('many held requests are released in slices, too', () => {
+  const count = MAX_BACKLOG_BYTES / 500;
+  jest.spyOn(pod.pod.calls.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
+    pod.clock.sleep(RELAY_MS);
+    handled.push(cseq);
+  });
+  pod.events.dispatch({ kind: 'paused', shard: SHARD, epoch: pod.mesh.epoch, to: 'b' });
+  for (let number = 0; number < count; number++) pod.receive(info(number));
+  pod.events.dispatch(takenOver([], { reason: 'renew' }));
+  expect(handled).toHaveLength(3);
+});
+
+test('held requests that are located again and again leave time for the backlog', () => {
+  pod.mesh.lose(SHARD, 'dead');
+  for (let number = 0; number < 50; number++) pod.receive(info(number));
+  const { transactions } = pod.pod.transport;
+  const find = transactions.find.bind(transactions);
+  jest.spyOn(transactions, 'find').mockImplementation((request) => {
+    pod.clock.sleep(RELAY_MS);
+    return find(request);
+  });
+  pod.clock.advance(150);
+  const later = jest.fn();
+  pod.pod.transport.backlog.append(later);
+  pod.clock.advance(2_000);
+  expect(later).toHaveBeenCalled();
+});
+
+test('a CANCEL that another pod offers finds the re-INVITE that waits in the backlog', () => {
+  const invite = callersRequest(call, 'INVITE', FIRST_CSEQ + 4);
+  const cancel = invite.replace(/^INVITE|(?<= )INVITE(?=\r)/g, 'CANCEL');
+  const messages: PodMessage[] = [
+    { kind: 'handle', flow: CALLER, text: invite },
+    { kind: 'offer', offerId: 1, flow: CALLER, text: cancel },
+  ];
+  forward(1, 2, 3);
+  for (const each of messages)
+    pod.events.dispatch({ kind: 'payload', from: 'b', bytes: encodePodMessage(each) });
+  pod.clock.advance(200);
+  expect(pod.mesh.sent).toContainEqual({ pod: 'b', message: { kind: 'accept', offerId: 1 } });
+});
+
+test('the death of a pod does not overtake the messages that it has passed on', () => {
+  const podDied = jest.spyOn(pod.pod.transport.transactions, 'podDied');
+  forward(1, 2, 3, 4);
+  pod.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
+  expect(podDied).not.toHaveBeenCalled();
+  pod.clock.advance(200);
+  expect(podDied).toHaveBeenCalledWith('b');
+});
+
+test('a pod that stops handles its backlog first', async () => {
+  forward(1, 2, 3, 4);
+  await pod.pod.stop();
+  expect(handled).toEqual([1, 2, 3, 4]);
 });

@@ -87,12 +87,12 @@ test('the warm-up slows down while its steps have to wait for a processor, but n
   step.mockImplementation(() => {
     clock.sleep(10);
   });
-  expect(stepsInAMinute()).toBeLessThan(60);
+  expect(stepsInAMinute()).toBeLessThan(WARM_UP_STEPS / 3);
   step.mockImplementation(() => {
     clock.sleep(10);
     cpuMs += 10;
   });
-  expect(stepsInAMinute()).toBeGreaterThan(WARM_UP_STEPS - 60);
+  expect(stepsInAMinute()).toBeGreaterThan((2 * WARM_UP_STEPS) / 3);
 });
 
 test.each([
