@@ -17,6 +17,8 @@ export interface TakenOver {
   kind: 'takenOver';
   shard: string;
   epoch: number;
+  /** The epoch in which this process was elected; lower than `epoch` if it had to claim another one before it could act. */
+  firstEpoch: number;
   reason: ClaimReason;
   /** The former owner, which is this process itself for `renew`; undefined at first placement. */
   previous: Owner | undefined;

@@ -268,8 +268,9 @@ export class Ownership {
         });
     }
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
-    const { epoch, reason, previous, inSync, why } = tenure;
-    this.#core.emit({ kind: 'takenOver', shard: state.shard, epoch, reason, previous, inSync, records, why });
+    const { epoch, firstEpoch, reason, previous, inSync, why } = tenure;
+    const election = { epoch, firstEpoch, reason, previous, inSync, why };
+    this.#core.emit({ kind: 'takenOver', shard: state.shard, ...election, records });
     this.#core.wakeAt(this.#core.nowMs);
   }
 

@@ -72,6 +72,8 @@ export interface Repair {
 /** This pod's state as the owner of a shard in one epoch. */
 export interface Tenure {
   epoch: number;
+  /** See `TakenOver`. */
+  firstEpoch: number;
   reason: ClaimReason;
   previous: Owner | undefined;
   inSync: boolean;
@@ -175,11 +177,12 @@ export function newShard(shard: string, removed: boolean, nowMs: number): ShardS
 export function newTenure(state: ShardState, attempt: Attempt, gather: Set<string>, nowMs: number): Tenure {
   const { tenure: former, copy, owner } = state;
   // An owner that renews before it has acted still has to report its takeover.
-  const { reason, previous, inSync, why } =
-    former?.phase === 'gathering' ? former : { ...attempt, previous: owner };
+  const { firstEpoch, reason, previous, inSync, why } =
+    former?.phase === 'gathering' ? former : { ...attempt, firstEpoch: attempt.epoch, previous: owner };
   const sequence = Math.max(former?.log.sequence ?? 0, copy.sequence);
   return {
     epoch: attempt.epoch,
+    firstEpoch,
     reason,
     previous,
     inSync,

@@ -86,6 +86,8 @@ describe('Trace 7: a grant ends the lease of the former owner', () => {
               pod === first.pod && effect.kind === 'note' && effect.code === 'claim-elected',
           );
         if (elections.length > 1) reelections++;
+        const firstEpoch = Number(/epoch (\d+)/.exec(JSON.stringify(elections[0]))?.[1]);
+        expect(first.effect).toMatchObject({ firstEpoch });
       }
     }
     expect(reelections).toBeGreaterThan(0);

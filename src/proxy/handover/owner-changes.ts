@@ -98,7 +98,7 @@ export class OwnerChanges {
     this.#parts.history.add(progress);
     const before = reason === 'renew' ? this.#owned.get(shard) : undefined;
     const owned: OwnedShard = {
-      homeSince: before?.homeSince ?? this.#unmerged.get(shard)?.firstEpoch ?? epoch,
+      homeSince: before?.homeSince ?? event.firstEpoch,
       inSync: event.inSync,
       progress,
       previous: from,
@@ -146,8 +146,7 @@ export class OwnerChanges {
   /** A new owner is known. If it is another pod, it gets the calls that this one finishes. */
   ownerChanged(shard: string): void {
     const { mesh, moved, relayed, replicator } = this.#parts;
-    const unmerged = this.#unmerged.get(shard) ?? new UnmergedRecords(mesh.ownerOf(shard)?.epoch ?? 0);
-    if (mesh.owns(shard)) this.#unmerged.set(shard, unmerged);
+    if (mesh.owns(shard)) this.#unmerged.set(shard, new UnmergedRecords());
     else this.#unmerged.delete(shard);
     moved.ownerChanged(shard);
     if (!mesh.owns(shard)) for (const call of relayed.finishing(shard)) replicator.replicate(call, true);
@@ -325,8 +324,9 @@ export class OwnerChanges {
 
   /** What is open in a known call continues with its newest record. */
   #callWith(record: DialogRecord, known: Call | undefined): Call {
-    if (known) known.record = record;
-    return known ?? this.#parts.calls.add(record, { name: 'up' });
+    if (known === undefined) return this.#parts.calls.add(record, { name: 'up' });
+    known.record = record;
+    return known;
   }
 
   /** Starts to act for a call: now, or when its former owner has finished. */

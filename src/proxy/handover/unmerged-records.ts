@@ -3,14 +3,8 @@ import type { RecordCopy } from '../shards/pod-message.ts';
 
 /** Records and ends of one shard's calls that arrive after this pod is elected; the mesh may have collected older ones. */
 export class UnmergedRecords {
-  /** The epoch in which this pod was elected. It may have to claim further ones before it can act. */
-  readonly firstEpoch: number;
   readonly #copies = new Map<string, MeshCopy>();
   readonly #ended = new Set<string>();
-
-  constructor(firstEpoch: number) {
-    this.firstEpoch = firstEpoch;
-  }
 
   add({ id: key, epoch, version, bytes }: RecordCopy): void {
     const known = this.#copies.get(key);

@@ -86,7 +86,7 @@ export class SimulatedPod {
     const epoch = previous.epoch + 1;
     this.#owner = { epoch, pod: NAME, boot: NAME };
     this.#events.dispatch({
-      ...{ kind: 'takenOver', shard: NAME, epoch, reason: 'dead' },
+      ...{ kind: 'takenOver', shard: NAME, epoch, firstEpoch: epoch, reason: 'dead' },
       ...{ previous, inSync: true, records, why: '' },
     });
   }

@@ -5,6 +5,7 @@ import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
 
 const takenOver: TakenOver = {
   kind: 'takenOver',
+  firstEpoch: 2,
   shard: 't',
   epoch: 2,
   reason: 'dead',

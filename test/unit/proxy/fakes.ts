@@ -247,6 +247,7 @@ export function takenOver(copies: readonly RecordCopy[], changes: Partial<TakenO
     kind: 'takenOver',
     shard: SHARD,
     epoch: EPOCH,
+    firstEpoch: changes.epoch ?? EPOCH,
     reason: 'handover',
     previous: { pod: 'b', epoch: EPOCH - 1, boot: 'x' },
     inSync: true,

@@ -6,7 +6,7 @@ import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { OwnerChanges } from '../../../../src/proxy/handover/owner-changes.ts';
 import type { RecordCopy } from '../../../../src/proxy/shards/pod-message.ts';
 import { SAMPLE_ID, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
-import { copyOfRecord, EPOCH, SHARD, takenOver } from '../fakes.ts';
+import { copyOfRecord, EPOCH, POD, SHARD, takenOver } from '../fakes.ts';
 import { ALICE, BOB, callersRequest, TestPod } from '../test-pod.ts';
 
 const BUSY = { open: sampleWithOpenInvite().open };
@@ -130,6 +130,16 @@ test('a call of a dead pod is re-homed at once, though an exchange is open in it
   expect([theCall().phase.name, isRehoming()]).toEqual(['up', true]);
 });
 
+test('a pod that has restarted re-homes the calls of its former process', () => {
+  const record = pod.newRecord({ id: SAMPLE_ID });
+  for (const leg of record.legs) leg.home = { ...leg.home, pod: POD, epoch: EPOCH };
+  owners.ownerChanged(SHARD);
+  pod.mesh.epoch++;
+  owners.ownerChanged(SHARD);
+  takeOver([copyOfRecord(record)], 'dead');
+  expect(isRehoming()).toBe(true);
+});
+
 test('a newer record replaces the older one, and messages that wait in the call go on waiting', () => {
   takeOver([copy()]);
   const call = theCall();
@@ -201,9 +211,9 @@ describe('a shard that another pod gets', () => {
     test('keeps that call if this pod needs a second epoch before it acts', () => {
       call.record.open = [];
       pod.pod.calls.replicator.replicate(call, true);
-      pod.mesh.epoch++;
+      const firstEpoch = pod.mesh.epoch++;
       owners.ownerChanged(SHARD);
-      takeOver([]);
+      pod.events.dispatch(takenOver([], { epoch: pod.mesh.epoch, firstEpoch }));
       pod.clock.advance(EXPIRED_MS);
       expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
     });
