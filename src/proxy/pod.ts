@@ -30,6 +30,7 @@ import type { RelayClient } from './media/relay-client.ts';
 import { MediaRelays } from './media/relays.ts';
 import type { MeshReceivers } from './mesh-events.ts';
 import { Dispatcher } from './routing/dispatcher.ts';
+import { Forwarder } from './routing/forwarder.ts';
 import { RequestLocator } from './routing/locate-request.ts';
 import { NewRequests } from './routing/new-requests.ts';
 import { ForwardedRequests, HeldRequests } from './routing/pending-requests.ts';
@@ -130,9 +131,7 @@ export class Pod {
         targetRegistrations,
         transactions,
       },
-      send: (flow, text) => {
-        transports.send(flow, text);
-      },
+      send: transports.send.bind(transports),
       touchReport,
     };
   }
@@ -356,6 +355,7 @@ function newRoutingParts(
     ...shared,
     ...{ callLimits, limitReports, locator, phones, transactionLimits },
     newRequests: new NewRequests(runtime, { ...shared, callLimits, destinations, limitReports, refreshes }),
+    forwarder: new Forwarder(runtime, { ...shared, placement }),
     flowProbes: new FlowProbes(runtime, shared),
     subscriptionLimits: new CallLimits(config, sources, limitedCalls, runtime.monotonicMs),
     floodGuard: new FloodGuard({ ...shared, limitReports, sources }, runtime.monotonicMs),

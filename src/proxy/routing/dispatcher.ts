@@ -4,14 +4,12 @@ import type { Call } from '../calls/call.ts';
 import type { InDialogRequests } from '../calls/in-dialog.ts';
 import type { RefusedCalls } from '../cdr/refused-calls.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
-import { copyOf, type Replicator } from '../calls/replicator.ts';
+import type { Replicator } from '../calls/replicator.ts';
 import type { LimitReports } from '../limit-reports.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { encodeBinding } from '../registrations/binding.ts';
 import type { FlowProbes } from '../registrations/flow-probes.ts';
 import type { Phones } from '../registrations/phones.ts';
 import { reportFailure, type Runtime } from '../runtime.ts';
-import type { ClusterAddresses } from '../shards/cluster-addresses.ts';
 import type { SharedConnections } from '../shards/shared-connections.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import type { Peers } from '../shards/peers.ts';
@@ -26,6 +24,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { Backlog } from '../transport/backlog.ts';
+import type { Forwarder } from './forwarder.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type Location } from './location.ts';
 import type { NewRequests } from './new-requests.ts';
@@ -34,11 +33,11 @@ import type { Addressee } from './routes.ts';
 
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts {
-  readonly addresses: Pick<ClusterAddresses, 'announceTo'>;
   readonly backlog: Backlog;
   readonly callLimits: Pick<CallLimits, 'enter'>;
   readonly floodGuard: Pick<FloodGuard, 'admits' | 'drops'>;
   readonly forwarded: ForwardedRequests;
+  readonly forwarder: Pick<Forwarder, 'forward'>;
   readonly held: HeldRequests;
   readonly inDialog: Pick<InDialogRequests, 'receive'>;
   readonly flowProbes: Pick<FlowProbes, 'start'>;
@@ -47,7 +46,7 @@ export interface DispatcherParts {
   readonly locator: Pick<RequestLocator, 'locate'>;
   readonly mesh: Pick<MeshView, 'isBlocked' | 'isUp'>;
   readonly newRequests: Pick<NewRequests, 'begin'>;
-  readonly peers: Pick<Peers, 'offer' | 'send'>;
+  readonly peers: Pick<Peers, 'offer'>;
   readonly phones: Pick<Phones, 'received'>;
   readonly refusedCalls: Pick<RefusedCalls, 'add'>;
   readonly replaced: Pick<ReplacedCalls, 'ask'>;
@@ -342,28 +341,9 @@ export class Dispatcher {
     }
   }
 
-  #forward(
-    { binding, pod, call, otherwise }: Location & { kind: 'pod' },
-    request: SipMessage,
-    flow: Flow,
-  ): void {
-    const { addresses, forwarded, peers } = this.#parts;
-    // The Request-URI of a new call may have this pod's address, and the target must not see it.
-    if (request.toTag === '') addresses.announceTo(pod);
-    const record = call && copyOf(call);
-    const message = {
-      ...({ kind: 'handle', flow, text: request.text } as const),
-      ...(record && { record }),
-      ...(binding && { binding: encodeBinding(binding) }),
-      ...(this.#resumed.has(request) && { isResumed: true }),
-    };
-    if (!peers.send(pod, message)) {
-      this.#act(otherwise, request, flow);
-      return;
-    }
-    this.#runtime.metrics.forwardedMessages.inc();
-    // If the owner dies, only the pod that the request reached first handles it again.
-    if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
+  #forward(to: Location & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
+    const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#resumed.has(request));
+    if (!isSent) this.#act(to.otherwise, request, flow);
   }
 
   #start(location: Location & { kind: 'newCall' | 'standalone' }, request: SipMessage, flow: Flow): void {

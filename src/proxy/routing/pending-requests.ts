@@ -82,6 +82,7 @@ interface ForwardedRequest extends PendingRequest {
   untilMs: number;
   /** If that pod dies, the next owner of the shard goes on with the copy of the ringing call. */
   isCopied: boolean;
+  hasProvisional: boolean;
 }
 
 /**
@@ -113,7 +114,8 @@ export class ForwardedRequests {
     const key = request.method === 'ACK' ? undefined : clientKey(request);
     if (key === undefined) return;
     this.#forget(key);
-    this.#byKey.set(key, { pod, request, flow, untilMs: nowMs + SENDER_TIMEOUT_MS, isCopied: false });
+    const untilMs = nowMs + SENDER_TIMEOUT_MS;
+    this.#byKey.set(key, { pod, request, flow, untilMs, isCopied: false, hasProvisional: false });
     this.#bytes += request.text.length;
     this.#dropOld(nowMs);
   }
@@ -124,10 +126,18 @@ export class ForwardedRequests {
     return key === undefined ? undefined : this.#byKey.get(key)?.pod;
   }
 
-  /** Removes the request that a final response answers. */
+  /** Whether this request was forwarded to `pod`, and has had no response. */
+  isUnanswered(request: SipMessage, pod: string): boolean {
+    const forwarded = this.#byKey.get(clientKey(request) ?? '');
+    return forwarded?.pod === pod && !forwarded.hasProvisional;
+  }
+
+  /** Notes a response. A final one removes its request. */
   answered(response: SipMessage): void {
-    const key = response.status < 200 ? undefined : clientKey(response);
-    if (key !== undefined) this.#forget(key);
+    const key = clientKey(response) ?? '';
+    const forwarded = this.#byKey.get(key);
+    if (response.status >= 200) this.#forget(key);
+    else if (forwarded) forwarded.hasProvisional = true;
   }
 
   /** Standbys have a copy of the call that this INVITE began. */
