@@ -80,11 +80,12 @@ export class WarmUp {
   #step(): number {
     const { log, monotonicMs } = this.#runtime;
     const { cpuMs, newSimulatedPod } = this.#parts;
-    const idleMs = monotonicMs() - cpuMs();
+    const start = { atMs: monotonicMs(), cpuMs: cpuMs() };
     if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
     this.#pod?.step();
     if (++this.#steps === WARM_UP_STEPS) log.info('warm-up for takeovers finished');
-    return Math.max(0, monotonicMs() - cpuMs() - idleMs);
+    const elapsedMs = monotonicMs() - start.atMs;
+    return Math.max(0, elapsedMs - (cpuMs() - start.cpuMs));
   }
 }
 
