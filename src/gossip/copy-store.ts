@@ -1,6 +1,6 @@
 import { flat } from '../common/flat.ts';
 import { bucketOf, hashText, SetDigest, type Bits } from './digest.ts';
-import { EndedKeys, type EndedKey } from './ended-keys.ts';
+import { EndedKeys, keepNewEndMs } from './ended-keys.ts';
 import type { InventoryItem, RecordItem } from './message.ts';
 
 /** A copy that missed updates for longer than this hands over only the records that its own pod changed (protocol §6). */
@@ -74,8 +74,8 @@ export class CopyStore {
 
   /** Keeps the higher (epoch, version); an end wins over any live version (protocol §6). Copies the bytes. */
   merge(item: RecordItem, nowMs: number): MergeResult {
+    if (item.ended) return this.end(item.key, nowMs, item.keepMs) ? 'ended' : 'older';
     const hash = hashText(item.key);
-    if (item.ended) return this.end(item.key, nowMs) ? 'ended' : 'older';
     const held = this.#copies.get(item.key);
     if (held ? !isNewer(item, held) : this.ended.has(hash)) return 'older';
     this.#set(held === undefined ? flat(item.key) : item.key, hash, {
@@ -89,26 +89,26 @@ export class CopyStore {
     return 'newer';
   }
 
-  /** Ends a record; false if it had ended before. */
-  end(key: string, nowMs: number): boolean {
+  /** Ends a record, and remembers that for `keepMs`; false if it had ended before. */
+  end(key: string, nowMs: number, keepMs: number = keepNewEndMs(nowMs)): boolean {
     const hash = hashText(key);
-    const isNew = this.#addEnd({ hash, endedAtMs: nowMs }, nowMs);
+    const isNew = this.ended.add(hash, keepMs, nowMs);
+    if (isNew) this.#toggleEnd(hash);
     return this.#drop(key, hash) || isNew;
   }
 
-  /** Merges ends; returns the ones that were not known, and the keys of the live records that they end. */
-  endAll(ends: readonly EndedKey[], nowMs: number): { newEnds: EndedKey[]; keys: string[] } {
-    const newEnds = ends.filter((end) => this.#addEnd(end, nowMs));
-    const keys = this.liveAmong(newEnds);
-    for (const key of keys) this.#drop(key, hashText(key));
-    return { newEnds, keys };
+  /** Merges encoded ends; returns the keys of the live records that they end. */
+  endAll(parts: readonly Uint8Array[], nowMs: number): string[] {
+    const known = this.ended.size;
+    for (const part of parts) this.ended.addEncoded(part, nowMs, this.#toggleEnd);
+    const keys = this.ended.size > known ? this.liveAmong(this.ended) : [];
+    for (const key of keys) this.delete(key);
+    return keys;
   }
 
   /** Keys of the live records that have ended according to `ends`. */
-  liveAmong(ends: readonly EndedKey[]): string[] {
-    if (ends.length === 0 || this.size === 0) return [];
-    const hashes = new Set(ends.map((end) => end.hash));
-    return this.keys().filter((key) => hashes.has(hashText(key)));
+  liveAmong(ends: EndedKeys): string[] {
+    return ends.size === 0 ? [] : this.keys().filter((key) => ends.has(hashText(key)));
   }
 
   isEnded(key: string): boolean {
@@ -117,7 +117,7 @@ export class CopyStore {
 
   /** Removes ends that are old enough to be forgotten. */
   expire(nowMs: number): void {
-    for (const hash of this.ended.expire(nowMs)) this.#digest.toggleEnd(hash);
+    this.ended.expire(nowMs, this.#toggleEnd);
   }
 
   /** Removes a live record without ending it. */
@@ -190,11 +190,9 @@ export class CopyStore {
     this.#copies.set(key, copy);
   }
 
-  #addEnd(end: EndedKey, nowMs: number): boolean {
-    if (!this.ended.add(end, nowMs)) return false;
-    this.#digest.toggleEnd(end.hash);
-    return true;
-  }
+  readonly #toggleEnd = (hash: number): void => {
+    this.#digest.toggleEnd(hash);
+  };
 
   #drop(key: string, hash: number): boolean {
     const held = this.#copies.get(key);

@@ -74,6 +74,7 @@ export class Dispatch {
     const message = decode(meshMessage, bytes);
     if (typeof message === 'string') return message === 'kind' ? undefined : message;
     if (message.kind !== 'hello' && peer.link?.greeted !== true) return undefined;
+    if (message.kind === 'inventory') this.#core.sendFrame(peer, { kind: 'inventoryRead' });
     if (this.#core.guests.has(peer.pod)) this.#parts.guests.receive(peer, message);
     else if (message.kind === 'hello') this.#receiveHello(peer, message);
     else this.#receiveMessage(peer, message);
@@ -112,6 +113,9 @@ export class Dispatch {
         break;
       case 'heartbeat':
         standby.heartbeat(peer, message);
+        break;
+      case 'inventoryRead':
+        standby.inventoryRead(peer);
         break;
       default:
         if ('shard' in message) this.#receiveCopyMessage(peer, message);

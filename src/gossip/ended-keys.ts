@@ -1,132 +1,141 @@
 import { bucketOf, type Bits } from './digest.ts';
 
-/** How long the end of a record is remembered (protocol §6). */
+/** How long the end of a record is remembered at least (protocol §6). */
 export const REMEMBER_ENDS_MS = 600_000;
-const MINUTE_MS = 60_000;
+/** The ends of this period are forgotten together. */
+const PERIOD_MS = 60_000;
+/** Ends that expire within this time of each other are forgotten together, too: delays on the network make their times differ. */
+const TOLERANCE_MS = 5_000;
+/** No end is kept longer, whatever a peer says. */
+const MAX_KEEP_MS = REMEMBER_ENDS_MS + PERIOD_MS + 2 * TOLERANCE_MS;
+/** Unit of stored and encoded times. */
+const TICK_MS = 100;
 const FIRST_SLOTS = 64;
-/** An encoded end: 8 bytes of hash, 2 bytes of age in seconds. */
+const MAX_LOAD = 0.75;
+/** Slots are listed in steps of this odd number. In their own order, the hashes would pile up in one part of the receiver's table. */
+const STRIDE = 257;
+/** An encoded end: 8 bytes of hash, and 2 bytes for the ticks until it is forgotten. */
 const ENTRY_LENGTH = 10;
-const MAX_AGE_SECONDS = 0xffff;
-
-/** The end of a record (a tombstone), identified by the hash of its key. */
-export interface EndedKey {
-  hash: number;
-  endedAtMs: number;
-}
+const ENDS_PER_FRAME = 8192;
 
 /**
- * Remembers ended records for `REMEMBER_ENDS_MS`, accurate to a minute. A busy pod ends a thousand calls a second, so only hashes of
- * keys are stored, in about 16 bytes each.
+ * Remembers ended records (tombstones). A busy pod ends a thousand calls a second, so only the hashes of their keys are stored, in 16 to 32
+ * bytes each. The pod that ends a record decides when all pods forget it. Otherwise their digests would differ most of the time.
  */
 export class EndedKeys {
-  readonly #minutes = new Map<number, HashSet>();
+  /** A hash table with open addressing, where 0 marks a free slot. */
+  #hashes: Float64Array = new Float64Array(FIRST_SLOTS);
+  /** For each slot, when its end is forgotten, in ticks. */
+  #expiries: Uint32Array = new Uint32Array(FIRST_SLOTS);
+  #firstExpiry = Infinity;
+  #size = 0;
 
   get size(): number {
-    let size = 0;
-    for (const hashes of this.#minutes.values()) size += hashes.size;
-    return size;
+    return this.#size;
   }
 
-  /** False if the end is already known, or old enough to be forgotten. */
-  add({ hash, endedAtMs }: EndedKey, nowMs: number): boolean {
-    const minute = Math.floor(endedAtMs / MINUTE_MS);
-    if (minute <= oldestMinute(nowMs) || this.has(hash)) return false;
-    const hashes = this.#minutes.get(minute) ?? new HashSet();
-    this.#minutes.set(minute, hashes);
-    hashes.add(hash);
+  has(hash: number): boolean {
+    return this.#hashes[this.#slotOf(hash)] !== 0;
+  }
+
+  /** How much longer an end is remembered, in whole ms; undefined if it is not known. */
+  keepMs(hash: number, nowMs: number): number | undefined {
+    const slot = this.#slotOf(hash);
+    return this.#hashes[slot] === 0 ? undefined : this.#ticksLeft(slot, nowMs) * TICK_MS;
+  }
+
+  /** Remembers an end for `keepMs`. False if it is already known, or about to be forgotten. */
+  add(hash: number, keepMs: number, nowMs: number): boolean {
+    const slot = this.#slotOf(hash);
+    if (this.#hashes[slot] !== 0 || keepMs <= TOLERANCE_MS) return false;
+    this.#store(slot, hash, Math.floor((nowMs + Math.min(keepMs, MAX_KEEP_MS)) / TICK_MS));
+    if (this.#size > MAX_LOAD * this.#hashes.length) this.#rebuild();
     return true;
   }
 
-  has(hash: number): boolean {
-    for (const hashes of this.#minutes.values()) if (hashes.has(hash)) return true;
-    return false;
+  /** Forgets old ends, and calls `forgotten` with the hash of each. */
+  expire(nowMs: number, forgotten: (hash: number) => void): void {
+    if (nowMs < this.#firstExpiry * TICK_MS) return;
+    this.#hashes.forEach((hash, slot) => {
+      if (hash === 0 || this.#ticksLeft(slot, nowMs) * TICK_MS > TOLERANCE_MS) return;
+      this.#hashes[slot] = 0;
+      this.#size--;
+      forgotten(hash);
+    });
+    this.#rebuild();
   }
 
-  /** Forgets old ends and returns their hashes. */
-  expire(nowMs: number): number[] {
-    const expired: number[] = [];
-    for (const [minute, hashes] of this.#minutes) {
-      if (minute > oldestMinute(nowMs)) continue;
-      this.#minutes.delete(minute);
-      hashes.forEach((hash) => expired.push(hash));
-    }
-    return expired;
-  }
-
-  /** The ends in those buckets. */
-  inBuckets(buckets: Bits): EndedKey[] {
+  /** Encodes the ends in these buckets that are not in `known`, in parts that fit into a frame. */
+  encode(buckets: Bits, nowMs: number, known?: EndedKeys): Uint8Array[] {
     if (buckets.empty) return [];
-    const found: EndedKey[] = [];
-    for (const [minute, hashes] of this.#minutes)
-      hashes.forEach((hash) => {
-        if (buckets.has(bucketOf(hash))) found.push({ hash, endedAtMs: minute * MINUTE_MS });
-      });
-    return found;
-  }
-}
-
-function oldestMinute(nowMs: number): number {
-  return Math.floor((nowMs - REMEMBER_ENDS_MS) / MINUTE_MS) - 1;
-}
-
-/** A set of hashes: open addressing in an array of doubles, where 0 marks a free slot. */
-class HashSet {
-  #slots: Float64Array = new Float64Array(FIRST_SLOTS);
-  size = 0;
-
-  has(hash: number): boolean {
-    return this.#slots[this.#slot(hash)] !== 0;
+    const hashes = this.#hashes;
+    const view = new DataView(new ArrayBuffer(this.#size * ENTRY_LENGTH));
+    let length = 0;
+    for (let step = 0; step < hashes.length; step++) {
+      const slot = (step * STRIDE) & (hashes.length - 1);
+      const hash = hashes[slot] ?? 0;
+      if (hash === 0 || !buckets.has(bucketOf(hash)) || known?.has(hash) === true) continue;
+      view.setFloat64(length, hash);
+      view.setUint16(length + 8, this.#ticksLeft(slot, nowMs));
+      length += ENTRY_LENGTH;
+    }
+    return partsOf(new Uint8Array(view.buffer, 0, length), ENDS_PER_FRAME * ENTRY_LENGTH);
   }
 
-  add(hash: number): void {
-    const slot = this.#slot(hash);
-    if (this.#slots[slot] !== 0) return;
-    this.#slots[slot] = hash;
-    this.size++;
-    if (this.size * 2 > this.#slots.length) this.#grow();
+  /** Adds encoded ends, except invalid ones, and calls `added` with the hash of each new one. */
+  addEncoded(bytes: Uint8Array, nowMs: number, added?: (hash: number) => void): void {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    for (let at = 0; at + ENTRY_LENGTH <= bytes.length; at += ENTRY_LENGTH) {
+      const hash = view.getFloat64(at);
+      const keepMs = view.getUint16(at + 8) * TICK_MS;
+      if (Number.isSafeInteger(hash) && hash > 0 && this.add(hash, keepMs, nowMs)) added?.(hash);
+    }
   }
 
-  forEach(visit: (hash: number) => void): void {
-    for (const hash of this.#slots) if (hash !== 0) visit(hash);
+  /** Rounded down, so that pods do not keep an end alive by exchanging it. */
+  #ticksLeft(slot: number, nowMs: number): number {
+    return Math.max(0, (this.#expiries[slot] ?? 0) - Math.ceil(nowMs / TICK_MS));
   }
 
-  #slot(hash: number): number {
-    const mask = this.#slots.length - 1;
+  /** The slot that has this hash, or would get it. */
+  #slotOf(hash: number): number {
+    const hashes = this.#hashes;
+    const mask = hashes.length - 1;
     let slot = ((hash >>> 0) ^ (hash >>> 15)) & mask;
-    while (this.#slots[slot] !== 0 && this.#slots[slot] !== hash) slot = (slot + 1) & mask;
+    while (hashes[slot] !== 0 && hashes[slot] !== hash) slot = (slot + 1) & mask;
     return slot;
   }
 
-  #grow(): void {
-    const old = this.#slots;
-    this.#slots = new Float64Array(old.length * 2);
-    for (const hash of old) if (hash !== 0) this.#slots[this.#slot(hash)] = hash;
+  #store(slot: number, hash: number, expiry: number): void {
+    this.#hashes[slot] = hash;
+    this.#expiries[slot] = expiry;
+    this.#firstExpiry = Math.min(this.#firstExpiry, expiry);
+    this.#size++;
+  }
+
+  /** Moves the ends into the smallest table that has room for them. */
+  #rebuild(): void {
+    const [hashes, expiries] = [this.#hashes, this.#expiries];
+    let slots = FIRST_SLOTS;
+    while (this.#size > MAX_LOAD * slots) slots *= 2;
+    this.#hashes = new Float64Array(slots);
+    this.#expiries = new Uint32Array(slots);
+    this.#firstExpiry = Infinity;
+    this.#size = 0;
+    for (let slot = 0; slot < hashes.length; slot++) {
+      const hash = hashes[slot] ?? 0;
+      if (hash !== 0) this.#store(this.#slotOf(hash), hash, expiries[slot] ?? 0);
+    }
   }
 }
 
-/**
- * Encodes ends with their age, since the pods' clocks are not related. Ages are rounded up: otherwise pods could keep an end alive
- * forever by exchanging it.
- */
-export function encodeEnds(ends: readonly EndedKey[], nowMs: number): Uint8Array {
-  const bytes = new Uint8Array(ends.length * ENTRY_LENGTH);
-  const view = new DataView(bytes.buffer);
-  ends.forEach(({ hash, endedAtMs }, index) => {
-    view.setFloat64(index * ENTRY_LENGTH, hash);
-    const ageSeconds = Math.ceil((nowMs - endedAtMs) / 1000);
-    view.setUint16(index * ENTRY_LENGTH + 8, Math.min(MAX_AGE_SECONDS, Math.max(0, ageSeconds)));
-  });
-  return bytes;
+/** How long all pods remember a record that ends on this pod now, in ms. */
+export function keepNewEndMs(nowMs: number): number {
+  return MAX_KEEP_MS - (nowMs % PERIOD_MS);
 }
 
-/** Decodes ends and skips invalid hashes. */
-export function decodeEnds(bytes: Uint8Array, nowMs: number): EndedKey[] {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const ends: EndedKey[] = [];
-  for (let at = 0; at + ENTRY_LENGTH <= bytes.length; at += ENTRY_LENGTH) {
-    const hash = view.getFloat64(at);
-    if (Number.isSafeInteger(hash) && hash > 0)
-      ends.push({ hash, endedAtMs: nowMs - view.getUint16(at + 8) * 1000 });
-  }
-  return ends;
+function partsOf(bytes: Uint8Array, partLength: number): Uint8Array[] {
+  const parts: Uint8Array[] = [];
+  for (let at = 0; at < bytes.length; at += partLength) parts.push(bytes.subarray(at, at + partLength));
+  return parts;
 }

@@ -5,7 +5,6 @@ import { Directory } from './directory.ts';
 import { Dispatch } from './dispatch.ts';
 import type { MeshEffect } from './effects.ts';
 import { Evidence } from './evidence.ts';
-import { FrameDecoder } from './frame.ts';
 import { Guests } from './guests.ts';
 import { Handover } from './handover.ts';
 import { Membership } from './membership.ts';
@@ -18,7 +17,7 @@ import {
 } from './options.ts';
 import type { Owner } from './owner.ts';
 import { Ownership } from './ownership.ts';
-import type { Peer } from './peer.ts';
+import { newLink, type Peer } from './peer.ts';
 import { logChange, Repairs } from './repair.ts';
 import { ReplicationStreams } from './replication-stream.ts';
 import { reportMesh, type MeshReport } from './report.ts';
@@ -166,7 +165,7 @@ export class Mesh {
     }
     this.#streams.disconnected(pod);
     peer.closedAtMs = -Infinity;
-    peer.link = { decoder: new FrameDecoder(), sequence: 0, greeted: false, isGuestThere: false };
+    peer.link = newLink();
     this.#core.sendHello(peer, this.#memory.voterId);
     this.#core.sendFrame(peer, this.#roster.frame());
     this.#membership.sendTable(peer);
@@ -223,7 +222,8 @@ export class Mesh {
     this.#advance(nowMs);
     const state = this.#core.shard(record.shard);
     if (state === undefined) return false;
-    if (state.store.merge({ ...record, ended: false, doubtful: false }, nowMs) !== 'newer') return false;
+    const item = { ...record, ended: false, keepMs: 0, doubtful: false };
+    if (state.store.merge(item, nowMs) !== 'newer') return false;
     if (state.tenure !== undefined) logChange(this.#core, state.tenure, record.key, false);
     this.#dirty.add(state);
     return true;

@@ -58,6 +58,7 @@ const recordItem = struct<RecordItem>({
   epoch: [2, uint],
   version: [3, uint],
   ended: [4, flag],
+  keepMs: [7, uint],
   doubtful: [5, flag],
   bytes: [6, bytes],
 });
@@ -180,6 +181,7 @@ export const meshMessage: MessageType<Message> = union<Message>({
   release: [15, { shard: [1, text], epoch: [2, uint], to: [3, text], sequence: [4, uint] }],
   dropCopy: [16, { shard: [1, text], epoch: [2, uint] }],
   payload: [17, { bytes: [1, bytes] }],
+  inventoryRead: [18, {}],
   probe: [
     32,
     {

@@ -100,11 +100,16 @@ export interface Inventory {
   epoch: number;
   round: number;
   items: InventoryItem[];
-  /** Ended records in these buckets, encoded by `encodeEnds`. */
+  /** Ended records in these buckets, encoded by `EndedKeys`. */
   ended: Uint8Array;
   /** The buckets that differ, one bit each. */
   buckets: Uint8Array;
   last: boolean;
+}
+
+/** Flow control: the sender has read one more `inventory` from this stream. */
+export interface InventoryRead {
+  kind: 'inventoryRead';
 }
 
 /** The version of a record that a copy has. */
@@ -131,7 +136,7 @@ export interface Records {
   /** Number of the comparison that they belong to; 0 if none. */
   round: number;
   items: RecordItem[];
-  /** Ended records, encoded by `encodeEnds`. */
+  /** Ended records, encoded by `EndedKeys`. */
   ended: Uint8Array;
   /** Whether they complete the response to a `fetch`. */
   done: boolean;
@@ -143,6 +148,8 @@ export interface RecordItem {
   epoch: number;
   version: number;
   ended: boolean;
+  /** How much longer an end is remembered, in ms; 0 for a live record. */
+  keepMs: number;
   doubtful: boolean;
   bytes: Uint8Array;
 }
@@ -343,6 +350,7 @@ export type StreamMessage =
   | Inventory
   | Fetch
   | Records
+  | InventoryRead
   | Received
   | Synced
   | Changes

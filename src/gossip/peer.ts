@@ -1,4 +1,5 @@
-import type { FrameDecoder } from './frame.ts';
+import { FrameDecoder } from './frame.ts';
+import type { Inventory } from './message.ts';
 import type { Role } from './options.ts';
 
 const FIRST_RTT_MS = 5;
@@ -12,6 +13,22 @@ export interface Link {
   greeted: boolean;
   /** Whether the peer considers this process a guest (protocol §7). */
   isGuestThere: boolean;
+  /** Parts of inventories that wait until the peer has read earlier ones. */
+  waitingInventory: Inventory[];
+  /** Number of parts that were sent but not read yet. */
+  unreadInventory: number;
+}
+
+/** A stream that has just been opened. */
+export function newLink(): Link {
+  return {
+    decoder: new FrameDecoder(),
+    sequence: 0,
+    greeted: false,
+    isGuestThere: false,
+    waitingInventory: [],
+    unreadInventory: 0,
+  };
 }
 
 /** What this process knows about a peer. */

@@ -1,8 +1,10 @@
 import type { MeshCore } from './core.ts';
+import { hashText } from './digest.ts';
 import type { ShardState } from './shard-state.ts';
 import type { RecordItem } from './message.ts';
 
-const NO_BYTES = new Uint8Array(0);
+/** No record, or no ends. */
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Approximate size of the records in one frame. */
 export const CHUNK_BYTES = 65_536;
@@ -12,8 +14,8 @@ export function readItem(core: MeshCore, state: ShardState, key: string): Record
   const { store } = state;
   const version = store.version(key);
   if (version === undefined) {
-    if (!store.isEnded(key)) return undefined;
-    return { key, epoch: 0, version: 0, ended: true, doubtful: false, bytes: NO_BYTES };
+    const keepMs = store.ended.keepMs(hashText(key), core.nowMs);
+    return keepMs === undefined ? undefined : endItem(key, keepMs);
   }
   const bytes = store.bytes(key) ?? core.settings.source.read(state.shard, key);
   if (bytes !== undefined)
@@ -22,12 +24,18 @@ export function readItem(core: MeshCore, state: ShardState, key: string): Record
       epoch: version.epoch,
       version: version.version,
       ended: false,
+      keepMs: 0,
       doubtful: store.doubtful(key),
       bytes,
     };
   store.delete(key);
   core.note('record-missing', { shard: state.shard }, `record ${key} is missing although it has not ended`);
   return undefined;
+}
+
+/** The end of a record as an item. */
+export function endItem(key: string, keepMs: number): RecordItem {
+  return { key, epoch: 0, version: 0, ended: true, keepMs, doubtful: false, bytes: NO_BYTES };
 }
 
 /** Removes keys from the front of the list until their records fill one chunk, and returns these records. */

@@ -3,15 +3,13 @@ import type { Peer } from './peer.ts';
 import type { Tenure, Repair, ShardState } from './shard-state.ts';
 import { isNewer } from './copy-store.ts';
 import { Bits } from './digest.ts';
-import { decodeEnds, encodeEnds, type EndedKey } from './ended-keys.ts';
+import { EndedKeys } from './ended-keys.ts';
 import type { CompareMode, Inventory, Received, RecordItem, Records } from './message.ts';
-import { readChunk } from './record-reader.ts';
+import { endItem, NO_BYTES, readChunk } from './record-reader.ts';
 
 /** Records that may be on their way to one standby; more are sent when it has confirmed some. */
 const WINDOW_BYTES = 262_144;
 const KEYS_PER_FETCH = 256;
-const ENDS_PER_FRAME = 8192;
-const ENDED_RECORD = { epoch: 0, version: 0, ended: true, doubtful: false, bytes: new Uint8Array(0) };
 
 /** The owner's side of a comparison: fetches what a peer has in a newer version, and sends what it lacks (protocol §3, §6). */
 export class Repairs {
@@ -43,7 +41,7 @@ export class Repairs {
     const repair = this.#find(state, peer, message);
     if (repair === undefined || repair.listed) return;
     for (const item of message.items) repair.theirs.set(item.key, item);
-    repair.theirEnds.push(...decodeEnds(message.ended, this.#core.nowMs));
+    repair.theirEnds.addEncoded(message.ended, this.#core.nowMs);
     if (!message.last) return;
     repair.listed = true;
     this.#compare(state, peer, repair, new Bits(message.buckets));
@@ -106,7 +104,7 @@ export class Repairs {
   #compare(state: ShardState, peer: Peer, repair: Repair, buckets: Bits): void {
     const { store } = state;
     if (this.#core.guests.has(peer.pod)) this.#doubt(state, store.liveAmong(repair.theirEnds));
-    else this.#takeEnds(state, peer, repair.theirEnds);
+    else this.#takeEnds(state, peer, repair.theirEnds.encode(buckets, this.#core.nowMs, store.ended));
     for (const [key, theirs] of repair.theirs) {
       const mine = store.version(key);
       if (mine === undefined && store.isEnded(key)) repair.sendKeys.push(key);
@@ -120,13 +118,12 @@ export class Repairs {
       const theirs = repair.theirs.get(mine.key);
       if (theirs === undefined || isNewer(mine, theirs)) repair.sendKeys.push(mine.key);
     }
-    const known = new Set(repair.theirEnds.map((end) => end.hash));
-    repair.sendEnds = store.ended.inBuckets(buckets).filter((end) => !known.has(end.hash));
+    repair.sendEnds = store.ended.encode(buckets, this.#core.nowMs, repair.theirEnds);
   }
 
-  #takeEnds(state: ShardState, peer: Peer, ends: readonly EndedKey[]): void {
-    const { newEnds, keys } = state.store.endAll(ends, this.#core.nowMs);
-    for (const key of keys) this.#forward(state, { ...ENDED_RECORD, key }, true);
+  #takeEnds(state: ShardState, peer: Peer, newEnds: readonly Uint8Array[]): void {
+    for (const key of state.store.endAll(newEnds, this.#core.nowMs))
+      this.#forward(state, endItem(key, 0), true);
     this.#forwardEnds(state, peer, newEnds);
   }
 
@@ -142,22 +139,15 @@ export class Repairs {
   }
 
   /** Sends ends that came from one standby to the others. */
-  #forwardEnds(state: ShardState, from: Peer, ends: readonly EndedKey[]): void {
+  #forwardEnds(state: ShardState, from: Peer, ends: readonly Uint8Array[]): void {
     const { tenure } = state;
     if (tenure === undefined || ends.length === 0) return;
     // The log cannot hold ends, since their keys are unknown. So a standby that missed them must not resume from the log.
     tenure.resumeFrom = logChange(this.#core, tenure, '', false);
     const others = this.#core.greetedPeers().filter((peer) => peer !== from && tenure.streams.has(peer.pod));
-    const ended = encodeEnds(ends, this.#core.nowMs);
-    this.#core.broadcast(others, {
-      kind: 'records',
-      shard: state.shard,
-      epoch: tenure.epoch,
-      round: 0,
-      items: [],
-      ended,
-      done: false,
-    });
+    const base = { shard: state.shard, epoch: tenure.epoch, round: 0 };
+    for (const ended of ends)
+      this.#core.broadcast(others, { kind: 'records', ...base, items: [], ended, done: false });
   }
 
   /** Sends and fetches as much as flow control allows, and finishes when nothing is left. */
@@ -175,7 +165,7 @@ export class Repairs {
     }
     while (repair.sendKeys.length + repair.sendEnds.length > 0 && repair.inFlightBytes < WINDOW_BYTES) {
       const items = readChunk(this.#core, state, repair.sendKeys);
-      const ended = encodeEnds(repair.sendEnds.splice(0, ENDS_PER_FRAME), this.#core.nowMs);
+      const ended = repair.sendEnds.pop() ?? NO_BYTES;
       repair.inFlightBytes += recordsLength(items, ended);
       this.#core.sendFrame(peer, { kind: 'records', ...base, items, ended, done: false });
     }
@@ -217,7 +207,7 @@ function newRepair(mode: CompareMode, round: number): Repair {
     mode,
     round,
     theirs: new Map(),
-    theirEnds: [],
+    theirEnds: new EndedKeys(),
     sendKeys: [],
     sendEnds: [],
     fetchKeys: [],

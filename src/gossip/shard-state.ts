@@ -1,6 +1,6 @@
 import { ChangeLog } from './change-log.ts';
 import { CopyStore } from './copy-store.ts';
-import type { EndedKey } from './ended-keys.ts';
+import type { EndedKeys } from './ended-keys.ts';
 import { Lease } from './lease.ts';
 import type { VoteAnswer } from './message.ts';
 import type { ClaimReason, Owner } from './owner.ts';
@@ -56,10 +56,11 @@ export interface Repair {
   mode: 'gather' | 'attach' | 'check';
   /** Versions that the peer has in the buckets that differ. */
   theirs: Map<string, { epoch: number; version: number }>;
-  theirEnds: EndedKey[];
+  theirEnds: EndedKeys;
   /** Records that the peer lacks. */
   sendKeys: string[];
-  sendEnds: EndedKey[];
+  /** Encoded ends that the peer lacks, one part for each frame. */
+  sendEnds: Uint8Array[];
   /** Records that the owner lacks. */
   fetchKeys: string[];
   fetching: boolean;

@@ -1,11 +1,12 @@
+import type { CopyStore } from './copy-store.ts';
 import type { MeshCore } from './core.ts';
-import { decodeEnds, encodeEnds } from './ended-keys.ts';
 import type {
   Changes,
   Compare,
   DropCopy,
   Fetch,
   Heartbeat,
+  Inventory,
   Position,
   Records,
   Release,
@@ -13,13 +14,15 @@ import type {
 } from './message.ts';
 import { sameOwner } from './owner.ts';
 import type { Ownership } from './ownership.ts';
-import type { Peer } from './peer.ts';
-import { readChunk } from './record-reader.ts';
+import type { Link, Peer } from './peer.ts';
+import { NO_BYTES, readChunk } from './record-reader.ts';
 import { recordsLength } from './repair.ts';
 import type { ShardState } from './shard-state.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
 const ITEMS_PER_FRAME = 512;
+/** Parts of inventories that may be on their way to one peer, of about 100 kB each. A stream with too many unsent bytes is closed. */
+const INVENTORY_WINDOW = 16;
 /** How long an acknowledgement waits to share a frame with others, unless the change was prompt. */
 const ACK_DELAY_MS = 20;
 
@@ -52,16 +55,26 @@ export class Standby {
       state.copy = { epoch: message.epoch, sequence: message.sequence, synced: false };
       store.currentAtMs = this.#core.nowMs;
     }
-    const buckets = store.differing(message.digest);
-    const { shard, epoch, round } = message;
-    const items = store.inventory(buckets);
-    do {
-      const part = items.splice(0, ITEMS_PER_FRAME);
-      const last = items.length === 0;
-      const ended = last ? encodeEnds(store.ended.inBuckets(buckets), this.#core.nowMs) : new Uint8Array(0);
-      const inventory = { shard, epoch, round, items: part, ended, buckets: buckets.bytes, last };
-      this.#core.sendFrame(peer, { kind: 'inventory', ...inventory });
-    } while (items.length > 0);
+    const { link } = peer;
+    if (link === undefined) return;
+    const others = link.waitingInventory.filter(({ shard }) => shard !== message.shard);
+    link.waitingInventory = [...others, ...inventoryOf(store, message, this.#core.nowMs)];
+    this.#sendInventory(peer, link);
+  }
+
+  /** The owner has read a part of an inventory, so another one can be sent. */
+  inventoryRead(peer: Peer): void {
+    const { link } = peer;
+    if (link === undefined || link.unreadInventory === 0) return;
+    link.unreadInventory--;
+    this.#sendInventory(peer, link);
+  }
+
+  #sendInventory(peer: Peer, link: Link): void {
+    for (const part of link.waitingInventory.splice(0, INVENTORY_WINDOW - link.unreadInventory)) {
+      link.unreadInventory++;
+      this.#core.sendFrame(peer, part);
+    }
   }
 
   /** Sends the requested records. */
@@ -78,7 +91,7 @@ export class Standby {
         epoch,
         round,
         items,
-        ended: new Uint8Array(0),
+        ended: NO_BYTES,
         done,
       });
     } while (keys.length > 0);
@@ -89,7 +102,7 @@ export class Standby {
     const state = this.#fence(peer, message);
     if (state === undefined) return;
     for (const item of message.items) state.store.merge(item, this.#core.nowMs);
-    state.store.endAll(decodeEnds(message.ended, this.#core.nowMs), this.#core.nowMs);
+    state.store.endAll([message.ended], this.#core.nowMs);
     const { shard, epoch, round } = message;
     this.#core.sendFrame(peer, {
       kind: 'received',
@@ -213,6 +226,24 @@ export class Standby {
     }
     this.#core.sendFrame(peer, { kind: 'ack', positions });
   }
+}
+
+/** Lists what a copy has in the buckets that differ, in one or more parts. */
+function inventoryOf(store: CopyStore, { digest, epoch, round, shard }: Compare, nowMs: number): Inventory[] {
+  const buckets = store.differing(digest);
+  const items = store.inventory(buckets);
+  const ends = store.ended.encode(buckets, nowMs);
+  const length = Math.max(1, ends.length, Math.ceil(items.length / ITEMS_PER_FRAME));
+  return Array.from({ length }, (_, part) => ({
+    kind: 'inventory',
+    shard,
+    epoch,
+    round,
+    items: items.slice(part * ITEMS_PER_FRAME, (part + 1) * ITEMS_PER_FRAME),
+    ended: ends[part] ?? NO_BYTES,
+    buckets: buckets.bytes,
+    last: part === length - 1,
+  }));
 }
 
 function position(state: ShardState): Position {

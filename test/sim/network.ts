@@ -60,6 +60,8 @@ export class Network {
   #numbers = 0;
   /** Total bytes sent on streams. */
   streamBytes = 0;
+  /** The most bytes that were in transit in one direction of a stream. */
+  peakBytesInTransit = 0;
   /** "a>b": packets from a do not reach b. */
   readonly #cut = new Set<string>();
 
@@ -129,6 +131,8 @@ export class Network {
     this.streamBytes += bytes.length;
     const atMs = Math.max(this.nowMs + this.between(this.conditions.delayMs), queue.at(-1)?.atMs ?? 0);
     queue.push({ bytes, atMs });
+    const inTransit = queue.reduce((sum, each) => sum + each.bytes.length, 0);
+    this.peakBytesInTransit = Math.max(this.peakBytesInTransit, inTransit);
     this.events.put(atMs, () => {
       this.#deliver(stream, from, to);
     });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { CopyStore, STALE_AFTER_MS } from '../../../src/gossip/copy-store.ts';
-import { hashText } from '../../../src/gossip/digest.ts';
 
 const item = (key: string, epoch: number, version: number, text = `${key} ${String(version)}`) => ({
   key,
   epoch,
   version,
   ended: false,
+  keepMs: 0,
   doubtful: false,
   bytes: new TextEncoder().encode(text),
 });
@@ -31,9 +31,9 @@ describe('CopyStore', () => {
   it('lets an end win over every live version, older or newer', () => {
     const store = new CopyStore();
     store.merge(item('a', 1, 1), 0);
-    expect(store.merge({ ...item('a', 1, 0), ended: true }, 0)).toBe('ended');
+    expect(store.merge({ ...item('a', 1, 0), ended: true, keepMs: 600_000 }, 0)).toBe('ended');
     expect(store.merge(item('a', 9, 9), 0)).toBe('older');
-    expect(store.merge({ ...item('a', 1, 0), ended: true }, 0)).toBe('older');
+    expect(store.merge({ ...item('a', 1, 0), ended: true, keepMs: 600_000 }, 0)).toBe('older');
     expect(store.put('a', 9, 9, 0)).toBe(false);
     expect([store.size, store.isEnded('a')]).toEqual([0, true]);
   });
@@ -54,7 +54,7 @@ describe('CopyStore', () => {
     b.merge(item('y', 2, 1), 0);
     b.merge(item('z', 1, 1), 0);
     expect(a.differing(b.digest()).empty).toBe(false);
-    expect(b.endAll([{ hash: hashText('x'), endedAtMs: 0 }], 0)).toMatchObject({ keys: [] });
+    expect(b.endAll(a.ended.encode(a.differing(b.digest()), 0), 0)).toEqual([]);
     expect(a.differing(b.digest()).empty).toBe(true);
     b.clear();
     a.clear();
@@ -64,9 +64,11 @@ describe('CopyStore', () => {
   it('ends the live record behind a hash and returns its key', () => {
     const store = new CopyStore();
     store.merge(item('a', 1, 1), 0);
-    const ends = [{ hash: hashText('a'), endedAtMs: 0 }];
-    expect(store.endAll(ends, 0)).toEqual({ newEnds: ends, keys: ['a'] });
-    expect(store.endAll(ends, 0)).toEqual({ newEnds: [], keys: [] });
+    const other = new CopyStore();
+    other.end('a', 0);
+    const ends = other.ended.encode(other.differing(store.digest()), 0);
+    expect(store.endAll(ends, 0)).toEqual(['a']);
+    expect(store.endAll(ends, 0)).toEqual([]);
     expect(store.size).toBe(0);
   });
 

@@ -6,7 +6,7 @@ import type { Message } from '../../../src/gossip/message.ts';
 const owner = { epoch: 7, pod: 'edge-1', boot: 'b00t' };
 const bytes = Uint8Array.of(1, 2, 3);
 const position = { shard: 'T', epoch: 2, sequence: 12, synced: true };
-const item = { key: 'k', epoch: 3, version: 4, ended: false, doubtful: true, bytes };
+const item = { key: 'k', epoch: 3, version: 4, ended: false, keepMs: 0, doubtful: true, bytes };
 const base = { shard: 'T', epoch: 2 };
 const named = { boot: 'b', voterId: 'v', roster: 3 };
 const digests = { rosterDigest: 2 ** 40, resets: 2, tableDigest: 5 };
@@ -36,11 +36,19 @@ const MESSAGES: Message[] = [
     buckets: bytes,
     last: true,
   },
+  { kind: 'inventoryRead' },
   { kind: 'fetch', ...base, round: 4, keys: ['a', '', 'c'] },
   { kind: 'records', ...base, round: 4, items: [item], ended: bytes, done: true },
   { kind: 'received', ...base, round: 4, bytes: 77 },
   { kind: 'synced', ...base, sequence: 5 },
-  { kind: 'changes', ...base, from: 4, to: 5, prompt: true, items: [item, { ...item, ended: true }] },
+  {
+    kind: 'changes',
+    ...base,
+    from: 4,
+    to: 5,
+    prompt: true,
+    items: [item, { ...item, ended: true, keepMs: 600_000 }],
+  },
   { kind: 'ack', positions: [position] },
   { kind: 'reject', ...base, granted: 5, owner },
   { kind: 'resync', ...base },

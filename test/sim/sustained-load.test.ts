@@ -1,0 +1,50 @@
+import { describe, expect, it } from '@jest/globals';
+import { cutBoth, expectSettled, settled, standbys } from './settled-world.ts';
+import type { World } from './world.ts';
+
+/** Lets A end this many records each second. Returns the bytes that were sent on streams meanwhile. */
+function endCalls(world: World, perSecond: number, seconds: number): number {
+  const before = world.network.streamBytes;
+  for (let second = 0; second < seconds; second++) {
+    world.node('A').call((mesh, nowMs) => {
+      for (let call = 0; call < perSecond; call++)
+        mesh.end('T', `${nowMs.toFixed(0)} ${String(call)}`, nowMs);
+    });
+    world.run(1000);
+  }
+  return world.network.streamBytes - before;
+}
+
+function endsAt(world: World, pod: string): number | undefined {
+  const node = world.node(pod);
+  return node.mesh?.report(node.clockMs).shards[0]?.ended;
+}
+
+describe('a shard that has been busy for longer than ends are remembered', () => {
+  it.each([1, 2, 3])(
+    'costs no more than before, and is taken over without listing its ends (seed %d)',
+    (seed) => {
+      const world = settled({}, seed);
+      const firstBytes = endCalls(world, 50, 180);
+      endCalls(world, 50, 540);
+      expect(endCalls(world, 50, 180)).toBeLessThan(1.2 * firstBytes);
+      const before = world.network.streamBytes;
+      world.node('A').crash();
+      expectSettled(world);
+      expect(world.network.streamBytes - before).toBeLessThan(20_000);
+    },
+  );
+
+  it('compares 500,000 ends with a standby that missed some, without filling the stream', () => {
+    const world = settled();
+    const [standby = ''] = standbys(world);
+    endCalls(world, 5000, 80);
+    cutBoth(world, 'A', standby);
+    endCalls(world, 5000, 20);
+    world.network.healAll();
+    expectSettled(world);
+    expect(['A', 'B', 'C'].map((pod) => endsAt(world, pod))).toEqual([500_000, 500_000, 500_000]);
+    expect(world.notes('frame-broken')).toEqual([]);
+    expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
+  });
+});
