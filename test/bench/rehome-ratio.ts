@@ -64,9 +64,10 @@ async function callCost(
 async function dialogCost(pods: readonly StaticPod[], network: number, calls: number): Promise<number> {
   const holders = await HolderProcess.start(network);
   try {
-    const { held, moved, perDialogMs } = await failOver(pods, holders, { calls, signal: 'SIGKILL' });
+    const { ended, held, moved, perDialogMs } = await failOver(pods, holders, { calls, signal: 'SIGKILL' });
     if (moved.moved < 2 * held)
       throw new Error(`only ${String(moved.moved)} of ${String(2 * held)} legs moved`);
+    if (ended < held) throw new Error(`${String(held - ended)} of ${String(held)} calls were lost`);
     return perDialogMs;
   } finally {
     holders.stop();

@@ -133,7 +133,7 @@ class RequestedMove {
         this.#settle(call, result, reason);
       });
     }
-    this.#selected.push(...busy);
+    for (const call of busy) this.#selected.push(call);
   }
 
   report(isFresh: boolean): CallMoveReport {

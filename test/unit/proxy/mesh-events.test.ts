@@ -49,6 +49,31 @@ test('the mesh reads the records of answered calls, and nothing for a call that 
   expect(pod.events.read(SHARD, 'ringing:1')).toBeUndefined();
 });
 
+describe('while the backlog waits for its next slice', () => {
+  beforeEach(() => {
+    pod.pod.transport.backlog.append(() => {
+      pod.clock.sleep(100);
+    });
+  });
+
+  test('a request that another pod could not send fails only after the messages before that report', () => {
+    const unsent = jest.spyOn(pod.pod.transport.transactions, 'unsent');
+    receive('b', { kind: 'unsent', key: 'k' });
+    expect(unsent).not.toHaveBeenCalled();
+    pod.clock.advance(20);
+    expect(unsent).toHaveBeenCalledWith('k');
+  });
+
+  test('a pod with a request in it is not idle', () => {
+    const { dispatcher } = pod.pod.routing;
+    const text = requestText('BYE', `sip:c@203.0.113.1;rh=${pod.newToken()}a`, { toTag: '2' });
+    receive('b', { kind: 'handle', flow: CALLER, text });
+    expect(dispatcher.isIdle()).toBe(false);
+    pod.clock.advance(20);
+    expect(dispatcher.isIdle()).toBe(true);
+  });
+});
+
 describe('a message of another pod', () => {
   test('the owner learns the record that comes with a request before it handles the request', () => {
     pod.events.dispatch(takenOver([]));

@@ -33,6 +33,7 @@ describe('headerParam', () => {
     ['"x;tag=name" <sip:a@b>;tag=header', 'header'],
     ['"x\\";tag=name<" <sip:a@b>;x=y;TAG = header', 'header'],
     ['<sip:a@b>;xtag=1;tag=header;tag=second', 'header'],
+    ['<sip:a@b>;x="y;tag=quoted";tag=header', 'header'],
     ['<sip:a@b;tag=uri>', undefined],
     ['<sip:a@b>;tagged=1', undefined],
     ['', undefined],
