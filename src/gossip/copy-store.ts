@@ -89,7 +89,7 @@ export class CopyStore {
     return 'newer';
   }
 
-  /** Ends a record, and remembers that for `keepMs`; false if it had ended before. */
+  /** Ends a record, and remembers that for `keepMs`; false if that changes nothing. */
   end(key: string, nowMs: number, keepMs: number = keepNewEndMs(nowMs)): boolean {
     const hash = hashText(key);
     const isNew = this.ended.add(hash, keepMs, nowMs);

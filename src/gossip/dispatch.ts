@@ -73,8 +73,10 @@ export class Dispatch {
   receiveFrame(peer: Peer, bytes: Uint8Array): BrokenCode | undefined {
     const message = decode(meshMessage, bytes);
     if (typeof message === 'string') return message === 'kind' ? undefined : message;
-    if (message.kind !== 'hello' && peer.link?.greeted !== true) return undefined;
+    // Flow control belongs to the stream, so it also counts frames that are ignored.
     if (message.kind === 'inventory') this.#core.sendFrame(peer, { kind: 'inventoryRead' });
+    else if (message.kind === 'inventoryRead') this.#parts.standby.inventoryRead(peer);
+    if (message.kind !== 'hello' && peer.link?.greeted !== true) return undefined;
     if (this.#core.guests.has(peer.pod)) this.#parts.guests.receive(peer, message);
     else if (message.kind === 'hello') this.#receiveHello(peer, message);
     else this.#receiveMessage(peer, message);
@@ -113,9 +115,6 @@ export class Dispatch {
         break;
       case 'heartbeat':
         standby.heartbeat(peer, message);
-        break;
-      case 'inventoryRead':
-        standby.inventoryRead(peer);
         break;
       default:
         if ('shard' in message) this.#receiveCopyMessage(peer, message);

@@ -138,16 +138,19 @@ export class Repairs {
     }
   }
 
-  /** Sends ends that came from one standby to the others. */
-  #forwardEnds(state: ShardState, from: Peer, ends: readonly Uint8Array[]): void {
+  /** Sends ends that came from one standby to the others. If one frame cannot hold them, the others are compared, which has flow control. */
+  #forwardEnds(state: ShardState, from: Peer, [ended, ...more]: readonly Uint8Array[]): void {
     const { tenure } = state;
-    if (tenure === undefined || ends.length === 0) return;
+    if (tenure === undefined || ended === undefined) return;
     // The log cannot hold ends, since their keys are unknown. So a standby that missed them must not resume from the log.
     tenure.resumeFrom = logChange(this.#core, tenure, '', false);
+    if (more.length > 0) {
+      for (const [pod, stream] of tenure.streams) if (pod !== from.pod) stream.checkedAtMs = -Infinity;
+      return;
+    }
     const others = this.#core.greetedPeers().filter((peer) => peer !== from && tenure.streams.has(peer.pod));
     const base = { shard: state.shard, epoch: tenure.epoch, round: 0 };
-    for (const ended of ends)
-      this.#core.broadcast(others, { kind: 'records', ...base, items: [], ended, done: false });
+    this.#core.broadcast(others, { kind: 'records', ...base, items: [], ended, done: false });
   }
 
   /** Sends and fetches as much as flow control allows, and finishes when nothing is left. */

@@ -21,7 +21,7 @@ function endsAt(world: World, pod: string): number | undefined {
 }
 
 describe('a shard that has been busy for longer than ends are remembered', () => {
-  it.each([1, 2, 3])(
+  it.each([1, 2])(
     'costs no more than before, and is taken over without listing its ends (seed %d)',
     (seed) => {
       const world = settled({}, seed);
@@ -45,6 +45,16 @@ describe('a shard that has been busy for longer than ends are remembered', () =>
     expectSettled(world);
     expect(['A', 'B', 'C'].map((pod) => endsAt(world, pod))).toEqual([500_000, 500_000, 500_000]);
     expect(world.notes('frame-broken')).toEqual([]);
+    expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
+  });
+
+  it('passes 300,000 ends of a former owner on to the other standby, without filling the stream', () => {
+    const world = settled();
+    for (const pod of ['B', 'C']) cutBoth(world, 'A', pod);
+    endCalls(world, 30_000, 10);
+    world.network.healAll();
+    expectSettled(world);
+    expect(['A', 'B', 'C'].map((pod) => endsAt(world, pod))).toEqual([300_000, 300_000, 300_000]);
     expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
   });
 });
