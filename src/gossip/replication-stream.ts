@@ -16,6 +16,8 @@ const PAUSE_PER_CHANGE_MS = 2;
 const MAX_PAUSE_MS = 25;
 /** Interval of the heartbeats to standbys. */
 export const HEARTBEAT_MS = 500;
+/** The same for a shard without records, so that pods at rest wake up less often. */
+const EMPTY_HEARTBEAT_MS = 1000;
 /** Interval at which copies in sync are compared by digest. */
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
@@ -184,13 +186,13 @@ export class ReplicationStreams {
 
   /** Announces positions and standbys of the owned shards, when due. `isRound`: peers are probed now, and wake up for it. */
   heartbeats(isRound: boolean): void {
-    const intervalMs = isRound ? HEARTBEAT_MS / 2 : HEARTBEAT_MS;
     const due: ShardHeartbeat[] = [];
     for (const state of this.#core.shards.values()) {
       const { tenure } = state;
       // During a handover the copies stay in sync, in case the owner dies.
       if (tenure === undefined || tenure.phase === 'gathering') continue;
-      if (this.#core.nowMs - tenure.heartbeatAtMs >= intervalMs) {
+      const intervalMs = state.store.size > 0 ? HEARTBEAT_MS : EMPTY_HEARTBEAT_MS;
+      if (this.#core.nowMs - tenure.heartbeatAtMs >= (isRound ? intervalMs / 2 : intervalMs)) {
         tenure.heartbeatAtMs = this.#core.nowMs;
         due.push({
           shard: state.shard,
@@ -199,7 +201,7 @@ export class ReplicationStreams {
           standbys: tenure.standbys,
         });
       }
-      this.#core.wakeAt(tenure.heartbeatAtMs + HEARTBEAT_MS);
+      this.#core.wakeAt(tenure.heartbeatAtMs + intervalMs);
     }
     if (due.length > 0) this.#core.broadcast(this.#core.greetedPeers(), { kind: 'heartbeat', shards: due });
   }

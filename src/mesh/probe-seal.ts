@@ -30,6 +30,7 @@ export class ProbeSeal {
   readonly #firstCounter: number;
   readonly #scratch = Buffer.alloc(BLOCK_BYTES + MAX_PACKET_BYTES);
   readonly #outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES);
+  readonly #result = Buffer.alloc(MAC_BYTES);
 
   constructor(self: Identity, keys: KeyRing, wallClockMs: number) {
     this.#self = self;
@@ -67,12 +68,17 @@ export class ProbeSeal {
     return { from: head.sender, payload: datagram.subarray(head.end, macAt) };
   }
 
-  /** HMAC over the first `length` bytes of the packet in the scratch buffer. Two one-shot hashes are faster than `createHmac`. */
+  /**
+   * HMAC over the first `length` bytes of the packet in the scratch buffer, valid until the next call. Two one-shot hashes are faster than
+   * `createHmac`, and faster as strings than as new buffers.
+   */
   #mac(key: RingKey, length: number): Buffer {
     this.#scratch.set(key.inner, 0);
     this.#outer.set(key.outer, 0);
-    this.#outer.set(hash('sha256', this.#scratch.subarray(0, BLOCK_BYTES + length), 'buffer'), BLOCK_BYTES);
-    return hash('sha256', this.#outer, 'buffer').subarray(0, MAC_BYTES);
+    const inner = hash('sha256', this.#scratch.subarray(0, BLOCK_BYTES + length), 'hex');
+    this.#outer.write(inner, BLOCK_BYTES, 'hex');
+    this.#result.write(hash('sha256', this.#outer, 'hex'), 'hex');
+    return this.#result;
   }
 }
 

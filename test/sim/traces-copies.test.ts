@@ -93,3 +93,18 @@ describe('Trace 14: an ended call stays ended', () => {
     expect(world.node('A').records.get('T')?.size).toBe(0);
   });
 });
+
+describe('Trace 30: the owner of a shard without records falls silent', () => {
+  it.each([1000, 2000])(
+    'its standby takes over in sync, whenever that happens, with suspectAfter %d ms',
+    (suspectAfterMs) => {
+      for (let laterMs = 0; laterMs < 1200; laterMs += 100) {
+        const world = settled({ suspectAfterMs });
+        world.run(35_000 + laterMs);
+        world.node('A').crash(true);
+        world.actsWithin(10_000);
+        expect(world.effects(world.actor() ?? '', 'takenOver')).toMatchObject([{ inSync: true }]);
+      }
+    },
+  );
+});
