@@ -25,13 +25,12 @@ interface Received {
  * a valid top Via stays unchanged.
  */
 export function withSource({ headers, text, via }: Received, { address, port }: MessageSource): string {
-  const wantsPort = via?.rport !== undefined;
-  if (via === undefined || (!wantsPort && via.host === address)) return text;
+  if (via === undefined || (via.rport === undefined && via.host === address)) return text;
   const line = headers.ids.indexOf(H.Via);
   const start = (headers.colons[line] ?? 0) + 1;
   const written = firstOfList(cutTrimmed(text, start, (headers.starts[line + 1] ?? 0) - 2));
   const bare = withoutParam(unfolded(written), 'received');
-  const withPort = wantsPort ? withParam(bare, 'rport', String(port)) : bare;
+  const withPort = via.rport === undefined ? bare : withParam(bare, 'rport', String(port));
   const withAddress = `${withPort};received=${address}`;
   const at = text.indexOf(written, start);
   shiftAfter(headers, line, withAddress.length - written.length);

@@ -123,10 +123,8 @@ function findValue(text: string, from: number, name: string): string | undefined
 }
 
 function findSpan(text: string, from: number, name: string): Span | undefined {
-  const first = firstWithInitial(text, from, name);
-  if (first === text.length) return undefined;
-  // That semicolon may be part of a quoted value.
-  for (let at = text.includes('"', from) ? from : first; at < text.length;) {
+  if (!mayHave(text, from, name)) return undefined;
+  for (let at = from; at < text.length;) {
     const span = spanAt(text, at);
     if (span.nameEnd - span.nameStart === name.length && isSameName(text, span, name)) return span;
     at = span.end;
@@ -134,12 +132,12 @@ function findSpan(text: string, from: number, name: string): Span | undefined {
   return undefined;
 }
 
-/** Position of the first semicolon before the initial of `name`, or the end. Most look-ups are for absent parameters, and end here. */
-function firstWithInitial(text: string, from: number, name: string): number {
+/** Whether a parameter starts with the first letter of `name`. Most look-ups are for absent parameters, and end here. */
+function mayHave(text: string, from: number, name: string): boolean {
   const letter = name.charCodeAt(0) | LOWER_CASE;
   for (let at = from; at < text.length; at = indexOrEnd(text, ';', at + 1))
-    if ((text.charCodeAt(skipWhitespace(text, at + 1, text.length)) | LOWER_CASE) === letter) return at;
-  return text.length;
+    if ((text.charCodeAt(skipWhitespace(text, at + 1, text.length)) | LOWER_CASE) === letter) return true;
+  return false;
 }
 
 function isSameName(text: string, span: Span, name: string): boolean {
