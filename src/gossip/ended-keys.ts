@@ -13,7 +13,7 @@ const TICK_MS = 100;
 const FIRST_SLOTS = 64;
 const MAX_LOAD = 0.75;
 /** Slots are listed in steps of this odd number. In their own order, the hashes would pile up in one part of the receiver's table. */
-const STRIDE = 257;
+const STRIDE = 17;
 /** An encoded end: 8 bytes of hash, and 2 bytes for the ticks until it is forgotten. */
 const ENTRY_LENGTH = 10;
 const ENDS_PER_FRAME = 8192;
