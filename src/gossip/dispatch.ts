@@ -1,4 +1,5 @@
 import { decode } from '../common/codec.ts';
+import { receiveBulkRead } from './bulk.ts';
 import type { Claims } from './claims.ts';
 import type { MeshCore } from './core.ts';
 import type { BrokenCode } from './frame.ts';
@@ -73,14 +74,22 @@ export class Dispatch {
   receiveFrame(peer: Peer, bytes: Uint8Array): BrokenCode | undefined {
     const message = decode(meshMessage, bytes);
     if (typeof message === 'string') return message === 'kind' ? undefined : message;
-    // Flow control belongs to the stream, so it also counts frames that are ignored.
-    if (message.kind === 'inventory') this.#core.sendFrame(peer, { kind: 'inventoryRead' });
-    else if (message.kind === 'inventoryRead') this.#parts.standby.inventoryRead(peer);
+    this.#controlFlow(peer, message);
     if (message.kind !== 'hello' && peer.link?.greeted !== true) return undefined;
     if (this.#core.guests.has(peer.pod)) this.#parts.guests.receive(peer, message);
     else if (message.kind === 'hello') this.#receiveHello(peer, message);
     else this.#receiveMessage(peer, message);
     return undefined;
+  }
+
+  /** Flow control belongs to the stream, so it also counts frames that are ignored. */
+  #controlFlow(peer: Peer, { kind }: Message): void {
+    if (kind === 'inventory' || kind === 'records') {
+      this.#core.sendFrame(peer, { kind: 'bulkRead' });
+    } else if (kind === 'bulkRead') {
+      receiveBulkRead(this.#core, peer);
+      this.#parts.repairs.resume(peer);
+    }
   }
 
   #receiveHello(peer: Peer, message: Hello): void {
@@ -148,9 +157,6 @@ export class Dispatch {
         break;
       case 'inventory':
         if (state !== undefined) repairs.receiveInventory(state, peer, message);
-        break;
-      case 'received':
-        if (state !== undefined) repairs.receiveCredit(state, peer, message);
         break;
       default:
         this.#receivePositionMessage(peer, message);

@@ -161,7 +161,7 @@ export const meshMessage: MessageType<Message> = union<Message>({
       done: [6, flag],
     },
   ],
-  received: [8, { shard: [1, text], epoch: [2, uint], round: [3, uint], bytes: [4, uint] }],
+  bulkRead: [8, {}],
   synced: [9, { shard: [1, text], epoch: [2, uint], sequence: [3, uint] }],
   changes: [
     10,
@@ -181,7 +181,6 @@ export const meshMessage: MessageType<Message> = union<Message>({
   release: [15, { shard: [1, text], epoch: [2, uint], to: [3, text], sequence: [4, uint] }],
   dropCopy: [16, { shard: [1, text], epoch: [2, uint] }],
   payload: [17, { bytes: [1, bytes] }],
-  inventoryRead: [18, {}],
   probe: [
     32,
     {

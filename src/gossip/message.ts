@@ -107,9 +107,9 @@ export interface Inventory {
   last: boolean;
 }
 
-/** Flow control: the sender has read one more `inventory` from this stream. */
-export interface InventoryRead {
-  kind: 'inventoryRead';
+/** Flow control: the sender has read one more `inventory` or `records` from this stream. */
+export interface BulkRead {
+  kind: 'bulkRead';
 }
 
 /** The version of a record that a copy has. */
@@ -152,15 +152,6 @@ export interface RecordItem {
   keepMs: number;
   doubtful: boolean;
   bytes: Uint8Array;
-}
-
-/** Flow control: the sender has processed this many bytes of `records`. */
-export interface Received {
-  kind: 'received';
-  shard: string;
-  epoch: number;
-  round: number;
-  bytes: number;
 }
 
 /** The standby has been sent everything that it lacked, so its copy is in sync. */
@@ -350,8 +341,7 @@ export type StreamMessage =
   | Inventory
   | Fetch
   | Records
-  | InventoryRead
-  | Received
+  | BulkRead
   | Synced
   | Changes
   | Ack

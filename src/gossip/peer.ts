@@ -1,5 +1,5 @@
 import { FrameDecoder } from './frame.ts';
-import type { Inventory } from './message.ts';
+import type { Inventory, Records } from './message.ts';
 import type { Role } from './options.ts';
 
 const FIRST_RTT_MS = 5;
@@ -13,10 +13,10 @@ export interface Link {
   greeted: boolean;
   /** Whether the peer considers this process a guest (protocol §7). */
   isGuestThere: boolean;
-  /** Parts of inventories that wait until the peer has read earlier ones. */
-  waitingInventory: Inventory[];
-  /** Number of parts that were sent but not read yet. */
-  unreadInventory: number;
+  /** Parts of comparisons that wait until the peer has read earlier ones. */
+  waitingBulk: (Inventory | Records)[];
+  /** Number of such parts that were sent but not read yet. */
+  unreadBulk: number;
 }
 
 /** A stream that has just been opened. */
@@ -26,8 +26,8 @@ export function newLink(): Link {
     sequence: 0,
     greeted: false,
     isGuestThere: false,
-    waitingInventory: [],
-    unreadInventory: 0,
+    waitingBulk: [],
+    unreadBulk: 0,
   };
 }
 

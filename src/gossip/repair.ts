@@ -1,14 +1,13 @@
+import { hasRoomForBulk, sendBulk } from './bulk.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
 import type { Tenure, Repair, ShardState } from './shard-state.ts';
 import { isNewer } from './copy-store.ts';
 import { Bits } from './digest.ts';
 import { EndedKeys } from './ended-keys.ts';
-import type { CompareMode, Inventory, Received, RecordItem, Records } from './message.ts';
+import type { CompareMode, Inventory, RecordItem, Records } from './message.ts';
 import { endItem, NO_BYTES, readChunk } from './record-reader.ts';
 
-/** Records that may be on their way to one standby; more are sent when it has confirmed some. */
-const WINDOW_BYTES = 262_144;
 const KEYS_PER_FETCH = 256;
 
 /** The owner's side of a comparison: fetches what a peer has in a newer version, and sends what it lacks (protocol §3, §6). */
@@ -63,12 +62,12 @@ export class Repairs {
     this.#continue(state, peer, repair);
   }
 
-  /** The peer has taken in some records, so more can be sent. */
-  receiveCredit(state: ShardState, peer: Peer, message: Received): void {
-    const repair = this.#find(state, peer, message);
-    if (repair === undefined) return;
-    repair.inFlightBytes = Math.max(0, repair.inFlightBytes - message.bytes);
-    this.#continue(state, peer, repair);
+  /** Goes on with the comparisons that wait for room on the stream to this peer. */
+  resume(peer: Peer): void {
+    for (const state of this.#core.shards.values()) {
+      const repair = state.tenure?.repairs.get(peer.pod);
+      if (repair !== undefined) this.#continue(state, peer, repair);
+    }
   }
 
   /** Merges a record. If it is new, the program and the standbys receive it, too. */
@@ -138,7 +137,7 @@ export class Repairs {
     }
   }
 
-  /** Sends ends that came from one standby to the others. If one frame cannot hold them, the others are compared, which has flow control. */
+  /** Sends ends that came from one standby to the others. If one frame cannot hold them, the others are compared instead. */
   #forwardEnds(state: ShardState, from: Peer, [ended, ...more]: readonly Uint8Array[]): void {
     const { tenure } = state;
     if (tenure === undefined || ended === undefined) return;
@@ -150,7 +149,8 @@ export class Repairs {
     }
     const others = this.#core.greetedPeers().filter((peer) => peer !== from && tenure.streams.has(peer.pod));
     const base = { shard: state.shard, epoch: tenure.epoch, round: 0 };
-    this.#core.broadcast(others, { kind: 'records', ...base, items: [], ended, done: false });
+    for (const peer of others)
+      sendBulk(this.#core, peer, { kind: 'records', ...base, items: [], ended, done: false });
   }
 
   /** Sends and fetches as much as flow control allows, and finishes when nothing is left. */
@@ -166,11 +166,10 @@ export class Repairs {
         keys: repair.fetchKeys.splice(0, KEYS_PER_FETCH),
       });
     }
-    while (repair.sendKeys.length + repair.sendEnds.length > 0 && repair.inFlightBytes < WINDOW_BYTES) {
+    while (repair.sendKeys.length + repair.sendEnds.length > 0 && hasRoomForBulk(peer)) {
       const items = readChunk(this.#core, state, repair.sendKeys);
       const ended = repair.sendEnds.pop() ?? NO_BYTES;
-      repair.inFlightBytes += recordsLength(items, ended);
-      this.#core.sendFrame(peer, { kind: 'records', ...base, items, ended, done: false });
+      sendBulk(this.#core, peer, { kind: 'records', ...base, items, ended, done: false });
     }
     if (!repair.fetching && repair.sendKeys.length + repair.sendEnds.length === 0)
       this.#finish(state, tenure, peer, repair);
@@ -193,11 +192,6 @@ export class Repairs {
   }
 }
 
-/** Size of a `records` message for flow control, the same on both sides. */
-export function recordsLength(items: readonly RecordItem[], ended: Uint8Array): number {
-  return items.reduce((sum, item) => sum + item.bytes.length + item.key.length, ended.length);
-}
-
 /** Adds a change to the owner's log; returns its sequence. */
 export function logChange(core: MeshCore, tenure: Tenure, key: string, prompt: boolean): number {
   if (tenure.flushed === tenure.log.sequence) tenure.dirtySinceMs = core.nowMs;
@@ -215,7 +209,6 @@ function newRepair(mode: CompareMode, round: number): Repair {
     sendEnds: [],
     fetchKeys: [],
     fetching: false,
-    inFlightBytes: 0,
     listed: false,
   };
 }

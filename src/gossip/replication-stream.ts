@@ -22,6 +22,8 @@ const EMPTY_HEARTBEAT_MS = 1000;
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
 const MAX_UNACKNOWLEDGED_BYTES = 8_388_608;
+/** A standby that has missed changes of more records is compared: sent at once, they might overflow its new stream, too. */
+const MAX_RESUMED_KEYS = 100;
 
 /** Dependencies of the streams. */
 export interface StreamsParts {
@@ -97,14 +99,14 @@ export class ReplicationStreams {
     this.#reportProgress(state, tenure);
   }
 
-  /** A standby has connected. It continues from its position if the log reaches back that far; otherwise it is compared. */
+  /** A standby has connected. It continues from its position if it has missed little; otherwise it is compared. */
   resume(state: ShardState, peer: Peer, position: Position | undefined): void {
     const { tenure } = state;
     if (tenure?.phase !== 'active' || !tenure.standbys.includes(peer.pod)) return;
     if (tenure.streams.has(peer.pod) || tenure.repairs.has(peer.pod)) return;
     this.flush(state, tenure);
     const keys = position && changesSince(tenure, position);
-    if (position === undefined || keys === undefined) {
+    if (position === undefined || keys === undefined || keys.length > MAX_RESUMED_KEYS) {
       this.#attach(state, tenure, peer);
       return;
     }

@@ -64,8 +64,6 @@ export interface Repair {
   /** Records that the owner lacks. */
   fetchKeys: string[];
   fetching: boolean;
-  /** Size of the records sent but not confirmed, for flow control. */
-  inFlightBytes: number;
   /** Whether the peer's inventory is complete. */
   listed: boolean;
 }

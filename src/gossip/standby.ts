@@ -1,3 +1,4 @@
+import { dropBulk, sendBulk } from './bulk.ts';
 import type { CopyStore } from './copy-store.ts';
 import type { MeshCore } from './core.ts';
 import type {
@@ -14,15 +15,12 @@ import type {
 } from './message.ts';
 import { sameOwner } from './owner.ts';
 import type { Ownership } from './ownership.ts';
-import type { Link, Peer } from './peer.ts';
+import type { Peer } from './peer.ts';
 import { NO_BYTES, readChunk } from './record-reader.ts';
-import { recordsLength } from './repair.ts';
 import type { ShardState } from './shard-state.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
 const ITEMS_PER_FRAME = 512;
-/** Parts of inventories that may be on their way to one peer, of about 100 kB each. A stream with too many unsent bytes is closed. */
-const INVENTORY_WINDOW = 16;
 /** How long an acknowledgement waits to share a frame with others, unless the change was prompt. */
 const ACK_DELAY_MS = 20;
 
@@ -55,26 +53,8 @@ export class Standby {
       state.copy = { epoch: message.epoch, sequence: message.sequence, synced: false };
       store.currentAtMs = this.#core.nowMs;
     }
-    const { link } = peer;
-    if (link === undefined) return;
-    const others = link.waitingInventory.filter(({ shard }) => shard !== message.shard);
-    link.waitingInventory = [...others, ...inventoryOf(store, message, this.#core.nowMs)];
-    this.#sendInventory(peer, link);
-  }
-
-  /** The owner has read a part of an inventory, so another one can be sent. */
-  inventoryRead(peer: Peer): void {
-    const { link } = peer;
-    if (link === undefined || link.unreadInventory === 0) return;
-    link.unreadInventory--;
-    this.#sendInventory(peer, link);
-  }
-
-  #sendInventory(peer: Peer, link: Link): void {
-    for (const part of link.waitingInventory.splice(0, INVENTORY_WINDOW - link.unreadInventory)) {
-      link.unreadInventory++;
-      this.#core.sendFrame(peer, part);
-    }
+    dropBulk(peer, message.shard);
+    for (const part of inventoryOf(store, message, this.#core.nowMs)) sendBulk(this.#core, peer, part);
   }
 
   /** Sends the requested records. */
@@ -85,15 +65,7 @@ export class Standby {
     do {
       const items = readChunk(this.#core, state, keys);
       const done = keys.length === 0;
-      this.#core.sendFrame(peer, {
-        kind: 'records',
-        shard,
-        epoch,
-        round,
-        items,
-        ended: NO_BYTES,
-        done,
-      });
+      sendBulk(this.#core, peer, { kind: 'records', shard, epoch, round, items, ended: NO_BYTES, done });
     } while (keys.length > 0);
   }
 
@@ -103,14 +75,6 @@ export class Standby {
     if (state === undefined) return;
     for (const item of message.items) state.store.merge(item, this.#core.nowMs);
     state.store.endAll([message.ended], this.#core.nowMs);
-    const { shard, epoch, round } = message;
-    this.#core.sendFrame(peer, {
-      kind: 'received',
-      shard,
-      epoch,
-      round,
-      bytes: recordsLength(message.items, message.ended),
-    });
   }
 
   /** The owner has sent everything that this copy lacked. */

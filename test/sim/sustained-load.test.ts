@@ -58,3 +58,36 @@ describe('a shard that has been busy for longer than ends are remembered', () =>
     expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
   });
 });
+
+describe('a standby that lacks 15 MB of records in 36 shards gets them without filling the stream', () => {
+  const shards = ['T', ...Array.from({ length: 35 }, (_, index) => `S${String(index)}`)];
+
+  function busyWithout(standby: string): World {
+    const world = settled({ shards, preferred: new Map(shards.map((shard) => [shard, 'A'])) });
+    world.node('A').padding = 3000;
+    if (standby === 'B') cutBoth(world, 'A', 'B');
+    else world.node(standby).crash();
+    for (let call = 0; call < 140; call++) {
+      for (const shard of shards) world.put('A', `call ${String(call)}`, shard);
+      world.run(4);
+    }
+    world.run(100);
+    world.network.peakBytesInTransit = 0;
+    return world;
+  }
+
+  it('when it reconnects', () => {
+    const world = busyWithout('B');
+    world.network.breakStream('A', 'B');
+    world.network.healAll();
+    expectSettled(world);
+    expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
+  });
+
+  it('when it has restarted', () => {
+    const world = busyWithout('C');
+    world.node('C').start();
+    expectSettled(world);
+    expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
+  });
+});

@@ -65,7 +65,7 @@ describe('Trace 7: a grant ends the lease of the former owner', () => {
   it('a successor that claims a higher epoch before it has acted still reports the death of the former owner', () => {
     const shards = ['T', 'U', 'V', 'W'];
     let reelections = 0;
-    for (let seed = 1; seed <= 15; seed++) {
+    for (let seed = 1; seed <= 40; seed++) {
       const world = settled({ shards, preferred: new Map(shards.map((shard) => [shard, 'A'])) }, seed);
       world.network.conditions = { ...RELIABLE, delayMs: [0.1, 500], diskMs: [1, 400], loss: 0.25 };
       world.node('A').crash(true);

@@ -36,10 +36,9 @@ const MESSAGES: Message[] = [
     buckets: bytes,
     last: true,
   },
-  { kind: 'inventoryRead' },
+  { kind: 'bulkRead' },
   { kind: 'fetch', ...base, round: 4, keys: ['a', '', 'c'] },
   { kind: 'records', ...base, round: 4, items: [item], ended: bytes, done: true },
-  { kind: 'received', ...base, round: 4, bytes: 77 },
   { kind: 'synced', ...base, sequence: 5 },
   {
     kind: 'changes',
