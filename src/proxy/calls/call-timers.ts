@@ -3,7 +3,6 @@ import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord, LegIndex, Subscription } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
-import { TokenBucket } from '../../rehome/index.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../runtime.ts';
 import type { Reconnections } from '../registrations/reconnections.ts';
@@ -11,6 +10,7 @@ import type { MeshView } from '../shards/mesh-view.ts';
 import type { NextHops } from '../routing/next-hop.ts';
 import type { Call } from './call.ts';
 import type { CallCloser, EndCause } from './call-closer.ts';
+import { CallRounds } from './call-rounds.ts';
 import type { CallTable } from './call-table.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { OwnRequests } from './own-requests.ts';
@@ -18,11 +18,6 @@ import type { RehomeObserver } from './rehome-observer.ts';
 import type { Rehoming } from './rehoming.ts';
 import type { Replicator } from './replicator.ts';
 
-/** Time between two rounds over all calls, in ms. */
-const ROUND_MS = 1_000;
-/** A round has steps, so that many calls do not block the pod: 200,000 calls take 10 s. */
-const STEP_MS = 50;
-const CALLS_PER_STEP = 1_000;
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
 const BOTH: readonly LegIndex[] = [0, 1];
@@ -74,10 +69,9 @@ export class CallTimers {
   readonly #owned = new Map<string, { epoch: number; sinceMs: number }>();
   /** When the pod last began to refresh a session of the call, unless the endpoint has accepted. */
   readonly #attemptMs = new WeakMap<Call, number>();
-  /** The calls that are left in this round; undefined between two rounds. */
-  #round: Iterator<Call> | undefined;
-  /** Limits requests to endpoints to the pace of re-homing a single peer. */
-  #budget: TokenBucket;
+  readonly #deadlines: CallRounds;
+  /** Keep-alive has rounds of its own: with many calls they take minutes, and no session may expire meanwhile. */
+  readonly #keepAliveRounds: CallRounds;
   /** Counts the results of refreshes. */
   readonly #observer: RehomeObserver = {
     requestSent: () => undefined,
@@ -97,10 +91,20 @@ export class CallTimers {
   ) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#budget = this.#newBudget();
+    const { calls, rehoming } = parts;
+    this.#deadlines = new CallRounds(runtime, {
+      rehoming,
+      begin: this.#newRound.bind(this),
+      visit: this.#check.bind(this),
+    });
+    this.#keepAliveRounds = new CallRounds(runtime, {
+      rehoming,
+      begin: () => calls.values(),
+      visit: this.#checkAlive.bind(this),
+    });
     const { keepAlive } = parts.config.calls;
     const lost = (call: Call, legs: readonly LegIndex[]): void => {
-      this.#end(call, KEEP_ALIVE, legs);
+      this.#keepAliveRounds.spend(this.#end(call, KEEP_ALIVE, legs));
     };
     const refresh: KeepAliveParts['refresh'] = (call, leg, done) =>
       this.#refresh(call, leg, {
@@ -118,41 +122,18 @@ export class CallTimers {
 
   /** Starts to check all calls at intervals. */
   start(): void {
-    // Set first, so that an error does not end the cycle.
-    this.#runtime.wheel.set(this.#round === undefined ? ROUND_MS : STEP_MS, () => {
-      this.start();
-    });
-    this.#step();
-  }
-
-  /** Checks the next calls of the round, as long as there is a budget for requests. */
-  #step(): void {
-    const round = (this.#round ??= this.#newRound());
-    const nowMs = this.#runtime.monotonicMs();
-    for (let left = CALLS_PER_STEP; left > 0 && this.#budget.has(nowMs); left--) {
-      const next = round.next();
-      if (next.done === true) {
-        this.#round = undefined;
-        return;
-      }
-      this.#check(next.value);
-    }
+    this.#deadlines.start();
+    if (this.#keepAlive) this.#keepAliveRounds.start();
   }
 
   #newRound(): Iterator<Call> {
     const { calls, mesh } = this.#parts;
-    this.#budget = this.#newBudget();
     for (const shard of mesh.ownedShards()) {
       const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
       if (this.#owned.get(shard)?.epoch !== epoch)
         this.#owned.set(shard, { epoch, sinceMs: this.#runtime.wallMs() });
     }
     return calls.values();
-  }
-
-  #newBudget(): TokenBucket {
-    const { legsPerSecond, perPeer } = this.#parts.rehoming.pace;
-    return new TokenBucket(Math.min(legsPerSecond, perPeer.legsPerSecond), this.#runtime.monotonicMs());
   }
 
   #check(call: Call): void {
@@ -168,12 +149,14 @@ export class CallTimers {
       return;
     }
     const ending = this.#endingOf(record, owned.sinceMs);
-    if (ending) {
-      this.#end(call, ending, BOTH);
-    } else {
-      this.#refreshDue(call);
-      this.#spend(this.#keepAlive?.check(call) ?? 0);
-    }
+    if (ending) this.#deadlines.spend(this.#end(call, ending, BOTH));
+    else this.#refreshDue(call);
+  }
+
+  #checkAlive(call: Call): void {
+    const { phase, record } = call;
+    if (phase.name !== 'up' || record.subscription || !this.#parts.mesh.mayAct(record.shard)) return;
+    this.#keepAliveRounds.spend(this.#keepAlive?.check(call) ?? 0);
   }
 
   /** The next owner may have started after the phone had connected again, so it learns that from the record. */
@@ -201,14 +184,14 @@ export class CallTimers {
     return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
   }
 
-  /** Without a CSeq that the standbys allow, the next round tries again. */
-  #end(call: Call, { cause, reason }: Ending, legs: readonly LegIndex[]): void {
+  /** Returns the number of BYEs. Without a CSeq that the standbys allow, the next round tries again. */
+  #end(call: Call, { cause, reason }: Ending, legs: readonly LegIndex[]): number {
     const { closer, rehoming, replicator, requests } = this.#parts;
-    if (!legs.every((leg) => replicator.prepareCSeq(call, leg))) return;
-    this.#spend(legs.length);
+    if (!legs.every((leg) => replicator.prepareCSeq(call, leg))) return 0;
     for (const leg of legs) requests.hangUp(call.record, leg, { reasons: [reason] });
     rehoming.stop(call);
     closer.close(call, cause, reason);
+    return legs.length;
   }
 
   /**
@@ -239,9 +222,5 @@ export class CallTimers {
     const { epoch } = call.record;
     const owner = { pod: mesh.pod, epoch, homeSince: 0, inSync: true, doubtful: false, refresh };
     return rehoming.begin(call, owner, observer);
-  }
-
-  #spend(requests: number): void {
-    for (let left = requests; left > 0; left--) this.#budget.take(this.#runtime.monotonicMs());
   }
 }

@@ -242,3 +242,15 @@ describe('a call whose caller was connected to a pod that has died', () => {
     expect(pod.pod.calls.rehoming.isActive(call)).toBe(false);
   });
 });
+
+test('a session is refreshed in time while a round of keep-alive takes minutes', () => {
+  const rehoming = { perPeer: { legsPerSecond: 1 } };
+  pod = new TestPod(proxyConfig({ calls: { keepAlive: { every: '10s' } }, rehoming }));
+  for (let other = 0; other < 100; other++) addCall();
+  call = addCall();
+  setTimers(undefined, 'pod');
+  pod.pod.calls.timers.start();
+  pod.clock.advance(HALF_MS + 2 * ROUND_MS);
+  expect(pod.sentTo(BOB, 'OPTIONS').length).toBeLessThan(30);
+  expect(pod.sentTo(BOB, 'INVITE').length + pod.sentTo(BOB, 'UPDATE').length).toBe(1);
+});

@@ -1,0 +1,66 @@
+import { TokenBucket } from '../../rehome/index.ts';
+import type { Runtime } from '../runtime.ts';
+import type { Call } from './call.ts';
+import type { Rehoming } from './rehoming.ts';
+
+/** Time between two rounds over all calls, in ms. */
+const ROUND_MS = 1_000;
+/** A round has steps, so that many calls do not block the pod: 200,000 calls take 10 s. */
+const STEP_MS = 50;
+const CALLS_PER_STEP = 1_000;
+
+/** Dependencies of `CallRounds`. */
+export interface CallRoundParts {
+  readonly rehoming: Pick<Rehoming, 'pace'>;
+  /** Begins a round, and returns its calls. */
+  readonly begin: () => Iterator<Call>;
+  readonly visit: (call: Call) => void;
+}
+
+/** Visits all calls again and again. A round waits while its requests to endpoints exceed the pace of re-homing a single peer. */
+export class CallRounds {
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>;
+  readonly #parts: CallRoundParts;
+  /** The calls that are left in this round; undefined between two rounds. */
+  #round: Iterator<Call> | undefined;
+  #budget: TokenBucket;
+
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: CallRoundParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#budget = this.#newBudget();
+  }
+
+  start(): void {
+    // Set first, so that an error does not end the cycle.
+    this.#runtime.wheel.set(this.#round === undefined ? ROUND_MS : STEP_MS, () => {
+      this.start();
+    });
+    this.#step();
+  }
+
+  /** Counts requests that were sent to endpoints. */
+  spend(requests: number): void {
+    for (let left = requests; left > 0; left--) this.#budget.take(this.#runtime.monotonicMs());
+  }
+
+  /** Visits the next calls of the round, as long as there is a budget for requests. */
+  #step(): void {
+    if (this.#round === undefined) this.#budget = this.#newBudget();
+    const round = (this.#round ??= this.#parts.begin());
+    const nowMs = this.#runtime.monotonicMs();
+    for (let left = CALLS_PER_STEP; left > 0 && this.#budget.has(nowMs); left--) {
+      const next = round.next();
+      if (next.done === true) {
+        this.#round = undefined;
+        return;
+      }
+      this.#parts.visit(next.value);
+    }
+  }
+
+  #newBudget(): TokenBucket {
+    const { legsPerSecond, perPeer } = this.#parts.rehoming.pace;
+    return new TokenBucket(Math.min(legsPerSecond, perPeer.legsPerSecond), this.#runtime.monotonicMs());
+  }
+}
