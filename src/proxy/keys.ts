@@ -122,9 +122,13 @@ export class TokenKeys {
 
   /** Ids of the keys that made the tokens of these calls, in the order of the ring. */
   inUse(calls: Iterable<TokenHolder>): string[] {
-    const used = new Set<string>();
-    for (const call of calls) used.add(this.#keyOfHolder(call));
-    return this.ids.filter((id) => used.has(id));
+    const unused = new Set(this.ids);
+    for (const call of calls) {
+      unused.delete(this.#keyOfHolder(call));
+      // Each new call costs a hash. Except during a rotation there is one key, so the first call is enough.
+      if (unused.size === 0) break;
+    }
+    return this.ids.filter((id) => !unused.has(id));
   }
 
   #keyOfHolder(call: TokenHolder): string {

@@ -2,19 +2,24 @@ import { subscriberOf } from '../../common/ip-address.ts';
 
 /** Sources can be forged, so the number of those that are known is bounded; they take some 10 MB. */
 const MAX_SOURCES = 50_000;
+/**
+ * The order of use is accurate to this many sources, and as many are forgotten together. A Map that has one entry deleted for each request
+ * takes up to 40 times as long, because it walks over the deleted ones.
+ */
+const STEP = 500;
 
-/** A state for each source; all addresses of an IPv6 subscriber are one. If there are too many, the least recently used is forgotten. */
+/** A state for each source; all addresses of an IPv6 subscriber are one. If there are too many, the least recently used are forgotten. */
 export class SourceTable<State> {
-  readonly #states = new Map<string, State>();
-  /** The source that was used last, which has its place already. */
-  #newest = '';
+  /** `place` grows in the order of the entries. */
+  readonly #entries = new Map<string, { state: State; place: number }>();
+  #lastPlace = 0;
 
   get size(): number {
-    return this.#states.size;
+    return this.#entries.size;
   }
 
   find(address: string): State | undefined {
-    return this.#states.get(subscriberOf(address));
+    return this.#entries.get(subscriberOf(address))?.state;
   }
 
   /** The state of a source, made by `create` if there is none. */
@@ -26,18 +31,24 @@ export class SourceTable<State> {
 
   set(address: string, state: State): void {
     const key = subscriberOf(address);
-    if (key !== this.#newest) this.#makeNewest(key);
-    this.#states.set(key, state);
-  }
-
-  #makeNewest(key: string): void {
-    this.#newest = key;
-    this.#states.delete(key);
-    const [oldest] = this.#states.size >= MAX_SOURCES ? this.#states.keys() : [];
-    if (oldest !== undefined) this.#states.delete(oldest);
+    const known = this.#entries.get(key);
+    if (known && this.#lastPlace - known.place < STEP) {
+      known.state = state;
+      return;
+    }
+    this.#entries.delete(key);
+    if (this.#entries.size >= MAX_SOURCES) this.#forgetOldest();
+    this.#entries.set(key, { state, place: ++this.#lastPlace });
   }
 
   delete(address: string): void {
-    this.#states.delete(subscriberOf(address));
+    this.#entries.delete(subscriberOf(address));
+  }
+
+  #forgetOldest(): void {
+    for (const key of this.#entries.keys()) {
+      if (this.#entries.size <= MAX_SOURCES - STEP) return;
+      this.#entries.delete(key);
+    }
   }
 }

@@ -209,8 +209,9 @@ export class RelayedCalls {
   /** Relays for these calls, and for those added to the shard before, for another 32 s. */
   add(shard: string, calls: readonly Call[], nowMs: number): void {
     for (const call of calls) call.enter({ name: isFinishedHere(call) ? 'finishing' : 'relayed' });
-    const known = this.#byShard.get(shard)?.calls ?? [];
-    this.#byShard.set(shard, { calls: new Set([...known, ...calls]), untilMs: nowMs + RELAY_MS });
+    const relayed = this.#byShard.get(shard)?.calls ?? new Set();
+    for (const call of calls) relayed.add(call);
+    this.#byShard.set(shard, { calls: relayed, untilMs: nowMs + RELAY_MS });
   }
 
   /** Calls of the shard with an exchange that this pod still finishes. */

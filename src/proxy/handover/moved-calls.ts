@@ -25,6 +25,8 @@ const REMIND_MS = 60_000;
 const ROUND_MS = 1_000;
 /** Maximum number of calls that are compared in a round. */
 const REMINDERS = 200;
+/** A new owner is told of this many calls at a time, at this interval in ms. The records of all of them might overflow the stream. */
+const ANNOUNCEMENTS = { count: 500, everyMs: 100 };
 
 /** A call that has left a shard of this pod. */
 interface Departure {
@@ -44,8 +46,11 @@ export class MovedCalls {
   readonly #parts: MovedCallsParts;
   /** By former shard and id. */
   readonly #departures = new Map<string, Map<string, Departure>>();
-  /** Calls of this pod that were in other shards before. */
-  readonly #arrivals = new Set<Call>();
+  /** Calls of this pod that were in other shards before, by id. */
+  readonly #arrivals = new Map<string, Call>();
+  /** Each of these tells a new owner of one call, unless that is no longer needed. */
+  readonly #announcements: (() => void)[] = [];
+  readonly #announcing: RepeatedTask;
   readonly #rounds: RepeatedTask;
   /** Takes the copy of a record for a shard that this pod owns. */
   received: (copy: RecordCopy) => void = () => undefined;
@@ -54,7 +59,9 @@ export class MovedCalls {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#remind());
+    this.#announcing = new RepeatedTask(runtime.wheel, ANNOUNCEMENTS.everyMs, () => this.#announce());
     parts.closer.movedEnded = (record): void => {
+      this.#arrivals.delete(record.id);
       for (const shard of record.formerShards) this.#tell(shard, shard, record);
     };
   }
@@ -114,7 +121,7 @@ export class MovedCalls {
   arrived(call: Call): void {
     const { record } = call;
     if (record.formerShards.length === 0) return;
-    this.#arrivals.add(call);
+    this.#arrivals.set(record.id, call);
     // No copy that others send back may seem newer.
     this.#parts.mesh.put(record.shard, record.id, record.version, true);
     for (const shard of record.formerShards) this.#tell(shard, shard, record);
@@ -123,12 +130,31 @@ export class MovedCalls {
   /** A shard has another owner. */
   ownerChanged(shard: string): void {
     if (!this.#parts.mesh.owns(shard)) this.#lose(shard);
+    const isAnnouncing = this.#announcements.length > 0;
     for (const [former, calls] of this.#departures)
-      for (const { hasLeft, record } of calls.values())
-        if (hasLeft && record.shard === shard) this.#tell(shard, former, record);
-    for (const call of this.#arrivals)
-      if (!this.#isActing(call.record)) this.#arrivals.delete(call);
-      else if (call.record.formerShards.includes(shard)) this.#tell(shard, shard, call.record);
+      for (const [id, { hasLeft, record }] of calls)
+        if (hasLeft && record.shard === shard)
+          this.#announcements.push(this.#announceDeparture.bind(this, former, id));
+    for (const [id, call] of this.#arrivals)
+      if (!this.#isActing(call.record)) this.#arrivals.delete(id);
+      else if (call.record.formerShards.includes(shard))
+        this.#announcements.push(this.#announceArrival.bind(this, shard, call));
+    if (!isAnnouncing && this.#announce()) this.#announcing.wake();
+  }
+
+  /** Returns whether announcements are left. */
+  #announce(): boolean {
+    for (const announce of this.#announcements.splice(0, ANNOUNCEMENTS.count)) announce();
+    return this.#announcements.length > 0;
+  }
+
+  #announceDeparture(former: string, id: string): void {
+    const departure = this.#departures.get(former)?.get(id);
+    if (departure?.hasLeft) this.#tell(departure.record.shard, former, departure.record);
+  }
+
+  #announceArrival(former: string, { record }: Call): void {
+    if (this.#isActing(record)) this.#tell(former, former, record);
   }
 
   /** Another pod says that a call has left `shard`, and where it is. This pod owns one of the two shards, or both. */

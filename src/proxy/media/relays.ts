@@ -30,6 +30,7 @@ export class MediaRelays {
   /** By host:port, what waits for the answer to a ping. */
   readonly #confirmations = new Map<string, (() => void)[]>();
   #targets: ReadonlyMap<string, TargetConfig> = new Map();
+  #byTarget: ReadonlyMap<string, readonly Relay[]> = new Map();
   #isPinging = false;
   #isConfigured = false;
   #checked: () => void = () => undefined;
@@ -64,6 +65,9 @@ export class MediaRelays {
     );
     for (const name of this.#relays.keys()) if (!wanted.has(name)) this.#forget(name);
     for (const [name, address] of wanted) if (!this.#relays.has(name)) this.#add(name, address);
+    const relaysOf = (target: TargetConfig): Relay[] =>
+      target.addresses.flatMap((address) => this.#relays.get(nameOfRelay(address)) ?? []);
+    this.#byTarget = new Map(groups.map((target) => [target.name, relaysOf(target)]));
     if (!this.#isPinging) this.#pingLater();
   }
 
@@ -84,11 +88,10 @@ export class MediaRelays {
 
   /** The working relays of a target, in an order that differs from call to call; those to avoid come last. */
   inOrder(target: string, call: string): PeerAddress[] {
-    const names = this.#targets.get(target)?.addresses.map(nameOfRelay);
-    if (!names) return [];
+    const relays = this.#byTarget.get(target);
+    if (!relays) return [];
     const nowMs = this.#runtime.monotonicMs();
-    return names
-      .flatMap((name) => this.#relays.get(name) ?? [])
+    return relays
       .filter(({ isUp }) => isUp)
       .map(({ address, avoidedUntilMs }) => {
         const rank = fnv1a(`${call} ${nameOfRelay(address)}`);
@@ -108,9 +111,9 @@ export class MediaRelays {
     return this.#find(target, relay) !== undefined;
   }
 
-  /** Whether a relay belongs to a target and works. */
+  /** Whether a relay belongs to a target and works. This is asked for every call four times a second, so it builds no names. */
   isUsable(target: string, relay: PeerAddress): boolean {
-    return this.isListed(target, relay) && this.#relays.get(nameOfRelay(relay))?.isUp === true;
+    return this.#byTarget.get(target)?.some(({ address, isUp }) => isUp && isSame(address, relay)) === true;
   }
 
   /** Whether a relay has answered all pings but the last one. */
@@ -141,8 +144,7 @@ export class MediaRelays {
   }
 
   #find(target: string, relay: PeerAddress): TargetConfig['addresses'][number] | undefined {
-    const name = nameOfRelay(relay);
-    return this.#targets.get(target)?.addresses.find((each) => nameOfRelay(each) === name);
+    return this.#targets.get(target)?.addresses.find((each) => isSame(each, relay));
   }
 
   #add(name: string, address: PeerAddress): void {
@@ -191,4 +193,8 @@ export class MediaRelays {
     if (isUp) log.info('media relay available', { code: 'MEDIA_RELAY_UP', relay: name });
     else log.warn('media relay unavailable; moving its calls', { code: 'MEDIA_RELAY_DOWN', relay: name });
   }
+}
+
+function isSame(one: PeerAddress, other: PeerAddress): boolean {
+  return one.port === other.port && one.address === other.address;
 }

@@ -10,6 +10,8 @@ import type { Peers } from './peers.ts';
 const ANSWERED_WITHIN_MS = 240_000;
 /** Maximum number of requests that wait for a response; the oldest are forgotten first. */
 const MAX_OPEN = 50_000;
+/** Requests are forgotten in batches, because a Map is slow to find its first entry after many deletions: by age, and to make room. */
+const FORGET = { everyMs: 1_000, count: 500 };
 /** Interval at which the pod checks whether an endpoint has connected again, in ms. */
 const CHECK_MS = 1_000;
 /** How long another pod waits for an endpoint to connect again, in ms. */
@@ -32,6 +34,7 @@ export class SharedConnections {
   /** Ended connections that another pod needed. */
   readonly #ended = new Map<string, { pod: string; flow: Flow; untilMs: number }>();
   readonly #checks: RepeatedTask;
+  #forgetAtMs = -Infinity;
 
   constructor(parts: SharedConnectionParts, { monotonicMs, wheel }: Pick<Runtime, 'monotonicMs' | 'wheel'>) {
     this.#parts = parts;
@@ -82,8 +85,10 @@ export class SharedConnections {
   #add(key: string, pod: string): void {
     const nowMs = this.#monotonicMs();
     this.#open.set(key, { pod, untilMs: nowMs + ANSWERED_WITHIN_MS });
+    if (nowMs < this.#forgetAtMs && this.#open.size <= MAX_OPEN) return;
+    this.#forgetAtMs = nowMs + FORGET.everyMs;
     for (const [oldest, { untilMs }] of this.#open) {
-      if (untilMs > nowMs && this.#open.size <= MAX_OPEN) return;
+      if (untilMs > nowMs && this.#open.size <= MAX_OPEN - FORGET.count) return;
       this.#open.delete(oldest);
     }
   }

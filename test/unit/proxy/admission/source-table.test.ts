@@ -12,10 +12,13 @@ test('SourceTable has one state for all addresses of a subscriber', () => {
   expect([table.find('2001:db8::1'), table.size]).toEqual([undefined, 1]);
 });
 
-test('SourceTable forgets the source that was used longest ago, however many there are', () => {
+test('SourceTable forgets the sources that were used longest ago, however many there are', () => {
   const table = new SourceTable<string>();
   for (const address of ['a', 'b']) table.set(address, address);
-  table.use('a', () => 'new');
-  for (let source = 0; source < MAX_SOURCES - 1; source++) table.set(`source ${String(source)}`, 'x');
-  expect([table.find('a'), table.find('b'), table.size]).toEqual(['a', undefined, MAX_SOURCES]);
+  for (let source = 0; source < MAX_SOURCES - 1; source++) {
+    table.set(`source ${String(source)}`, 'x');
+    if (source === 1000) table.use('a', () => 'new');
+  }
+  expect([table.find('a'), table.find('b'), table.find('source 1000')]).toEqual(['a', undefined, 'x']);
+  expect(table.size).toBeLessThanOrEqual(MAX_SOURCES);
 });
