@@ -7,8 +7,8 @@ import type { Peer } from './peer.ts';
  * too many unsent bytes is closed.
  */
 
-/** Number of parts that may be unread on a stream. */
-const WINDOW = 8;
+/** No further part is sent while this many bytes are unread on the stream. */
+const WINDOW_BYTES = 1_000_000;
 
 /** Sends a part now, or when the peer has read enough earlier ones. */
 export function sendBulk(core: MeshCore, peer: Peer, part: Inventory | Records): void {
@@ -16,15 +16,24 @@ export function sendBulk(core: MeshCore, peer: Peer, part: Inventory | Records):
   sendWaiting(core, peer);
 }
 
+/** Sends a part that no later frame may overtake, even if the window is full. */
+export function sendBulkNow(core: MeshCore, peer: Peer, part: Inventory | Records): void {
+  const { link } = peer;
+  if (link === undefined) return;
+  const length = core.broadcast([peer], part);
+  link.unreadBulk.push(length);
+  link.unreadBulkBytes += length;
+}
+
 /** Whether a part would be sent now. */
 export function hasRoomForBulk({ link }: Peer): boolean {
-  return link !== undefined && link.unreadBulk < WINDOW;
+  return link !== undefined && link.unreadBulkBytes < WINDOW_BYTES;
 }
 
 /** The peer has read a part. */
 export function receiveBulkRead(core: MeshCore, peer: Peer): void {
-  if (peer.link === undefined || peer.link.unreadBulk === 0) return;
-  peer.link.unreadBulk--;
+  if (peer.link === undefined) return;
+  peer.link.unreadBulkBytes -= peer.link.unreadBulk.shift() ?? 0;
   sendWaiting(core, peer);
 }
 
@@ -34,10 +43,9 @@ export function dropBulk({ link }: Peer, shard: string): void {
 }
 
 function sendWaiting(core: MeshCore, peer: Peer): void {
-  const { link } = peer;
-  if (link === undefined) return;
-  for (const part of link.waitingBulk.splice(0, WINDOW - link.unreadBulk)) {
-    link.unreadBulk++;
-    core.sendFrame(peer, part);
+  while (hasRoomForBulk(peer)) {
+    const part = peer.link?.waitingBulk.shift();
+    if (part === undefined) return;
+    sendBulkNow(core, peer, part);
   }
 }

@@ -15,8 +15,9 @@ export interface Link {
   isGuestThere: boolean;
   /** Parts of comparisons that wait until the peer has read earlier ones. */
   waitingBulk: (Inventory | Records)[];
-  /** Number of such parts that were sent but not read yet. */
-  unreadBulk: number;
+  /** Sizes of the parts that were sent but not read yet, oldest first, and their sum. */
+  unreadBulk: number[];
+  unreadBulkBytes: number;
 }
 
 /** A stream that has just been opened. */
@@ -27,7 +28,8 @@ export function newLink(): Link {
     greeted: false,
     isGuestThere: false,
     waitingBulk: [],
-    unreadBulk: 0,
+    unreadBulk: [],
+    unreadBulkBytes: 0,
   };
 }
 

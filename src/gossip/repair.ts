@@ -1,4 +1,4 @@
-import { hasRoomForBulk, sendBulk } from './bulk.ts';
+import { hasRoomForBulk, sendBulk, sendBulkNow } from './bulk.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
 import type { Tenure, Repair, ShardState } from './shard-state.ts';
@@ -150,7 +150,7 @@ export class Repairs {
     const others = this.#core.greetedPeers().filter((peer) => peer !== from && tenure.streams.has(peer.pod));
     const base = { shard: state.shard, epoch: tenure.epoch, round: 0 };
     for (const peer of others)
-      sendBulk(this.#core, peer, { kind: 'records', ...base, items: [], ended, done: false });
+      sendBulkNow(this.#core, peer, { kind: 'records', ...base, items: [], ended, done: false });
   }
 
   /** Sends and fetches as much as flow control allows, and finishes when nothing is left. */

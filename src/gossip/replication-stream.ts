@@ -22,8 +22,8 @@ const EMPTY_HEARTBEAT_MS = 1000;
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
 const MAX_UNACKNOWLEDGED_BYTES = 8_388_608;
-/** A standby that has missed changes of more records is compared: sent at once, they might overflow its new stream, too. */
-const MAX_RESUMED_KEYS = 100;
+/** How many missed records a standby gets at once when it reconnects, in equal shares for all shards. More might overflow its stream. */
+const MAX_RESUMED_KEYS = 500;
 
 /** Dependencies of the streams. */
 export interface StreamsParts {
@@ -106,7 +106,8 @@ export class ReplicationStreams {
     if (tenure.streams.has(peer.pod) || tenure.repairs.has(peer.pod)) return;
     this.flush(state, tenure);
     const keys = position && changesSince(tenure, position);
-    if (position === undefined || keys === undefined || keys.length > MAX_RESUMED_KEYS) {
+    const maxKeys = MAX_RESUMED_KEYS / this.#core.shards.size;
+    if (position === undefined || keys === undefined || keys.length > maxKeys) {
       this.#attach(state, tenure, peer);
       return;
     }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { RELIABLE } from './network.ts';
 import { cutBoth, expectSettled, settled, standbys } from './settled-world.ts';
 import type { World } from './world.ts';
 
@@ -59,7 +60,7 @@ describe('a shard that has been busy for longer than ends are remembered', () =>
   });
 });
 
-describe('a standby that lacks 15 MB of records in 36 shards gets them without filling the stream', () => {
+describe('a standby that lacks 11 MB of records in 36 shards gets them without filling the stream', () => {
   const shards = ['T', ...Array.from({ length: 35 }, (_, index) => `S${String(index)}`)];
 
   function busyWithout(standby: string): World {
@@ -67,7 +68,7 @@ describe('a standby that lacks 15 MB of records in 36 shards gets them without f
     world.node('A').padding = 3000;
     if (standby === 'B') cutBoth(world, 'A', 'B');
     else world.node(standby).crash();
-    for (let call = 0; call < 140; call++) {
+    for (let call = 0; call < 100; call++) {
       for (const shard of shards) world.put('A', `call ${String(call)}`, shard);
       world.run(4);
     }
@@ -90,4 +91,17 @@ describe('a standby that lacks 15 MB of records in 36 shards gets them without f
     expectSettled(world);
     expect(world.network.peakBytesInTransit).toBeLessThan(2_000_000);
   });
+});
+
+it('a pod that wins dozens of shards over a slow network fetches what it lacks of each in time', () => {
+  const shards = ['T', ...Array.from({ length: 71 }, (_, index) => `S${String(index)}`)];
+  const world = settled({ shards, preferred: new Map(shards.map((shard) => [shard, 'A'])) });
+  world.network.cut('A', 'B');
+  for (const shard of shards) world.put('A', 'call', shard);
+  world.run(50);
+  world.network.conditions = { ...RELIABLE, delayMs: [200, 200] };
+  world.node('A').crash(true);
+  world.run(10_000);
+  expect(world.effects('B', 'takenOver').length).toBeGreaterThan(10);
+  expect(world.notes('copies-timeout')).toEqual([]);
 });

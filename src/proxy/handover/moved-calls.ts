@@ -139,7 +139,8 @@ export class MovedCalls {
       if (!this.#isActing(call.record)) this.#arrivals.delete(id);
       else if (call.record.formerShards.includes(shard))
         this.#announcements.push(this.#announceArrival.bind(this, shard, call));
-    if (!isAnnouncing && this.#announce()) this.#announcing.wake();
+    if (this.#announcements.length > 0) this.#announcing.wake();
+    if (!isAnnouncing) this.#announce();
   }
 
   /** Returns whether announcements are left. */
