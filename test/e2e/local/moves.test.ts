@@ -25,7 +25,9 @@ describe('without any loss in live calls,', () => {
         const fresh = await scene.fleet.hold(3, [pod]);
         await scene.fleet.untilAway(fresh, [pod]);
         expect(await scene.fleet.useAll(fresh)).toEqual([]);
-        expect(await scene.fleet.shardsOf(name)).toEqual([]);
+        // The status of a shard follows its calls.
+        const ownsNone = async (): Promise<boolean> => (await scene.fleet.shardsOf(name)).length === 0;
+        await until(ownsNone, TIMEOUT_MS, `${name} to own no shard`);
         await scene.fleet.rehome('uncordon', name);
         await scene.fleet.settled(3);
       });
