@@ -19,6 +19,7 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const MAX_PAUSE_MS = 5_000;
 const MAX_ATTEMPTS = 4;
 const HTTP_UNAUTHORIZED = 401;
+const CLOSED_BY_SERVER: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE']);
 /** Appears in the audit log of the server and as the manager of patched fields. */
 const USER_AGENT = 'rehome';
 /** Pauses are prolonged randomly by up to this fraction, so that clients do not return all at once. */
@@ -52,6 +53,7 @@ export class HttpTransport {
   readonly #connectTimeoutMs: number;
   readonly #connections: Connections;
   readonly #newRequest: typeof http.request;
+  #isClosed = false;
 
   constructor({ random, requestTimeoutMs, connectTimeoutMs, ...access }: TransportConfig) {
     this.#server = new URL(access.server);
@@ -101,6 +103,7 @@ export class HttpTransport {
 
   /** Closes all connections; pending requests fail. */
   close(): void {
+    this.#isClosed = true;
     this.#connections.close();
   }
 
@@ -138,16 +141,29 @@ export class HttpTransport {
       ...(payload === undefined ? {} : { 'content-type': contentType, 'content-length': payload.length }),
     };
     const url = new URL(this.#server.pathname.replace(/\/$/, '') + path, this.#server);
-    const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-      const outgoing = this.#newRequest(url, { ...options, method, headers, signal }, resolve);
-      outgoing.once('error', reject);
+    const response = await this.#exchange(url, { ...options, method, headers, signal }, payload);
+    if (response.statusCode === HTTP_UNAUTHORIZED) this.#connections.renew(options);
+    return response;
+  }
+
+  /** A server may close an idle connection just when it is reused. A GET is then repeated on another one (RFC 9112 §9.3.1). */
+  #exchange(url: URL, options: https.RequestOptions, payload?: Buffer): Promise<http.IncomingMessage> {
+    return new Promise((resolve, reject) => {
+      let isAnswered = false;
+      const outgoing = this.#newRequest(url, options, (response) => {
+        isAnswered = true;
+        resolve(response);
+      });
+      outgoing.once('error', (error: NodeJS.ErrnoException) => {
+        const wasClosed = !isAnswered && outgoing.reusedSocket && CLOSED_BY_SERVER.has(error.code);
+        if (wasClosed && options.method === 'GET' && !this.#isClosed) resolve(this.#exchange(url, options));
+        else reject(error);
+      });
       outgoing.once('socket', (socket) => {
         limitConnecting(socket, this.#connectTimeoutMs);
       });
       outgoing.end(payload);
     });
-    if (response.statusCode === HTTP_UNAUTHORIZED) this.#connections.renew(options);
-    return response;
   }
 }
 

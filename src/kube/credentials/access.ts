@@ -18,6 +18,12 @@ export interface ApiAccess {
   kubeconfig?: KubeConfig;
 }
 
+/**
+ * Options of an agent with persistent connections. It closes a connection after 30 s without a request, before an API server (90 s) or a
+ * load balancer (often 60 s) does: a request that crosses their close would fail.
+ */
+export const KEEP_ALIVE = { keepAlive: true, timeout: 30_000 } as const;
+
 /** Agent, credentials and certificates of a request. */
 export interface ConnectionOptions extends RequestOptions {
   headers?: OutgoingHttpHeaders;

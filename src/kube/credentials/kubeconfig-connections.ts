@@ -1,7 +1,7 @@
 import type { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeConfig } from '@kubernetes/client-node';
-import type { ConnectionOptions, Connections } from './access.ts';
+import { KEEP_ALIVE, type ConnectionOptions, type Connections } from './access.ts';
 
 /** Interval at which files are read and expired tokens are replaced. */
 const RENEWAL_MS = 60_000;
@@ -51,7 +51,7 @@ export class KubeconfigConnections implements Connections {
     // The library makes one agent, which closes each connection after its request and would keep the first certificates.
     const agent = options.agent as Agent;
     Object.assign(agent, { keepAlive: true });
-    Object.assign(agent.options, { ca, cert, key });
+    Object.assign(agent.options, { ca, cert, key, ...KEEP_ALIVE });
     this.#latest = options;
     return options;
   }

@@ -1,6 +1,6 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
-import type { ApiAccess, ConnectionOptions, Connections } from './access.ts';
+import { KEEP_ALIVE, type ApiAccess, type ConnectionOptions, type Connections } from './access.ts';
 import { CurrentText } from './current-text.ts';
 
 /** Concurrent requests, without watches. */
@@ -47,7 +47,7 @@ export class TokenConnections implements Connections {
     const ca = this.#isSecure ? this.#ca?.get() : undefined;
     if (this.#current === undefined || this.#current.ca !== ca) {
       const { Agent } = this.#isSecure ? https : http;
-      const options = { keepAlive: true, ...(ca !== undefined && { ca }) };
+      const options = { ...KEEP_ALIVE, ...(ca !== undefined && { ca }) };
       const agents = {
         request: new Agent({ ...options, maxSockets: MAX_CONNECTIONS }),
         watch: new Agent(options),

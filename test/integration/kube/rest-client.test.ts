@@ -49,6 +49,43 @@ describe('the REST client', () => {
     await expect(api.delete(PODS, REF)).rejects.toEqual(refused('Unreachable', 0));
   });
 
+  /** Answers the first request of each connection, and closes it at the second, as if it had been idle for too long. */
+  function closingAtReuse(methods: (string | undefined)[]): RequestListener {
+    const used = new WeakSet<object>();
+    return ({ method, socket }, response) => {
+      methods.push(method);
+      if (used.has(socket)) socket.destroy();
+      else response.end('{"metadata":{"name":"p"}}');
+      used.add(socket);
+    };
+  }
+
+  test('repeats a GET if the server closes a connection just when it is reused', async () => {
+    const methods: (string | undefined)[] = [];
+    const api = await against(closingAtReuse(methods));
+    await api.get(PODS, REF);
+    await expect(api.get(PODS, REF)).resolves.toMatchObject({ metadata: { name: 'p' } });
+    expect(methods).toEqual(['GET', 'GET', 'GET']);
+  });
+
+  test('does not repeat a write in that case, since the server may have performed it', async () => {
+    const methods: (string | undefined)[] = [];
+    const api = await against(closingAtReuse(methods));
+    await api.get(PODS, REF);
+    await expect(api.delete(PODS, REF)).rejects.toEqual(refused('Unreachable', 0));
+    expect(methods).toEqual(['GET', 'DELETE']);
+  });
+
+  test('does not repeat a GET if the server closes a new connection', async () => {
+    let requests = 0;
+    const api = await against(({ socket }) => {
+      requests++;
+      socket.destroy();
+    });
+    await expect(api.get(PODS, REF)).rejects.toEqual(refused('Unreachable', 0));
+    expect(requests).toBe(1);
+  });
+
   test.each([
     [401, '', 'Unauthorized'],
     [403, 'forbidden by a proxy', 'Forbidden'],
