@@ -8,6 +8,7 @@ import { encodeRecord } from '../dialog/snapshot.ts';
 import type { Handovers } from './handover/handovers.ts';
 import type { MovedCalls } from './handover/moved-calls.ts';
 import type { OwnerChanges } from './handover/owner-changes.ts';
+import type { PendingLegs } from './handover/pending-legs.ts';
 import type { Dispatcher } from './routing/dispatcher.ts';
 import type { ForwardedRequests } from './routing/pending-requests.ts';
 import type { TargetRegistrations } from './routing/target-registrations.ts';
@@ -52,6 +53,7 @@ export interface MeshReceivers {
     | 'takenOver'
   >;
   readonly peers: Pick<Peers, 'accepted' | 'declined' | 'send'>;
+  readonly pendingLegs: Pick<PendingLegs, 'need'>;
   readonly reconnections: Pick<Reconnections, 'learn'>;
   readonly registrations: Pick<Registrations, 'isKey' | 'read'>;
   readonly replicator: Pick<Replicator, 'acknowledged' | 'releaseAll'>;
@@ -198,6 +200,9 @@ export class MeshEvents {
       case 'find':
         this.#answerFind(to, from, message);
         return;
+      case 'needed':
+        this.#answerNeeded(to, from, message.offerId);
+        return;
       case 'accept':
         to.peers.accepted(from, message.offerId, message.replaces);
         return;
@@ -271,6 +276,10 @@ export class MeshEvents {
       from,
       found ? { kind: 'accept', offerId, replaces: found.value } : { kind: 'decline', offerId },
     );
+  }
+
+  #answerNeeded({ peers, pendingLegs }: MeshReceivers, from: string, offerId: number): void {
+    peers.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });
   }
 
   /** Sends what another pod has written: a request to an endpoint, or the answer to a request that this pod forwarded. */

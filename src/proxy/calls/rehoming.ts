@@ -133,6 +133,12 @@ export class Rehoming {
     return (this.#work.get(call)?.job.legs[leg].phase ?? 'home') !== 'home';
   }
 
+  /** Whether a leg is being re-homed, and its endpoint has neither refused nor failed to respond. */
+  isPending(call: Call, leg: LegIndex): boolean {
+    const progress = this.#work.get(call)?.job.legs[leg];
+    return progress !== undefined && progress.phase !== 'home' && progress.refusals + progress.silences === 0;
+  }
+
   /** Whether a call waits for an endpoint to connect again. */
   isAwaiting(call: Call, leg: LegIndex): boolean {
     return this.#parts.absent.has(call, leg);

@@ -8,6 +8,7 @@ import type { MeshView } from '../shards/mesh-view.ts';
 import type { LeavingPods, Peers } from '../shards/peers.ts';
 import type { FinalByes } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
+import { RehomingWatch } from './rehoming-watch.ts';
 
 /** How long calls may ring on before they get 503, in ms. */
 const RINGING_GRACE_MS = 60_000;
@@ -19,6 +20,10 @@ const OPERATOR_CHOICE_MS = 5_000;
 const STUCK_MS = 33_000;
 /** How much longer than `drain.deletionWait` this pod stays for the votes that other leaving pods need, in ms. */
 const VOTE_STAY_MS = 40_000;
+/** How long after its handovers began this pod waits for other pods to re-home its calls, in ms. The grace period has this time for ringing calls. */
+const REHOMING_LIMIT_MS = RINGING_GRACE_MS;
+/** How long this pod relays at least after the last leg has moved, in ms: a request is sent four times by then (RFC 3261 §17.1.2.2). */
+const LAST_REQUESTS_MS = 4_000;
 const ANNOUNCE_INTERVAL_MS = 500;
 const POLL_MS = 50;
 const CAUSE = 'PodDeleted';
@@ -33,7 +38,7 @@ export interface DrainParts {
   readonly handovers: Pick<Handovers, 'plan'>;
   readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
-  readonly peers: Pick<Peers, 'broadcast'>;
+  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast'>;
   readonly placement: Pick<NewCallPlacement, 'isClosed' | 'isCordoned' | 'isPastGrace'>;
   readonly shards: Pick<ShardTable, 'all'>;
 }
@@ -81,21 +86,33 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. A pod without calls only waits for responses to what it has forwarded, since they leave through its sockets.
+   * owner falls silent. If other pods take longer to re-home its calls, it relays until they have. A pod without calls only waits for
+   * responses to what it has forwarded, since they leave through its sockets.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
-    const { calls, config, dispatcher } = this.#parts;
+    const { calls, config, dispatcher, peers } = this.#parts;
+    const { relayWaitMs } = config.drain;
+    const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
     let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
-    let settledMs = this.#runtime.monotonicMs();
+    let endMs = this.#runtime.monotonicMs() + relayWaitMs;
     await this.#until(Infinity, () => {
       const nowMs = this.#runtime.monotonicMs();
       if (!this.#isSettled()) {
-        settledMs = nowMs;
+        endMs = nowMs + relayWaitMs;
         isNeeded ||= this.#ownsCalls();
+        rehoming.reset();
+      } else if (isNeeded && this.#mayAwaitRehoming() && !rehoming.poll()) {
+        endMs = Math.max(endMs, nowMs + Math.min(relayWaitMs, LAST_REQUESTS_MS));
+        return false;
       }
-      if (nowMs - settledMs >= config.drain.relayWaitMs) return true;
+      if (nowMs >= endMs) return true;
       return !isNeeded && (hadCalls || (calls.size === 0 && dispatcher.isIdle()));
     });
+  }
+
+  #mayAwaitRehoming(): boolean {
+    const waitedMs = this.#runtime.monotonicMs() - this.#handoverBeganMs;
+    return waitedMs < REHOMING_LIMIT_MS && !this.#parts.mesh.isRemoved;
   }
 
   /** Whether no shard delays the shutdown any longer: all are gone, nobody can take them, or they have waited long enough. */

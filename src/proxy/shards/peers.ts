@@ -92,6 +92,14 @@ export class Peers {
     if (!this.#ask(replaces.length, question, settle)) use();
   }
 
+  /** Asks whether another pod still has to re-home legs that send to this one. A pod that does not answer in time may have to. */
+  askIfNeeded(use: (isNeeded: boolean) => void): void {
+    const settle = (outcome: Outcome): void => {
+      use(outcome !== 'declined');
+    };
+    if (!this.#ask(0, (offerId) => ({ kind: 'needed', offerId }), settle)) use(true);
+  }
+
   /** A pod has what was asked for. The first one counts. */
   accepted(pod: string, offerId: number, replaces = ''): void {
     this.#settle(offerId, { pod, replaces });

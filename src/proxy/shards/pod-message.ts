@@ -26,6 +26,8 @@ import type { Flow } from '../transport/flow.ts';
  *   receiver answers `accept`, and gets the request by `handle`, or `decline`.
  * - `find`: the sender looks for the call that a Replaces value names. The receiver answers `accept`, with the value as the endpoint that it is
  *   for knows the call, or `decline`.
+ * - `needed`: the sender is stopping, and asks whether the receiver still has to re-home legs that send to it. The receiver answers `accept` if
+ *   so, or `decline`.
  * - `emit`: the receiver sends this SIP message along a flow of its own.
  * - `unsent`: the sender could not emit a request of the receiver, because the connection has ended. `key` is that of its client transaction.
  * - `connected`: an endpoint has opened the connection again that had ended when the sender was to emit a request of the receiver.
@@ -52,6 +54,7 @@ export type PodMessage =
     }
   | { kind: 'offer'; offerId: number; flow: Flow; text: string }
   | { kind: 'find'; offerId: number; replaces: string }
+  | { kind: 'needed'; offerId: number }
   | { kind: 'accept'; offerId: number; replaces?: string }
   | { kind: 'decline'; offerId: number }
   | { kind: 'emit'; flow: Flow; text: string }
@@ -136,6 +139,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   copied: [14, { key: [1, text] }],
   connected: [15, { flow: [1, flowType] }],
   moved: [16, { shard: [1, text], record: [2, bytes] }],
+  needed: [17, { offerId: [1, uint] }],
 });
 
 /** Encodes a message for `Mesh.send`. */

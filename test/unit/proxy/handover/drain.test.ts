@@ -19,6 +19,8 @@ let isIdle: boolean;
 /** When shards were first handed over, and when calls were first ended by BYEs, in seconds after the start. */
 let handedOverAfter: number | undefined;
 let endedAfter: number | undefined;
+/** What the other pods answer when asked whether they still re-home calls of this one. */
+let isRehoming: () => boolean;
 /** Runs when shards are handed over. */
 let onPlan: () => void;
 /** Runs with the first BYEs. */
@@ -40,6 +42,7 @@ beforeEach(() => {
   pod.mesh.setAlive('b');
   [isTaken, isIdle, handedOverAfter, endedAfter] = [true, true, undefined, undefined];
   onPlan = () => undefined;
+  isRehoming = () => false;
   const { table } = pod.pod.calls;
   onByes = () => {
     for (const call of [...table.values()]) table.end(call);
@@ -72,6 +75,9 @@ beforeEach(() => {
     shards,
   };
   const { peers } = pod.pod.transport;
+  jest.spyOn(peers, 'askIfNeeded').mockImplementation((use) => {
+    use(isRehoming());
+  });
   drain = new Drain(pod.runtime, { ...parts, mesh: pod.mesh.view, peers }, () => []);
 });
 
@@ -126,6 +132,31 @@ describe('a pod with calls that shuts down', () => {
     pod.addCall();
     expect(await run()).toBe(3 + 10 + 32);
     expect(endedAfter).toBeUndefined();
+  });
+});
+
+describe('a pod whose calls other pods still re-home', () => {
+  test.each([
+    ['no longer than usual if they finish within relayWait', 20, 3 + 32],
+    ['until 4 s after they have finished', 45, 45 + 4],
+    ['for a limited time', Infinity, 3 + 60 + 4],
+  ])('relays %s', async (_name, doneAfter, stoppedAfter) => {
+    isRehoming = () => pod.clock.nowMs() < doneAfter * 1000;
+    pod.addCall();
+    expect(await run()).toBe(stoppedAfter);
+  });
+
+  test('asks them again after a shard has come back', async () => {
+    isRehoming = () => seconds() >= 10 && pod.clock.nowMs() < 50_000;
+    pod.addCall();
+    pod.runtime.wheel.set(10_000, () => {
+      pod.mesh.own(SHARD);
+      isTaken = false;
+    });
+    pod.runtime.wheel.set(11_000, () => {
+      isTaken = true;
+    });
+    expect(await run()).toBe(50 + 4);
   });
 });
 

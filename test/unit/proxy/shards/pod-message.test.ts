@@ -30,6 +30,7 @@ const message: fc.Arbitrary<PodMessage> = fc.oneof(
   fc.record({ kind: fc.constant('offer' as const), flow, text, offerId: fc.nat() }),
   fc.record({ kind: fc.constant('find' as const), offerId: fc.nat(), replaces: text }),
   fc.record({ kind: fc.constant('accept' as const), offerId: fc.nat(), replaces: text }),
+  fc.record({ kind: fc.constant('needed' as const), offerId: fc.nat() }),
   fc.record({ kind: fc.constant('decline' as const), offerId: fc.nat() }),
   fc.record({ kind: fc.constant('accept' as const), offerId: fc.nat() }),
   fc.record({ kind: fc.constant('emit' as const), flow, text }),

@@ -1,0 +1,98 @@
+import { AbsentEndpoints } from '../calls/absent-endpoints.ts';
+import { CallCloser } from '../calls/call-closer.ts';
+import { CallTable, RelayedCalls } from '../calls/call-table.ts';
+import { CallTimers } from '../calls/call-timers.ts';
+import { Credentials } from '../calls/credentials.ts';
+import { InDialogRequests } from '../calls/in-dialog.ts';
+import { OwnRequests } from '../calls/own-requests.ts';
+import { Rehoming } from '../calls/rehoming.ts';
+import { ReplacedCalls } from '../calls/replaced-calls.ts';
+import { Replicator } from '../calls/replicator.ts';
+import { RingingCopies } from '../calls/ringing-copies.ts';
+import { Transfers } from '../calls/transfers.ts';
+import { CdrWriter } from '../cdr/cdr-writer.ts';
+import { MovedCalls } from '../handover/moved-calls.ts';
+import { LimitReports } from '../limit-reports.ts';
+import { MediaMoves } from '../media/media-moves.ts';
+import { MediaSessions } from '../media/media-sessions.ts';
+import { MediaRelays } from '../media/relays.ts';
+import { Registrations } from '../registrations/registrations.ts';
+import type { PodBase } from './pod-base.ts';
+import type { TransportParts } from './transport-parts.ts';
+
+/** The calls of this pod, and what acts on a single call. */
+export interface CallParts {
+  absent: AbsentEndpoints;
+  cdrs: CdrWriter;
+  closer: CallCloser;
+  credentials: Credentials;
+  inDialog: InDialogRequests;
+  media: MediaSessions;
+  mediaMoves: MediaMoves;
+  moved: MovedCalls;
+  rehoming: Rehoming;
+  registrations: Registrations;
+  relayed: RelayedCalls;
+  relays: MediaRelays;
+  replaced: ReplacedCalls;
+  replicator: Replicator;
+  requests: OwnRequests;
+  ringing: RingingCopies;
+  table: CallTable;
+  timers: CallTimers;
+  transfers: Transfers;
+}
+
+/** Builds the table of calls and the parts that act on its calls. */
+export function newCallParts(
+  { config, mesh, relayClient, runtime, touchReport, transports }: PodBase,
+  transport: TransportParts,
+): CallParts {
+  const { peers } = transport;
+  const table = new CallTable(runtime);
+  const relayed = new RelayedCalls();
+  const replicator = new Replicator(runtime, { config, mesh, peers, relayed });
+  const cdrs = new CdrWriter(runtime, { config, mesh, peers });
+  const relays = new MediaRelays(runtime, relayClient, touchReport);
+  const limitReports = new LimitReports(runtime);
+  const media = new MediaSessions(runtime, { ...transport, client: relayClient, limitReports, relays });
+  const transfers = new Transfers(runtime);
+  const closer = new CallCloser(runtime, { calls: table, cdrs, media, mesh, transfers });
+  const credentials = new Credentials(runtime, config.targets, transport.targetHosts);
+  const absent = new AbsentEndpoints(runtime, { ...transport, connections: transports, mesh });
+  const { monotonicMs, wheel } = runtime;
+  const requests = new OwnRequests({ ...transport, absent, credentials, mesh, monotonicMs, wheel });
+  const shared = { ...transport, absent, closer, config, credentials, media, mesh, replicator, requests };
+  const rehoming = new Rehoming(runtime, { ...shared, calls: table });
+  const moved = new MovedCalls(runtime, { ...shared, calls: table, rehoming, relayed });
+  const replaced = new ReplacedCalls({ calls: table, config, peers });
+  const inDialog = new InDialogRequests(runtime, { ...shared, rehoming, replaced });
+  const timers = new CallTimers(runtime, { ...shared, calls: table, rehoming });
+  const ringing = new RingingCopies(runtime, { calls: table, mesh, peers });
+  const registrations = new Registrations(runtime, mesh);
+  const mediaMoves = new MediaMoves(runtime, { ...shared, calls: table, rehoming, relays });
+  const perCall = {
+    credentials,
+    inDialog,
+    rehoming,
+    replaced,
+    replicator,
+    requests,
+    ringing,
+    timers,
+    transfers,
+  };
+  return {
+    absent,
+    cdrs,
+    closer,
+    media,
+    mediaMoves,
+    moved,
+    registrations,
+    relayed,
+    relays,
+    table,
+    ...perCall,
+  };
+}

@@ -1,0 +1,23 @@
+import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { TargetHosts } from '../dns/target-hosts.ts';
+import type { TokenKeys } from '../keys.ts';
+import type { RelayClient } from '../media/relay-client.ts';
+import type { Runtime } from '../runtime.ts';
+import type { MeshView } from '../shards/mesh-view.ts';
+import type { Transports } from '../transport/transports.ts';
+
+/** What a pod is built on. */
+export interface PodBase {
+  readonly config: ProxyConfig;
+  readonly mesh: MeshView;
+  readonly relayClient: Pick<RelayClient, 'ask' | 'close'>;
+  readonly runtime: Runtime;
+  readonly targetHosts: TargetHosts;
+  readonly tokens: TokenKeys;
+  readonly transports: Pick<
+    Transports,
+    'close' | 'connectionTo' | 'hasConnection' | 'isConnected' | 'send' | 'start'
+  >;
+  /** Called when the pod's report may have changed. */
+  readonly touchReport: () => void;
+}

@@ -1,0 +1,84 @@
+import { CallLimits } from '../admission/call-limits.ts';
+import { CallSources } from '../admission/call-sources.ts';
+import { FloodGuard } from '../admission/flood-guard.ts';
+import { TransactionLimits } from '../admission/transaction-limits.ts';
+import { TrustBoundary } from '../admission/trust-boundary.ts';
+import { LimitReports } from '../limit-reports.ts';
+import { FlowProbes } from '../registrations/flow-probes.ts';
+import { Phones } from '../registrations/phones.ts';
+import { Refreshes } from '../registrations/refreshes.ts';
+import { Dispatcher } from '../routing/dispatcher.ts';
+import { Forwarder } from '../routing/forwarder.ts';
+import { RequestLocator } from '../routing/locate-request.ts';
+import { NewRequests } from '../routing/new-requests.ts';
+import { ForwardedRequests, HeldRequests } from '../routing/pending-requests.ts';
+import { NewCallPlacement, NO_GROUP, ShardTable } from '../routing/placement.ts';
+import { Destinations, RouteTable } from '../routing/routes.ts';
+import { TargetRegistrations } from '../routing/target-registrations.ts';
+import { Targets } from '../routing/targets.ts';
+import { LimitedCalls } from '../shards/limited-calls.ts';
+import type { CallParts } from './call-parts.ts';
+import type { PodBase } from './pod-base.ts';
+import type { TransportParts } from './transport-parts.ts';
+
+/** What decides whom a message belongs to, and acts on it. */
+export interface RoutingParts {
+  dispatcher: Dispatcher;
+  forwarded: ForwardedRequests;
+  held: HeldRequests;
+  phones: Phones;
+  placement: NewCallPlacement;
+  refreshes: Refreshes;
+  routes: RouteTable;
+  shards: ShardTable;
+  sources: CallSources;
+  limitedCalls: LimitedCalls;
+  targetRegistrations: TargetRegistrations;
+  targets: Targets;
+}
+
+/** Builds the dispatcher and the tables that it decides by. */
+export function newRoutingParts(
+  { config, mesh, runtime, tokens, touchReport, transports }: PodBase,
+  transport: TransportParts,
+  { table, ...calls }: CallParts,
+): RoutingParts {
+  const { heldMessages } = config.limits;
+  const held = new HeldRequests(heldMessages, () => {
+    runtime.metrics.drops.inc({ reason: 'held_too_long' });
+  });
+  const forwarded = new ForwardedRequests(heldMessages);
+  const shards = new ShardTable(
+    config.shards.map((shard) => ({ shard, group: config.shardGroups[shard] ?? NO_GROUP })),
+  );
+  const placement = new NewCallPlacement(shards, mesh, runtime.monotonicMs);
+  const routes = new RouteTable(config);
+  const sources = new CallSources(config.listeners, transport.targetHosts);
+  sources.replace(config.targets);
+  const limitedCalls = new LimitedCalls(runtime, { ...transport, calls: table, mesh });
+  table.added = limitedCalls.changed;
+  limitedCalls.replace(config);
+  const targets = new Targets(runtime, transport);
+  const connections = transports;
+  const shared = { ...transport, ...calls, calls: table, config, connections, forwarded, held, mesh, tokens };
+  const refreshes = new Refreshes(runtime, shared);
+  const phones = new Phones(runtime, { ...shared, shards });
+  const located = { phones, placement, refreshes, routes, shards, sources, limitedCalls };
+  const limitReports = new LimitReports(runtime);
+  const transactionLimits = new TransactionLimits(config.limits, transport.transactions);
+  const locator = new RequestLocator({ ...shared, ...located }, runtime.monotonicMs);
+  const callLimits = new CallLimits(config, sources, limitedCalls, runtime.monotonicMs);
+  const destinations = new Destinations({ ...transport, targets });
+  const dispatcher = new Dispatcher(runtime, {
+    ...shared,
+    ...{ callLimits, limitReports, locator, phones, transactionLimits },
+    newRequests: new NewRequests(runtime, { ...shared, callLimits, destinations, limitReports, refreshes }),
+    forwarder: new Forwarder(runtime, { ...shared, placement }),
+    flowProbes: new FlowProbes(runtime, shared),
+    subscriptionLimits: new CallLimits(config, sources, limitedCalls, runtime.monotonicMs),
+    floodGuard: new FloodGuard({ ...shared, limitReports, sources }, runtime.monotonicMs),
+    trustBoundary: new TrustBoundary(config),
+  });
+  const targetRegistrations = new TargetRegistrations(runtime, { ...shared, shards, touchReport });
+  return { dispatcher, forwarded, held, targetRegistrations, targets, ...located };
+}
