@@ -13,7 +13,7 @@ if (folder === undefined) {
 }
 
 /** The options of Node are those of the repository's bin/rehome, which is a shell script. */
-const START = `#!/usr/bin/env -S node --min-semi-space-size=4 --max-semi-space-size=32 --no-parallel-scavenge --no-allocation-site-pretenuring --enable-source-maps --no-warnings
+const START = `#!/usr/bin/env -S node --min-semi-space-size=4 --max-semi-space-size=32 --no-parallel-scavenge --no-allocation-site-pretenuring --heap-growing-percent=200 --enable-source-maps --no-warnings
 import '../dist/main.js';
 `;
 

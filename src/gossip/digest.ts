@@ -89,7 +89,7 @@ export class Bits {
   readonly bytes: Uint8Array;
 
   constructor(bits: number | Uint8Array) {
-    this.bytes = typeof bits === 'number' ? new Uint8Array(Math.ceil(bits / 8)) : bits.slice();
+    this.bytes = typeof bits === 'number' ? new Uint8Array(Math.ceil(bits / 8)) : new Uint8Array(bits);
   }
 
   set(index: number): void {

@@ -92,6 +92,8 @@ export class Link {
 
   #listen(): void {
     const socket = this.#socket;
+    // `end` destroys the socket anyway. Node would first replace its `write`, and V8 would then discard the compiled code of all streams.
+    socket.allowHalfOpen = true;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on('data', (bytes: Buffer) => {

@@ -1,7 +1,7 @@
 import { parseProxyConfig, type ProxyConfig } from '../../api/proxy-config.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { flat } from '../../common/flat.ts';
-import type { Owner, ReplicatedRecord } from '../../gossip/index.ts';
+import { rehearseComparison, type Owner, type ReplicatedRecord } from '../../gossip/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { copyOf } from '../calls/replicator.ts';
 import { TargetHosts } from '../dns/target-hosts.ts';
@@ -60,6 +60,7 @@ export class SimulatedPod {
   step(): void {
     if (this.#pod.calls.rehoming.waiting > 0 || this.#sent.length > 0) return;
     this.#takeOver();
+    rehearseComparison();
     if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
   }
 
