@@ -5,6 +5,8 @@ import type { Link, LinkEnd } from './link.ts';
 const HEAD_START_MS = 250;
 /** Longest delay between attempts while the peer refuses connections. */
 const CHEAP_LIMIT_MS = 200;
+/** Delay between attempts after the process of the peer has ended. They would slow down the takeover, and its next process dials, too. */
+const EXITED_MS = 500;
 /** Longest delay between attempts that cost a TLS handshake, for example with a wrong key. */
 const COSTLY_LIMIT_MS = 2000;
 /** A stream that ends sooner counts as a failed attempt: a second process with the name of this pod may have replaced it. */
@@ -21,6 +23,7 @@ export class Dialler {
   #timer: NodeJS.Timeout | undefined;
   /** Whether there should be a stream but is none. */
   #isNeeded = false;
+  #hadStream = false;
 
   constructor(dial: () => Link, hasPriority: boolean, random: () => number) {
     this.#dial = dial;
@@ -52,11 +55,13 @@ export class Dialler {
   failed(link: Link, how: LinkEnd): void {
     if (link !== this.#pending) return;
     this.#pending = undefined;
-    this.#dialAfter(this.#backOff.next(CHEAP.has(how) ? CHEAP_LIMIT_MS : COSTLY_LIMIT_MS));
+    if (how === 'refused' && this.#hadStream) this.#dialAfter(EXITED_MS);
+    else this.#dialAfter(this.#backOff.next(CHEAP.has(how) ? CHEAP_LIMIT_MS : COSTLY_LIMIT_MS));
   }
 
   /** There is a stream. An attempt in progress continues only if its stream would replace that one. */
   connected(link: Link): void {
+    this.#hadStream = true;
     this.#isNeeded = false;
     clearTimeout(this.#timer);
     this.#timer = undefined;

@@ -107,7 +107,7 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 function newWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Pod): WarmUp {
   let silent: Runtime | undefined;
   const newSimulatedPod = (): SimulatedPod => {
-    silent ??= { ...newRuntime(newLogger('silent', {}), new ProxyMetrics()), writeLine: () => undefined };
+    silent ??= newRuntime(newLogger('silent', {}), new ProxyMetrics(), () => undefined);
     return new SimulatedPod(silent, rehoming.policy);
   };
   return new WarmUp(runtime, { cpuMs, mesh, newSimulatedPod, rehoming });

@@ -31,8 +31,8 @@ export interface Runtime {
   readonly writeLine: (line: string) => void;
 }
 
-/** The runtime of this machine. */
-export function newRuntime(log: Logger, metrics: ProxyMetrics): Runtime {
+/** The runtime of this machine. `writeLine` replaces standard output. */
+export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = writeToOutput): Runtime {
   return {
     log,
     metrics,
@@ -56,7 +56,7 @@ function wallMs(): number {
 /** Lines for standard output. Those of one task take one system call. */
 let lines = '';
 
-function writeLine(line: string): void {
+function writeToOutput(line: string): void {
   if (lines === '') process.nextTick(flushLines);
   lines += `${line}\n`;
 }

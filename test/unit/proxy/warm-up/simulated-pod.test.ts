@@ -1,5 +1,6 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { Counter } from 'prom-client';
+import { EndedKeys } from '../../../../src/gossip/ended-keys.ts';
 import { SIMULATED_CALLS, SimulatedPod } from '../../../../src/proxy/warm-up/simulated-pod.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
@@ -46,4 +47,11 @@ describe.each([
     clock.advance(60_000);
     expect([runtime.wheel.size, await totalOf(runtime.metrics.drops)]).toEqual([0, 0]);
   });
+});
+
+test('a step also sends ends to a simulated standby, and lists them', () => {
+  const received = jest.spyOn(EndedKeys.prototype, 'addEncoded');
+  new SimulatedPod(fakeRuntime(new ManualClock()), { body: 'Outbound', method: 'Reinvite' }).step();
+  expect(received.mock.calls.map(([bytes]) => bytes.length > 0)).toEqual([true, true]);
+  received.mockRestore();
 });
