@@ -66,6 +66,8 @@ export interface MeshReceivers {
   readonly touchReport: () => void;
 }
 
+type QuestionOrAnswer = Extract<PodMessage, { offerId: number }>;
+
 /** Effects that change only counts in the pod's report. */
 const COUNTS_ONLY: ReadonlySet<ProgramEffect['kind']> = new Set<ProgramEffect['kind']>([
   'acknowledged',
@@ -186,28 +188,14 @@ export class MeshEvents {
   #receive(to: MeshReceivers, from: string, payload: Uint8Array): void {
     const message = decodePodMessage(payload);
     if (message === undefined) this.#runtime.metrics.drops.inc({ reason: 'pod_message' });
+    else if ('offerId' in message) this.#takeQuestionOrAnswer(to, from, message);
     else this.#take(to, from, message);
   }
 
-  #take(to: MeshReceivers, from: string, message: PodMessage): void {
+  #take(to: MeshReceivers, from: string, message: Exclude<PodMessage, QuestionOrAnswer>): void {
     switch (message.kind) {
       case 'handle':
         this.#handle(to, from, message);
-        return;
-      case 'offer':
-        to.backlog.append(this.#answerOffer.bind(this, to, from, message));
-        return;
-      case 'find':
-        this.#answerFind(to, from, message);
-        return;
-      case 'needed':
-        this.#answerNeeded(to, from, message.offerId);
-        return;
-      case 'accept':
-        to.peers.accepted(from, message.offerId, message.replaces);
-        return;
-      case 'decline':
-        to.peers.declined(from, message.offerId);
         return;
       case 'emit':
         this.#emit(to, from, message);
@@ -256,6 +244,26 @@ export class MeshEvents {
     else limitedCalls.learn(from, message.counts);
   }
 
+  #takeQuestionOrAnswer(to: MeshReceivers, from: string, message: QuestionOrAnswer): void {
+    const { offerId } = message;
+    switch (message.kind) {
+      case 'offer':
+        to.backlog.append(this.#answerOffer.bind(this, to, from, message));
+        return;
+      case 'find':
+        this.#answerFind(to, from, message);
+        return;
+      case 'needed':
+        to.peers.send(from, { kind: to.pendingLegs.need(from) ? 'accept' : 'decline', offerId });
+        return;
+      case 'accept':
+        to.peers.accepted(from, offerId, message.replaces);
+        return;
+      case 'decline':
+        to.peers.declined(from, offerId);
+    }
+  }
+
   /** Sends no answer while this pod does not know whether the request is its own: a 481 would end a live call. */
   #answerOffer(
     { dispatcher, peers }: MeshReceivers,
@@ -276,10 +284,6 @@ export class MeshEvents {
       from,
       found ? { kind: 'accept', offerId, replaces: found.value } : { kind: 'decline', offerId },
     );
-  }
-
-  #answerNeeded({ peers, pendingLegs }: MeshReceivers, from: string, offerId: number): void {
-    peers.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });
   }
 
   /** Sends what another pod has written: a request to an endpoint, or the answer to a request that this pod forwarded. */
