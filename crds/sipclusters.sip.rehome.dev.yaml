@@ -1371,7 +1371,7 @@ spec:
                   default: 30s
                   type: string
                 relayWait:
-                  description: "How long a drained pod relays what endpoints still send to it. They repeat a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, for up to a minute. A duration from 0s to 1m. Default: 32s."
+                  description: "How long a drained pod relays what endpoints still send to it. They repeat a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover. A duration from 0s to 1m. Default: 32s."
                   x-kubernetes-validations:
                     - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('1m')
                       message: must be a duration from 0s to 1m

@@ -4,8 +4,8 @@ import { EndedKeys } from './ended-keys.ts';
 const ENDS = 100;
 
 /**
- * Sends the ends of a made-up copy to an empty one, as an owner does for a new standby. It has no effect but to make V8 compile that code,
- * which otherwise runs for the first time during a takeover, for every call of the last ten minutes.
+ * Sends the tombstones of a made-up shard to an empty copy, as an owner does for a new standby. Its only effect is that V8 compiles this code.
+ * Otherwise it would run for the first time during a takeover, for every call of the last ten minutes.
  */
 export function rehearseComparison(): void {
   const [owner, standby] = [new CopyStore(), new CopyStore()];

@@ -5,7 +5,7 @@ import type { Link, LinkEnd } from './link.ts';
 const HEAD_START_MS = 250;
 /** Longest delay between attempts while the peer refuses connections. */
 const CHEAP_LIMIT_MS = 200;
-/** Delay between attempts after the process of the peer has ended. They would slow down the takeover, and its next process dials, too. */
+/** Delay between attempts after the peer has exited. More attempts would slow down the takeover, and a restarted peer dials this pod anyway. */
 const EXITED_MS = 500;
 /** Longest delay between attempts that cost a TLS handshake, for example with a wrong key. */
 const COSTLY_LIMIT_MS = 2000;

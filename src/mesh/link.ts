@@ -92,7 +92,7 @@ export class Link {
 
   #listen(): void {
     const socket = this.#socket;
-    // `end` destroys the socket anyway. Node would first replace its `write`, and V8 would then discard the compiled code of all streams.
+    // The 'end' handler destroys the socket. Without this option, Node first replaces `socket.write`, and V8 discards the compiled code of all streams.
     socket.allowHalfOpen = true;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_MS);

@@ -20,7 +20,7 @@ export interface ApiAccess {
 
 /**
  * Options of an agent with persistent connections. It closes a connection after 30 s without a request, before an API server (90 s) or a
- * load balancer (often 60 s) does: a request that crosses their close would fail.
+ * load balancer (often 60 s) does: a request that is sent just as they close it would fail.
  */
 export const KEEP_ALIVE = { keepAlive: true, timeout: 30_000 } as const;
 

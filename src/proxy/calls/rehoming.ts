@@ -133,7 +133,7 @@ export class Rehoming {
     return (this.#work.get(call)?.job.legs[leg].phase ?? 'home') !== 'home';
   }
 
-  /** Whether a leg is being re-homed, and its endpoint has neither refused nor failed to respond. */
+  /** Whether a leg is being re-homed, and its endpoint has neither refused for good nor let a request time out. */
   isPending(call: Call, leg: LegIndex): boolean {
     const progress = this.#work.get(call)?.job.legs[leg];
     return progress !== undefined && progress.phase !== 'home' && progress.refusals + progress.silences === 0;

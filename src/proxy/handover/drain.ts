@@ -20,7 +20,7 @@ const OPERATOR_CHOICE_MS = 5_000;
 const STUCK_MS = 33_000;
 /** How much longer than `drain.deletionWait` this pod stays for the votes that other leaving pods need, in ms. */
 const VOTE_STAY_MS = 40_000;
-/** How long after its handovers began this pod waits for other pods to re-home its calls, in ms. The grace period has this time for ringing calls. */
+/** How long after its handovers this pod waits for its calls to be re-homed, in ms. It overlaps the wait for ringing calls, so the grace period covers it. */
 const REHOMING_LIMIT_MS = RINGING_GRACE_MS;
 /** How long this pod relays at least after the last leg has moved, in ms: a request is sent four times by then (RFC 3261 §17.1.2.2). */
 const LAST_REQUESTS_MS = 4_000;
@@ -55,6 +55,7 @@ export class Drain {
   readonly #planned: () => readonly PlannedMove[];
   #beganMs = 0;
   #handoverBeganMs = 0;
+  #handoverEndedMs = 0;
   /** Since when there has been a pod that stays; undefined if there is none. */
   #successorSinceMs: number | undefined;
   #announcedMs = -Infinity;
@@ -76,6 +77,7 @@ export class Drain {
     this.#handoverBeganMs = this.#runtime.monotonicMs();
     const hadCalls = calls.size > 0;
     await this.#until(Infinity, () => this.#isSettled());
+    this.#handoverEndedMs = this.#runtime.monotonicMs();
     const isLast = !mesh.isRemoved && !this.#hasSuccessor() && this.#ownsCalls();
     if (isLast) await this.#endCalls();
     else await this.#finishRinging();
@@ -86,8 +88,8 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. If other pods take longer to re-home its calls, it relays until they have. A pod without calls only waits for
-   * responses to what it has forwarded, since they leave through its sockets.
+   * owner falls silent. If other pods take longer to re-home its calls, it relays until they have. Apart from that, a pod without calls
+   * only waits for responses to what it has forwarded, since they leave through its sockets.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
     const { calls, config, dispatcher, peers } = this.#parts;
@@ -101,7 +103,7 @@ export class Drain {
         endMs = nowMs + relayWaitMs;
         isNeeded ||= this.#ownsCalls();
         rehoming.reset();
-      } else if (isNeeded && this.#mayAwaitRehoming() && !rehoming.poll()) {
+      } else if (this.#mayAwaitRehoming() && !rehoming.poll()) {
         endMs = Math.max(endMs, nowMs + Math.min(relayWaitMs, LAST_REQUESTS_MS));
         return false;
       }
@@ -111,7 +113,7 @@ export class Drain {
   }
 
   #mayAwaitRehoming(): boolean {
-    const waitedMs = this.#runtime.monotonicMs() - this.#handoverBeganMs;
+    const waitedMs = this.#runtime.monotonicMs() - this.#handoverEndedMs;
     return waitedMs < REHOMING_LIMIT_MS && !this.#parts.mesh.isRemoved;
   }
 

@@ -14,14 +14,14 @@ export class RehomingWatch {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** Returns whether all pods have said that they are done. Until then, asks them twice a second. */
+  /** Returns whether all pods were done when they last answered. Asks them twice a second, since a call may go to yet another pod. */
   poll(): boolean {
     const state = this.#state;
     const nowMs = this.#monotonicMs();
-    if (!state.isDone && nowMs - state.askedMs >= ASK_INTERVAL_MS) {
+    if (nowMs - state.askedMs >= ASK_INTERVAL_MS) {
       state.askedMs = nowMs;
       this.#peers.askIfNeeded((isNeeded) => {
-        state.isDone ||= !isNeeded;
+        state.isDone = !isNeeded;
       });
     }
     return state.isDone;

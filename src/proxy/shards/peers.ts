@@ -92,7 +92,7 @@ export class Peers {
     if (!this.#ask(replaces.length, question, settle)) use();
   }
 
-  /** Asks whether another pod still has to re-home legs that send to this one. A pod that does not answer in time may have to. */
+  /** Asks whether another pod still has to re-home legs that send to this one. No answer in time counts as yes. */
   askIfNeeded(use: (isNeeded: boolean) => void): void {
     const settle = (outcome: Outcome): void => {
       use(outcome !== 'declined');

@@ -146,17 +146,26 @@ describe('a pod whose calls other pods still re-home', () => {
     expect(await run()).toBe(stoppedAfter);
   });
 
-  test('asks them again after a shard has come back', async () => {
+  test('keeps asking, because a call may go to yet another pod', async () => {
     isRehoming = () => seconds() >= 10 && pod.clock.nowMs() < 50_000;
     pod.addCall();
-    pod.runtime.wheel.set(10_000, () => {
-      pod.mesh.own(SHARD);
-      isTaken = false;
-    });
-    pod.runtime.wheel.set(11_000, () => {
-      isTaken = true;
-    });
     expect(await run()).toBe(50 + 4);
+  });
+
+  test('relays even if its shards left so long ago that it has forgotten their calls', async () => {
+    isRehoming = () => pod.clock.nowMs() < 10_000;
+    pod.mesh.lose(SHARD, 'b');
+    expect(await run()).toBe(10);
+  });
+
+  test('does not count the time that it has waited for a successor', async () => {
+    isRehoming = () => true;
+    pod.mesh.setAlive('b', false);
+    pod.runtime.wheel.set(25_000, () => {
+      pod.mesh.setAlive('b');
+    });
+    pod.addCall();
+    expect(await run()).toBe(25 + 60 + 4);
   });
 });
 
