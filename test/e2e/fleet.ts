@@ -8,7 +8,7 @@ import type { ConfigDocument, PodPlace } from '../../workbench/static/static-con
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { testNetwork } from './network.ts';
-import { QUICK_TIMERS } from './one-pod.ts';
+import { QUICK_TIMERS } from './quick-timers.ts';
 import { LeakCheck } from './leak-check.ts';
 import { ackFaults, knownLeg, reinviteFaults, type KnownLeg } from './rehome-checklist.ts';
 

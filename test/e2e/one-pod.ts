@@ -1,5 +1,4 @@
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
-import type { ConfigDocument, PodPlace } from '../../workbench/static/static-config.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort, type SocketAddress } from '../../workbench/phones/phone-address.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
@@ -8,9 +7,6 @@ import { testNetwork } from './network.ts';
 import { LeakCheck } from './leak-check.ts';
 import { Sipp, type SippOptions, type SippResult } from './sipp.ts';
 import type { Step } from './sipp-steps.ts';
-
-/** Short SIP timers, so that the pod forgets everything within seconds (64*T1 = 6.4 s). */
-export const QUICK_TIMERS = { t1: '100ms', t2: '400ms', t4: '500ms' };
 
 const SIP_PORT = 5060;
 const CALLEE_STARTS_MS = 300;
@@ -27,7 +23,10 @@ export interface PairOptions {
   calleeTransport?: 'UDP' | 'TCP';
 }
 
-/** One pod between a sipp caller and a sipp callee. */
+/**
+ * One pod between a sipp caller and a sipp callee. It has the timers of RFC 3261: sipp aborts a call whose INVITE is repeated after its 180 and
+ * 200, and with a short T1 any brief pause of a process causes such a repeat.
+ */
 export class OnePod {
   readonly pod: StaticPod;
   readonly #cluster: StaticCluster;
@@ -46,18 +45,12 @@ export class OnePod {
   }
 
   /** Starts the pod; caller and callee get addresses in its network. */
-  static async start(
-    options: { configure?: (config: ConfigDocument, place: PodPlace) => void; callees?: string[] } = {},
-  ): Promise<OnePod> {
+  static async start(): Promise<OnePod> {
     const network = await testNetwork();
     const cluster = await StaticCluster.start({
-      callees: options.callees ?? [hostPort(at(network, 2, SIP_PORT))],
+      callees: [hostPort(at(network, 2, SIP_PORT))],
       pods: 1,
       network,
-      configure: (config, place) => {
-        config['sip'] = QUICK_TIMERS;
-        options.configure?.(config, place);
-      },
     });
     return new OnePod(cluster, await LeakCheck.begin(cluster.pods), network);
   }

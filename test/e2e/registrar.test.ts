@@ -9,7 +9,7 @@ import { pause, until } from '../../workbench/until.ts';
 import { EventEnd } from './event-end.ts';
 import { Kamailio, kamailioThere, PASSWORD } from './kamailio.ts';
 import { testNetwork } from './network.ts';
-import { QUICK_TIMERS } from './one-pod.ts';
+import { QUICK_TIMERS } from './quick-timers.ts';
 import { PhoneRegistration } from './phone-registration.ts';
 
 const TIMEOUT_MS = 120_000;
