@@ -3,7 +3,7 @@ import type { Link, LinkEnd } from './link.ts';
 
 /** Head start of the pod with the lower name, so that usually only one of two pods dials. */
 const HEAD_START_MS = 250;
-/** Longest delay between attempts while the peer refuses connections. */
+/** Longest delay between attempts while the peer has not started yet, or closes each connection at once. */
 const CHEAP_LIMIT_MS = 200;
 /** Delay between attempts after the peer has exited. More attempts would slow down the takeover, and a restarted peer dials this pod anyway. */
 const EXITED_MS = 500;

@@ -8,7 +8,7 @@ import type { MeshView } from '../shards/mesh-view.ts';
 /** Dependencies of `PendingLegs`. */
 export interface PendingLegsParts {
   readonly calls: Pick<CallTable, 'values'>;
-  readonly mesh: Pick<MeshView, 'isReady' | 'owns'>;
+  readonly mesh: Pick<MeshView, 'isBlocked'>;
   readonly rehoming: Pick<Rehoming, 'isPending'>;
   readonly shards: Pick<ShardTable, 'all'>;
 }
@@ -21,10 +21,10 @@ export class PendingLegs {
     this.#parts = parts;
   }
 
-  /** Whether any of them may send to `pod`. The calls of a shard that is changing its owner are unknown, so they count. */
+  /** Whether the endpoint of such a leg may send to `pod`. While a shard is changing its owner, its calls are unknown and the answer is yes. */
   need(pod: string): boolean {
     const { calls, mesh, shards } = this.#parts;
-    if (shards.all.some((shard) => mesh.owns(shard) && !mesh.isReady(shard))) return true;
+    if (shards.all.some((shard) => mesh.isBlocked(shard))) return true;
     for (const call of calls.values())
       if (this.#sendsTo(pod, call, 0) || this.#sendsTo(pod, call, 1)) return true;
     return false;
