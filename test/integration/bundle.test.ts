@@ -1,6 +1,6 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -35,6 +35,15 @@ describe('the bundle in the image', () => {
   test('has the version of the package', async () => {
     const { version } = JSON.parse(readFile('package.json')) as { version: string };
     expect((await run(process.execPath, [program, '--version'])).stdout).toBe(`${version}\n`);
+  });
+
+  test('starts Node with the options of bin/rehome, with which the benchmarks run', () => {
+    const optionsIn = (script: string): string[] => script.match(/(?<= )--[-\w=]+/g) ?? [];
+    const options = optionsIn(readFile('bin/rehome'));
+    expect(options).toContain('--heap-growing-percent=200');
+    expect(optionsIn(readFileSync(join(folder, 'bin/rehome'), 'utf8')).toSorted()).toEqual(
+      [...options, '--enable-source-maps'].toSorted(),
+    );
   });
 
   test('runs a proxy with all its metrics', async () => {
