@@ -29,13 +29,21 @@ export function withSource({ headers, text, via }: Received, { address, port }: 
   const line = headers.ids.indexOf(H.Via);
   const start = (headers.colons[line] ?? 0) + 1;
   const written = firstOfList(cutTrimmed(text, start, (headers.starts[line + 1] ?? 0) - 2));
-  const bare = withoutParam(unfolded(written), 'received');
-  const withPort = via.rport === undefined ? bare : withParam(bare, 'rport', String(port));
-  const withAddress = `${withPort};received=${address}`;
+  const withAddress = `${withPort(written, via, port)};received=${address}`;
   const at = text.indexOf(written, start);
   shiftAfter(headers, line, withAddress.length - written.length);
   // join() makes a string whose characters are faster to read than those of a concatenation.
   return [text.slice(0, at), withAddress, text.slice(at + written.length)].join('');
+}
+
+/** A Via whose only parameters are the branch and, last, an empty rport. */
+const ENDS_WITH_RPORT = /^[^\n;<]*;branch=[-.\w]+;rport$/;
+
+/** A Via on one line, without `received`, and with the port in its `rport`, if it has one. */
+function withPort(written: string, { rport }: Via, port: number): string {
+  if (ENDS_WITH_RPORT.test(written)) return `${written}=${String(port)}`;
+  const bare = withoutParam(unfolded(written), 'received');
+  return rport === undefined ? bare : withParam(bare, 'rport', String(port));
 }
 
 function shiftAfter({ starts, colons }: HeaderTable, line: number, distance: number): void {

@@ -173,7 +173,8 @@ export class SipMessage {
   /** Branch of the top Via; undefined when it does not start with the magic cookie, or is only that. */
   get branch(): string | undefined {
     if (this.#branch !== undefined) return this.#branch;
-    const branch = headerParam(this.#firstVia(), 'branch') ?? '';
+    // A response with a malformed Via still has to find its transaction.
+    const branch = this.via?.branch ?? headerParam(this.#firstVia(), 'branch') ?? '';
     if (branch.length > MAGIC_COOKIE.length && branch.startsWith(MAGIC_COOKIE)) this.#branch = branch;
     return this.#branch;
   }

@@ -30,6 +30,7 @@ describe('parseMessage with a source', () => {
       '192.0.2.7:5060;rport;branch=z',
       '192.0.2.7:5060;rport=40000;branch=z;received=192.0.2.7',
     ],
+    ['fills in an rport after the branch', 'h;branch=z;rport', 'h;branch=z;rport=40000;received=192.0.2.7'],
     ['replaces a port that the sender wrote into rport', 'h;RPORT = 9', 'h;rport=40000;received=192.0.2.7'],
     ['leaves a Via alone that names its source', '192.0.2.7:5070;branch=z', '192.0.2.7:5070;branch=z'],
     ['leaves a malformed Via alone', 'h:port;rport', 'h:port;rport'],

@@ -28,6 +28,20 @@ describe('parseVia', () => {
   });
 
   test.each([
+    ';branch=z9hG4bK1',
+    ';branch=z9hG4bK1;rport',
+    ';rport;branch=z9hG4bK1',
+    ';branch=z9hG4bK1;rport=5062;received=192.0.2.1',
+    ';rport=1;branch=z9hG4bK1;rport=2',
+    ';branch=z9hG4bK1;rport=',
+    ';branch=z9hG4bK1;rport5',
+  ])('reads %s in the usual form as in any other', (params) => {
+    const usual = parseVia(`SIP/2.0/UDP host.example:5070${params}`);
+    expect(usual?.branch).toBe('z9hG4bK1');
+    expect(usual).toEqual(parseVia(`SIP / 2.0 / udp Host.Example:5070${params}`));
+  });
+
+  test.each([
     '',
     'SIP/2.0',
     'SIP/2.0/UDP',
@@ -36,6 +50,7 @@ describe('parseVia', () => {
     'SIP/2.0/UDP/x h',
     'SIP/2.0 UDP h',
     'SIP/2.0/UDP h:99999',
+    'SIP/2.0/UDP h:99999;branch=x',
     'SIP/2.0/UDP 2001:db8::1',
     'SIP/2.0/UDP h i',
     'SIP/2.0/UDP h;;branch=x',
