@@ -13,5 +13,5 @@ export type { Merged, MeshEffect, NoteCode, ReplicatedRecord, TakenOver } from '
 export type { BrokenCode } from './frame.ts';
 export type { ClaimReason, Owner } from './owner.ts';
 export type { MemberReport, MeshReport, ShardReport } from './report.ts';
-export { rehearseComparison } from './rehearsal.ts';
+export { Rehearsal } from './rehearsal.ts';
 export { decodeVoterFile, encodeVoterFile, type VoterState } from './voter-file.ts';

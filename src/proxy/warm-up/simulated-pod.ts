@@ -1,7 +1,7 @@
 import { parseProxyConfig, type ProxyConfig } from '../../api/proxy-config.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { flat } from '../../common/flat.ts';
-import { rehearseComparison, type Owner, type ReplicatedRecord } from '../../gossip/index.ts';
+import { Rehearsal, type Owner, type ReplicatedRecord } from '../../gossip/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { copyOf } from '../calls/replicator.ts';
 import { TargetHosts } from '../dns/target-hosts.ts';
@@ -27,11 +27,16 @@ export class SimulatedPod {
   readonly #events: MeshEvents;
   /** Messages that the endpoints have not replied to yet. */
   readonly #sent: { address: string; text: string }[] = [];
+  readonly #random: Runtime['random'];
+  /** The mesh's side of a takeover, which takes many steps. */
+  #failover: Iterator<unknown>;
   #calls = 0;
   #owner: Owner = { epoch: 1, pod: NAME, boot: NAME };
 
   /** `runtime` must not be that of the real pod, whose log and metrics would show the calls. */
   constructor(runtime: Runtime, rehoming: Pick<ProxyConfig['rehoming'], 'body' | 'method'>) {
+    this.#random = runtime.random;
+    this.#failover = this.#newFailover();
     const config = simulatedConfig(rehoming);
     const mesh = new MeshView(
       NAME,
@@ -60,8 +65,12 @@ export class SimulatedPod {
   step(): void {
     if (this.#pod.calls.rehoming.waiting > 0 || this.#sent.length > 0) return;
     this.#takeOver();
-    rehearseComparison();
+    if (this.#failover.next().done === true) this.#failover = this.#newFailover();
     if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
+  }
+
+  #newFailover(): Iterator<unknown> {
+    return new Rehearsal(() => this.#random.next()).run();
   }
 
   #reply(): void {

@@ -1,6 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { Counter } from 'prom-client';
-import { EndedKeys } from '../../../../src/gossip/ended-keys.ts';
+import { Mesh } from '../../../../src/gossip/index.ts';
 import { SIMULATED_CALLS, SimulatedPod } from '../../../../src/proxy/warm-up/simulated-pod.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
@@ -49,9 +49,15 @@ describe.each([
   });
 });
 
-test('a step also sends ends to a simulated standby, and lists them', () => {
-  const received = jest.spyOn(EndedKeys.prototype, 'addEncoded');
-  new SimulatedPod(fakeRuntime(new ManualClock()), { body: 'Outbound', method: 'Reinvite' }).step();
-  expect(received.mock.calls.map(([bytes]) => bytes.length > 0)).toEqual([true, true]);
-  received.mockRestore();
+test('its steps also run one failover of simulated meshes after the other', () => {
+  const refused = jest.spyOn(Mesh.prototype, 'connectRefused');
+  const clock = new ManualClock();
+  const pod = new SimulatedPod(fakeRuntime(clock), { body: 'Outbound', method: 'Reinvite' });
+  for (let step = 0; step < 120; step++) {
+    pod.step();
+    clock.advance(100);
+  }
+  const [failovers, survivors] = [2, 2];
+  expect(refused).toHaveBeenCalledTimes(failovers * survivors);
+  refused.mockRestore();
 });
