@@ -60,15 +60,11 @@ export class CopyStore {
   /** Registers a version that this pod's program holds; false if the record has ended. */
   put(key: string, epoch: number, version: number, nowMs: number): boolean {
     const hash = hashText(key);
+    const held = this.#copies.get(key);
     // A live record has not ended, and looking that up takes longer.
-    if (!this.#copies.has(key) && this.ended.has(hash)) return false;
-    this.#set(key, hash, {
-      epoch,
-      version,
-      bytes: undefined,
-      doubtful: false,
-      putAtSeconds: Math.ceil(nowMs / SECOND_MS),
-    });
+    if (held === undefined && this.ended.has(hash)) return false;
+    const putAtSeconds = Math.ceil(nowMs / SECOND_MS);
+    this.#set(key, hash, held, { epoch, version, bytes: undefined, doubtful: false, putAtSeconds });
     return true;
   }
 
@@ -78,7 +74,7 @@ export class CopyStore {
     const hash = hashText(item.key);
     const held = this.#copies.get(item.key);
     if (held ? !isNewer(item, held) : this.ended.has(hash)) return 'older';
-    this.#set(held === undefined ? flat(item.key) : item.key, hash, {
+    this.#set(held === undefined ? flat(item.key) : item.key, hash, held, {
       epoch: item.epoch,
       version: item.version,
       // Not `slice`, which returns a view if this is a Buffer.
@@ -183,8 +179,7 @@ export class CopyStore {
     return items;
   }
 
-  #set(key: string, hash: number, copy: Copy): void {
-    const held = this.#copies.get(key);
+  #set(key: string, hash: number, held: Copy | undefined, copy: Copy): void {
     if (held !== undefined) this.#digest.toggle(hash, held.epoch, held.version);
     this.#digest.toggle(hash, copy.epoch, copy.version);
     this.#copies.set(key, copy);

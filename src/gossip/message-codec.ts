@@ -2,6 +2,7 @@ import {
   bytes,
   flag,
   list,
+  NO_BYTES,
   oneOf,
   optional,
   struct,
@@ -53,15 +54,18 @@ export const rosterMember: Fields<RosterMember> = {
 
 export const lostMember: FieldType<LostMember> = struct<LostMember>({ pod: [1, text], mesh: [2, text] });
 
-const recordItem = struct<RecordItem>({
-  key: [1, text],
-  epoch: [2, uint],
-  version: [3, uint],
-  ended: [4, flag],
-  keepMs: [7, uint],
-  doubtful: [5, flag],
-  bytes: [6, bytes],
-});
+const recordItem = struct<RecordItem>(
+  {
+    key: [1, text],
+    epoch: [2, uint],
+    version: [3, uint],
+    ended: [4, flag],
+    keepMs: [7, uint],
+    doubtful: [5, flag],
+    bytes: [6, bytes],
+  },
+  () => ({ key: '', epoch: 0, version: 0, ended: false, keepMs: 0, doubtful: false, bytes: NO_BYTES }),
+);
 
 const heartbeat = struct<ShardHeartbeat>({
   shard: [1, text],

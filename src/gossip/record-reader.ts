@@ -1,10 +1,8 @@
+import { NO_BYTES } from '../common/codec.ts';
 import type { MeshCore } from './core.ts';
 import { hashText } from './digest.ts';
 import type { ShardState } from './shard-state.ts';
 import type { RecordItem } from './message.ts';
-
-/** No record, or no ends. */
-export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Approximate size of the records in one frame. */
 export const CHUNK_BYTES = 65_536;

@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../common/codec.ts';
 import { hasRoomForBulk, sendBulk, sendBulkNow } from './bulk.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
@@ -6,7 +7,7 @@ import { isNewer } from './copy-store.ts';
 import { Bits } from './digest.ts';
 import { EndedKeys } from './ended-keys.ts';
 import type { CompareMode, Inventory, RecordItem, Records } from './message.ts';
-import { endItem, NO_BYTES, readChunk } from './record-reader.ts';
+import { endItem, readChunk } from './record-reader.ts';
 
 const KEYS_PER_FETCH = 256;
 

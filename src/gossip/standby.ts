@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../common/codec.ts';
 import { dropBulk, sendBulk } from './bulk.ts';
 import type { CopyStore } from './copy-store.ts';
 import type { MeshCore } from './core.ts';
@@ -16,7 +17,7 @@ import type {
 import { sameOwner } from './owner.ts';
 import type { Ownership } from './ownership.ts';
 import type { Peer } from './peer.ts';
-import { NO_BYTES, readChunk } from './record-reader.ts';
+import { readChunk } from './record-reader.ts';
 import type { ShardState } from './shard-state.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
