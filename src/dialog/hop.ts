@@ -10,7 +10,7 @@ export interface LegHop {
   /** Advertised host:port in Contact. */
   contact: string;
   /** The endpoints there are outside the trust domain (RFC 3325 §2.3). */
-  isUntrusted?: boolean;
+  isUntrusted?: boolean | undefined;
 }
 
 /** A {@link LegHop} for one request. */
@@ -21,6 +21,11 @@ export interface Hop extends LegHop {
   credentials?: AddedCredentials | undefined;
   /** The pod may have to send the request again with credentials. */
   mayRepeat?: boolean | undefined;
+}
+
+/** The hop of a request with this branch. All members are set, so that V8 gives every hop the same layout. */
+export function withBranch({ contact, isUntrusted, sentBy, transport }: LegHop, branch: string): Hop {
+  return { transport, sentBy, contact, isUntrusted, branch, credentials: undefined, mayRepeat: undefined };
 }
 
 /** The only Via of a request that the pod sends; it requests rport (RFC 3581) and, over TLS, that the connection is reused (RFC 5923 §5). */

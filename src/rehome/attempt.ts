@@ -1,6 +1,6 @@
 import { buildCancel } from '../dialog/cancel.ts';
 import { takeCSeq } from '../dialog/epoch-cseq.ts';
-import type { Hop } from '../dialog/hop.ts';
+import { withBranch, type Hop } from '../dialog/hop.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
 import { otherLeg, type Leg, type LegIndex, type Subscription } from '../dialog/record.ts';
 import { refreshHeaders } from '../dialog/subscription.ts';
@@ -23,7 +23,7 @@ import { transactionLifeMs } from './policy.ts';
 
 /** The hop of a new request on a leg. */
 export function hopOf(job: RehomeJob, leg: LegIndex, random: () => number): Hop {
-  return { ...job.owner.hops[leg], branch: createBranch(random) };
+  return withBranch(job.owner.hops[leg], createBranch(random));
 }
 
 /** The session description to offer a leg: an unanswered late offer, or else the last description for it. */

@@ -1,10 +1,13 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import type { Clock } from './clock.ts';
 
+type Callback = (argument: unknown) => void;
+
 /** A timer. Its fields are private to the wheel. */
 export interface TimerEntry {
   /** Undefined after the timer has fired or was cleared. */
-  callback: (() => void) | undefined;
+  callback: Callback | undefined;
+  argument: unknown;
   dueTick: number;
   previous: TimerEntry;
   next: TimerEntry;
@@ -42,14 +45,16 @@ export class TimingWheel {
     return this.count;
   }
 
-  /** Calls `callback` once after `delayMs`. */
-  set(delayMs: number, callback: () => void): TimerEntry {
+  /** Calls `callback` once after `delayMs`. With an `argument`, many timers can share one function instead of keeping a closure each. */
+  set(delayMs: number, callback: () => void): TimerEntry;
+  set<T>(delayMs: number, callback: (argument: T) => void, argument: T): TimerEntry;
+  set(delayMs: number, callback: Callback, argument?: unknown): TimerEntry {
     const elapsedMs = this.clock.nowMs() - this.startMs;
     const nowTick = Math.floor(elapsedMs / TICK_MS);
     if (this.count === 0) this.tick = nowTick;
     const step = 1 + Math.max(0, Math.floor((delayMs * TOLERANCE) / TICK_MS));
     const dueTick = Math.max(Math.ceil((elapsedMs + delayMs) / TICK_MS / step) * step, nowTick + 1);
-    const entry = append(this.slotOf(dueTick), callback, dueTick);
+    const entry = append(this.slotOf(dueTick), callback, argument, dueTick);
     this.count++;
     if (dueTick < this.wakeTick) this.wakeAt(dueTick);
     return entry;
@@ -116,25 +121,25 @@ export class TimingWheel {
       if (entry.dueTick <= nowTick) due.push(entry);
     }
     for (const entry of due) {
-      const { callback } = entry;
+      const { argument, callback } = entry;
       // An earlier callback may have cleared this timer.
       if (callback === undefined) continue;
       unlink(entry);
       this.count--;
-      callback();
+      callback(argument);
     }
   }
 }
 
 function newRing(): TimerEntry {
-  const head = { callback: undefined, dueTick: 0 } as TimerEntry;
+  const head = { callback: undefined, argument: undefined, dueTick: 0 } as TimerEntry;
   head.previous = head;
   head.next = head;
   return head;
 }
 
-function append(ring: TimerEntry, callback: () => void, dueTick: number): TimerEntry {
-  const entry: TimerEntry = { callback, dueTick, previous: ring.previous, next: ring };
+function append(ring: TimerEntry, callback: Callback, argument: unknown, dueTick: number): TimerEntry {
+  const entry: TimerEntry = { callback, argument, dueTick, previous: ring.previous, next: ring };
   ring.previous.next = entry;
   ring.previous = entry;
   return entry;
@@ -147,4 +152,5 @@ function unlink(entry: TimerEntry): void {
   entry.previous = entry;
   entry.next = entry;
   entry.callback = undefined;
+  entry.argument = undefined;
 }

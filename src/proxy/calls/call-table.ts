@@ -153,7 +153,7 @@ export class CallTable {
 
   #discount(call: Call): void {
     call.left?.();
-    // The transactions of a call that has ended keep it in memory, but not its INVITE.
+    // Whatever still refers to the call must not keep its INVITE in memory.
     call.left = undefined;
     if (isCounted(call.phase.name)) this.#count(call.record, -1);
     this.#bytes -= call.bytes;

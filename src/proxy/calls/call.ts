@@ -1,6 +1,7 @@
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes } from '../../dialog/record-bytes.ts';
 import type { SkippedCSeqs } from '../../dialog/skipped-cseqs.ts';
+import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
 
 /** For each leg, its last CSeq in a copy of the record, and the epoch in which that was used (protocol §8). */
@@ -65,8 +66,8 @@ export class Call {
   needsLease = false;
   /** Called when the call leaves the table of this pod. */
   left: (() => void) | undefined;
-  /** Estimated memory of the transactions of requests within the call. Written by `Transactions`. */
-  transactionBytes = 0;
+  /** The transactions of requests within the call. Written by `Transactions`. */
+  readonly transactions: TransactionAccount = { bytes: 0 };
   #phase: CallPhase;
   readonly #events: CallEvents;
   #bytes = 0;

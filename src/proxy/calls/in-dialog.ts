@@ -1,7 +1,7 @@
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
 import { forwardRequest, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
-import { viaOver, type LegHop } from '../../dialog/hop.ts';
+import { viaOver, withBranch, type LegHop } from '../../dialog/hop.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { endsCall, legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
@@ -63,14 +63,17 @@ interface Relay {
   /** This pod's address as the sender sees it. */
   back: LegHop;
   /** The Refer-To for the other endpoint, if it differs. */
-  referTo: string | undefined;
+  referTo?: string | undefined;
   logIn: LogIn;
-  isCancelled: boolean;
+  isCancelled?: boolean;
   /** It has waited until its receiver connected again. */
-  wasHeld: boolean;
+  wasHeld?: boolean;
   /** Has the request located again, once this pod has a lease or knows the new owner. */
   postpone: () => void;
 }
+
+/** A request as it is sent to the other endpoint. */
+type Written = Pick<ForwardedRequest, 'branch' | 'text'>;
 
 const UNUSABLE = formatReason({ protocol: 'SIP', cause: 502, text: 'Malformed answer' });
 const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an endpoint' });
@@ -95,7 +98,7 @@ export class InDialogRequests {
       else this.#runtime.metrics.drops.inc({ reason: 'stray_ack' });
       return;
     }
-    const server = this.#parts.transactions.openServer(request, flow, call);
+    const server = this.#parts.transactions.openServer(request, flow, call.transactions);
     if (!server) return;
     if (from === undefined) this.#parts.responder.respond(server, 481);
     else this.#relay({ call, from, server, postpone });
@@ -118,16 +121,17 @@ export class InDialogRequests {
       return;
     }
     this.#parts.media.translate(call, from, request, (translated) => {
-      this.#findNextHop({ call, from, server, postpone, back, request: translated });
+      const logIn = new LogIn(this.#parts.credentials);
+      this.#findNextHop({ call, from, server, postpone, back, logIn, request: translated });
     });
   }
 
-  #findNextHop(start: Omit<Relay, 'isCancelled' | 'logIn' | 'referTo' | 'wasHeld'>): void {
-    const { credentials, nextHops, replaced } = this.#parts;
-    replaced.translate(start.request, (referTo) => {
-      nextHops.ofLeg(start.call.record, otherLeg(start.from), (onward) => {
-        const logIn = new LogIn(credentials);
-        this.#forward({ ...start, referTo, logIn, isCancelled: false, wasHeld: false }, onward);
+  #findNextHop(relay: Relay): void {
+    const { nextHops, replaced } = this.#parts;
+    replaced.translate(relay.request, (referTo) => {
+      relay.referTo = referTo;
+      nextHops.ofLeg(relay.call.record, otherLeg(relay.from), (onward) => {
+        this.#forward(relay, onward);
       });
     });
   }
@@ -142,10 +146,8 @@ export class InDialogRequests {
     }
     // Another phone may have rung while the next hop was looked up.
     entersDialog(call, from, request);
-    const forwarded = forwardRequest(call.record, from, request, {
-      ...hop,
-      credentials: logIn.credentials,
-    });
+    hop.credentials = logIn.credentials;
+    const forwarded = forwardRequest(call.record, from, request, hop);
     if (request.method === 'BYE') noteHangUp(call.record, from, request, this.#runtime.wallMs());
     const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh.pod);
     const vias = request.vias;
@@ -153,7 +155,7 @@ export class InDialogRequests {
     const applied = applyRequest(call.record, from, request, context);
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
     this.#save(call, applied, () => {
-      this.#open(relay, { ...forwarded, text }, onward);
+      this.#open(relay, { text, branch: forwarded.branch }, onward);
     });
   }
 
@@ -167,7 +169,7 @@ export class InDialogRequests {
     deliver();
   }
 
-  #open(relay: Relay, sent: ForwardedRequest, flow: Flow): void {
+  #open(relay: Relay, sent: Written, flow: Flow): void {
     const { call, server } = relay;
     const { method } = server.request;
     // In any other phase the end of the call is all that matters.
@@ -187,9 +189,8 @@ export class InDialogRequests {
     };
     const { absent, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
-    const invite =
-      method === 'INVITE' &&
-      new InviteClient(client, { ...sent, flow, owner: call, ringingLimitMs: TIMER_C_MS });
+    const request = { text: sent.text, method, branch: sent.branch, flow, account: call.transactions };
+    const invite = method === 'INVITE' && new InviteClient(client, request, TIMER_C_MS);
     if (invite)
       server.cancel = (cancel) => {
         relay.isCancelled = true;
@@ -197,12 +198,12 @@ export class InDialogRequests {
       };
     if (absent.isHolding(receiver)) user.failed('transport');
     else if (invite) invite.send(user);
-    else transactions.openClient({ ...sent, method, flow, owner: call }, user);
+    else transactions.openClient(request, user);
   }
 
   /** Keeps a request that could not be sent until its receiver has connected again. False if it cannot be kept. */
-  #hold(relay: Relay, sent: ForwardedRequest, connection: string): boolean {
-    const { call, server, wasHeld } = relay;
+  #hold(relay: Relay, sent: Written, connection: string): boolean {
+    const { call, server, wasHeld = false } = relay;
     if (wasHeld || server.request.method === 'BYE') return false;
     relay.wasHeld = true;
     const { absent, mesh, nextHops } = this.#parts;
@@ -385,7 +386,7 @@ export class InDialogRequests {
         if (!hop) return;
         // So that its receiver recognises a repeat (RFC 3261 §16.11).
         const branch = MAGIC_COOKIE + requestHash(given);
-        const forwarded = forwardRequest(call.record, from, ack, { ...hop, branch });
+        const forwarded = forwardRequest(call.record, from, ack, withBranch(hop, branch));
         const { connectedTo, peer, transport } = sourceOf(flow, call.record.legs[from], mesh.pod);
         const context = { ...forwarded, vias: [], connectedTo, peer, transport };
         const applied = applyRequest(call.record, from, ack, context);

@@ -18,14 +18,14 @@ import type { RequestTargets } from '../routing/request-targets.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { Responder } from '../transactions/responder.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
+import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
 import type { Call } from './call.ts';
 import type { Setup } from './call-phase.ts';
 import type { CallTable } from './call-table.ts';
 import type { Credentials } from './credentials.ts';
 import { Forks } from './forks.ts';
-import { InviteClient, TIMER_C_MS, type OutgoingInvite } from './invite-client.ts';
-import { lateAnswers } from './late-answers.ts';
+import { InviteClient, TIMER_C_MS } from './invite-client.ts';
+import { LateAnswers } from './late-answers.ts';
 import { LogIn } from './log-in.ts';
 import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
 import type { OwnRequests } from './own-requests.ts';
@@ -60,7 +60,7 @@ const TRYING = 100;
 interface Attempt {
   target: LegStart;
   logIn: LogIn;
-  sent: OutgoingInvite;
+  sent: ClientRequest;
   invite: InviteClient;
   isAbandoned: boolean;
   silence: TimerEntry | undefined;
@@ -184,7 +184,8 @@ export class InitialInvite implements Setup {
   #send(target: LegStart, logIn: LogIn): boolean {
     const hop = this.#parts.listeners.newHop(target.listener, target.transport);
     if (!hop) return false;
-    const sent = this.#writeInvite(target, { ...hop, credentials: logIn.credentials });
+    hop.credentials = logIn.credentials;
+    const sent = this.#writeInvite(target, hop);
     const attempt: Attempt = {
       target,
       logIn,
@@ -212,20 +213,18 @@ export class InitialInvite implements Setup {
     return true;
   }
 
-  #writeInvite(target: LegStart, hop: Hop): OutgoingInvite {
+  #writeInvite(target: LegStart, hop: Hop): ClientRequest {
     const { record } = this.#call;
     const request = this.#invite;
     const { hasCredentials, replaces } = this.#targets.current;
     record.open = [];
     retargetCall(record, this.#targets.current, target);
-    const forwarded = forwardInvite(record, request, { ...hop, mayRepeat: hasCredentials });
-    applyRequest(record, 0, request, {
-      ...forwarded,
-      vias: request.vias,
-      peer: record.legs[0].peer,
-    });
+    hop.mayRepeat = hasCredentials;
+    const forwarded = forwardInvite(record, request, hop);
+    applyRequest(record, 0, request, { ...forwarded, vias: request.vias, peer: record.legs[0].peer });
     return {
       text: replaces === undefined ? forwarded.text : withHeader(forwarded.text, H.Replaces, replaces),
+      method: 'INVITE',
       branch: forwarded.branch,
       flow: flowTo(target),
     };
@@ -376,7 +375,7 @@ export class InitialInvite implements Setup {
     if (phase.name !== 'ended' || this.#server.tx.state !== 'accepted') return;
     this.#runtime.wheel.clear(this.#needed);
     this.#parts.transactions.release(this.#server);
-    this.#current?.invite.handOn(lateAnswers(record, this.#parts.requests, this.#forks));
+    this.#current?.invite.handOn(new LateAnswers(record, this.#parts.requests, this.#forks));
   }
 
   /** Tries the next target if this one sends nothing for `limitMs`. */

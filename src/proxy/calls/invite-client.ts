@@ -12,12 +12,6 @@ const IGNORE: ClientUser = {
 /** Timer C: how long an INVITE may ring without another response, in ms; more than three minutes (RFC 3261 §16.6). */
 export const TIMER_C_MS = 190_000;
 
-/** An INVITE that is ready to be sent. */
-export interface OutgoingInvite extends Omit<ClientRequest, 'method'> {
-  /** The INVITE is cancelled if no other response follows a provisional one for this time, in ms; never if left out. */
-  ringingLimitMs?: number;
-}
-
 /** Dependencies of `InviteClient`. */
 export interface InviteClientParts {
   readonly transactions: Pick<Transactions, 'giveUp' | 'handOn' | 'openClient' | 'timers'>;
@@ -25,40 +19,45 @@ export interface InviteClientParts {
 }
 
 /** An INVITE that the pod sent and may have to cancel (RFC 3261 §9.1). */
-export class InviteClient {
+export class InviteClient implements ClientUser {
   readonly #parts: InviteClientParts;
-  readonly #invite: OutgoingInvite;
+  readonly #invite: ClientRequest;
+  readonly #ringingLimitMs: number | undefined;
+  #user = IGNORE;
   #limit: TimerEntry | undefined;
   #client: ClientHandle | undefined;
   /** Values of Reason for the CANCEL; undefined while there is nothing to cancel. */
   #cancelReasons: readonly string[] | undefined;
   #isCancelSent = false;
 
-  constructor(parts: InviteClientParts, invite: OutgoingInvite) {
+  /** With `ringingLimitMs`, the INVITE is cancelled if no other response follows a provisional one for that time. */
+  constructor(parts: InviteClientParts, invite: ClientRequest, ringingLimitMs?: number) {
     this.#parts = parts;
     this.#invite = invite;
+    this.#ringingLimitMs = ringingLimitMs;
   }
 
+  /** Sends the INVITE, and passes on to `user` what its transaction reports. */
   send(user: ClientUser): void {
-    this.#client = this.#parts.transactions.openClient(
-      { ...this.#invite, method: 'INVITE' },
-      {
-        response: (message) => {
-          this.#stopLimit();
-          if (message.status < 200) this.#provisional();
-          user.response(message);
-        },
-        failed: (cause) => {
-          this.#stopLimit();
-          user.failed(cause);
-        },
-        unusable: (success) => {
-          this.#stopLimit();
-          if (user.unusable) user.unusable(success);
-          else user.failed('transport');
-        },
-      },
-    );
+    this.#user = user;
+    this.#client = this.#parts.transactions.openClient(this.#invite, this);
+  }
+
+  response(message: SipMessage): void {
+    this.#stopLimit();
+    if (message.status < 200) this.#provisional();
+    this.#user.response(message);
+  }
+
+  failed(cause: 'timeout' | 'transport'): void {
+    this.#stopLimit();
+    this.#user.failed(cause);
+  }
+
+  unusable(success: SipMessage): void {
+    this.#stopLimit();
+    if (this.#user.unusable) this.#user.unusable(success);
+    else this.#user.failed('transport');
   }
 
   /** Replaces the user that gets the reports. */
@@ -89,9 +88,8 @@ export class InviteClient {
 
   #provisional(): void {
     if (this.#cancelReasons) this.#sendCancel(this.#cancelReasons);
-    const { ringingLimitMs } = this.#invite;
-    if (ringingLimitMs === undefined) return;
-    this.#limit = this.#parts.wheel.set(ringingLimitMs, () => {
+    if (this.#ringingLimitMs === undefined) return;
+    this.#limit = this.#parts.wheel.set(this.#ringingLimitMs, () => {
       this.cancel();
     });
   }

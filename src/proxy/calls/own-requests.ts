@@ -166,7 +166,8 @@ export class OwnRequests {
       const answer = credentials.answer(message, { text: request.text, flow, target });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
     };
-    const sent = { ...request, flow, mayAct: () => mesh.mayAct(shard) };
+    const { branch, method, text } = request;
+    const sent = { text, method, branch, flow, mayAct: () => mesh.mayAct(shard) };
     const client: ClientUser = {
       response,
       // Even a malformed 2xx shows that the endpoint has accepted the request.
@@ -176,8 +177,7 @@ export class OwnRequests {
       },
     };
     // The call may end or go to another pod before the final response, which some endpoints then never send.
-    if (request.method === 'INVITE')
-      new InviteClient(this.#parts, { ...sent, ringingLimitMs: TIMER_C_MS }).send(client);
+    if (method === 'INVITE') new InviteClient(this.#parts, sent, TIMER_C_MS).send(client);
     else transactions.openClient(sent, client);
   }
 

@@ -252,7 +252,7 @@ export class Rehoming {
         this.#parts.send({ ...flowTo(call.record.legs[effect.leg]), ...effect.peer }, effect.text);
         return;
       case 'queue':
-        this.#pacing.queue({ id: call.record.id, ...effect });
+        this.#pacing.queue({ ...effect, id: call.record.id });
         return;
       case 'release':
         this.#pacing.release(effect.peer);

@@ -298,7 +298,7 @@ export class Dispatcher {
   #admits(request: SipMessage, flow: Flow, call?: Call): boolean {
     const { limitReports, transactionLimits } = this.#parts;
     // An endpoint can hang up, whatever the other one does.
-    const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactionBytes;
+    const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactions.bytes;
     if (request.method === 'ACK' || transactionLimits.hasRoom(bytesOfCall)) return true;
     limitReports.add('transaction_limit', flow.address);
     this.#answer(request, flow, OVERLOADED);

@@ -4,10 +4,10 @@ import type { Transaction } from '../../sip/index.ts';
 const TRANSACTION_BYTES = 1000;
 const RINGING_CALL_BYTES = 8000;
 
-/** A call whose requests have transactions. */
-export interface TransactionOwner {
-  /** Estimated memory of these transactions. */
-  transactionBytes: number;
+/** The transactions of one call. They outlive it, so they refer to this instead of keeping the call in memory. */
+export interface TransactionAccount {
+  /** Their estimated memory. */
+  bytes: number;
 }
 
 /** Estimated memory of a transaction, without the request that a server transaction has received. */

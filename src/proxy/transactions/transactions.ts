@@ -16,30 +16,13 @@ import {
   type TimerName,
   type TransactionOptions,
 } from '../../sip/index.ts';
-import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import { acceptsInvite, isValidResponse } from './responses.ts';
-import { bytesOf, type TransactionOwner } from './transaction-bytes.ts';
-
-interface Running {
-  /** The table that it is in. */
-  readonly table: Map<string, Running>;
-  handle: ServerHandle | ServerEntry | ClientHandle;
-  /** Undefined for a received request, and after the final response to a sent one. */
-  user: ClientUser | undefined;
-  mayAct: (() => boolean) | undefined;
-  /** No more than two timers run at a time: one of {@link REPEATS}, and one that ends a state. */
-  repeats: TimerEntry | undefined;
-  ends: TimerEntry | undefined;
-  /** Estimated memory. */
-  bytes: number;
-  owner: TransactionOwner | undefined;
-  /** Whether a received INVITE has had a final response. */
-  isAnswered: boolean;
-  isOver: boolean;
-}
+import { isWithoutResponse, newRunning, type Running } from './running.ts';
+import { bytesOf, type TransactionAccount } from './transaction-bytes.ts';
 
 /** A request to send. */
 export interface ClientRequest {
@@ -51,11 +34,11 @@ export interface ClientRequest {
    * Checked before each retransmission of a request of the pod's own. Without the lease nothing is sent (protocol §4);
    * a response still counts, and so does a timeout.
    */
-  mayAct?: () => boolean;
-  /** The call that it is relayed in. */
-  owner?: TransactionOwner;
+  mayAct?: (() => boolean) | undefined;
+  /** That of the call in which it is relayed. */
+  account?: TransactionAccount | undefined;
   /** Whether its sender has another address to try: silence then counts as a failure after {@link SILENCE_LIMIT_MS}. */
-  hasNext?: boolean;
+  hasNext?: boolean | undefined;
 }
 
 /** The server asks to be left alone for a while (RFC 3261 §21.5.4). */
@@ -68,6 +51,8 @@ const REPEATS: ReadonlySet<TimerName> = new Set<TimerName>(['A', 'E', 'G', 'Tryi
 export class Transactions {
   readonly #servers = new Map<string, Running>();
   readonly #clients = new Map<string, Running>();
+  /** The client transactions whose requests another pod sends. */
+  readonly #overOtherPods = new Set<Running>();
   readonly #wheel: TimingWheel;
   readonly timers: TimerConfig;
   /** Called with the destination of each request that got no answer, or a 503. */
@@ -116,15 +101,14 @@ export class Transactions {
   }
 
   /** Opens a server transaction; undefined for a request without a usable Via. */
-  openServer(request: SipMessage, flow: Flow, owner?: TransactionOwner): ServerHandle | undefined {
+  openServer(request: SipMessage, flow: Flow, account?: TransactionAccount): ServerHandle | undefined {
     const key = serverKey(request);
     if (key === undefined) return undefined;
     const options = this.#optionsFor(flow);
     const tx =
       request.method === 'INVITE' ? createInviteServer(options) : createNonInviteServer(request, options);
     const handle: ServerHandle = { tx, key, request, flow };
-    const running = newRunning(this.#servers, handle);
-    running.owner = owner;
+    const running = newRunning(this.#servers, handle, account);
     this.#servers.set(key, running);
     this.#apply(running, { type: 'start' });
     return handle;
@@ -178,7 +162,7 @@ export class Transactions {
 
   /** A pod has died, and the connections over which it sent requests of this pod with it. */
   podDied(pod: string): void {
-    for (const running of [...this.#clients.values()]) {
+    for (const running of [...this.#overOtherPods]) {
       const { handle } = running;
       if (handle.flow.via !== pod) continue;
       if (isWithoutResponse(handle)) this.#notSent(running);
@@ -202,9 +186,11 @@ export class Transactions {
       key: clientKeyOf(request.branch, request.method),
       flow: request.flow,
     };
-    const running = newRunning(this.#clients, handle, user, request.mayAct);
-    running.owner = request.owner;
+    const running = newRunning(this.#clients, handle, request.account);
+    running.user = user;
+    running.mayAct = request.mayAct;
     this.#clients.set(handle.key, running);
+    if (request.flow.via !== undefined) this.#overOtherPods.add(running);
     this.#apply(running, { type: 'start' });
     if (request.hasNext === true || hasFurtherServers(request.flow)) this.#limitSilence(running, handle);
     return handle;
@@ -249,7 +235,7 @@ export class Transactions {
     const received = 'request' in handle ? handle.request.text.length : 0;
     const bytes = running.isOver ? 0 : received + bytesOf(handle.tx);
     this.#bytes += bytes - running.bytes;
-    if (running.owner) running.owner.transactionBytes += bytes - running.bytes;
+    if (running.account) running.account.bytes += bytes - running.bytes;
     running.bytes = bytes;
   }
 
@@ -331,17 +317,28 @@ export class Transactions {
 
   #startTimer(running: Running, timer: TimerName, delayMs: number): void {
     this.#stopTimer(running, timer);
-    const repeats = REPEATS.has(timer);
-    const entry = this.#wheel.set(delayMs, () => {
-      if (repeats && running.mayAct?.() === false) this.#startTimer(running, timer, delayMs);
-      else this.#apply(running, { type: 'timer', timer });
-    });
-    if (repeats) running.repeats = entry;
-    else running.ends = entry;
+    if (REPEATS.has(timer)) {
+      running.repeats = this.#wheel.set(delayMs, () => {
+        if (running.mayAct?.() === false) this.#startTimer(running, timer, delayMs);
+        else this.#apply(running, { type: 'timer', timer });
+      });
+    } else {
+      running.endTimer = timer;
+      running.ends = this.#wheel.set(delayMs, this.#endState, running);
+    }
   }
 
-  #stopTimer({ ends, repeats }: Running, timer: TimerName): void {
-    this.#wheel.clear(REPEATS.has(timer) ? repeats : ends);
+  readonly #endState = (running: Running): void => {
+    this.#apply(running, { type: 'timer', timer: running.endTimer });
+  };
+
+  #stopTimer(running: Running, timer: TimerName): void {
+    if (REPEATS.has(timer)) {
+      this.#wheel.clear(running.repeats);
+      running.repeats = undefined;
+    } else {
+      this.#wheel.clear(running.ends);
+    }
   }
 
   #stopTimers({ ends, repeats }: Running): void {
@@ -354,24 +351,9 @@ export class Transactions {
     running.isOver = true;
     this.#stopTimers(running);
     if (table.get(handle.key) === running) table.delete(handle.key);
+    if (this.#overOtherPods.size > 0) this.#overOtherPods.delete(running);
     this.#measure(running);
   }
-}
-
-function newRunning(
-  table: Running['table'],
-  handle: Running['handle'],
-  user?: ClientUser,
-  mayAct?: () => boolean,
-): Running {
-  const [repeats, ends, owner] = [undefined, undefined, undefined];
-  return { table, handle, user, mayAct, repeats, ends, owner, bytes: 0, isAnswered: false, isOver: false };
-}
-
-/** Whether this is a sent request that nobody has answered yet. */
-function isWithoutResponse(handle: Running['handle']): handle is ClientHandle {
-  const { kind, state } = handle.tx;
-  return kind === 'invite-client' ? state === 'calling' : kind === 'non-invite-client' && state === 'trying';
 }
 
 function withoutRequest({ tx, key, flow }: ServerHandle): ServerEntry {

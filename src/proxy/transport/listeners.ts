@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
-import type { Hop, LegHop } from '../../dialog/hop.ts';
+import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
 import type { EndpointMedia, ListenerConfig, Reach } from '../../api/proxy-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
@@ -71,7 +71,7 @@ export class Listeners {
   /** The hop of one request: as `hop()`, with a branch that no other request has (RFC 3261 §8.1.1.7). */
   newHop(listener: string, transport: Transport): Hop | undefined {
     const hop = this.hop(listener, transport);
-    return hop && { ...hop, branch: `${MAGIC_COOKIE}${this.#random.hex(BRANCH_DIGITS)}` };
+    return hop && withBranch(hop, MAGIC_COOKIE + this.#random.hex(BRANCH_DIGITS));
   }
 
   /** Each `host:port` at which the pod takes messages. */

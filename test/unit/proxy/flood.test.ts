@@ -58,5 +58,5 @@ test('the endpoints of one call cannot take the room of all others, and each can
   pod.receive(callersRequest(flooded, 'BYE', 2_000));
   expect(pod.lines).toEqual([expect.stringMatching(/^INFO /), expect.stringMatching(/^BYE /)]);
   pod.clock.advance(100_000);
-  expect(flooded.transactionBytes).toBe(0);
+  expect(flooded.transactions.bytes).toBe(0);
 });

@@ -231,3 +231,17 @@ it('TimingWheel sets, clears and fires a hundred thousand timers quickly', () =>
   // Takes about 60 ms; a list sorted by time would take minutes.
   expect(performance.now() - startedMs).toBeLessThan(30_000);
 });
+
+it('passes its argument to the callback of a timer, and then lets go of it', () => {
+  const clock = new VirtualClock();
+  const wheel = new TimingWheel(clock);
+  const fired: string[] = [];
+  const record = (name: string): void => {
+    fired.push(name);
+  };
+  const entries = [wheel.set(10, record, 'fired'), wheel.set(10, record, 'cleared')];
+  wheel.clear(entries[1]);
+  clock.advance(latestMs(10));
+  expect(fired).toEqual(['fired']);
+  expect(entries.map(({ argument }) => argument)).toEqual([undefined, undefined]);
+});

@@ -91,7 +91,7 @@ test('a full backlog handles its oldest messages at once, and loses none', () =>
   for (const number of numbers) {
     const text = info(number).replace('Contact:', padding);
     pod.pod.routing.dispatcher.receiveForwarded(text, { ...CALLER, via: 'b' });
-    call.transactionBytes = 0;
+    call.transactions.bytes = 0;
   }
   expect(handled.length).toBeGreaterThanOrEqual(20);
   expect(handled.length).toBeLessThan(fitting);

@@ -1,0 +1,52 @@
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { TimerName } from '../../sip/index.ts';
+import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
+import type { TransactionAccount } from './transaction-bytes.ts';
+
+/** A transaction with its timers and its user. Most stay for 32 s after their final response, so they should refer to little else by then. */
+export interface Running {
+  /** The table that it is in. */
+  readonly table: Map<string, Running>;
+  handle: ServerHandle | ServerEntry | ClientHandle;
+  /** Undefined for a received request, and after the final response to a sent one. */
+  user: ClientUser | undefined;
+  mayAct: (() => boolean) | undefined;
+  /** No more than two timers run at a time: one that repeats a message, and one that ends a state. */
+  repeats: TimerEntry | undefined;
+  ends: TimerEntry | undefined;
+  /** The name of the timer in `ends`. */
+  endTimer: TimerName;
+  /** Estimated memory. */
+  bytes: number;
+  readonly account: TransactionAccount | undefined;
+  /** Whether a received INVITE has had a final response. */
+  isAnswered: boolean;
+  isOver: boolean;
+}
+
+/** A transaction that has no user and no timers yet. */
+export function newRunning(
+  table: Running['table'],
+  handle: Running['handle'],
+  account: TransactionAccount | undefined,
+): Running {
+  return {
+    table,
+    handle,
+    user: undefined,
+    mayAct: undefined,
+    repeats: undefined,
+    ends: undefined,
+    endTimer: 'B',
+    bytes: 0,
+    account,
+    isAnswered: false,
+    isOver: false,
+  };
+}
+
+/** Whether this is a sent request that nobody has answered yet. */
+export function isWithoutResponse(handle: Running['handle']): handle is ClientHandle {
+  const { kind, state } = handle.tx;
+  return kind === 'invite-client' ? state === 'calling' : kind === 'non-invite-client' && state === 'trying';
+}
