@@ -101,12 +101,11 @@ const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'rehome',
     isPossible: sippThere,
-    run: async (short) => {
-      const figures: Figure[] = [];
-      for (const held of short ? [5000] : [1000, 10_000])
-        figures.push(await benchRehomeRatio({ ...ratioLoad(short), held }));
-      return figures;
-    },
+    run: async (short) => [
+      // A small failover varies most.
+      ...(short ? [] : [await benchRehomeRatio({ ...ratioLoad(short), held: 1000, rounds: 3 })]),
+      await benchRehomeRatio({ ...ratioLoad(short), held: short ? 5000 : 10_000, rounds: 1 }),
+    ],
   },
 ];
 

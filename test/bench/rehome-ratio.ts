@@ -16,14 +16,25 @@ export interface RehomeRatioOptions {
   warmUpSeconds: number;
   /** Number of calls that are re-homed. */
   held: number;
+  /** Number of failovers, each in a new cluster, so that it is the first one of its survivors. */
+  rounds: number;
 }
 
 const FIRST_NETWORK = 70;
 const REST_MS = 2000;
 const LEGS_PER_SECOND = 10_000;
 
-/** CPU time of both survivors of a `kill -9` for a re-homed dialog, over that of one of them for a call. */
+/** CPU time of both survivors of a `kill -9` for a re-homed dialog, over that of one of them for a call: the median round. */
 export async function benchRehomeRatio(options: RehomeRatioOptions): Promise<Figure> {
+  const rounds: Figure[] = [];
+  while (rounds.length < options.rounds) rounds.push(await measureRound(options));
+  const median = rounds.toSorted((a, b) => a.value - b.value)[Math.floor(rounds.length / 2)];
+  if (median === undefined) throw new RangeError('no rounds');
+  const values = rounds.map(({ value }) => value.toFixed(2)).join(', ');
+  return { ...median, note: `${median.note ?? ''}; all rounds: ${values}` };
+}
+
+async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
   const network = await freeNetwork(FIRST_NETWORK);
   const load = await CallLoad.start(network);
   const cluster = await StaticCluster.start({
