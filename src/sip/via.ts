@@ -1,7 +1,7 @@
 import { decimal } from '../common/decimal.ts';
 import { MAX_PORT } from '../common/host-port.ts';
 import { parseHostPort } from './host.ts';
-import { parseParameters } from './parameters.ts';
+import { parseParameters, type Parameters } from './parameters.ts';
 import { isToken } from './token.ts';
 
 /** One Via value (RFC 3261 §20.42). */
@@ -20,6 +20,9 @@ export interface Via {
   /** Where the sender wants the response, '' when it names no such address. */
   readonly maddr: string;
 }
+
+/** Sent-protocol and sent-by of a Via. */
+type Sent = Pick<Via, 'host' | 'port' | 'transport'>;
 
 /** Parses one Via value; undefined when it is malformed. */
 export function parseVia(value: string): Via | undefined {
@@ -54,23 +57,46 @@ function parseAnyVia(value: string): Via | undefined {
   const paramsAt = semicolon < 0 ? value.length : semicolon;
   const params = parseParameters(value, paramsAt);
   const sent = parseSent(value.slice(0, paramsAt));
-  if (!params || !sent) return undefined;
-  return {
-    transport: sent.transport,
-    host: sent.host,
-    port: sent.port,
-    branch: params.get('branch') ?? '',
-    received: withoutBrackets(params.get('received') ?? ''),
-    rport: portOf(params.get('rport')),
-    maddr: params.get('maddr') ?? '',
-  };
+  return params && sent && new AnyVia(sent, params);
+}
+
+/** A Via of any form. It may have thousands of parameters, so they are searched only on use. */
+class AnyVia implements Via {
+  readonly transport: string;
+  readonly host: string;
+  readonly port: number | undefined;
+  readonly #params: Parameters;
+
+  constructor({ host, port, transport }: Sent, params: Parameters) {
+    this.transport = transport;
+    this.host = host;
+    this.port = port;
+    this.#params = params;
+  }
+
+  get branch(): string {
+    return this.#params.get('branch') ?? '';
+  }
+
+  get received(): string {
+    const received = this.#params.get('received') ?? '';
+    return received.startsWith('[') && received.endsWith(']') ? received.slice(1, -1) : received;
+  }
+
+  get rport(): number | undefined {
+    return portOf(this.#params.get('rport'));
+  }
+
+  get maddr(): string {
+    return this.#params.get('maddr') ?? '';
+  }
 }
 
 /** RFC 3261 §25.1 allows white space around the slashes. */
 const SENT_PROTOCOL = /^\s*([^\s/]+)\s*\/\s*([^\s/]+)\s*\/\s*([^\s/]+)[ \t]([^/]*)$/;
 
-/** Parses what precedes the parameters: sent-protocol and sent-by. */
-function parseSent(head: string): Pick<Via, 'host' | 'port' | 'transport'> | undefined {
+/** Parses what precedes the parameters. */
+function parseSent(head: string): Sent | undefined {
   const [, protocol = '', version = '', transport = '', rest = ''] = SENT_PROTOCOL.exec(head) ?? [];
   if (![protocol, version, transport].every(isToken)) return undefined;
   const sentBy = parseHostPort(withoutSpaces(rest.trimEnd()));
@@ -79,10 +105,6 @@ function parseSent(head: string): Pick<Via, 'host' | 'port' | 'transport'> | und
 
 function portOf(rport: string | undefined): number | undefined {
   return rport === undefined ? undefined : (decimal(rport) ?? 0);
-}
-
-function withoutBrackets(address: string): string {
-  return address.startsWith('[') && address.endsWith(']') ? address.slice(1, -1) : address;
 }
 
 /** RFC 3261 §25.1 allows white space around the colon before the port. */

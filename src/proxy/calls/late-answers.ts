@@ -19,7 +19,7 @@ export class LateAnswers implements ClientUser {
 
   constructor(record: DialogRecord, requests: Pick<OwnRequests, 'acknowledge'>, forks: Forks) {
     const callee = { ...record.legs[1], sdpSent: '', sdpReceived: '', sdpOriginal: '' };
-    this.#record = { ...record, legs: [NO_CALLER, callee], hangUp: undefined };
+    this.#record = { ...record, legs: [NO_CALLER, callee], open: [], hangUp: undefined };
     this.#requests = requests;
     this.#forks = forks;
   }

@@ -1,5 +1,6 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { parseVia } from '../../../src/sip/index.ts';
+import { Parameters } from '../../../src/sip/parameters.ts';
 
 describe('parseVia', () => {
   test.each([
@@ -38,7 +39,14 @@ describe('parseVia', () => {
   ])('reads %s in the usual form as in any other', (params) => {
     const usual = parseVia(`SIP/2.0/UDP host.example:5070${params}`);
     expect(usual?.branch).toBe('z9hG4bK1');
-    expect(usual).toEqual(parseVia(`SIP / 2.0 / udp Host.Example:5070${params}`));
+    expect(parseVia(`SIP / 2.0 / udp Host.Example:5070${params}`)).toMatchObject({ ...usual });
+  });
+
+  test('searches no parameter of an unusual Via before it is used', () => {
+    const search = jest.spyOn(Parameters.prototype, 'get');
+    expect(parseVia(`SIP/2.0/UDP h${';r'.repeat(8000)}`)?.host).toBe('h');
+    expect(search).not.toHaveBeenCalled();
+    search.mockRestore();
   });
 
   test.each([
