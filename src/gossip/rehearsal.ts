@@ -6,7 +6,7 @@ const PODS: readonly string[] = ['a', 'b', 'c'];
 const VICTIM = 'a';
 /** One for each survivor. */
 const SHARDS: readonly string[] = ['x', 'y'];
-/** What each shard gets in a step. A new standby gets the ends of ten minutes, so these are many. */
+/** Records and tombstones that each shard gets in a step. A real shard also has far more tombstones than records. */
 const RECORDS_PER_STEP = 5;
 const ENDS_PER_STEP = 200;
 const RECORD = new Uint8Array(600);
@@ -14,7 +14,7 @@ const RECORD = new Uint8Array(600);
 const STEP_MS = 60.1;
 /** Steps until the shards have an owner and a standby. */
 const START_STEPS = 40;
-/** Steps in which records are added, and steps after the death. */
+/** Number of steps in which records are added; as many follow the death of the owner. */
 const PHASE_STEPS = 8;
 /** Messages take no time, so a step is limited to this many exchanges. */
 const MAX_ROUNDS = 20;

@@ -30,6 +30,7 @@ export function parseVia(value: string): Via | undefined {
 }
 
 const SENT_BY = String.raw`([-.0-9a-z]+)(?::(\d{1,5}))?`;
+/** An optional rport; captures its port, or '' if it has none. */
 const RPORT = String.raw`(?:;rport=?((?<==)\d{1,5}|))?`;
 /** How most senders write a Via, and how most receivers mark it. */
 const USUAL_VIA = new RegExp(

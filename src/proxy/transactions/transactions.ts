@@ -35,7 +35,7 @@ export interface ClientRequest {
    * a response still counts, and so does a timeout.
    */
   mayAct?: (() => boolean) | undefined;
-  /** That of the call in which it is relayed. */
+  /** The account of the call in which the request is relayed. */
   account?: TransactionAccount | undefined;
   /** Whether its sender has another address to try: silence then counts as a failure after {@link SILENCE_LIMIT_MS}. */
   hasNext?: boolean | undefined;
