@@ -114,7 +114,7 @@ export class Dispatch {
         this.#receiveTable(message);
         break;
       case 'payload':
-        this.#core.emit({ kind: 'payload', from: peer.pod, bytes: message.bytes.slice() });
+        this.#core.emit({ kind: 'payload', from: peer.pod, bytes: message.bytes });
         break;
       case 'ack':
         for (const position of message.positions) {

@@ -1,4 +1,4 @@
-import { encode } from '../common/codec.ts';
+import { encode, NO_BYTES } from '../common/codec.ts';
 import type { StreamMessage } from './message.ts';
 import { meshMessage } from './message-codec.ts';
 
@@ -34,7 +34,9 @@ export function nextSequence(sequence: number): number {
 
 /** Splits a stream into messages, and checks that none is missing. */
 export class FrameDecoder {
-  #pending: Uint8Array = new Uint8Array(0);
+  /** Begins with the `#pendingLength` bytes of an incomplete frame. */
+  #pending: Uint8Array = NO_BYTES;
+  #pendingLength = 0;
   #sequence = 0;
   #broken: BrokenCode | undefined;
 
@@ -43,7 +45,8 @@ export class FrameDecoder {
    * return one, too.
    */
   feed(chunk: Uint8Array, deliver: (message: Uint8Array) => BrokenCode | undefined): BrokenCode | undefined {
-    const bytes = this.#pending.length === 0 ? chunk : join(this.#pending, chunk);
+    if (this.#broken !== undefined) return this.#broken;
+    const bytes = this.#pendingLength === 0 ? chunk : this.#append(chunk);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     let at = 0;
     while (this.#broken === undefined && bytes.length - at >= HEAD_LENGTH) {
@@ -58,14 +61,26 @@ export class FrameDecoder {
       }
       at = end;
     }
-    if (this.#broken === undefined) this.#pending = at < bytes.length ? bytes.slice(at) : new Uint8Array(0);
+    if (at > 0) {
+      // Delivered messages may still refer to the buffer.
+      this.#pending = NO_BYTES;
+      this.#pendingLength = 0;
+    }
+    if (this.#broken === undefined && this.#pendingLength === 0 && at < bytes.length)
+      this.#append(bytes.subarray(at));
     return this.#broken;
   }
-}
 
-function join(first: Uint8Array, second: Uint8Array): Uint8Array {
-  const joined = new Uint8Array(first.length + second.length);
-  joined.set(first);
-  joined.set(second, first.length);
-  return joined;
+  /** Returns all pending bytes. The buffer grows by a factor, so that a frame that arrives in many chunks is not copied for each. */
+  #append(chunk: Uint8Array): Uint8Array {
+    const length = this.#pendingLength + chunk.length;
+    if (length > this.#pending.length) {
+      const grown = Buffer.allocUnsafe(2 * length);
+      grown.set(this.#pending.subarray(0, this.#pendingLength));
+      this.#pending = grown;
+    }
+    this.#pending.set(chunk, this.#pendingLength);
+    this.#pendingLength = length;
+    return this.#pending.subarray(0, length);
+  }
 }

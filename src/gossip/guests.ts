@@ -44,7 +44,7 @@ export class Guests {
       guest.heldShards = new Set(message.positions.map((position) => position.shard));
       this.#core.wakeAt(this.#core.nowMs);
     } else if (message.kind === 'payload') {
-      this.#core.emit({ kind: 'payload', from: guest.pod, bytes: message.bytes.slice() });
+      this.#core.emit({ kind: 'payload', from: guest.pod, bytes: message.bytes });
     } else if (message.kind === 'inventory' && state !== undefined) {
       repairs.receiveInventory(state, guest, message);
     } else if (message.kind === 'records' && state?.tenure?.epoch === message.epoch) {

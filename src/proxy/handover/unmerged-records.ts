@@ -9,8 +9,8 @@ export class UnmergedRecords {
   add({ id: key, epoch, version, bytes }: RecordCopy): void {
     const known = this.#copies.get(key);
     if (known && !isNewer({ epoch, version }, known)) return;
-    // The caller reuses the buffer.
-    this.#copies.set(key, { key, epoch, version, bytes: bytes.slice(), doubtful: false });
+    // The bytes are a view, which would keep a whole chunk of the stream in memory.
+    this.#copies.set(key, { key, epoch, version, bytes: new Uint8Array(bytes), doubtful: false });
   }
 
   end(id: string): void {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { decode } from '../../../src/common/codec.ts';
 import { copyFrame, encodeFrame, FrameDecoder, MAX_FRAME_LENGTH } from '../../../src/gossip/frame.ts';
 import type { Message } from '../../../src/gossip/message.ts';
@@ -41,6 +41,26 @@ describe('FrameDecoder', () => {
     );
     const singleBytes = Array.from(stream, (byte) => Uint8Array.of(byte));
     expect(decodeChunks(new FrameDecoder(), singleBytes)).toEqual({ messages, broken: undefined });
+  });
+
+  it('does not overwrite a message that it has delivered', () => {
+    const decoder = new FrameDecoder();
+    const kept: Uint8Array[] = [];
+    for (let at = 0; at < stream.length; at += 5)
+      decoder.feed(stream.subarray(at, at + 5), (message) => void kept.push(message));
+    expect(kept.map((message) => decode(meshMessage, message))).toEqual(messages);
+  });
+
+  it('does not copy all of a long frame again for each chunk', () => {
+    const long = frame(1, 'x'.repeat(100_000));
+    const chunks = Array.from({ length: 1_001 }, (_, at) => long.subarray(at * 100, (at + 1) * 100));
+    const set = jest.spyOn(Uint8Array.prototype, 'set');
+    const decoded = decodeChunks(new FrameDecoder(), chunks);
+    const copied = set.mock.calls.reduce((sum, [bytes]) => sum + bytes.length, 0);
+    set.mockRestore();
+    expect(decoded.messages).toHaveLength(1);
+    expect(copied).toBeGreaterThanOrEqual(long.length);
+    expect(copied).toBeLessThan(4 * long.length);
   });
 
   it('breaks the stream for good if a frame is missing', () => {
