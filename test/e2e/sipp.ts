@@ -46,6 +46,8 @@ export interface SippResult {
 }
 
 const DEFAULT_TIMEOUT_S = 30;
+/** On an overloaded machine, sipp may hang past its timeout. It is killed this much later, in s. */
+const KILL_AFTER_S = 30;
 /** With its default of 64 kB, sipp loses messages at 1,000 calls per second. */
 const SOCKET_BUFFER_BYTES = 1_048_576;
 
@@ -61,8 +63,16 @@ export class Sipp {
     this.#child.stderr?.on('data', (bytes: Buffer) => {
       complaint += bytes.toString('latin1');
     });
+    const deadline = setTimeout(
+      () => {
+        process.stderr.write('sipp hangs past its timeout and is killed\n');
+        this.stop();
+      },
+      ((options.timeoutS ?? DEFAULT_TIMEOUT_S) + KILL_AFTER_S) * 1000,
+    ).unref();
     this.result = new Promise((resolve) => {
       this.#child.once('close', (code) => {
+        clearTimeout(deadline);
         const counted = readCounts(dir);
         const errors = complaint + textOf(join(dir, 'errors.log'));
         rmSync(dir, { recursive: true, force: true });
