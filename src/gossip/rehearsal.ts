@@ -115,7 +115,8 @@ export class Rehearsal {
         mesh.saved(effect.token, nowMs);
         return;
       case 'takenOver':
-        for (const { key, version } of effect.records)
+        // Half of the records reach the new standby unchanged, like calls that wait for their turn.
+        for (const { key, version } of effect.records.slice(effect.records.length / 2))
           if (mesh.mayAct(effect.shard, nowMs))
             mesh.put({ shard: effect.shard, key, version: version + 1, prompt: false }, nowMs);
         this.#takenOver += effect.records.length;

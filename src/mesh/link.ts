@@ -48,8 +48,7 @@ export class Link {
   readonly #events: LinkEvents;
   readonly #deadline: NodeJS.Timeout;
   #unread: Buffer = Buffer.alloc(0);
-  #secure = false;
-  #ended = false;
+  #state: 'handshake' | 'secure' | 'ended' = 'handshake';
 
   constructor(self: Identity, origin: LinkOrigin, events: LinkEvents) {
     this.#self = self;
@@ -71,7 +70,7 @@ export class Link {
 
   /** Buffers bytes until the next `flush`. */
   write(bytes: Uint8Array): void {
-    if (this.#ended) return;
+    if (this.#state === 'ended') return;
     if (this.#socket.writableLength + bytes.length > MAX_WAITING_BYTES) {
       this.close('overflow');
       return;
@@ -82,7 +81,7 @@ export class Link {
 
   /** Sends the buffered bytes. */
   flush(): void {
-    if (!this.#ended && this.#socket.writableCorked > 0) this.#socket.uncork();
+    if (this.#state !== 'ended' && this.#socket.writableCorked > 0) this.#socket.uncork();
   }
 
   /** Ends the stream. */
@@ -111,7 +110,8 @@ export class Link {
   }
 
   #becomeSecure(): void {
-    this.#secure = true;
+    if (this.#state === 'ended') return;
+    this.#state = 'secure';
     if (this.dialled !== undefined) this.#introduce(this.dialled);
   }
 
@@ -120,7 +120,7 @@ export class Link {
   }
 
   #read(bytes: Buffer): void {
-    if (this.#ended) return;
+    if (this.#state === 'ended') return;
     if (this.peer === undefined) this.#readIntroduction(bytes);
     else this.#events.received(this, bytes);
   }
@@ -149,12 +149,12 @@ export class Link {
   #classify(code: string): LinkEnd {
     if (code === 'ECONNREFUSED') return 'refused';
     if (CLOSED_BY_PEER.has(code)) return 'remote';
-    return this.#secure ? 'path' : 'handshake';
+    return this.#state === 'secure' ? 'path' : 'handshake';
   }
 
   #end(how: LinkEnd, detail: string): void {
-    if (this.#ended) return;
-    this.#ended = true;
+    if (this.#state === 'ended') return;
+    this.#state = 'ended';
     clearTimeout(this.#deadline);
     this.#socket.destroy();
     this.#events.ended(this, how, detail);

@@ -9,6 +9,7 @@ import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import { AdminServer } from './admin/admin-server.ts';
 import { PodReports, Readiness } from './admin/pod-reports.ts';
+import type { Rehoming } from './calls/rehoming.ts';
 import { ReportFeed } from './control/control-reports.ts';
 import { Control, type ControlledPod } from './control/control.ts';
 import { SavedState, withState } from './control/desired-state.ts';
@@ -75,7 +76,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, addresses.complete]);
   if (!isOpen && addresses.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
-  const warmUp = newWarmUp(runtime, node, pod);
+  const warmUp = newWarmUp(runtime, { mesh, node, rehoming: pod.calls.rehoming });
   warmUp.start();
   await stop;
   warmUp.stop();
@@ -104,13 +105,13 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
   });
 }
 
-function newWarmUp(runtime: Runtime, mesh: MeshNode, { calls: { rehoming } }: Pod): WarmUp {
+function newWarmUp(runtime: Runtime, parts: { mesh: MeshView; node: MeshNode; rehoming: Rehoming }): WarmUp {
   let silent: Runtime | undefined;
   const newSimulatedPod = (): SimulatedPod => {
     silent ??= newRuntime(newLogger('silent', {}), new ProxyMetrics(), () => undefined);
-    return new SimulatedPod(silent, rehoming.policy);
+    return new SimulatedPod(silent, parts.rehoming.policy);
   };
-  return new WarmUp(runtime, { cpuMs, mesh, newSimulatedPod, rehoming });
+  return new WarmUp(runtime, { ...parts, cpuMs, newSimulatedPod });
 }
 
 function cpuMs(): number {

@@ -1,6 +1,7 @@
 /** A binary min-heap; items of equal weight leave in insertion order. */
 export class Heap<T> {
-  readonly #items: { item: T; weight: number; order: number }[] = [];
+  /** Not `[]`: V8 changes the layout of that literal over time, and code from the warm-up would not fit the older heaps of the real pod. */
+  readonly #items = Array.of<{ item: T; weight: number; order: number }>();
   readonly #weightOf: (item: T) => number;
   #pushed = 0;
 

@@ -16,8 +16,10 @@ import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
 
 /** Calls in each takeover. */
 export const SIMULATED_CALLS = 20;
-/** Name of the cluster, and of its only pod, shard, listener and target. */
+/** Name of the cluster, and of its only shard, listener and target. */
 const NAME = 'simulated';
+/** Name of its only pod. For a literal, V8 would compile comparisons that real names do not fit; `flat` copies 13 characters or more. */
+const POD = flat('simulated-pod-0');
 /** At this pace, no leg waits for its turn. */
 const LEGS_PER_SECOND = 10_000;
 
@@ -31,7 +33,7 @@ export class SimulatedPod {
   /** The mesh's side of a takeover, which takes many steps. */
   #failover: Iterator<unknown>;
   #calls = 0;
-  #owner: Owner = { epoch: 1, pod: NAME, boot: NAME };
+  #owner: Owner = { epoch: 1, pod: POD, boot: NAME };
 
   /** `runtime` must not be that of the real pod, whose log and metrics would show the calls. */
   constructor(runtime: Runtime, rehoming: Pick<ProxyConfig['rehoming'], 'body' | 'method'>) {
@@ -39,7 +41,7 @@ export class SimulatedPod {
     this.#failover = this.#newFailover();
     const config = simulatedConfig(rehoming);
     const mesh = new MeshView(
-      NAME,
+      POD,
       meshWithoutPeers(() => this.#owner),
     );
     const replies = new RepeatedTask(runtime.wheel, 0, () => {
@@ -94,8 +96,9 @@ export class SimulatedPod {
     for (const { key } of records)
       this.#events.dispatch({ kind: 'merged', shard: NAME, key, ended: true, record: undefined });
     const previous = { ...this.#owner, pod: 'dead' };
+    this.#events.dispatch({ kind: 'member', pod: previous.pod, alive: false, reason: '' });
     const epoch = previous.epoch + 1;
-    this.#owner = { epoch, pod: NAME, boot: NAME };
+    this.#owner = { epoch, pod: POD, boot: NAME };
     this.#events.dispatch({
       ...{ kind: 'takenOver', shard: NAME, epoch, firstEpoch: epoch, reason: 'dead' },
       ...{ previous, inSync: true, records, why: '' },
@@ -106,9 +109,9 @@ export class SimulatedPod {
 function simulatedConfig({ body, method }: Pick<ProxyConfig['rehoming'], 'body' | 'method'>): ProxyConfig {
   const parsed = parseProxyConfig({
     cluster: NAME,
-    pod: NAME,
+    pod: POD,
     dataDir: '/nonexistent',
-    roster: { members: [{ pod: NAME, mesh: `${ADDRESSES.pod}:7946` }] },
+    roster: { members: [{ pod: POD, mesh: `${ADDRESSES.pod}:7946` }] },
     shards: [NAME],
     mesh: { keys: [{ id: NAME, secret: 'this key signs only simulated calls' }] },
     listeners: [{ name: NAME, bind: ADDRESSES.pod, transports: ['UDP'], sources: [ADDRESSES.caller] }],

@@ -2,11 +2,13 @@ import type { MeshReport } from '../../gossip/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Rehoming } from '../calls/rehoming.ts';
 import type { Runtime } from '../runtime.ts';
+import type { MeshView } from '../shards/mesh-view.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
 
 /** Dependencies of `WarmUp`. */
 export interface WarmUpParts {
-  readonly mesh: { report(): MeshReport };
+  readonly mesh: Pick<MeshView, 'mayAct' | 'ownerOf' | 'put'>;
+  readonly node: { report(): MeshReport };
   readonly rehoming: Pick<Rehoming, 'waiting'>;
   readonly newSimulatedPod: () => Pick<SimulatedPod, 'step'>;
   /** CPU time that this process has used, in ms. */
@@ -63,8 +65,8 @@ export class WarmUp {
 
   /** Returns the time until the next run, in ms. */
   #run(lateMs: number): number {
-    const { mesh, rehoming } = this.#parts;
-    const report = mesh.report();
+    const { node, rehoming } = this.#parts;
+    const report = node.report();
     if (recordsOf(report) < (this.#pod ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
       this.#pod = undefined;
       this.#steps = 0;
@@ -79,14 +81,25 @@ export class WarmUp {
   /** Returns how long the step waited for a processor, in ms. */
   #step(): number {
     const { log, monotonicMs } = this.#runtime;
-    const { cpuMs, newSimulatedPod } = this.#parts;
+    const { cpuMs, mesh, newSimulatedPod } = this.#parts;
     const start = { atMs: monotonicMs(), cpuMs: cpuMs() };
     if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
+    showRealMesh(mesh);
     this.#pod?.step();
     if (++this.#steps === WARM_UP_STEPS) log.info('warm-up for takeovers finished');
     const elapsedMs = monotonicMs() - start.atMs;
     return Math.max(0, elapsedMs - (cpuMs() - start.cpuMs));
   }
+}
+
+/**
+ * Calls the real mesh as a takeover does, for a shard that does not exist. In a pod that has had no calls yet, V8 would otherwise compile code
+ * that fits only the simulated mesh.
+ */
+function showRealMesh(mesh: WarmUpParts['mesh']): void {
+  mesh.mayAct('');
+  mesh.ownerOf('');
+  mesh.put('', '', 0, false);
 }
 
 /** Whether this pod takes over or hands over a shard, or may be about to. */

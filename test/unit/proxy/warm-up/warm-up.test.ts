@@ -19,7 +19,8 @@ beforeEach(() => {
   rehoming.waiting = 0;
   step.mockReset();
   setRecords(1_000);
-  const parts = { mesh: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
+  const mesh = { mayAct: () => false, ownerOf: () => undefined, put: () => undefined };
+  const parts = { mesh, node: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
   warmUp = new WarmUp(fakeRuntime(clock), { ...parts, cpuMs: () => cpuMs });
   warmUp.start();
 });
