@@ -105,6 +105,8 @@ export function list<T>(item: FieldType<T>): FieldType<T[]> {
       for (const value of values) item.write(id, value);
     },
     read: (reader, kind, values = []) => {
+      // `push` would reserve room for 17 items, and most lists have one.
+      if (values.length === 0) return [item.read(reader, kind)];
       if (values.length < MAX_ITEMS) values.push(item.read(reader, kind));
       else reader.fail();
       return values;

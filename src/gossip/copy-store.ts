@@ -10,9 +10,11 @@ const NEVER = -1;
 
 /** The newest version of one record. */
 interface Copy {
+  /** Hash of the key. */
+  readonly hash: number;
   epoch: number;
   version: number;
-  /** Undefined if this pod's program holds the record. */
+  /** Undefined if this pod's program holds the record. Not a string: the limits on calls leave no room for copies in V8's heap. */
   bytes: Uint8Array | undefined;
   /** The call may have ended unnoticed: its endpoints must be asked before the record is used. */
   doubtful: boolean;
@@ -59,29 +61,27 @@ export class CopyStore {
 
   /** Registers a version that this pod's program holds; false if the record has ended. */
   put(key: string, epoch: number, version: number, nowMs: number): boolean {
-    const hash = hashText(key);
-    const held = this.#copies.get(key);
-    // A live record has not ended, and looking that up takes longer.
-    if (held === undefined && this.ended.has(hash)) return false;
-    const putAtSeconds = Math.ceil(nowMs / SECOND_MS);
-    this.#set(key, hash, held, { epoch, version, bytes: undefined, doubtful: false, putAtSeconds });
+    const copy = this.#copies.get(key) ?? this.#add(key);
+    if (copy === undefined) return false;
+    this.#setVersion(copy, epoch, version);
+    copy.bytes = undefined;
+    copy.doubtful = false;
+    copy.putAtSeconds = Math.ceil(nowMs / SECOND_MS);
     return true;
   }
 
   /** Keeps the higher (epoch, version); an end wins over any live version (protocol §6). Copies the bytes. */
   merge(item: RecordItem, nowMs: number): MergeResult {
     if (item.ended) return this.end(item.key, nowMs, item.keepMs) ? 'ended' : 'older';
-    const hash = hashText(item.key);
     const held = this.#copies.get(item.key);
-    if (held ? !isNewer(item, held) : this.ended.has(hash)) return 'older';
-    this.#set(held === undefined ? flat(item.key) : item.key, hash, held, {
-      epoch: item.epoch,
-      version: item.version,
-      // Not `slice`, which returns a view if this is a Buffer.
-      bytes: new Uint8Array(item.bytes),
-      doubtful: item.doubtful,
-      putAtSeconds: NEVER,
-    });
+    if (held && !isNewer(item, held)) return 'older';
+    const copy = held ?? this.#add(flat(item.key));
+    if (copy === undefined) return 'older';
+    this.#setVersion(copy, item.epoch, item.version);
+    // Not `slice`, which returns a view if this is a Buffer.
+    copy.bytes = new Uint8Array(item.bytes);
+    copy.doubtful = item.doubtful;
+    copy.putAtSeconds = NEVER;
     return 'newer';
   }
 
@@ -90,7 +90,7 @@ export class CopyStore {
     const hash = hashText(key);
     const isNew = this.ended.add(hash, keepMs, nowMs);
     if (isNew) this.#toggleEnd(hash);
-    return this.#drop(key, hash) || isNew;
+    return this.delete(key) || isNew;
   }
 
   /** Merges encoded ends; returns the keys of the live records that they end. */
@@ -104,7 +104,9 @@ export class CopyStore {
 
   /** Keys of the live records that have ended according to `ends`. */
   liveAmong(ends: EndedKeys): string[] {
-    return ends.size === 0 ? [] : this.keys().filter((key) => ends.has(hashText(key)));
+    const keys: string[] = [];
+    if (ends.size > 0) for (const [key, { hash }] of this.#copies) if (ends.has(hash)) keys.push(key);
+    return keys;
   }
 
   isEnded(key: string): boolean {
@@ -116,9 +118,12 @@ export class CopyStore {
     this.ended.expire(nowMs, this.#toggleEnd);
   }
 
-  /** Removes a live record without ending it. */
-  delete(key: string): void {
-    this.#drop(key, hashText(key));
+  /** Removes a live record without ending it; false if there is none. */
+  delete(key: string): boolean {
+    const held = this.#copies.get(key);
+    if (held === undefined) return false;
+    this.#toggle(held);
+    return this.#copies.delete(key);
   }
 
   /** Removes all live records; ends stay. */
@@ -175,26 +180,34 @@ export class CopyStore {
     if (buckets.empty) return [];
     const items: InventoryItem[] = [];
     for (const [key, copy] of this.#copies)
-      if (buckets.has(bucketOf(hashText(key)))) items.push({ key, epoch: copy.epoch, version: copy.version });
+      if (buckets.has(bucketOf(copy.hash))) items.push({ key, epoch: copy.epoch, version: copy.version });
     return items;
   }
 
-  #set(key: string, hash: number, held: Copy | undefined, copy: Copy): void {
-    if (held !== undefined) this.#digest.toggle(hash, held.epoch, held.version);
-    this.#digest.toggle(hash, copy.epoch, copy.version);
+  /** Adds an entry for a record, whose version the caller sets; undefined if the record has ended. */
+  #add(key: string): Copy | undefined {
+    const hash = hashText(key);
+    if (this.ended.has(hash)) return undefined;
+    const copy = { hash, epoch: 0, version: 0, bytes: undefined, doubtful: false, putAtSeconds: NEVER };
     this.#copies.set(key, copy);
+    this.#toggle(copy);
+    return copy;
+  }
+
+  #setVersion(copy: Copy, epoch: number, version: number): void {
+    this.#toggle(copy);
+    copy.epoch = epoch;
+    copy.version = version;
+    this.#toggle(copy);
+  }
+
+  #toggle({ hash, epoch, version }: Copy): void {
+    this.#digest.toggle(hash, epoch, version);
   }
 
   readonly #toggleEnd = (hash: number): void => {
     this.#digest.toggleEnd(hash);
   };
-
-  #drop(key: string, hash: number): boolean {
-    const held = this.#copies.get(key);
-    if (held === undefined) return false;
-    this.#digest.toggle(hash, held.epoch, held.version);
-    return this.#copies.delete(key);
-  }
 }
 
 /** Whether `a` is a newer version of a record than `b`. */

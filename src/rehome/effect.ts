@@ -8,8 +8,8 @@ export type RehomeEffect =
   | { type: 'ack'; leg: LegIndex; text: string }
   /** Send a response to an inherited request, from the leg's listener to `peer`. */
   | { type: 'reply'; leg: LegIndex; text: string; peer: PeerAddress }
-  /** Queue the leg for pacing, which answers with 'go' after `notBeforeMs`; legs with an earlier `dueAtMs` go first. */
-  | { type: 'queue'; leg: LegIndex; peer: PeerAddress; notBeforeMs: number; dueAtMs: number }
+  /** Queue the leg for pacing, which answers with 'go'; legs with an earlier `dueAtMs` go first. */
+  | { type: 'queue'; leg: LegIndex; peer: PeerAddress; dueAtMs: number }
   /** Return the leg's slot to pacing. */
   | { type: 'release'; leg: LegIndex; peer: PeerAddress }
   /** The record changed and must be replicated. */

@@ -216,7 +216,7 @@ function queueDue(job: RehomeJob, nowMs: number): RehomeEffect[] {
     // Subscriptions, and legs that were asked before, go after all others.
     const isFirst = progress.cseq === 0 && !job.record.subscription;
     const dueAtMs = isFirst ? Math.min(sessionDueAtMs(leg), Number.MAX_SAFE_INTEGER) : Infinity;
-    effects.push({ type: 'queue', leg: progress.leg, peer: leg.peer, notBeforeMs: nowMs, dueAtMs });
+    effects.push({ type: 'queue', leg: progress.leg, peer: leg.peer, dueAtMs });
   }
   return effects;
 }

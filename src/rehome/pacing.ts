@@ -14,6 +14,7 @@ export interface PacedLeg {
   id: string;
   leg: LegIndex;
   peer: PeerAddress;
+  /** 0 for a leg that may go at once. */
   notBeforeMs: number;
   /** When the session of the leg needs a refresh; the earliest goes first. */
   dueAtMs: number;
@@ -58,7 +59,7 @@ export class Pacing {
 
   /** Adds a leg to the queue. */
   queue(leg: PacedLeg): void {
-    this.#later.push(leg);
+    (leg.notBeforeMs === 0 ? this.#ready : this.#later).push(leg);
   }
 
   /**

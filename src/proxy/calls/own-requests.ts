@@ -88,10 +88,7 @@ export class OwnRequests {
 
   /** Answers each further 2xx to the INVITE with this branch with the same ACK, instead of reporting it (RFC 3261 §13.2.2.4). */
   acknowledgeRepeats(record: DialogRecord, leg: LegIndex, branch: string, ack: string): void {
-    const response = (): void => {
-      this.acknowledge(record, leg, ack);
-    };
-    this.#parts.transactions.handOn(branch, { response, failed: () => undefined, unusable: response });
+    this.#parts.transactions.handOn(branch, new RepeatedAck(this, record, leg, ack));
   }
 
   /** Ends one leg. A challenge is answered if the leg's target has credentials. An endpoint that has to connect again gets another BYE then. */
@@ -193,5 +190,32 @@ export class OwnRequests {
       if (hop) use(hop, flow);
       else unreachable?.();
     });
+  }
+}
+
+/** Sends an ACK again for each 2xx. It is a class because it stays for 32 s, and closures take several times the memory. */
+class RepeatedAck implements ClientUser {
+  readonly #requests: OwnRequests;
+  readonly #record: DialogRecord;
+  readonly #leg: LegIndex;
+  readonly #ack: string;
+
+  constructor(requests: OwnRequests, record: DialogRecord, leg: LegIndex, ack: string) {
+    this.#requests = requests;
+    this.#record = record;
+    this.#leg = leg;
+    this.#ack = ack;
+  }
+
+  response(): void {
+    this.#requests.acknowledge(this.#record, this.#leg, this.#ack);
+  }
+
+  unusable(): void {
+    this.response();
+  }
+
+  failed(): void {
+    // The INVITE has succeeded already.
   }
 }

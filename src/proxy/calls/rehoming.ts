@@ -251,9 +251,11 @@ export class Rehoming {
       case 'reply':
         this.#parts.send({ ...flowTo(call.record.legs[effect.leg]), ...effect.peer }, effect.text);
         return;
-      case 'queue':
-        this.#pacing.queue({ ...effect, id: call.record.id });
+      case 'queue': {
+        const { leg, peer, dueAtMs } = effect;
+        this.#pacing.queue({ id: call.record.id, leg, peer, notBeforeMs: 0, dueAtMs });
         return;
+      }
       case 'release':
         this.#pacing.release(effect.peer);
         return;

@@ -14,8 +14,8 @@ export interface Running {
   /** No more than two timers run at a time: one that repeats a message, and one that ends a state. */
   repeats: TimerEntry | undefined;
   ends: TimerEntry | undefined;
-  /** The name of the timer in `ends`. */
-  endTimer: TimerName;
+  /** The name of the timer in `ends`; undefined before the first one. */
+  endTimer: TimerName | undefined;
   /** Estimated memory. */
   bytes: number;
   readonly account: TransactionAccount | undefined;
@@ -37,7 +37,7 @@ export function newRunning(
     mayAct: undefined,
     repeats: undefined,
     ends: undefined,
-    endTimer: 'B',
+    endTimer: undefined,
     bytes: 0,
     account,
     isAnswered: false,

@@ -329,7 +329,7 @@ export class Transactions {
   }
 
   readonly #endState = (running: Running): void => {
-    this.#apply(running, { type: 'timer', timer: running.endTimer });
+    if (running.endTimer) this.#apply(running, { type: 'timer', timer: running.endTimer });
   };
 
   #stopTimer(running: Running, timer: TimerName): void {
