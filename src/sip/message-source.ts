@@ -36,12 +36,8 @@ export function withSource({ headers, text, via }: Received, { address, port }: 
   return [text.slice(0, at), withAddress, text.slice(at + written.length)].join('');
 }
 
-/** A Via whose only parameters are the branch and, last, an empty rport. */
-const ENDS_WITH_RPORT = /^[^\n;<]*;branch=[-.\w]+;rport$/;
-
 /** A Via on one line, without `received`, and with the port in its `rport`, if it has one. */
 function withPort(written: string, { rport }: Via, port: number): string {
-  if (ENDS_WITH_RPORT.test(written)) return `${written}=${String(port)}`;
   const bare = withoutParam(unfolded(written), 'received');
   return rport === undefined ? bare : withParam(bare, 'rport', String(port));
 }

@@ -2,8 +2,6 @@ import type { Flow } from '../transport/flow.ts';
 
 /** A peer that responded within this time counts as reached, in ms. */
 const REACHED_MS = 60_000;
-/** Further responses of a peer within this time are not recorded, in ms. */
-const RESOLUTION_MS = 100;
 
 /** When each listener last got a response to a request of the pod's own, by the address that sent it. */
 export class ReachedPeers {
@@ -11,7 +9,6 @@ export class ReachedPeers {
 
   add({ listener, address }: Flow, nowMs: number): void {
     const peers = this.#byListener.get(listener) ?? new Map<string, number>();
-    if (nowMs - (peers.get(address) ?? -Infinity) < RESOLUTION_MS) return;
     // The latest comes last, so that the outdated ones are first.
     peers.delete(address);
     peers.set(address, nowMs);
