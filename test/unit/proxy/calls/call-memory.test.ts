@@ -10,7 +10,7 @@ const BESIDES = 3_000;
 const INTERPRETED = ['--no-sparkplug', '--no-maglev', '--no-turbofan'];
 
 let calls: CallMemory[];
-let justEnded: number;
+let justEnded: KeptByCalls['justEnded'];
 
 beforeAll(() => {
   const program = fileURLToPath(new URL('kept-by-calls.ts', import.meta.url));
@@ -24,7 +24,11 @@ test('an answered call takes about as much memory as the pod counts, whatever it
 });
 
 test('the INVITE of a call takes no memory after the BYE, though messages may still be repeated', () => {
-  expect(justEnded).toBeLessThan(12_000);
+  expect(justEnded.invite).toBeLessThan(12_000);
+});
+
+test("the caller's leg of a call takes no memory after the BYE", () => {
+  expect(justEnded.record).toBeLessThan(12_000);
 });
 
 test('a call that has ended takes no memory', () => {

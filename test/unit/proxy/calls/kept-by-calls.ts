@@ -16,8 +16,8 @@ export interface CallMemory {
 /** What this program prints. */
 export interface KeptByCalls {
   calls: CallMemory[];
-  /** Memory of a call with a long INVITE right after its BYE, in bytes. */
-  justEnded: number;
+  /** Memory of a call right after its BYE, in bytes: with a long header that only the INVITE has, and with one that the record has, too. */
+  justEnded: { invite: number; record: number };
 }
 
 const CALLS = 200;
@@ -84,6 +84,9 @@ function heapBytes(): number {
 memoryWith('Subject: warm-up');
 const kept: KeptByCalls = {
   calls: HEADERS.map(memoryWith),
-  justEnded: memoryAfterBye(`Subject: ${'x'.repeat(14_000)}`),
+  justEnded: {
+    invite: memoryAfterBye(`Subject: ${'x'.repeat(14_000)}`),
+    record: memoryAfterBye(`Allow: ${'X'.repeat(14_000)}`),
+  },
 };
 process.stdout.write(JSON.stringify(kept));
