@@ -19,6 +19,7 @@ import { benchParse } from './parse.ts';
 import { benchPeer, type PeerOptions } from './peer-ratios.ts';
 import { benchRecorded } from './recorded-time.ts';
 import { benchRehomeRatio } from './rehome-ratio.ts';
+import { watchStolenTime } from './stolen-time.ts';
 import { benchUdpEcho } from './udp-echo.ts';
 
 const USAGE = `npm run bench [-- options]
@@ -156,8 +157,9 @@ async function runAll(benchmarks: readonly Benchmark[], short: boolean, figures:
     try {
       if (isPossible?.() === false) continue;
       process.stdout.write(`${name} …\n`);
+      const stolenTime = watchStolenTime(name);
       const found = await run(short);
-      figures.push(...(short ? found.map(ofShortRun) : found));
+      figures.push(...(short ? found.map(ofShortRun) : [...found, stolenTime()]));
       if (short) failed += found.filter(failsShortRun).length;
     } catch (error) {
       failed += 1;
