@@ -13,13 +13,15 @@ let clock: ManualClock;
 let cpuMs = 0;
 let report: MeshReport;
 let warmUp: WarmUp;
+const put = jest.fn<(shard: string) => undefined>();
 
 beforeEach(() => {
   clock = new ManualClock();
   rehoming.waiting = 0;
   step.mockReset();
+  put.mockClear();
   setRecords(1_000);
-  const mesh = { mayAct: () => false, ownerOf: () => undefined, put: () => undefined };
+  const mesh = { mayAct: () => false, ownerOf: () => undefined, put };
   const parts = { mesh, node: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
   warmUp = new WarmUp(fakeRuntime(clock), { ...parts, cpuMs: () => cpuMs });
   warmUp.start();
@@ -38,6 +40,12 @@ function stepsInAMinute(): number {
 test('a pod of a busy cluster warms up once, and then only keeps the code in use', () => {
   expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
   expect(stepsInAMinute()).toBe(STEPS_WHEN_WARM);
+});
+
+test('each step also calls the real mesh, but changes none of its shards', () => {
+  const steps = stepsInAMinute();
+  expect(put).toHaveBeenCalledTimes(steps);
+  expect(new Set(put.mock.calls.map(([shard]) => shard))).toEqual(new Set(['']));
 });
 
 test('the warm-up begins at 500 records, including those that have recently ended', () => {
