@@ -14,7 +14,7 @@ interface Copy {
   readonly hash: number;
   epoch: number;
   version: number;
-  /** Undefined if this pod's program holds the record. Not a string: the limits on calls leave no room for copies in V8's heap. */
+  /** Undefined if this pod's program holds the record. Copies must stay outside V8's heap, because no limit counts them. */
   bytes: Uint8Array | undefined;
   /** The call may have ended unnoticed: its endpoints must be asked before the record is used. */
   doubtful: boolean;

@@ -1,6 +1,6 @@
 /** A binary min-heap; items of equal weight leave in insertion order. */
 export class Heap<T> {
-  /** Not `[]`: V8 changes the layout of that literal over time, and code from the warm-up would not fit the older heaps of the real pod. */
+  /** `Array.of` always starts with the same layout in V8, unlike `[]`, so code compiled in the warm-up also fits the real pod's heaps. */
   readonly #items = Array.of<{ item: T; weight: number; order: number }>();
   readonly #weightOf: (item: T) => number;
   #pushed = 0;

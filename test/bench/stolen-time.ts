@@ -13,7 +13,7 @@ export function watchStolenTime(benchmark: string): () => Figure {
   return () => {
     const now = ticks();
     return {
-      name: `${benchmark}: share of the busy time that the host has withheld`,
+      name: `${benchmark}: steal time, as a share of the busy time`,
       value: (100 * (now.stolen - before.stolen)) / Math.max(1, now.busy - before.busy),
       unit: '%',
       note: 'a busy host makes all times longer, CPU times too',

@@ -84,7 +84,7 @@ export class WarmUp {
     const { cpuMs, mesh, newSimulatedPod } = this.#parts;
     const start = { atMs: monotonicMs(), cpuMs: cpuMs() };
     if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
-    showRealMesh(mesh);
+    exerciseRealMesh(mesh);
     this.#pod?.step();
     if (++this.#steps === WARM_UP_STEPS) log.info('warm-up for takeovers finished');
     const elapsedMs = monotonicMs() - start.atMs;
@@ -96,7 +96,7 @@ export class WarmUp {
  * Calls the real mesh as a takeover does, for a shard that does not exist. In a pod that has had no calls yet, V8 would otherwise compile code
  * that fits only the simulated mesh.
  */
-function showRealMesh(mesh: WarmUpParts['mesh']): void {
+function exerciseRealMesh(mesh: WarmUpParts['mesh']): void {
   mesh.mayAct('');
   mesh.ownerOf('');
   mesh.put('', '', 0, false);
