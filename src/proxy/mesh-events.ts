@@ -237,7 +237,7 @@ export class MeshEvents {
     from: string,
     message: PodMessage & { kind: 'addresses' | 'leaving' | 'moved' | 'reconnected' | 'limitedCalls' },
   ): void {
-    if (message.kind === 'addresses') addresses.learn(message);
+    if (message.kind === 'addresses') addresses.learn(from, message);
     else if (message.kind === 'leaving') leaving.add(from, message.hasCalls);
     else if (message.kind === 'moved') moved.learn(message.shard, message.record);
     else if (message.kind === 'reconnected') reconnections.learn(message);

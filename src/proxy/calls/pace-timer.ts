@@ -12,7 +12,7 @@ const LEGS_PER_TURN = 64;
 const TURN_MS = 10;
 /** Number of legs that start between two looks at the clock. */
 const LEGS_PER_STEP = 8;
-/** While the pod has a backlog, legs start only this often, in ms: their responses wait in it, and late responses cause retransmissions. */
+/** While the pod has a backlog, legs start only this often, in ms: the requests of endpoints need the CPU time more urgently. */
 const BEHIND_MS = 250;
 
 /** Dependencies of `PaceTimer`. */

@@ -17,6 +17,7 @@ import { Destinations, RouteTable } from '../routing/routes.ts';
 import { TargetRegistrations } from '../routing/target-registrations.ts';
 import { Targets } from '../routing/targets.ts';
 import { LimitedCalls } from '../shards/limited-calls.ts';
+import { MisroutedResponses } from '../shards/misrouted-responses.ts';
 import type { CallParts } from './call-parts.ts';
 import type { PodBase } from './pod-base.ts';
 import type { TransportParts } from './transport-parts.ts';
@@ -74,6 +75,7 @@ export function newRoutingParts(
     ...{ callLimits, limitReports, locator, phones, transactionLimits },
     newRequests: new NewRequests(runtime, { ...shared, callLimits, destinations, limitReports, refreshes }),
     forwarder: new Forwarder(runtime, { ...shared, placement }),
+    misrouted: new MisroutedResponses(transport, runtime.monotonicMs),
     flowProbes: new FlowProbes(runtime, shared),
     subscriptionLimits: new CallLimits(config, sources, limitedCalls, runtime.monotonicMs),
     floodGuard: new FloodGuard({ ...shared, limitReports, sources }, runtime.monotonicMs),

@@ -12,6 +12,7 @@ import type { Phones } from '../registrations/phones.ts';
 import { reportFailure, type Runtime } from '../runtime.ts';
 import type { SharedConnections } from '../shards/shared-connections.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
+import type { MisroutedResponses } from '../shards/misrouted-responses.ts';
 import type { Peers } from '../shards/peers.ts';
 import type { PodMessage } from '../shards/pod-message.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
@@ -45,6 +46,7 @@ export interface DispatcherParts {
   readonly limitReports: Pick<LimitReports, 'add' | 'forbid' | 'targetFull'>;
   readonly locator: Pick<RequestLocator, 'locate'>;
   readonly mesh: Pick<MeshView, 'isBlocked' | 'isUp'>;
+  readonly misrouted: Pick<MisroutedResponses, 'forward'>;
   readonly newRequests: Pick<NewRequests, 'begin'>;
   readonly peers: Pick<Peers, 'offer'>;
   readonly phones: Pick<Phones, 'received'>;
@@ -196,19 +198,24 @@ export class Dispatcher {
 
   /** A request outside dialogs does not wait: its sender would repeat it, and through a Service the repeat may reach another pod. */
   #dispatchInOrder(message: SipMessage, flow: Flow): void {
-    if (message.isRequest && message.toTag === '') this.#dispatch(message, flow);
-    else this.#parts.backlog.append(this.#dispatch.bind(this, message, flow), message.text);
+    const { backlog } = this.#parts;
+    const run = this.#dispatch.bind(this, message, flow);
+    if (message.isRequest && message.toTag === '') run();
+    else if (isUrgent(message, flow)) backlog.appendUrgent(run, message.text);
+    else backlog.append(run, message.text);
   }
 
-  #receiveResponse(response: SipMessage): void {
+  #receiveResponse(response: SipMessage, flow: Flow): void {
+    const { misrouted, transactions } = this.#parts;
     const { drops } = this.#runtime.metrics;
     // The transaction validates a 2xx to an INVITE, so that its call can be ended.
     if (!acceptsInvite(response) && !isValidResponse(response)) drops.inc({ reason: 'invalid_response' });
-    else if (!this.#parts.transactions.receiveResponse(response)) drops.inc({ reason: 'stray_response' });
+    else if (!transactions.receiveResponse(response) && !misrouted.forward(response, flow))
+      drops.inc({ reason: 'stray_response' });
   }
 
   #dispatch(message: SipMessage, flow: Flow): void {
-    if (!message.isRequest) this.#receiveResponse(message);
+    if (!message.isRequest) this.#receiveResponse(message, flow);
     // Nothing waits for the ACK of a response without a transaction.
     else if (!acknowledgesStateless(message)) this.#receiveRequest(message, flow);
   }
@@ -376,4 +383,12 @@ export class Dispatcher {
     this.#answer(request, flow, OVERLOADED);
     return false;
   }
+}
+
+/**
+ * Whether a response goes ahead of the backlog: the pod would retransmit its request meanwhile, and fall further behind. One that may end
+ * the call keeps its place behind earlier requests of its endpoint.
+ */
+function isUrgent({ isRequest, method, status }: SipMessage, { transport }: Flow): boolean {
+  return !isRequest && transport === 'UDP' && status < 300 && method !== 'BYE';
 }

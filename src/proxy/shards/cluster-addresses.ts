@@ -33,6 +33,8 @@ export class ClusterAddresses {
   readonly #parts: ClusterAddressParts;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
+  /** The pod that last sent each address as its own. */
+  readonly #pods = new Map<string, string>();
 
   constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: ClusterAddressParts) {
     this.#runtime = runtime;
@@ -61,11 +63,20 @@ export class ClusterAddresses {
   }
 
   /** Stores the addresses that another pod has sent. */
-  learn({ addresses, others }: Pick<Announcement, 'addresses' | 'others'>): void {
+  learn(from: string, { addresses, others }: Pick<Announcement, 'addresses' | 'others'>): void {
     const nowMs = this.#runtime.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others])
       this.#heard.set(address, Math.max(nowMs - ageMs, this.#heard.get(address) ?? -Infinity));
-    for (const [address, atMs] of this.#heard) if (nowMs - atMs >= NAMED_MS) this.#heard.delete(address);
+    for (const address of addresses) this.#pods.set(address, from);
+    for (const [address, atMs] of this.#heard) {
+      if (nowMs - atMs >= TTL_MS) this.#pods.delete(address);
+      if (nowMs - atMs >= NAMED_MS) this.#heard.delete(address);
+    }
+  }
+
+  /** The other pod that takes SIP messages at this address. */
+  podAt(host: string, port: number): string | undefined {
+    return this.#pods.get(formatHostPort(host, port));
   }
 
   /** Whether a pod of the cluster takes SIP messages at this address. */

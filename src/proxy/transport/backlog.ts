@@ -21,6 +21,8 @@ interface Task {
 export class Backlog {
   readonly #runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>;
   #tasks: Task[] = [];
+  /** Tasks that run before those in `#tasks`. */
+  readonly #urgent: Task[] = [];
   readonly #keys = new Set<string>();
   #bytes = 0;
   #isRunning = false;
@@ -32,7 +34,7 @@ export class Backlog {
   }
 
   get isEmpty(): boolean {
-    return this.#tasks.length === 0;
+    return this.#tasks.length === 0 && this.#urgent.length === 0;
   }
 
   /**
@@ -40,15 +42,15 @@ export class Backlog {
    * message is its text, so that retransmissions cost nothing.
    */
   append(run: () => void, key = ''): void {
-    if (this.#keys.has(key)) return;
-    if (key !== '') this.#keys.add(key);
-    const bytes = key.length + OVERHEAD_BYTES;
-    this.#tasks.push({ run, key, bytes });
-    this.#bytes += bytes;
-    this.#runSlice();
+    this.#add(this.#tasks, run, key);
   }
 
-  /** Runs tasks before all that wait, because their messages arrived earlier. The caller bounds their number. */
+  /** Like {@link append}, but the task waits only for other urgent ones. */
+  appendUrgent(run: () => void, key: string): void {
+    this.#add(this.#urgent, run, key);
+  }
+
+  /** Runs tasks before the ordinary ones that wait, because their messages arrived earlier. The caller bounds their number. */
   prepend(runs: readonly (() => void)[]): void {
     if (runs.length === 0) return;
     this.#tasks = [...runs.map((run) => ({ run, key: '', bytes: 0 })), ...this.#tasks];
@@ -58,6 +60,15 @@ export class Backlog {
   /** Runs all tasks now, because the pod stops. */
   flush(): void {
     this.#runUntil(Infinity);
+  }
+
+  #add(queue: Task[], run: () => void, key: string): void {
+    if (this.#keys.has(key)) return;
+    if (key !== '') this.#keys.add(key);
+    const bytes = key.length + OVERHEAD_BYTES;
+    queue.push({ run, key, bytes });
+    this.#bytes += bytes;
+    this.#runSlice();
   }
 
   #runSlice(): void {
@@ -76,7 +87,7 @@ export class Backlog {
     if (this.#isRunning) return;
     this.#isRunning = true;
     while (this.#bytes > MAX_BACKLOG_BYTES || this.#runtime.monotonicMs() < endsAtMs) {
-      const task = this.#tasks.shift();
+      const task = this.#urgent.shift() ?? this.#tasks.shift();
       if (!task) break;
       this.#keys.delete(task.key);
       this.#bytes -= task.bytes;

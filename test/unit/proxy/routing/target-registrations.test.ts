@@ -141,7 +141,7 @@ describe('the owner of the shard', () => {
   });
 
   test('removes the Contacts of other pods, and only those', () => {
-    pod.pod.transport.addresses.learn({ addresses: ['203.0.113.2:5060'], others: [] });
+    pod.pod.transport.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
     accept([`${FORMER_POD};expires=500`, '<sip:account@192.0.2.99>;expires=9', `${OWN_CONTACT};expires=60`]);
     expect(last().list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`, `${FORMER_POD};expires=0`]);
     accept([`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=60`]);

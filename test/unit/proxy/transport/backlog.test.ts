@@ -2,6 +2,7 @@ import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { MAX_BACKLOG_BYTES } from '../../../../src/proxy/transport/backlog.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
+import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
@@ -44,14 +45,46 @@ test('a burst of forwarded requests is handled in slices', () => {
   expect(handled).toEqual([1, 2, 3, 4, 5, 6, 7]);
 });
 
-test('requests and responses from the sockets do not overtake the backlog', () => {
+/** The status lines that went back to the pod that forwarded the requests. */
+function statusLines(): string[] {
+  const emitted = pod.mesh.sent.flatMap(({ message }) => (message.kind === 'emit' ? [message.text] : []));
+  return emitted.map((text) => text.slice(0, text.indexOf('\r')));
+}
+
+test('requests from the sockets do not overtake the backlog', () => {
   forward(1, 2, 3, 4);
-  pod.answer(pod.sentTo(BOB, 'INFO')[0], 200);
   pod.receive(info(5));
-  expect([handled, pod.mesh.sent]).toEqual([[1, 2, 3], []]);
+  expect(handled).toEqual([1, 2, 3]);
   pod.clock.advance(200);
   expect(handled).toEqual([1, 2, 3, 4, 5]);
-  expect(pod.mesh.sent).toMatchObject([{ pod: 'b', message: { kind: 'emit' } }]);
+});
+
+test('a response is handled in the next slice, ahead of the requests that wait', () => {
+  forward(...Array.from({ length: 100 }, (_, index) => index + 1));
+  pod.answer(pod.sentTo(BOB, 'INFO')[0], 200);
+  expect(statusLines()).toEqual([]);
+  pod.clock.advance(100);
+  expect(statusLines()).toEqual(['SIP/2.0 200 OK']);
+  expect(handled.length).toBeLessThan(100);
+});
+
+test.each([
+  ['a failure', 'INFO', 481, 'UDP'],
+  ['the response to a BYE', 'BYE', 200, 'UDP'],
+  ['a response over a connection', 'INFO', 200, 'TCP'],
+] as const)('%s does not overtake the backlog', (_name, method, status, transport) => {
+  forward(1, 2);
+  pod.pod.routing.dispatcher.receiveForwarded(callersRequest(call, method, FIRST_CSEQ + 3), {
+    ...CALLER,
+    via: 'b',
+  });
+  const later = jest.fn(statusLines);
+  pod.pod.transport.backlog.append(later);
+  for (const request of pod.sentTo(BOB, method).slice(-1))
+    pod.receive(buildResponse(request, status), { ...CALLER, listener: 'trunk', transport });
+  pod.clock.advance(200);
+  expect(later).toHaveReturnedWith([]);
+  expect(statusLines()).toHaveLength(1);
 });
 
 test('a retransmission is dropped while its request waits, and answered afterwards', () => {

@@ -1,0 +1,44 @@
+import { SIP_PORT } from '../../common/transport.ts';
+import { TokenBucket } from '../../rehome/token-bucket.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { ClusterAddresses } from './cluster-addresses.ts';
+import type { Peers } from './peers.ts';
+
+/** Anyone can send a response that names another pod. */
+export const MAX_PER_SECOND = 200;
+/** Length of the longest response that is forwarded. */
+export const MAX_BYTES = 8_000;
+const BURST_MS = 1_000;
+
+/** Dependencies of `MisroutedResponses`. */
+export interface MisroutedResponseParts {
+  readonly addresses: Pick<ClusterAddresses, 'podAt'>;
+  readonly peers: Pick<Peers, 'send'>;
+}
+
+/**
+ * Forwards responses that belong to another pod. A request to an endpoint may appear to come from the Service through which that endpoint
+ * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5).
+ */
+export class MisroutedResponses {
+  readonly #parts: MisroutedResponseParts;
+  readonly #monotonicMs: () => number;
+  readonly #rate: TokenBucket;
+
+  constructor(parts: MisroutedResponseParts, monotonicMs: () => number) {
+    this.#parts = parts;
+    this.#monotonicMs = monotonicMs;
+    this.#rate = new TokenBucket(MAX_PER_SECOND, monotonicMs(), BURST_MS);
+  }
+
+  /** Sends a response that matches no request here to the pod that its top Via names; false if it is not sent. */
+  forward({ text, via }: SipMessage, flow: Flow): boolean {
+    if (!via || flow.transport !== 'UDP' || flow.via !== undefined || text.length > MAX_BYTES) return false;
+    const pod = this.#parts.addresses.podAt(via.host, via.port ?? SIP_PORT);
+    const nowMs = this.#monotonicMs();
+    if (pod === undefined || !this.#rate.has(nowMs)) return false;
+    this.#rate.take(nowMs);
+    return this.#parts.peers.send(pod, { kind: 'handle', flow, text });
+  }
+}
