@@ -1,6 +1,8 @@
-import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { constants, mkdir, open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { VoterStore } from './voter-store.ts';
+
+const { O_CREAT, O_SYNC, O_TRUNC, O_WRONLY } = constants;
 
 /** Stores bytes in a file so that they survive a crash. */
 export class VoterFile implements VoterStore {
@@ -21,22 +23,21 @@ export class VoterFile implements VoterStore {
     }
   }
 
-  /** Replaces the file atomically. Once this resolves, the new bytes survive a crash. */
+  /**
+   * Replaces the file atomically. Once this resolves, the new bytes survive a crash. Each step that is awaited takes a turn of the event loop,
+   * which is long on a busy pod, and an election or a lease waits for it. So independent steps run together.
+   */
   async write(bytes: Uint8Array): Promise<void> {
     const draft = `${this.#path}.new`;
-    const file = await open(draft, 'w', 0o600);
+    const file = await open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, 0o600);
+    const folder = open(dirname(this.#path), 'r');
     try {
-      await file.writeFile(bytes);
-      await file.sync();
+      await Promise.all([file.writeFile(bytes), folder]);
+      await rename(draft, this.#path);
+      await (await folder).sync();
     } finally {
-      await file.close();
-    }
-    await rename(draft, this.#path);
-    const folder = await open(dirname(this.#path), 'r');
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
+      // The bytes are durable or the write has failed, so an error in closing changes nothing.
+      void Promise.allSettled([file.close(), folder.then((opened) => opened.close())]);
     }
   }
 }
