@@ -9,8 +9,8 @@ import type { Callees } from './callees.ts';
 import { endLedger } from './end-ledger.ts';
 import type { AudioLedger, CallSummary, EndLedger } from './run-type.ts';
 
-const CALLEE_WITHIN_MS = 5000;
-const LAST_ANSWERS_MS = 5000;
+/** An ACK or a response counts as missing only when SIP gives up on it, after 64*T1 (RFC 3261 §13.3.1.4, §17.1.2.2). */
+const MISSING_AFTER_MS = 33_000;
 const ENDS_WITHIN_MS = 5000;
 
 /** Options of a call. */
@@ -77,7 +77,7 @@ export class RunCall {
     return { ...this.#summary, state: this.#state(), ends: this.#ends() };
   }
 
-  /** Hangs up from one end, after all pending requests have been answered. Waits for an end that has begun already. */
+  /** Hangs up from one end, after all pending requests have been answered or timed out. Waits for an end that has begun already. */
   hangUp(by: TalkEnd): Promise<void> {
     this.#ending ??= this.#end(by);
     return this.#ending;
@@ -86,7 +86,7 @@ export class RunCall {
   async #end(by: TalkEnd): Promise<void> {
     const [call, talk] = [this.#call, this.#talk];
     if (call === undefined || talk === undefined) return;
-    await talk.stop(LAST_ANSWERS_MS);
+    await talk.stop(MISSING_AFTER_MS);
     const [summary, ends] = [this.#summary, this.#ends()];
     this.#talk = undefined;
     summary.ends = ends;
@@ -98,7 +98,7 @@ export class RunCall {
   async #answered(caller: PhoneCall): Promise<void> {
     const { audio, callees, checksCSeq, name, talkEveryMs } = this.#options;
     this.#summary.answeredAtMs = wallClockMs();
-    await until(() => callees.named(name)?.state === 'answered', CALLEE_WITHIN_MS, 'the ACK');
+    await until(() => callees.named(name)?.state === 'answered', MISSING_AFTER_MS, 'the ACK');
     const callee = callees.named(name);
     if (callee === undefined) throw new Error('the callee does not know the call');
     this.#call = { caller, callee };
