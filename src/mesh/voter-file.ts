@@ -31,8 +31,11 @@ export class VoterFile implements VoterStore {
     const draft = `${this.#path}.new`;
     const file = await open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, 0o600);
     const folder = open(dirname(this.#path), 'r');
+    const written = file.writeFile(bytes);
     try {
-      await Promise.all([file.writeFile(bytes), folder]);
+      // A retry must not find this write still running.
+      await Promise.allSettled([written, folder]);
+      await written;
       await rename(draft, this.#path);
       await (await folder).sync();
     } finally {

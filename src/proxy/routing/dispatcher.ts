@@ -386,8 +386,8 @@ export class Dispatcher {
 }
 
 /**
- * Whether a response goes ahead of the backlog: the pod would retransmit its request meanwhile, and fall further behind. One that may end
- * the call keeps its place behind earlier requests of its endpoint.
+ * Whether a response goes ahead of the backlog: over UDP, the pod would retransmit its request meanwhile, and fall further behind. Failures
+ * and responses to BYE keep their place, since they may end the call before earlier requests of their endpoint are handled.
  */
 function isUrgent({ isRequest, method, status }: SipMessage, { transport }: Flow): boolean {
   return !isRequest && transport === 'UDP' && status < 300 && method !== 'BYE';

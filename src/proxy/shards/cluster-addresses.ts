@@ -74,9 +74,10 @@ export class ClusterAddresses {
     }
   }
 
-  /** The other pod that takes SIP messages at this address. */
+  /** The other pod that takes SIP messages at this address, unless this pod does so, too. */
   podAt(host: string, port: number): string | undefined {
-    return this.#pods.get(formatHostPort(host, port));
+    const address = formatHostPort(host, port);
+    return this.#parts.listeners.addresses.has(address) ? undefined : this.#pods.get(address);
   }
 
   /** Whether a pod of the cluster takes SIP messages at this address. */

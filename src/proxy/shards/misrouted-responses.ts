@@ -1,13 +1,14 @@
 import { SIP_PORT } from '../../common/transport.ts';
 import { TokenBucket } from '../../rehome/token-bucket.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import { SourceTable } from '../admission/source-table.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ClusterAddresses } from './cluster-addresses.ts';
 import type { Peers } from './peers.ts';
 
-/** Anyone can send a response that names another pod. */
-export const MAX_PER_SECOND = 200;
-/** Length of the longest response that is forwarded. */
+/** Responses that are forwarded per second, of all sources and of one: anyone can send a response that names another pod. */
+export const MAX_PER_SECOND = { total: 500, source: 100 } as const;
+/** Longer responses are not forwarded. */
 export const MAX_BYTES = 8_000;
 const BURST_MS = 1_000;
 
@@ -24,12 +25,13 @@ export interface MisroutedResponseParts {
 export class MisroutedResponses {
   readonly #parts: MisroutedResponseParts;
   readonly #monotonicMs: () => number;
-  readonly #rate: TokenBucket;
+  readonly #total: TokenBucket;
+  readonly #bySource = new SourceTable<TokenBucket>();
 
   constructor(parts: MisroutedResponseParts, monotonicMs: () => number) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
-    this.#rate = new TokenBucket(MAX_PER_SECOND, monotonicMs(), BURST_MS);
+    this.#total = new TokenBucket(MAX_PER_SECOND.total, monotonicMs(), BURST_MS);
   }
 
   /** Sends a response that matches no request here to the pod that its top Via names; false if it is not sent. */
@@ -37,8 +39,14 @@ export class MisroutedResponses {
     if (!via || flow.transport !== 'UDP' || flow.via !== undefined || text.length > MAX_BYTES) return false;
     const pod = this.#parts.addresses.podAt(via.host, via.port ?? SIP_PORT);
     const nowMs = this.#monotonicMs();
-    if (pod === undefined || !this.#rate.has(nowMs)) return false;
-    this.#rate.take(nowMs);
-    return this.#parts.peers.send(pod, { kind: 'handle', flow, text });
+    if (pod === undefined || !this.#total.has(nowMs)) return false;
+    const source = this.#bySource.use(
+      flow.address,
+      () => new TokenBucket(MAX_PER_SECOND.source, nowMs, BURST_MS),
+    );
+    if (!source.has(nowMs) || !this.#parts.peers.send(pod, { kind: 'handle', flow, text })) return false;
+    source.take(nowMs);
+    this.#total.take(nowMs);
+    return true;
   }
 }

@@ -6,6 +6,8 @@ const SLICE_MS = 30;
 export const MAX_BACKLOG_BYTES = 1_000_000;
 /** Estimated memory of a task besides its key, in bytes. */
 const OVERHEAD_BYTES = 500;
+/** After this many urgent tasks in a row, an ordinary one runs, so that the urgent ones cannot starve it. */
+export const URGENT_IN_A_ROW = 8;
 
 interface Task {
   readonly run: () => void;
@@ -24,6 +26,7 @@ export class Backlog {
   /** Tasks that run before those in `#tasks`. */
   readonly #urgent: Task[] = [];
   readonly #keys = new Set<string>();
+  #urgentInARow = 0;
   #bytes = 0;
   #isRunning = false;
   /** When the current slice ends; undefined once the event loop has gone on. */
@@ -45,7 +48,7 @@ export class Backlog {
     this.#add(this.#tasks, run, key);
   }
 
-  /** Like {@link append}, but the task waits only for other urgent ones. */
+  /** Like {@link append}, but the task goes ahead of the ordinary ones. */
   appendUrgent(run: () => void, key: string): void {
     this.#add(this.#urgent, run, key);
   }
@@ -87,7 +90,7 @@ export class Backlog {
     if (this.#isRunning) return;
     this.#isRunning = true;
     while (this.#bytes > MAX_BACKLOG_BYTES || this.#runtime.monotonicMs() < endsAtMs) {
-      const task = this.#urgent.shift() ?? this.#tasks.shift();
+      const task = this.#takeNext();
       if (!task) break;
       this.#keys.delete(task.key);
       this.#bytes -= task.bytes;
@@ -98,5 +101,12 @@ export class Backlog {
       }
     }
     this.#isRunning = false;
+  }
+
+  #takeNext(): Task | undefined {
+    const isUrgent =
+      this.#urgent.length > 0 && (this.#urgentInARow < URGENT_IN_A_ROW || this.#tasks.length === 0);
+    this.#urgentInARow = isUrgent ? this.#urgentInARow + 1 : 0;
+    return isUrgent ? this.#urgent.shift() : this.#tasks.shift();
   }
 }

@@ -58,6 +58,7 @@ test('a response goes to the pod that announced the address last, not to one tha
 });
 
 test('a response is dropped if it names no other pod, came over a connection or is too long', async () => {
+  receive({ kind: 'addresses', addresses: [`${THIS_POD}:5060`], others: [] }, 'c');
   pod.receive(responseTo(THIS_POD));
   pod.receive(responseTo(`${OTHER_POD}:5070`));
   pod.receive(responseTo(OTHER_POD), { ...CALLER, transport: 'TCP' });
@@ -72,11 +73,26 @@ test('a response is forwarded only once', async () => {
   expect(await pod.metric(STRAYS)).toBe(1);
 });
 
-test('a flood of responses is forwarded at a limited rate', async () => {
-  for (let count = 0; count < 2 * MAX_PER_SECOND; count++) pod.receive(responseTo(OTHER_POD));
-  expect(forwarded()).toHaveLength(MAX_PER_SECOND);
-  expect(await pod.metric(STRAYS)).toBe(MAX_PER_SECOND);
+test('a flood of one source is limited, and leaves room for others', async () => {
+  const { source, total } = MAX_PER_SECOND;
+  for (let count = 0; count < total; count++) pod.receive(responseTo(OTHER_POD));
+  expect(forwarded()).toHaveLength(source);
+  expect(await pod.metric(STRAYS)).toBe(total - source);
+  pod.receive(responseTo(OTHER_POD), { ...CALLER, address: BOB });
   pod.clock.advance(1_000);
   pod.receive(responseTo(OTHER_POD));
-  expect(forwarded()).toHaveLength(MAX_PER_SECOND + 1);
+  expect(forwarded()).toHaveLength(source + 2);
+});
+
+test('a flood of many sources is limited', () => {
+  for (let count = 0; count < 2 * MAX_PER_SECOND.total; count++)
+    pod.receive(responseTo(OTHER_POD), { ...CALLER, address: `198.51.100.${String(count % 200)}` });
+  expect(forwarded()).toHaveLength(MAX_PER_SECOND.total);
+});
+
+test('the address of a pod is forgotten a minute after that pod last announced it', () => {
+  pod.clock.advance(60_000);
+  receive({ kind: 'addresses', addresses: [], others: [] }, 'c');
+  pod.receive(responseTo(OTHER_POD));
+  expect(forwarded()).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { MAX_BACKLOG_BYTES } from '../../../../src/proxy/transport/backlog.ts';
+import { MAX_BACKLOG_BYTES, URGENT_IN_A_ROW } from '../../../../src/proxy/transport/backlog.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD, takenOver } from '../fakes.ts';
@@ -85,6 +85,18 @@ test.each([
   pod.clock.advance(200);
   expect(later).toHaveReturnedWith([]);
   expect(statusLines()).toHaveLength(1);
+});
+
+test('urgent tasks do not starve the others', () => {
+  const { backlog } = pod.pod.transport;
+  const urgent = jest.fn();
+  const ordinary = jest.fn(() => urgent.mock.calls.length);
+  forward(1, 2, 3);
+  backlog.append(ordinary);
+  for (let count = 0; count < 3 * URGENT_IN_A_ROW; count++) backlog.appendUrgent(urgent, String(count));
+  pod.clock.advance(100);
+  expect(ordinary).toHaveReturnedWith(URGENT_IN_A_ROW);
+  expect(urgent).toHaveBeenCalledTimes(3 * URGENT_IN_A_ROW);
 });
 
 test('a retransmission is dropped while its request waits, and answered afterwards', () => {
