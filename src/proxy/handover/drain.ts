@@ -2,6 +2,7 @@ import type { ProxyConfig } from '../../api/proxy-config.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { Dispatcher } from '../routing/dispatcher.ts';
+import type { ForwardedRequests } from '../routing/pending-requests.ts';
 import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../routing/placement.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
@@ -20,7 +21,7 @@ const OPERATOR_CHOICE_MS = 5_000;
 const STUCK_MS = 33_000;
 /** How much longer than `drain.deletionWait` this pod stays for the votes that other leaving pods need, in ms. */
 const VOTE_STAY_MS = 40_000;
-/** How long after its handovers this pod waits for its calls to be re-homed, in ms. It overlaps the wait for ringing calls, so the grace period covers it. */
+/** How long after its handovers this pod waits for re-homing and for responses, in ms. It overlaps the wait for ringing calls, so the grace period covers it. */
 const REHOMING_LIMIT_MS = RINGING_GRACE_MS;
 /** How long this pod relays at least after the last leg has moved, in ms: a request is sent four times by then (RFC 3261 §17.1.2.2). */
 const LAST_REQUESTS_MS = 4_000;
@@ -35,6 +36,7 @@ export interface DrainParts {
   readonly calls: Pick<CallTable, 'size' | 'values'>;
   readonly dispatcher: Pick<Dispatcher, 'isIdle'>;
   readonly finalByes: Pick<FinalByes, 'add' | 'left' | 'progressMs' | 'step'>;
+  readonly forwarded: Pick<ForwardedRequests, 'isAwaited'>;
   readonly handovers: Pick<Handovers, 'plan'>;
   readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
@@ -88,11 +90,11 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. If other pods take longer to re-home its calls, it relays until they have. Apart from that, a pod without calls
-   * only waits for responses to what it has forwarded, since they leave through its sockets.
+   * owner falls silent. It stays longer while other pods still re-home its calls, or owe responses to requests that it has forwarded: these
+   * leave through its sockets. A pod without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
-    const { calls, config, dispatcher, peers } = this.#parts;
+    const { calls, config, dispatcher, forwarded, peers } = this.#parts;
     const { relayWaitMs } = config.drain;
     const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
     let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
@@ -103,16 +105,16 @@ export class Drain {
         endMs = nowMs + relayWaitMs;
         isNeeded ||= this.#ownsCalls();
         rehoming.reset();
-      } else if (this.#mayAwaitRehoming() && !rehoming.poll()) {
+      } else if (this.#mayStayLonger() && !rehoming.poll()) {
         endMs = Math.max(endMs, nowMs + Math.min(relayWaitMs, LAST_REQUESTS_MS));
         return false;
       }
-      if (nowMs >= endMs) return true;
+      if (nowMs >= endMs) return !(this.#mayStayLonger() && forwarded.isAwaited(nowMs));
       return !isNeeded && (hadCalls || (calls.size === 0 && dispatcher.isIdle()));
     });
   }
 
-  #mayAwaitRehoming(): boolean {
+  #mayStayLonger(): boolean {
     const waitedMs = this.#runtime.monotonicMs() - this.#handoverEndedMs;
     return waitedMs < REHOMING_LIMIT_MS && !this.#parts.mesh.isRemoved;
   }

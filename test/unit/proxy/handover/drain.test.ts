@@ -16,6 +16,8 @@ let drain: Drain;
 /** Whether another pod gets the shards that are handed over. */
 let isTaken: boolean;
 let isIdle: boolean;
+/** When the last response to a forwarded request arrives, in ms. */
+let answeredAtMs: number;
 /** When shards were first handed over, and when calls were first ended by BYEs, in seconds after the start. */
 let handedOverAfter: number | undefined;
 let endedAfter: number | undefined;
@@ -43,6 +45,7 @@ beforeEach(() => {
   [isTaken, isIdle, handedOverAfter, endedAfter] = [true, true, undefined, undefined];
   onPlan = () => undefined;
   isRehoming = () => false;
+  answeredAtMs = 0;
   const { table } = pod.pod.calls;
   onByes = () => {
     for (const call of [...table.values()]) table.end(call);
@@ -69,6 +72,7 @@ beforeEach(() => {
     config,
     dispatcher,
     finalByes,
+    forwarded: { isAwaited: (nowMs: number) => nowMs < answeredAtMs },
     handovers: { plan },
     leaving,
     placement,
@@ -100,6 +104,15 @@ describe('a pod with calls that shuts down', () => {
     pod.clock.advance(3_000);
     pod.addCall();
     expect(await run()).toBe(3 + 32);
+  });
+
+  test.each([
+    ['until they are answered', 40, 40],
+    ['for a limited time', Infinity, 3 + 60],
+  ])('waits for the responses to forwarded requests %s', async (_name, answeredAfter, stoppedAfter) => {
+    answeredAtMs = answeredAfter * 1000;
+    pod.addCall();
+    expect(await run()).toBe(stoppedAfter);
   });
 
   test('relays at once if its shards are gone already', async () => {
