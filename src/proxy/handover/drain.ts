@@ -22,7 +22,7 @@ const STUCK_MS = 33_000;
 /** How much longer than `drain.deletionWait` this pod stays for the votes that other leaving pods need, in ms. */
 const VOTE_STAY_MS = 40_000;
 /** How long after its handovers this pod waits for re-homing and for responses, in ms. It overlaps the wait for ringing calls, so the grace period covers it. */
-const REHOMING_LIMIT_MS = RINGING_GRACE_MS;
+const STAY_LIMIT_MS = RINGING_GRACE_MS;
 /** How long this pod relays at least after the last leg has moved, in ms: a request is sent four times by then (RFC 3261 §17.1.2.2). */
 const LAST_REQUESTS_MS = 4_000;
 const ANNOUNCE_INTERVAL_MS = 500;
@@ -116,7 +116,7 @@ export class Drain {
 
   #mayStayLonger(): boolean {
     const waitedMs = this.#runtime.monotonicMs() - this.#handoverEndedMs;
-    return waitedMs < REHOMING_LIMIT_MS && !this.#parts.mesh.isRemoved;
+    return waitedMs < STAY_LIMIT_MS && !this.#parts.mesh.isRemoved;
   }
 
   /** Whether no shard delays the shutdown any longer: all are gone, nobody can take them, or they have waited long enough. */

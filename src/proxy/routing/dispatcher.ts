@@ -196,7 +196,7 @@ export class Dispatcher {
     this.#guard(this.#dispatch.bind(this, message, flow));
   }
 
-  /** A request outside dialogs does not wait: its sender would repeat it, and through a Service the repeat may reach another pod. */
+  /** Queues a message, except for a request outside dialogs: its sender would repeat it, and a Service may lead the repeat to another pod. */
   #dispatchInOrder(message: SipMessage, flow: Flow): void {
     const { backlog } = this.#parts;
     const run = this.#dispatch.bind(this, message, flow);
