@@ -28,6 +28,7 @@ import { TargetTls } from './transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TransportEvents } from './transport/tcp-listener.ts';
 import { Transports, type Binding } from './transport/transports.ts';
 import { SimulatedPod } from './warm-up/simulated-pod.ts';
+import { newSpecimens } from './warm-up/specimens.ts';
 import { WarmUp } from './warm-up/warm-up.ts';
 
 const VOTER_FILE = 'voter';
@@ -107,11 +108,13 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 
 function newWarmUp(runtime: Runtime, parts: { mesh: MeshView; node: MeshNode; rehoming: Rehoming }): WarmUp {
   let silent: Runtime | undefined;
-  const newSimulatedPod = (): SimulatedPod => {
-    silent ??= newRuntime(newLogger('silent', {}), new ProxyMetrics(), () => undefined);
-    return new SimulatedPod(silent, parts.rehoming.policy);
-  };
-  return new WarmUp(runtime, { ...parts, cpuMs, newSimulatedPod });
+  const silentRuntime = (): Runtime =>
+    (silent ??= newRuntime(newLogger('silent', {}), new ProxyMetrics(), () => undefined));
+  return new WarmUp(runtime, {
+    ...{ ...parts, cpuMs },
+    newSimulatedPod: () => new SimulatedPod(silentRuntime(), parts.rehoming.policy),
+    newSpecimens: () => newSpecimens(silentRuntime(), parts.rehoming.policy),
+  });
 }
 
 function cpuMs(): number {

@@ -45,7 +45,7 @@ export class SimulatedPod {
       meshWithoutPeers(() => this.#owner),
     );
     const replies = new RepeatedTask(runtime.wheel, 0, () => {
-      this.#reply();
+      this.reply();
       return false;
     });
     this.#pod = new Pod({
@@ -71,15 +71,16 @@ export class SimulatedPod {
     if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
   }
 
-  #newFailover(): Iterator<unknown> {
-    return new Rehearsal(() => this.#random.next()).run();
-  }
-
-  #reply(): void {
+  /** Lets the endpoints reply to all messages now, instead of at the next timer. */
+  reply(): void {
     for (let sent = this.#sent.shift(); sent; sent = this.#sent.shift()) {
       const reply = replyTo(sent.text, sent.address);
       if (reply !== undefined) this.#receive(reply, sent.address);
     }
+  }
+
+  #newFailover(): Iterator<unknown> {
+    return new Rehearsal(() => this.#random.next()).run();
   }
 
   #receive(text: string, address: string): void {

@@ -11,6 +11,8 @@ export interface WarmUpParts {
   readonly node: { report(): MeshReport };
   readonly rehoming: Pick<Rehoming, 'waiting'>;
   readonly newSimulatedPod: () => Pick<SimulatedPod, 'step'>;
+  /** Returns objects that keep the compiled code from being discarded while they are alive. */
+  readonly newSpecimens: () => unknown;
   /** CPU time that this process has used, in ms. */
   readonly cpuMs: () => number;
 }
@@ -37,7 +39,7 @@ const MAX_YIELD_MS = 500;
 export class WarmUp {
   readonly #runtime: Pick<Runtime, 'log' | 'monotonicMs' | 'wheel'>;
   readonly #parts: WarmUpParts;
-  #pod: Pick<SimulatedPod, 'step'> | undefined;
+  #simulation: { pod: Pick<SimulatedPod, 'step'>; specimens: unknown } | undefined;
   #steps = 0;
   #timer: TimerEntry | undefined;
 
@@ -67,8 +69,8 @@ export class WarmUp {
   #run(lateMs: number): number {
     const { node, rehoming } = this.#parts;
     const report = node.report();
-    if (recordsOf(report) < (this.#pod ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
-      this.#pod = undefined;
+    if (recordsOf(report) < (this.#simulation ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
+      this.#simulation = undefined;
       this.#steps = 0;
       return CHECK_MS;
     }
@@ -81,11 +83,12 @@ export class WarmUp {
   /** Returns how long the step waited for a processor, in ms. */
   #step(): number {
     const { log, monotonicMs } = this.#runtime;
-    const { cpuMs, mesh, newSimulatedPod } = this.#parts;
+    const { cpuMs, mesh, newSimulatedPod, newSpecimens } = this.#parts;
     const start = { atMs: monotonicMs(), cpuMs: cpuMs() };
-    if (this.#steps % STEPS_PER_POD === 0) this.#pod = newSimulatedPod();
+    if (this.#steps % STEPS_PER_POD === 0)
+      this.#simulation = { pod: newSimulatedPod(), specimens: newSpecimens() };
     exerciseRealMesh(mesh);
-    this.#pod?.step();
+    this.#simulation?.pod.step();
     if (++this.#steps === WARM_UP_STEPS) log.info('warm-up for takeovers finished');
     const elapsedMs = monotonicMs() - start.atMs;
     return Math.max(0, elapsedMs - (cpuMs() - start.cpuMs));

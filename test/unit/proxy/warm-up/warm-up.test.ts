@@ -8,6 +8,7 @@ const MINUTE_MS = 60_000;
 const STEPS_WHEN_WARM = 12;
 
 const step = jest.fn<() => void>();
+const newSpecimens = jest.fn<() => unknown>();
 const rehoming = { waiting: 0 };
 let clock: ManualClock;
 let cpuMs = 0;
@@ -20,10 +21,11 @@ beforeEach(() => {
   rehoming.waiting = 0;
   step.mockReset();
   put.mockClear();
+  newSpecimens.mockClear();
   setRecords(1_000);
   const mesh = { mayAct: () => false, ownerOf: () => undefined, put };
   const parts = { mesh, node: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
-  warmUp = new WarmUp(fakeRuntime(clock), { ...parts, cpuMs: () => cpuMs });
+  warmUp = new WarmUp(fakeRuntime(clock), { ...parts, cpuMs: () => cpuMs, newSpecimens });
   warmUp.start();
 });
 
@@ -53,6 +55,15 @@ test('the warm-up begins at 500 records, including those that have recently ende
   expect(stepsInAMinute()).toBe(0);
   setRecords(100, 400);
   expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
+});
+
+test('only a pod that warms up creates specimens', () => {
+  setRecords(0);
+  stepsInAMinute();
+  expect(newSpecimens).not.toHaveBeenCalled();
+  setRecords(1_000);
+  stepsInAMinute();
+  expect(newSpecimens).toHaveBeenCalled();
 });
 
 test('a pod without another proxy does not warm up', () => {
