@@ -142,7 +142,7 @@ export const replicationFields = {
   },
   protectTimeoutMs: {
     schema: duration(1, MINUTE_MS),
-    doc: 'Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 25ms of this time on batching.',
+    doc: 'Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time on batching, and at most 35ms.',
     default: '50ms',
   },
 } as const;

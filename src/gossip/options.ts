@@ -58,14 +58,20 @@ export interface MeshOptions {
   trustReset?: boolean;
   /** Delay between the proof of a death and the claim. */
   failoverDelayMs?: number;
+  /** How long the program waits for the acknowledgement of a prompt change. */
+  protectTimeoutMs?: number;
 }
 
 /** Options with all defaults. */
-export interface MeshSettings extends Required<Omit<MeshOptions, 'self' | 'shards' | 'preferred'>> {
+export interface MeshSettings extends Required<
+  Omit<MeshOptions, 'self' | 'shards' | 'preferred' | 'protectTimeoutMs'>
+> {
   self: Required<MeshOptions['self']>;
   shards: readonly ShardConfig[];
   /** Interval between two probes of a peer that answers. */
   probeIntervalMs: number;
+  /** Longest pause between two batches of changes. */
+  maxBatchPauseMs: number;
 }
 
 /** How long a peer may be silent before it counts as dead (protocol §2). */
@@ -74,6 +80,9 @@ export const SUSPECT_AFTER_MS = 1000;
 export const ISOLATION_SHARE = 0.8;
 /** Share of a lease between two probes, so that it outlives the loss of several (protocol §2). */
 const PROBE_SHARE = 0.3;
+/** Share of `protectTimeout` that a change may wait for its batch. The rest is left for the round trip (protocol §6). */
+const BATCH_PAUSE_SHARE = 0.7;
+const MAX_BATCH_PAUSE_MS = 35;
 const REPLICATION_FACTOR = 2;
 
 /** Fills in defaults. Throws RangeError for settings with which the protocol would not be safe. */
@@ -88,6 +97,7 @@ export function compileOptions(given: MeshOptions): MeshSettings {
     suspectAfterMs,
     isolationAfterMs,
     probeIntervalMs: isolationAfterMs * PROBE_SHARE,
+    maxBatchPauseMs: Math.min(MAX_BATCH_PAUSE_MS, (given.protectTimeoutMs ?? Infinity) * BATCH_PAUSE_SHARE),
     replicationFactor: given.replicationFactor ?? REPLICATION_FACTOR,
     trustReset: given.trustReset ?? true,
     failoverDelayMs: given.failoverDelayMs ?? 0,

@@ -11,9 +11,8 @@ import { chooseStandbys, type StandbyCandidate } from './standby-choice.ts';
 
 /** How long changes wait to leave together. A prompt one waits only if others have left just before it. */
 export const BATCH_MS = 5;
-/** A batch costs more CPU time than the changes in it. So after a large one, the next waits this long per change, up to a maximum. */
+/** A batch costs more CPU time than the changes in it. So after a large one, the next waits this long per change, up to `maxBatchPauseMs`. */
 const PAUSE_PER_CHANGE_MS = 2;
-const MAX_PAUSE_MS = 25;
 /** Interval of the heartbeats to standbys. */
 export const HEARTBEAT_MS = 500;
 /** The same for a shard without records, so that pods at rest wake up less often. */
@@ -77,7 +76,8 @@ export class ReplicationStreams {
       changes += tenure.log.sequence - tenure.flushed;
       this.flush(state, tenure);
     }
-    const pauseMs = Math.max(BATCH_MS, Math.min(changes * PAUSE_PER_CHANGE_MS, MAX_PAUSE_MS));
+    const { maxBatchPauseMs } = this.#core.settings;
+    const pauseMs = Math.min(Math.max(BATCH_MS, changes * PAUSE_PER_CHANGE_MS), maxBatchPauseMs);
     this.#nextBatchAtMs = this.#core.nowMs + pauseMs;
   }
 

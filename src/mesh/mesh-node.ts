@@ -365,6 +365,7 @@ function optionsOf(config: MeshConfig, bootId: string, source: RecordSource): Me
     suspectAfterMs: failover.suspectAfterMs,
     ...(mesh.isolationAfterMs !== undefined && { isolationAfterMs: mesh.isolationAfterMs }),
     replicationFactor: replication.factor,
+    protectTimeoutMs: replication.protectTimeoutMs,
     trustReset: failover.trustReset,
     failoverDelayMs: failover.delayMs,
   };

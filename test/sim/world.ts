@@ -12,6 +12,7 @@ export interface WorldOptions {
   preferred?: ReadonlyMap<string, string>;
   replicationFactor?: number;
   suspectAfterMs?: number;
+  protectTimeoutMs?: number;
   conditions?: Conditions;
   diskFilter?: DiskFilter;
   newProgram?: NodeParts['newProgram'];
@@ -53,6 +54,7 @@ export class World {
       preferred: options.preferred ?? new Map(),
       replicationFactor: options.replicationFactor ?? 2,
       suspectAfterMs: options.suspectAfterMs ?? 1000,
+      protectTimeoutMs: options.protectTimeoutMs ?? 50,
     };
     const { diskFilter, newProgram } = options;
     for (const { pod, role } of members)

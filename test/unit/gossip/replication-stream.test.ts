@@ -65,20 +65,27 @@ describe('Replication', () => {
     expect(world.effects('A', 'acknowledged')).toMatchObject([{ shard: 'T' }, { shard: 'U' }]);
   });
 
-  it('pauses for 25 ms after a large batch, and for 5 ms again after a small one', () => {
-    const world = settled();
-    world.node('A').call((mesh, nowMs) => {
-      for (let version = 1; version <= 100; version++)
-        mesh.put({ shard: 'T', key: 'busy', version, prompt: true }, nowMs);
-    });
-    const untilAcknowledged = (count: number): number =>
-      world.runUntil(() => world.effects('A', 'acknowledged').length === count, 100);
-    untilAcknowledged(1);
-    world.put('A', 'second');
-    expect(Math.abs(untilAcknowledged(2) - 25)).toBeLessThanOrEqual(1);
-    world.put('A', 'third');
-    expect(Math.abs(untilAcknowledged(3) - 5)).toBeLessThanOrEqual(1);
-  });
+  it.each([
+    { protectTimeoutMs: 20, pauseMs: 14 },
+    { protectTimeoutMs: 50, pauseMs: 35 },
+    { protectTimeoutMs: 1000, pauseMs: 35 },
+  ])(
+    'pauses for $pauseMs ms after a large batch if answers wait $protectTimeoutMs ms, and for 5 ms after a small one',
+    ({ pauseMs, protectTimeoutMs }) => {
+      const world = settled({ protectTimeoutMs });
+      world.node('A').call((mesh, nowMs) => {
+        for (let version = 1; version <= 100; version++)
+          mesh.put({ shard: 'T', key: 'busy', version, prompt: true }, nowMs);
+      });
+      const untilAcknowledged = (count: number): number =>
+        world.runUntil(() => world.effects('A', 'acknowledged').length === count, 100);
+      untilAcknowledged(1);
+      world.put('A', 'second');
+      expect(Math.abs(untilAcknowledged(2) - pauseMs)).toBeLessThanOrEqual(1);
+      world.put('A', 'third');
+      expect(Math.abs(untilAcknowledged(3) - 5)).toBeLessThanOrEqual(1);
+    },
+  );
 
   it.each([1, 2, 3])('spreads the shards of a pod evenly over its successors (seed %i)', (seed) => {
     const shards = ['T', 'U', 'V', 'W', 'X', 'Y'];
