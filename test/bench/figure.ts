@@ -16,6 +16,14 @@ export function ratioOf(name: string, one: number, other: number): Figure {
   return { name, value: one / other, unit: '', note: `${one.toFixed(2)} ms over ${other.toFixed(2)} ms` };
 }
 
+/** The median of several measurements of one figure. Its note lists all values. */
+export function medianRound(rounds: readonly Figure[]): Figure {
+  const median = rounds.toSorted((a, b) => a.value - b.value)[Math.floor(rounds.length / 2)];
+  if (median === undefined) throw new RangeError('no rounds');
+  const values = rounds.map(({ value }) => value.toFixed(2)).join(', ');
+  return { ...median, note: `${median.note ?? ''}; all rounds: ${values}` };
+}
+
 /** Whether a value meets its requirement; undefined without one. */
 export function keeps(figure: Figure): boolean | undefined {
   if (figure.bar === undefined) return undefined;

@@ -4,7 +4,7 @@ import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { pause } from '../../workbench/until.ts';
 import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
-import { ratioOf, type Figure } from './figure.ts';
+import { medianRound, ratioOf, type Figure } from './figure.ts';
 import { Kamailio } from './kamailio.ts';
 
 /** Options of the comparison. */
@@ -21,10 +21,8 @@ const SIP_PORT = 5060;
 const ROUNDS = 3;
 const SETTLES_MS = 2000;
 const REST_MS = 2000;
-
-/** The contestants, in the order of their turns. */
-const NAMES = ['packaged', 'tuned', 'alone', 'copied'] as const;
-type Name = (typeof NAMES)[number];
+/** The costs with and without a standby differ less than the speed of a shared machine does in a minute, so their turns are short. */
+const SHORT_TURN_SECONDS = 3;
 
 /** Processes under load. */
 interface Contestant {
@@ -69,44 +67,68 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     return { meter, address: cluster.pod('edge-0').place.public, warmUpSeconds: options.warmUpSeconds };
   };
   try {
-    const contestants = {
-      ...{ packaged: await startKamailio(), tuned: await startKamailio('tlsf') },
-      ...{ alone: await startPods(1), copied: await startPods(3) },
-    };
+    const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
+    const [alone, copied] = [await startPods(1), await startPods(3)];
     await pause(SETTLES_MS);
-    const costs = await measure(contestants, load, options);
+    await prepare([packaged, tuned, copied, alone], load, options);
+    const standby = await compareStandby({ alone, copied }, load, options);
+    const peer = await compareKamailio({ alone, packaged, tuned }, load, options);
     for (const kamailio of kamailios) kamailio.assertHealthy();
-    return figures(costs);
+    return [...peer, standby];
   } finally {
     for (const each of [...clusters, ...kamailios, load]) await each.stop();
   }
 }
 
-/** Loads the contestants in turns, so that what else the machine does meets all of them. */
-async function measure(
-  contestants: Record<Name, Contestant>,
+/** Measures the contestants at rest, and warms them up. */
+async function prepare(
+  all: readonly Contestant[],
   load: CallLoad,
-  { perSecond, seconds }: PeerOptions,
-): Promise<Record<Name, CallCost[]>> {
-  const all = NAMES.map((name) => contestants[name]);
+  { perSecond }: PeerOptions,
+): Promise<void> {
   await Promise.all(all.map(({ meter }) => meter.rest(REST_MS)));
   for (const { address, warmUpSeconds } of all) await load.run(address, perSecond, warmUpSeconds);
-  const costs: Record<Name, CallCost[]> = { packaged: [], tuned: [], alone: [], copied: [] };
-  for (let round = 0; round < ROUNDS; round += 1)
-    for (const name of NAMES) {
-      const { address, meter } = contestants[name];
-      const { result, perProcessMs } = await meter.measure(() => load.run(address, perSecond, seconds));
-      const { successful } = result;
-      costs[name].push({
-        cpuMs: sum(perProcessMs) / successful,
-        completed: successful / (perSecond * seconds),
-      });
-    }
-  return costs;
 }
 
-function figures(costs: Record<Name, readonly CallCost[]>): Figure[] {
-  const cpuMsOf = (name: Name): number => median(costs[name].map(({ cpuMs }) => cpuMs));
+async function takeTurn(
+  { address, meter }: Contestant,
+  load: CallLoad,
+  { perSecond, seconds }: Pick<PeerOptions, 'perSecond' | 'seconds'>,
+): Promise<CallCost> {
+  const { result, perProcessMs } = await meter.measure(() => load.run(address, perSecond, seconds));
+  const { successful } = result;
+  return { cpuMs: sum(perProcessMs) / successful, completed: successful / (perSecond * seconds) };
+}
+
+async function compareStandby(
+  { alone, copied }: Record<'alone' | 'copied', Contestant>,
+  load: CallLoad,
+  { perSecond, seconds }: PeerOptions,
+): Promise<Figure> {
+  const turns = Math.ceil(seconds / SHORT_TURN_SECONDS);
+  const turn = { perSecond, seconds: SHORT_TURN_SECONDS };
+  const rounds: Figure[] = [];
+  while (rounds.length < ROUNDS) {
+    let [aloneMs, copiedMs] = [0, 0];
+    for (let taken = 0; taken < turns; taken++) {
+      aloneMs += (await takeTurn(alone, load, turn)).cpuMs / turns;
+      copiedMs += (await takeTurn(copied, load, turn)).cpuMs / turns;
+    }
+    rounds.push(ratioOf('CPU per call with one standby over that without', copiedMs, aloneMs));
+  }
+  return { ...medianRound(rounds), bar: { atMost: 1.25 }, shortRunBar: 2.5 };
+}
+
+async function compareKamailio(
+  contestants: Record<'alone' | 'packaged' | 'tuned', Contestant>,
+  load: CallLoad,
+  options: PeerOptions,
+): Promise<Figure[]> {
+  const costs: Record<keyof typeof contestants, CallCost[]> = { packaged: [], tuned: [], alone: [] };
+  for (let round = 0; round < ROUNDS; round += 1)
+    for (const name of ['packaged', 'tuned', 'alone'] as const)
+      costs[name].push(await takeTurn(contestants[name], load, options));
+  const cpuMsOf = (name: keyof typeof costs): number => median(costs[name].map(({ cpuMs }) => cpuMs));
   const alone = cpuMsOf('alone');
   return [
     {
@@ -123,11 +145,6 @@ function figures(costs: Record<Name, readonly CallCost[]>): Figure[] {
     {
       ...ratioOf('CPU per call over that of Kamailio, allocator tlsf', alone, cpuMsOf('tuned')),
       shortRunBar: 4,
-    },
-    {
-      ...ratioOf('CPU per call with one standby over that without', cpuMsOf('copied'), alone),
-      bar: { atMost: 1.25 },
-      shortRunBar: 2.5,
     },
   ];
 }

@@ -1,17 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
-/** Clock ticks in /proc last 10 ms on every Linux system that Node supports. */
-const MS_PER_TICK = 10;
-const UTIME_FIELD = 13;
-const STIME_FIELD = 14;
+const NS_PER_MS = 1e6;
 
-/** User and system CPU time of a process in ms. */
+/** User and system CPU time of the running threads of a process, in ms. `/proc/PID/stat` is too coarse: it counts in steps of 10 ms. */
 export function cpuMsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${String(pid)}/stat`, 'latin1');
-  // The command name may contain spaces, so fields are counted after it.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const ticks = Number(fields[UTIME_FIELD - 2]) + Number(fields[STIME_FIELD - 2]);
-  return ticks * MS_PER_TICK;
+  const threads = `/proc/${String(pid)}/task`;
+  const nsOf = (thread: string): number =>
+    Number.parseInt(readFileSync(`${threads}/${thread}/schedstat`, 'latin1'), 10);
+  return readdirSync(threads).reduce((ns, thread) => ns + nsOf(thread), 0) / NS_PER_MS;
 }
 
 /** Resident memory of a process in bytes. */

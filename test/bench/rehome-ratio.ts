@@ -4,7 +4,7 @@ import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { failOver, paceOf } from './failover-time.ts';
-import { ratioOf, type Figure } from './figure.ts';
+import { medianRound, ratioOf, type Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 
 /** Options of the measurement. */
@@ -28,10 +28,7 @@ const LEGS_PER_SECOND = 10_000;
 export async function benchRehomeRatio(options: RehomeRatioOptions): Promise<Figure> {
   const rounds: Figure[] = [];
   while (rounds.length < options.rounds) rounds.push(await measureRound(options));
-  const median = rounds.toSorted((a, b) => a.value - b.value)[Math.floor(rounds.length / 2)];
-  if (median === undefined) throw new RangeError('no rounds');
-  const values = rounds.map(({ value }) => value.toFixed(2)).join(', ');
-  return { ...median, note: `${median.note ?? ''}; all rounds: ${values}` };
+  return medianRound(rounds);
 }
 
 async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
