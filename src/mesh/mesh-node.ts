@@ -298,7 +298,7 @@ export class MeshNode {
   #perform(effect: MeshEffect): void {
     switch (effect.kind) {
       case 'probe':
-        // The owner table must arrive before the probe that asks for a new owner's lease.
+        // The owner table should arrive before the probe that asks for a new owner's lease.
         this.#links.flush();
         this.#probes.send(effect.to, effect.bytes, parseHostPort(effect.mesh ?? ''));
         return;

@@ -1,7 +1,9 @@
 import { at, freeNetwork } from '../../workbench/free-network.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
+import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
+import { metricOf } from '../e2e/pod-metrics.ts';
 import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { medianRound, ratioOf, type Figure } from './figure.ts';
@@ -31,6 +33,11 @@ interface Contestant {
   warmUpSeconds: number;
 }
 
+/** A cluster under load, and its pod that gets the calls. */
+interface Pods extends Contestant {
+  owner: StaticPod;
+}
+
 /** The result of one turn. */
 interface CallCost {
   /** CPU time of all processes per completed call, in ms. Overload makes it higher. */
@@ -55,7 +62,7 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     // It has nothing to compile.
     return { meter: new CpuMeter(kamailio.pids), address, warmUpSeconds: options.seconds };
   };
-  const startPods = async (pods: number): Promise<Contestant> => {
+  const startPods = async (pods: number): Promise<Pods> => {
     const cluster = await StaticCluster.start({
       ...{ callees: [load.callee], network: await freeNetwork(network + 1), pods },
       configure: (config) => {
@@ -64,7 +71,8 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     });
     clusters.push(cluster);
     const meter = new CpuMeter(cluster.pods.map(({ pid = 0 }) => pid));
-    return { meter, address: cluster.pod('edge-0').place.public, warmUpSeconds: options.warmUpSeconds };
+    const owner = cluster.pod('edge-0');
+    return { meter, owner, address: owner.place.public, warmUpSeconds: options.warmUpSeconds };
   };
   try {
     const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
@@ -74,7 +82,7 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     const standby = await compareStandby({ alone, copied }, load, options);
     const peer = await compareKamailio({ alone, packaged, tuned }, load, options);
     for (const kamailio of kamailios) kamailio.assertHealthy();
-    return [...peer, standby];
+    return [...peer, ...standby];
   } finally {
     for (const each of [...clusters, ...kamailios, load]) await each.stop();
   }
@@ -101,22 +109,41 @@ async function takeTurn(
 }
 
 async function compareStandby(
+  contestants: Record<'alone' | 'copied', Pods>,
+  load: CallLoad,
+  options: PeerOptions,
+): Promise<Figure[]> {
+  // Timers of the warm-up still run in this round, and more of them in the pod that was warmed up last.
+  await standbyRound(contestants, load, options);
+  const timeouts = (): Promise<number> =>
+    metricOf(contestants.copied.owner, 'rehome_unprotected_answers_total', 'timeout');
+  const timeoutsBefore = await timeouts();
+  const rounds: Figure[] = [];
+  while (rounds.length < ROUNDS) rounds.push(await standbyRound(contestants, load, options));
+  return [
+    { ...medianRound(rounds), bar: { atMost: 1.25 }, shortRunBar: 2.5 },
+    {
+      name: 'answers that the standby did not acknowledge in time',
+      value: (100 * ((await timeouts()) - timeoutsBefore)) / (ROUNDS * options.perSecond * options.seconds),
+      unit: '%',
+      note: 'longer pauses between batches lower the ratio above, but raise this share',
+    },
+  ];
+}
+
+async function standbyRound(
   { alone, copied }: Record<'alone' | 'copied', Contestant>,
   load: CallLoad,
   { perSecond, seconds }: PeerOptions,
 ): Promise<Figure> {
   const turns = Math.ceil(seconds / SHORT_TURN_SECONDS);
-  const turn = { perSecond, seconds: SHORT_TURN_SECONDS };
-  const rounds: Figure[] = [];
-  while (rounds.length < ROUNDS) {
-    let [aloneMs, copiedMs] = [0, 0];
-    for (let taken = 0; taken < turns; taken++) {
-      aloneMs += (await takeTurn(alone, load, turn)).cpuMs / turns;
-      copiedMs += (await takeTurn(copied, load, turn)).cpuMs / turns;
-    }
-    rounds.push(ratioOf('CPU per call with one standby over that without', copiedMs, aloneMs));
+  const turn = { perSecond, seconds: seconds / turns };
+  let [aloneMs, copiedMs] = [0, 0];
+  for (let taken = 0; taken < turns; taken++) {
+    aloneMs += (await takeTurn(alone, load, turn)).cpuMs / turns;
+    copiedMs += (await takeTurn(copied, load, turn)).cpuMs / turns;
   }
-  return { ...medianRound(rounds), bar: { atMost: 1.25 }, shortRunBar: 2.5 };
+  return ratioOf('CPU per call with one standby over that without', copiedMs, aloneMs);
 }
 
 async function compareKamailio(

@@ -11,16 +11,17 @@ import { inviteFor } from './simulated-endpoints.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 
 /**
- * Creates an object of each class that a takeover uses only briefly. In a quiet process, V8 runs a garbage collection that returns memory to the
- * system. It discards all compiled code that refers to a class without a live object, and would thus undo the warm-up (decision 0016).
+ * Creates objects of the classes that calls and takeovers use only briefly. In a quiet process, V8 runs a garbage collection that returns
+ * memory to the system. It discards compiled code that refers to a class without a live object, and would thus undo the warm-up (decision 0016).
  */
 export function newSpecimens(
   runtime: Runtime,
   rehoming: Pick<ProxyConfig['rehoming'], 'body' | 'method'>,
 ): readonly unknown[] {
-  // No timer of this pod ever runs, so it keeps its transactions and jobs.
+  // Time stands still for this pod, so it keeps its transactions and jobs.
+  const nowMs = runtime.monotonicMs();
   const wheel = new TimingWheel({ ...systemClock, after: () => undefined });
-  const pod = new SimulatedPod({ ...runtime, wheel }, rehoming);
+  const pod = new SimulatedPod({ ...runtime, monotonicMs: () => nowMs, wheel }, rehoming);
   pod.step();
   pod.reply();
   pod.step();
@@ -31,8 +32,8 @@ export function newSpecimens(
     message instanceof SipMessage && [message.target, new MessageEdit(message)],
     new CodecReader(new Uint8Array(HEADER_LENGTH)),
     new DeliveryQueue(runtime),
+    // Classes of Node: an Immediate, and a Buffer that C++ code has created, as it does for each datagram.
     setImmediate(() => undefined),
-    // Buffers that Node's C++ code creates, such as received datagrams, differ from others.
     hash('sha256', '', 'buffer'),
   ];
 }

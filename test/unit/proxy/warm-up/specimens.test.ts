@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
+import { Rehoming } from '../../../../src/proxy/calls/rehoming.ts';
+import { newSpecimens } from '../../../../src/proxy/warm-up/specimens.ts';
+import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 const SCRIPT = fileURLToPath(new URL('count-specimens.ts', import.meta.url));
 
@@ -9,3 +12,12 @@ test('specimens survive all timeouts and a full garbage collection, and set no t
   const { stdout } = await promisify(execFile)(process.execPath, [SCRIPT]);
   expect(JSON.parse(stdout)).toEqual({ extinct: [], timers: 0 });
 }, 120_000);
+
+test('specimens include a call that is being re-homed, even on a slow machine', () => {
+  const begin = jest.spyOn(Rehoming.prototype, 'begin');
+  let nowMs = 0;
+  const runtime = { ...fakeRuntime(new ManualClock()), monotonicMs: () => (nowMs += 50) };
+  newSpecimens(runtime, { body: 'Outbound', method: 'Reinvite' });
+  expect(begin.mock.results).toEqual([{ type: 'return', value: true }]);
+  begin.mockRestore();
+});
