@@ -21,8 +21,7 @@ const FIRST_NETWORK = 70;
 const KAMAILIO_HOST = 21;
 const SIP_PORT = 5060;
 const ROUNDS = 3;
-const SETTLES_MS = 2000;
-const REST_MS = 2000;
+const REST_MS = 5000;
 /** The costs with and without a standby differ less than the speed of a shared machine does in a minute, so their turns are short. */
 const SHORT_TURN_SECONDS = 3;
 
@@ -77,7 +76,8 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
   try {
     const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
     const [alone, copied] = [await startPods(1), await startPods(3)];
-    await pause(SETTLES_MS);
+    // In its first minute, an idle pod uses up to four times as much CPU time as later. Subtracting that would favour Rehome.
+    await pause(options.warmUpSeconds * 1000);
     await prepare([packaged, tuned, copied, alone], load, options);
     const standby = await compareStandby({ alone, copied }, load, options);
     const peer = await compareKamailio({ alone, packaged, tuned }, load, options);

@@ -62,8 +62,11 @@ async function callCost(
   const last = pods.at(-1);
   if (last?.pid === undefined) throw new Error('no pod');
   const meter = new CpuMeter([last.pid]);
-  await meter.rest(REST_MS);
-  for (const { place } of pods) await load.run(place.public, perSecond, warmUpSeconds);
+  for (const { place } of pods) {
+    // Repeatedly, because a pod that has just started is not at rest yet.
+    await meter.rest(REST_MS);
+    await load.run(place.public, perSecond, warmUpSeconds);
+  }
   const { result, perProcessMs } = await meter.measure(() => load.run(last.place.public, perSecond, seconds));
   return sum(perProcessMs) / result.successful;
 }
