@@ -145,24 +145,18 @@ export function record<T extends object>(fields: Fields<T>, empty?: () => T): Me
   return new StructBody(fields, {}, empty);
 }
 
-/** The id and fields of each kind of message, and `empty` as in {@link struct}. Ids are append-only. */
+/** The id and fields of each kind of message. Ids are append-only. */
 export type Kinds<T extends { kind: string }> = {
-  readonly [K in T['kind']]: readonly [
-    id: number,
-    fields: Fields<Omit<Extract<T, { kind: K }>, 'kind'>>,
-    empty?: () => Extract<T, { kind: K }>,
-  ];
+  readonly [K in T['kind']]: readonly [id: number, fields: Fields<Omit<Extract<T, { kind: K }>, 'kind'>>];
 };
 
 /** Messages of several kinds, which their member `kind` distinguishes. */
 export function union<T extends { kind: string }>(kinds: Kinds<T>): MessageType<T> {
-  const entries = Object.entries<readonly [number, Fields<object>, (() => object)?]>(kinds).map(
-    ([kind, [id, fields, empty]]) => ({
-      id,
-      kind,
-      body: new StructBody<object>(fields, { kind }, empty),
-    }),
-  );
+  const entries = Object.entries<readonly [number, Fields<object>]>(kinds).map(([kind, [id, fields]]) => ({
+    id,
+    kind,
+    body: new StructBody<object>(fields, { kind }),
+  }));
   const byId = new Map(entries.map((entry) => [entry.id, entry.body]));
   const byKind = new Map(entries.map((entry) => [entry.kind, entry]));
   return {

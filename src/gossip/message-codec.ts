@@ -34,15 +34,12 @@ const owner: FieldType<Owner | undefined> = optional(
   struct<Owner>({ epoch: [1, uint], pod: [2, text], boot: [3, text] }),
 );
 
-const position = struct<Position>(
-  {
-    shard: [1, text],
-    epoch: [2, uint],
-    sequence: [3, uint],
-    synced: [4, flag],
-  },
-  () => ({ shard: '', epoch: 0, sequence: 0, synced: false }),
-);
+const position = struct<Position>({
+  shard: [1, text],
+  epoch: [2, uint],
+  sequence: [3, uint],
+  synced: [4, flag],
+});
 
 export const shardEpoch: FieldType<ShardEpoch> = struct<ShardEpoch>({ shard: [1, text], epoch: [2, uint] });
 
@@ -180,9 +177,8 @@ export const meshMessage: MessageType<Message> = union<Message>({
       prompt: [5, flag],
       items: [6, list(recordItem)],
     },
-    () => ({ kind: 'changes', shard: '', epoch: 0, from: 0, to: 0, prompt: false, items: [] }),
   ],
-  ack: [11, { positions: [1, list(position)] }, () => ({ kind: 'ack', positions: [] })],
+  ack: [11, { positions: [1, list(position)] }],
   reject: [12, { shard: [1, text], epoch: [2, uint], granted: [3, uint], owner: [4, owner] }],
   resync: [13, { shard: [1, text], epoch: [2, uint] }],
   heartbeat: [14, { shards: [1, list(heartbeat)] }],

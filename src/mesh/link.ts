@@ -48,8 +48,6 @@ export class Link {
   readonly #events: LinkEvents;
   readonly #deadline: NodeJS.Timeout;
   #unread: Buffer = Buffer.alloc(0);
-  #unflushed: Uint8Array[] = [];
-  #unflushedLength = 0;
   #state: 'handshake' | 'secure' | 'ended' = 'handshake';
 
   constructor(self: Identity, origin: LinkOrigin, events: LinkEvents) {
@@ -67,27 +65,23 @@ export class Link {
 
   /** Bytes that are not sent yet. */
   get waitingBytes(): number {
-    return this.#socket.writableLength + this.#unflushedLength;
+    return this.#socket.writableLength;
   }
 
   /** Buffers bytes until the next `flush`. */
   write(bytes: Uint8Array): void {
     if (this.#state === 'ended') return;
-    if (this.waitingBytes + bytes.length > MAX_WAITING_BYTES) {
+    if (this.#socket.writableLength + bytes.length > MAX_WAITING_BYTES) {
       this.close('overflow');
       return;
     }
-    this.#unflushed.push(bytes);
-    this.#unflushedLength += bytes.length;
+    if (this.#socket.writableCorked === 0) this.#socket.cork();
+    this.#socket.write(bytes);
   }
 
   /** Sends the buffered bytes. */
   flush(): void {
-    if (this.#state === 'ended' || this.#unflushedLength === 0) return;
-    const bytes = Buffer.concat(this.#unflushed, this.#unflushedLength);
-    this.#unflushed = [];
-    this.#unflushedLength = 0;
-    this.#socket.write(bytes);
+    if (this.#state !== 'ended' && this.#socket.writableCorked > 0) this.#socket.uncork();
   }
 
   /** Ends the stream. */

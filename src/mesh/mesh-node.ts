@@ -276,7 +276,7 @@ export class MeshNode {
     if (this.#state === 'stopped') return;
     feed();
     this.#performAll();
-    this.#links.flush();
+    this.#performSoon();
   }
 
   /** Performs the pending effects, including those that they cause in turn. */
@@ -336,7 +336,7 @@ export class MeshNode {
     this.#parts.onEffect(effect);
   }
 
-  /** Performs effects at the end of this event loop turn, so that the program's changes share frames and frames share a write. */
+  /** Performs effects once more at the end of this event loop turn, so that changes share frames and frames share a write. */
   #performSoon(): void {
     this.#turn ??= setImmediate(() => {
       this.#turn = undefined;
