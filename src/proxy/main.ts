@@ -111,7 +111,8 @@ function newWarmUp(runtime: Runtime, parts: { mesh: MeshView; node: MeshNode; re
   const silentRuntime = (): Runtime =>
     (silent ??= newRuntime(newLogger('silent', {}), new ProxyMetrics(), () => undefined));
   return new WarmUp(runtime, {
-    ...{ ...parts, cpuMs },
+    ...parts,
+    cpuMs,
     newSimulatedPod: () => new SimulatedPod(silentRuntime(), parts.rehoming.policy),
     newSpecimens: () => newSpecimens(silentRuntime(), parts.rehoming.policy),
   });

@@ -22,7 +22,7 @@ const KAMAILIO_HOST = 21;
 const SIP_PORT = 5060;
 const ROUNDS = 3;
 const REST_MS = 5000;
-/** The costs with and without a standby differ less than the speed of a shared machine does in a minute, so their turns are short. */
+/** The speed of a shared machine drifts. Short turns keep that drift from hiding the small cost of a standby. */
 const SHORT_TURN_SECONDS = 3;
 
 /** Processes under load. */
