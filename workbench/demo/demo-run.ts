@@ -65,6 +65,7 @@ export class DemoRun {
     this.#ledger = new TalkLedger(this.#talk, this.#dead.excuse);
     const shares = pods.map((pod) => `${this.callsAt([pod]).length} on ${pod.name}`);
     this.event(`${count} calls are up: ${shares.join(', ')}`, 'good');
+    this.event('each call has two legs: from the caller to its pod, and from that pod to the callee', 'dim');
     this.event(
       'from now on, every call carries one INFO request per second, sent by its two ends in turn',
       'dim',
