@@ -65,7 +65,7 @@ export class ProxyMetrics extends MetricSet {
   );
   readonly forwardedMessages: Counter = this.counter(
     'rehome_forwarded_messages_total',
-    'Requests forwarded to the pod that owns their shard.',
+    'Requests forwarded to the pod that owns their shard, and responses forwarded to the pod that sent their request.',
   );
   readonly drops: Counter<'reason'> = this.counter(
     'rehome_drops_total',

@@ -75,7 +75,7 @@ export function newRoutingParts(
     ...{ callLimits, limitReports, locator, phones, transactionLimits },
     newRequests: new NewRequests(runtime, { ...shared, callLimits, destinations, limitReports, refreshes }),
     forwarder: new Forwarder(runtime, { ...shared, placement }),
-    misrouted: new MisroutedResponses(transport, runtime.monotonicMs),
+    misrouted: new MisroutedResponses(runtime, transport),
     flowProbes: new FlowProbes(runtime, shared),
     subscriptionLimits: new CallLimits(config, sources, limitedCalls, runtime.monotonicMs),
     floodGuard: new FloodGuard({ ...shared, limitReports, sources }, runtime.monotonicMs),

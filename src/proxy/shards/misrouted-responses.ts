@@ -2,6 +2,7 @@ import { SIP_PORT } from '../../common/transport.ts';
 import { TokenBucket } from '../../rehome/token-bucket.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { SourceTable } from '../admission/source-table.ts';
+import type { Runtime } from '../runtime.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ClusterAddresses } from './cluster-addresses.ts';
 import type { Peers } from './peers.ts';
@@ -23,22 +24,22 @@ export interface MisroutedResponseParts {
  * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5).
  */
 export class MisroutedResponses {
+  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs'>;
   readonly #parts: MisroutedResponseParts;
-  readonly #monotonicMs: () => number;
   readonly #total: TokenBucket;
   readonly #bySource = new SourceTable<TokenBucket>();
 
-  constructor(parts: MisroutedResponseParts, monotonicMs: () => number) {
+  constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs'>, parts: MisroutedResponseParts) {
+    this.#runtime = runtime;
     this.#parts = parts;
-    this.#monotonicMs = monotonicMs;
-    this.#total = new TokenBucket(MAX_PER_SECOND.total, monotonicMs(), BURST_MS);
+    this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);
   }
 
   /** Sends a response that matches no request here to the pod that its top Via names; false if it is not sent. */
   forward({ text, via }: SipMessage, flow: Flow): boolean {
     if (!via || flow.transport !== 'UDP' || flow.via !== undefined || text.length > MAX_BYTES) return false;
     const pod = this.#parts.addresses.podAt(via.host, via.port ?? SIP_PORT);
-    const nowMs = this.#monotonicMs();
+    const nowMs = this.#runtime.monotonicMs();
     if (pod === undefined || !this.#total.has(nowMs)) return false;
     const source = this.#bySource.use(
       flow.address,
@@ -47,6 +48,7 @@ export class MisroutedResponses {
     if (!source.has(nowMs) || !this.#parts.peers.send(pod, { kind: 'handle', flow, text })) return false;
     source.take(nowMs);
     this.#total.take(nowMs);
+    this.#runtime.metrics.forwardedMessages.inc();
     return true;
   }
 }

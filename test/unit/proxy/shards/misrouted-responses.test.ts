@@ -33,12 +33,13 @@ function forwarded(): typeof pod.mesh.sent {
 }
 
 test.each([OTHER_POD, `${OTHER_POD}:5060`])(
-  'a response to a request of %s is forwarded to that pod',
-  (sentBy) => {
+  'a response to a request of %s is forwarded to that pod, and counted',
+  async (sentBy) => {
     pod.receive(responseTo(sentBy));
     expect(forwarded()).toEqual([
       { pod: 'b', message: { kind: 'handle', flow: CALLER, text: responseTo(sentBy) } },
     ]);
+    expect(await pod.metric('rehome_forwarded_messages_total')).toBe(1);
   },
 );
 
