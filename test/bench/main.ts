@@ -30,6 +30,8 @@ const USAGE = `npm run bench [-- options]
   --peer NAME    only the ratios of CPU time, with this other proxy: kamailio
   --json FILE    also writes the results as JSON
   --help         this text
+
+The exit code is 1 if a benchmark fails or a figure misses its bar.
 `;
 
 /** A benchmark. The UDP echo always runs first. */
@@ -147,10 +149,10 @@ async function main(): Promise<number> {
   const failed = await runAll(chosen, values.short, figures);
   process.stdout.write(`\n${figureTable(figures)}\n`);
   if (values.json !== undefined) writeFileSync(values.json, json(figures, values.short));
-  return failed;
+  return failed > 0 ? 1 : 0;
 }
 
-/** Runs the benchmarks in order; resolves to the number of failures. */
+/** Runs the benchmarks in order; resolves to the number of errors and missed bars. */
 async function runAll(benchmarks: readonly Benchmark[], short: boolean, figures: Figure[]): Promise<number> {
   let failed = 0;
   for (const { name, isPossible, run } of benchmarks) {
@@ -160,7 +162,7 @@ async function runAll(benchmarks: readonly Benchmark[], short: boolean, figures:
       const stolenTime = watchStolenTime(name);
       const found = await run(short);
       figures.push(...(short ? found.map(ofShortRun) : [...found, stolenTime()]));
-      if (short) failed += found.filter(failsShortRun).length;
+      failed += found.filter(short ? failsShortRun : (figure) => keeps(figure) === false).length;
     } catch (error) {
       failed += 1;
       process.stderr.write(`${name}: ${error instanceof Error ? error.message : String(error)}\n`);
