@@ -59,7 +59,7 @@ export interface MeshOptions {
   /** Delay between the proof of a death and the claim. */
   failoverDelayMs?: number;
   /** How long the program waits for the acknowledgement of a prompt change. */
-  protectTimeoutMs?: number;
+  protectTimeoutMs: number;
 }
 
 /** Options with all defaults. */
@@ -82,7 +82,8 @@ export const ISOLATION_SHARE = 0.8;
 const PROBE_SHARE = 0.3;
 /** Share of `protectTimeout` that a change may wait for its batch. The rest is left for the round trip (protocol §6). */
 const BATCH_PAUSE_SHARE = 0.7;
-const MAX_BATCH_PAUSE_MS = 35;
+/** Limits the delay of answers, and the changes that a crash loses, however long `protectTimeout` is. */
+const MAX_BATCH_PAUSE_MS = 70;
 const REPLICATION_FACTOR = 2;
 
 /** Fills in defaults. Throws RangeError for settings with which the protocol would not be safe. */
@@ -97,7 +98,7 @@ export function compileOptions(given: MeshOptions): MeshSettings {
     suspectAfterMs,
     isolationAfterMs,
     probeIntervalMs: isolationAfterMs * PROBE_SHARE,
-    maxBatchPauseMs: Math.min(MAX_BATCH_PAUSE_MS, (given.protectTimeoutMs ?? Infinity) * BATCH_PAUSE_SHARE),
+    maxBatchPauseMs: Math.min(MAX_BATCH_PAUSE_MS, given.protectTimeoutMs * BATCH_PAUSE_SHARE),
     replicationFactor: given.replicationFactor ?? REPLICATION_FACTOR,
     trustReset: given.trustReset ?? true,
     failoverDelayMs: given.failoverDelayMs ?? 0,

@@ -67,6 +67,7 @@ export class Rehearsal {
       preferred: new Map(SHARDS.map((shard) => [shard, VICTIM])),
       source: { read: () => RECORD },
       replicationFactor: 1,
+      protectTimeoutMs: 50,
     };
     return new Mesh(options, undefined, this.#nowMs, this.#random);
   }

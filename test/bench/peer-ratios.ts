@@ -24,6 +24,8 @@ const ROUNDS = 3;
 const REST_MS = 5000;
 /** The speed of a shared machine drifts. Short turns keep that drift from hiding the small cost of a standby. */
 const SHORT_TURN_SECONDS = 3;
+/** The shortest `replication.protectTimeout` that allows the longest pause between batches of changes. */
+const LONG_TIMEOUT = '100ms';
 
 /** Processes under load. */
 interface Contestant {
@@ -61,11 +63,11 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
     // It has nothing to compile.
     return { meter: new CpuMeter(kamailio.pids), address, warmUpSeconds: options.seconds };
   };
-  const startPods = async (pods: number): Promise<Pods> => {
+  const startPods = async (pods: number, replication = {}): Promise<Pods> => {
     const cluster = await StaticCluster.start({
       ...{ callees: [load.callee], network: await freeNetwork(network + 1), pods },
       configure: (config) => {
-        config['replication'] = { factor: 1 };
+        config['replication'] = { factor: 1, ...replication };
       },
     });
     clusters.push(cluster);
@@ -76,13 +78,23 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
   try {
     const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
     const [alone, copied] = [await startPods(1), await startPods(3)];
+    const longerWait = await startPods(3, { protectTimeout: LONG_TIMEOUT });
     // In its first minute, an idle pod uses up to four times as much CPU time as later. Subtracting that would favour Rehome.
     await pause(options.warmUpSeconds * 1000);
-    await prepare([packaged, tuned, copied, alone], load, options);
+    await prepare([packaged, tuned, longerWait, copied, alone], load, options);
     const standby = await compareStandby({ alone, copied }, load, options);
+    const withLongerWait = await compareStandby({ alone, copied: longerWait }, load, options);
     const peer = await compareKamailio({ alone, packaged, tuned }, load, options);
     for (const kamailio of kamailios) kamailio.assertHealthy();
-    return [...peer, ...standby];
+    return [
+      ...peer,
+      { ...standby.ratio, bar: { atMost: 1.25 }, shortRunBar: 2.5 },
+      standby.timeouts,
+      ...[withLongerWait.ratio, withLongerWait.timeouts].map((figure) => ({
+        ...figure,
+        name: `${figure.name}, protectTimeout ${LONG_TIMEOUT}`,
+      })),
+    ];
   } finally {
     for (const each of [...clusters, ...kamailios, load]) await each.stop();
   }
@@ -112,7 +124,7 @@ async function compareStandby(
   contestants: Record<'alone' | 'copied', Pods>,
   load: CallLoad,
   options: PeerOptions,
-): Promise<Figure[]> {
+): Promise<Record<'ratio' | 'timeouts', Figure>> {
   // Timers of the warm-up still run in this round, and more of them in the pod that was warmed up last.
   await standbyRound(contestants, load, options);
   const timeouts = (): Promise<number> =>
@@ -120,15 +132,14 @@ async function compareStandby(
   const timeoutsBefore = await timeouts();
   const rounds: Figure[] = [];
   while (rounds.length < ROUNDS) rounds.push(await standbyRound(contestants, load, options));
-  return [
-    { ...medianRound(rounds), bar: { atMost: 1.25 }, shortRunBar: 2.5 },
-    {
+  return {
+    ratio: medianRound(rounds),
+    timeouts: {
       name: 'answers that the standby did not acknowledge in time',
       value: (100 * ((await timeouts()) - timeoutsBefore)) / (ROUNDS * options.perSecond * options.seconds),
       unit: '%',
-      note: 'longer pauses between batches lower the ratio above, but raise this share',
     },
-  ];
+  };
 }
 
 async function standbyRound(

@@ -45,7 +45,7 @@ export class SimPod {
     this.#downSinceMs = world.nowMs;
     this.process = world.add(this.member, {
       ...{ roster: { number: 0, members: [] }, shards: [], replicationFactor: 2 },
-      ...{ suspectAfterMs: 1000 },
+      ...{ suspectAfterMs: 1000, protectTimeoutMs: 50 },
     });
   }
 

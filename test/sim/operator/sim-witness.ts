@@ -36,7 +36,7 @@ export class SimWitness {
       place.address,
       {
         ...{ roster: { number: 0, members: [] }, shards: [], replicationFactor: 2 },
-        ...{ suspectAfterMs: 1000 },
+        ...{ suspectAfterMs: 1000, protectTimeoutMs: 50 },
       },
       {
         ...{ pod: place.pod, role: 'witness' },

@@ -17,6 +17,7 @@ function start(options: Partial<MeshOptions> = {}): void {
     roster: { number: 1, members: [] },
     shards: ['T'],
     source: { read: () => undefined },
+    protectTimeoutMs: 50,
     ...options,
   });
   core = new MeshCore(settings, 0, () => 0.5);

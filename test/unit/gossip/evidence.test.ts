@@ -19,6 +19,7 @@ beforeEach(() => {
     roster: { number: 1, members: [{ pod: 'A', role: 'proxy' }] },
     shards: ['T'],
     source: { read: () => undefined },
+    protectTimeoutMs: 50,
   });
   core = new MeshCore(settings, 5000, () => 0.5);
   evidence = new Evidence(core);

@@ -8,6 +8,7 @@ const OPTIONS: MeshOptions = {
   roster: { number: 1, members: ['A', 'B', 'C'].map((pod) => ({ pod, role: 'proxy' })) },
   shards: ['T'],
   source: { read: () => undefined },
+  protectTimeoutMs: 50,
 };
 
 function newMesh(options: Partial<MeshOptions> = {}, voterFile?: Uint8Array): Mesh {

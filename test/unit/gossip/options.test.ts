@@ -11,6 +11,7 @@ function compile(changes: Partial<MeshOptions>): () => void {
       roster: { number: 1, members: MEMBERS },
       shards: ['T'],
       source,
+      protectTimeoutMs: 50,
       ...changes,
     });
 }

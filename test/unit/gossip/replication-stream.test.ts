@@ -68,7 +68,8 @@ describe('Replication', () => {
   it.each([
     { protectTimeoutMs: 20, pauseMs: 14 },
     { protectTimeoutMs: 50, pauseMs: 35 },
-    { protectTimeoutMs: 1000, pauseMs: 35 },
+    { protectTimeoutMs: 80, pauseMs: 56 },
+    { protectTimeoutMs: 1000, pauseMs: 70 },
   ])(
     'pauses for $pauseMs ms after a large batch if answers wait $protectTimeoutMs ms, and for 5 ms after a small one',
     ({ pauseMs, protectTimeoutMs }) => {

@@ -21,6 +21,7 @@ function start(stored?: VoterState, number = 1): void {
     roster: { number, members: MEMBERS },
     shards: ['T'],
     source: { read: () => undefined },
+    protectTimeoutMs: 50,
   });
   core = new MeshCore(settings, 0, () => 0.5);
   memory = new VoterMemory(core, stored);

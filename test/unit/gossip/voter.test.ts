@@ -40,6 +40,7 @@ beforeEach(() => {
     roster: { number: 1, members: [{ pod: 'A', role: 'proxy' }] },
     shards: ['T'],
     source: { read: () => undefined },
+    protectTimeoutMs: 50,
   });
   core = new MeshCore(settings, 0, () => 0.5);
   memory = new VoterMemory(core, undefined);
