@@ -1416,7 +1416,7 @@ spec:
                       default: acknowledged
                       type: string
                     protectTimeout:
-                      description: "Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time on batching, and at most 70ms, so values up to 100ms make replication cheaper. A duration from 1ms to 1m. Default: 50ms."
+                      description: "Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time, and at most 70ms, on batching. Raising it up to 100ms saves CPU time, but delays answers longer. A duration from 1ms to 1m. Default: 50ms."
                       x-kubernetes-validations:
                         - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('1ms') && duration(self) <= duration('1m')
                           message: must be a duration from 1ms to 1m

@@ -142,7 +142,7 @@ export const replicationFields = {
   },
   protectTimeoutMs: {
     schema: duration(1, MINUTE_MS),
-    doc: 'Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time on batching, and at most 70ms, so values up to 100ms make replication cheaper.',
+    doc: 'Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time, and at most 70ms, on batching. Raising it up to 100ms saves CPU time, but delays answers longer.',
     default: '50ms',
   },
 } as const;

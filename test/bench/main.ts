@@ -31,7 +31,7 @@ const USAGE = `npm run bench [-- options]
   --json FILE    also writes the results as JSON
   --help         this text
 
-The exit code is 1 if a benchmark fails or a figure misses its bar.
+The exit code is 1 if a benchmark fails or a figure misses its bar. With --short, only the ratios and the idle pod count.
 `;
 
 /** A benchmark. The UDP echo always runs first. */

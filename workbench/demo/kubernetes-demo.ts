@@ -32,7 +32,7 @@ export class KubernetesDemo {
     run.event('$ rehome local -f cluster.yaml --nodes 3');
     const cluster = (this.#cluster = await DemoCluster.start({ network, manifest: manifest(run.target) }));
     const view = await untilSettled(cluster, REPLICAS, SETTLES_WITHIN_MS);
-    run.event('each call belongs to a shard: a group of calls that one pod owns and others copy', 'dim');
+    run.event('a shard is a group of calls that one pod owns and other pods copy', 'dim');
     for (const pod of view.pods) {
       const { name } = pod.metadata;
       const shards = `${ownedBy(view, name).length} of ${view.shards.length} shards`;
