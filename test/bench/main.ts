@@ -99,7 +99,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   {
     name: 'peer',
     isPossible: () => sippThere() && kamailioThere(),
-    run: (short) => benchPeer(ratioLoad(short)),
+    run: (short) => benchPeer(ratioLoad(short), short),
   },
   {
     name: 'rehome',

@@ -51,7 +51,7 @@ interface CallCost {
  * Compares CPU times on one machine: of a call in Rehome and in Kamailio, and of a call with and without a standby. The ratios depend much
  * less on the machine than the times.
  */
-export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
+export async function benchPeer(options: PeerOptions, short: boolean): Promise<Figure[]> {
   const network = await freeNetwork(FIRST_NETWORK);
   const load = await CallLoad.start(network);
   const kamailios: Kamailio[] = [];
@@ -78,23 +78,19 @@ export async function benchPeer(options: PeerOptions): Promise<Figure[]> {
   try {
     const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
     const [alone, copied] = [await startPods(1), await startPods(3)];
-    const longerWait = await startPods(3, { protectTimeout: LONG_TIMEOUT });
+    // In a short run, three more pods could delay the warm-up of the others into the measurement.
+    const longerWait = short ? [] : [await startPods(3, { protectTimeout: LONG_TIMEOUT })];
     // In its first minute, an idle pod uses up to four times as much CPU time as later. Subtracting that would favour Rehome.
     await pause(options.warmUpSeconds * 1000);
-    await prepare([packaged, tuned, longerWait, copied, alone], load, options);
-    const standby = await compareStandby({ alone, copied }, load, options);
-    const withLongerWait = await compareStandby({ alone, copied: longerWait }, load, options);
+    await prepare([packaged, tuned, ...longerWait, copied, alone], load, options);
+    const { ratio, timeouts } = await compareStandby({ alone, copied }, load, options);
+    const standby: Figure[] = [{ ...ratio, bar: { atMost: 1.25 }, shortRunBar: 2.5 }, timeouts];
+    for (const pods of longerWait)
+      for (const figure of Object.values(await compareStandby({ alone, copied: pods }, load, options)))
+        standby.push({ ...figure, name: `${figure.name}, protectTimeout ${LONG_TIMEOUT}` });
     const peer = await compareKamailio({ alone, packaged, tuned }, load, options);
     for (const kamailio of kamailios) kamailio.assertHealthy();
-    return [
-      ...peer,
-      { ...standby.ratio, bar: { atMost: 1.25 }, shortRunBar: 2.5 },
-      standby.timeouts,
-      ...[withLongerWait.ratio, withLongerWait.timeouts].map((figure) => ({
-        ...figure,
-        name: `${figure.name}, protectTimeout ${LONG_TIMEOUT}`,
-      })),
-    ];
+    return [...peer, ...standby];
   } finally {
     for (const each of [...clusters, ...kamailios, load]) await each.stop();
   }
