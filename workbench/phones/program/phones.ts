@@ -1,17 +1,18 @@
 import type { PhoneCall } from '../phone-call.ts';
 import { Callees } from './callees.ts';
+import { Callers } from './callers.ts';
 import type { PhonesActions } from './phones-server.ts';
 import { Run } from './run.ts';
 import type { RunContacts, RunLedger, RunRequest } from './run-type.ts';
 
 /** All runs, and the callees that they share. */
 export class Phones implements PhonesActions {
-  readonly #address: string;
+  readonly #callers: Callers;
   readonly #callees: Callees;
   readonly #runs = new Map<string, Run>();
 
   private constructor(address: string, callees: Callees) {
-    this.#address = address;
+    this.#callers = new Callers(address);
     this.#callees = callees;
   }
 
@@ -32,7 +33,7 @@ export class Phones implements PhonesActions {
 
   async start(request: RunRequest): Promise<RunLedger> {
     if (this.#runs.has(request.name)) throw new Error(`a run named ${request.name} already exists`);
-    const run = await Run.open(request, this.#address, this.#callees);
+    const run = await Run.open(request, this.#callers, this.#callees);
     this.#runs.set(request.name, run);
     run.begin();
     return run.ledger();
@@ -75,6 +76,6 @@ export class Phones implements PhonesActions {
     const runs = [...this.#runs.values()];
     this.#runs.clear();
     await Promise.all(runs.map((run) => run.end()));
-    await this.#callees.close();
+    await Promise.all([this.#callers.close(), this.#callees.close()]);
   }
 }

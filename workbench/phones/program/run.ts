@@ -3,7 +3,7 @@ import { TimerSet } from '../../timer-set.ts';
 import { pause, until } from '../../until.ts';
 import { wallClockMs } from '../../wall-clock.ts';
 import type { Callees } from './callees.ts';
-import { openCallers } from './callers.ts';
+import type { Callers } from './callers.ts';
 import { ProxyAddresses } from './proxy-addresses.ts';
 import { RunCall } from './run-call.ts';
 import type { CallSummary, RunContacts, RunLedger, RunRequest } from './run-type.ts';
@@ -33,10 +33,9 @@ export class Run {
     this.#addresses = new ProxyAddresses(request.through);
   }
 
-  /** Opens the sockets of the callers at `address`. */
-  static async open(request: RunRequest, address: string, callees: Callees): Promise<Run> {
-    const callers = await openCallers(address, request.transport, request.sockets);
-    return new Run(request, callers, callees);
+  /** Opens the sockets of the callers. */
+  static async open(request: RunRequest, callers: Callers, callees: Callees): Promise<Run> {
+    return new Run(request, await callers.open(request.transport, request.sockets), callees);
   }
 
   /** Starts to place calls. */
@@ -91,7 +90,7 @@ export class Run {
     return { run: this.request.name, nowMs: wallClockMs(), up, contacts };
   }
 
-  /** Hangs up all calls and closes the sockets of the callers. */
+  /** Hangs up all calls and closes the callers. */
   async end(): Promise<void> {
     await this.hangUp();
     this.#timers.clear();
