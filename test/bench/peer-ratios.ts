@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { at, freeNetwork } from '../../workbench/free-network.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
@@ -26,17 +27,20 @@ const REST_MS = 5000;
 const SHORT_TURN_SECONDS = 3;
 /** The shortest `replication.protectTimeout` that allows the longest pause between batches of changes. */
 const LONG_TIMEOUT = '100ms';
+/** How much longer a warm-up may last for pods that still simulate takeovers, in ms. They postpone that while the machine is busy. */
+const EXTRA_WARM_UP_MS = 90_000;
 
 /** Processes under load. */
 interface Contestant {
   meter: CpuMeter;
   address: SocketAddress;
-  warmUpSeconds: number;
 }
 
-/** A cluster under load, and its pod that gets the calls. */
+/** A cluster under load. */
 interface Pods extends Contestant {
+  /** The pod that gets the calls. */
   owner: StaticPod;
+  pods: readonly StaticPod[];
 }
 
 /** The result of one turn. */
@@ -60,8 +64,7 @@ export async function benchPeer(options: PeerOptions, short: boolean): Promise<F
     const address = at(network, KAMAILIO_HOST + kamailios.length, SIP_PORT);
     const kamailio = await Kamailio.start(address, load.callee, allocator);
     kamailios.push(kamailio);
-    // It has nothing to compile.
-    return { meter: new CpuMeter(kamailio.pids), address, warmUpSeconds: options.seconds };
+    return { meter: new CpuMeter(kamailio.pids), address };
   };
   const startPods = async (pods: number, replication = {}): Promise<Pods> => {
     const cluster = await StaticCluster.start({
@@ -73,16 +76,17 @@ export async function benchPeer(options: PeerOptions, short: boolean): Promise<F
     clusters.push(cluster);
     const meter = new CpuMeter(cluster.pods.map(({ pid = 0 }) => pid));
     const owner = cluster.pod('edge-0');
-    return { meter, owner, address: owner.place.public, warmUpSeconds: options.warmUpSeconds };
+    return { meter, owner, pods: cluster.pods, address: owner.place.public };
   };
   try {
     const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
     const [alone, copied] = [await startPods(1), await startPods(3)];
-    // In a short run, three more pods could delay the warm-up of the others into the measurement.
     const longerWait = short ? [] : [await startPods(3, { protectTimeout: LONG_TIMEOUT })];
     // In its first minute, an idle pod uses up to four times as much CPU time as later. Subtracting that would favour Rehome.
     await pause(options.warmUpSeconds * 1000);
-    await prepare([packaged, tuned, ...longerWait, copied, alone], load, options);
+    await Promise.all(
+      [packaged, tuned, alone, copied, ...longerWait].map(({ meter }) => meter.rest(REST_MS)),
+    );
     const { ratio, timeouts } = await compareStandby({ alone, copied }, load, options);
     const standby: Figure[] = [{ ...ratio, bar: { atMost: 1.25 }, shortRunBar: 2.5 }, timeouts];
     for (const pods of longerWait)
@@ -94,16 +98,6 @@ export async function benchPeer(options: PeerOptions, short: boolean): Promise<F
   } finally {
     for (const each of [...clusters, ...kamailios, load]) await each.stop();
   }
-}
-
-/** Measures the contestants at rest, and warms them up. */
-async function prepare(
-  all: readonly Contestant[],
-  load: CallLoad,
-  { perSecond }: PeerOptions,
-): Promise<void> {
-  await Promise.all(all.map(({ meter }) => meter.rest(REST_MS)));
-  for (const { address, warmUpSeconds } of all) await load.run(address, perSecond, warmUpSeconds);
 }
 
 async function takeTurn(
@@ -121,8 +115,7 @@ async function compareStandby(
   load: CallLoad,
   options: PeerOptions,
 ): Promise<Record<'ratio' | 'timeouts', Figure>> {
-  // Timers of the warm-up still run in this round, and more of them in the pod that was warmed up last.
-  await standbyRound(contestants, load, options);
+  await warmUp(contestants, load, options);
   const timeouts = (): Promise<number> =>
     metricOf(contestants.copied.owner, 'rehome_unprotected_answers_total', 'timeout');
   const timeoutsBefore = await timeouts();
@@ -136,6 +129,23 @@ async function compareStandby(
       unit: '%',
     },
   };
+}
+
+/**
+ * Warms up both in turns, as they are measured: a pod that had been idle meanwhile would shrink its heap during the measurement. Goes on
+ * until the pods have simulated their first takeovers, which they do once, and a single pod never does.
+ */
+async function warmUp(
+  contestants: Record<'alone' | 'copied', Pods>,
+  load: CallLoad,
+  options: PeerOptions,
+): Promise<void> {
+  await standbyRound(contestants, load, { ...options, seconds: options.warmUpSeconds });
+  const isWarm = ({ files }: StaticPod): boolean =>
+    readFileSync(files.log).includes('warm-up for takeovers finished');
+  const untilMs = performance.now() + EXTRA_WARM_UP_MS;
+  while (!contestants.copied.pods.every(isWarm) && performance.now() < untilMs)
+    await standbyRound(contestants, load, { ...options, seconds: SHORT_TURN_SECONDS });
 }
 
 async function standbyRound(
@@ -159,6 +169,8 @@ async function compareKamailio(
   options: PeerOptions,
 ): Promise<Figure[]> {
   const costs: Record<keyof typeof contestants, CallCost[]> = { packaged: [], tuned: [], alone: [] };
+  // Kamailio has nothing to compile, so one turn warms it up.
+  for (const each of [contestants.packaged, contestants.tuned]) await takeTurn(each, load, options);
   for (let round = 0; round < ROUNDS; round += 1)
     for (const name of ['packaged', 'tuned', 'alone'] as const)
       costs[name].push(await takeTurn(contestants[name], load, options));
