@@ -11,7 +11,6 @@ export class SkippedCSeqs {
 
   /** Adds the numbers between the last one and that of a new request. */
   note(last: number, cseq: number): void {
-    if (last === 0) return;
     for (let number = Math.max(last + 1, cseq - LIMIT); number < cseq; number++) this.#numbers.add(number);
     for (const oldest of this.#numbers) {
       if (this.#numbers.size <= LIMIT) return;

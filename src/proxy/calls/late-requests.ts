@@ -14,10 +14,14 @@ export function isLate({ skipped }: Call, from: LegIndex, { method, cseq }: SipM
   return !ORDERED.has(method) && skipped?.[from].take(cseq) === true;
 }
 
-/** Notes the CSeqs between the last request of this endpoint and this one. */
+/**
+ * Notes the CSeqs between the last request of this endpoint and this one. A callee may begin with any number, so those below its first
+ * request count only if a former owner of the call may still hold one.
+ */
 export function noteSkipped(call: Call, from: LegIndex, { method, cseq }: SipMessage): void {
   const last = call.record.legs[from].remoteCSeq;
   if (method === 'ACK' || method === 'CANCEL' || cseq <= last + 1) return;
+  if (last === 0 && call.record.formerPods.length === 0) return;
   call.skipped ??= [new SkippedCSeqs(), new SkippedCSeqs()];
   call.skipped[from].note(last, cseq);
 }

@@ -9,11 +9,10 @@ describe('SkippedCSeqs', () => {
     expect([16, 15, 19, 20].map((cseq) => skipped.take(cseq))).toEqual([false, false, false, false]);
   });
 
-  test('is empty after consecutive numbers and after the first one', () => {
+  test('is empty after consecutive numbers', () => {
     const skipped = new SkippedCSeqs();
     skipped.note(15, 16);
-    skipped.note(0, 100);
-    expect([15, 16, 99, 100].some((cseq) => skipped.take(cseq))).toBe(false);
+    expect([15, 16].some((cseq) => skipped.take(cseq))).toBe(false);
   });
 
   test('keeps the latest 32 numbers, however large the gap', () => {

@@ -36,6 +36,20 @@ describe('a request with a lower CSeq than the last one', () => {
     expect(send('UPDATE', 105)).toMatch(/^SIP\/2.0 500 /);
     expect(send('INFO', 102)).toMatch(/^SIP\/2.0 500 /);
   });
+
+  test.each([
+    { formerPods: ['b'], result: /^INFO / },
+    { formerPods: [], result: /^SIP\/2.0 500 / },
+  ])(
+    'is relayed as the first one of its endpoint only if a former owner may have held it: $formerPods',
+    ({ formerPods, result }) => {
+      call.record.formerPods = formerPods;
+      call.record.legs[0].remoteCSeq = 0;
+      expect(send('INFO', 2)).toMatch(/^INFO /);
+      expect(send('INFO', 1)).toMatch(result);
+      expect(send('INFO', 1)).toMatch(/^SIP\/2.0 500 /);
+    },
+  );
 });
 
 describe('requests right after a takeover with an outdated copy', () => {
