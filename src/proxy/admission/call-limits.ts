@@ -3,12 +3,15 @@ import { TokenBucket } from '../../rehome/token-bucket.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from '../shards/limited-calls.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { Transports } from '../transport/transports.ts';
 import { SourceTable } from './source-table.ts';
 
 /** The burst that a rate allows: the number of calls in this time, in ms. */
 const BURST_MS = 1_000;
+/** The rate that a congested pod still accepts. The cause may be a flood of other datagrams, which must not stop all calls. */
+export const CONGESTED_CALLS_PER_SECOND = 100;
 
-/** Methods that count towards the limits of routes and targets. */
+/** Methods that count towards the limits of routes and targets, and that of a congested pod. */
 const LIMITED: ReadonlySet<string> = new Set(['INVITE', 'MESSAGE']);
 /** Methods that begin a dialog. Others count only towards the rates. */
 const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
@@ -25,7 +28,7 @@ export interface CallLimit {
 }
 
 /** The limit that a call would exceed, as in `rehome_drops_total`. */
-export type LimitReason = 'source_call_limit' | 'route_call_limit' | 'target_call_limit';
+export type LimitReason = 'overload' | 'source_call_limit' | 'route_call_limit' | 'target_call_limit';
 
 /** Counts the calls of one source, route or target against its limits. */
 export class CallMeter {
@@ -58,33 +61,43 @@ export class CallMeter {
   }
 }
 
-/** Decides whether sources, routes and targets have room for another call. */
+/** Dependencies of `CallLimits`. */
+export interface CallLimitsParts {
+  readonly config: Pick<ProxyConfig, 'limits'>;
+  readonly limitedCalls: Pick<LimitedCalls, 'countOf'>;
+  readonly sources: Pick<CallSources, 'isNamed'>;
+  readonly transports: Pick<Transports, 'isCongested'>;
+}
+
+/** Decides whether sources, routes, targets and the pod itself have room for another call. */
 export class CallLimits {
   readonly #limit: CallLimit;
   readonly #named: Pick<CallSources, 'isNamed'>;
   readonly #nowMs: () => number;
   readonly #limited: Pick<LimitedCalls, 'countOf'>;
+  readonly #transports: Pick<Transports, 'isCongested'>;
   readonly #sources = new SourceTable<CallMeter>();
+  readonly #overload = new CallMeter('overload', { callsPerSecond: CONGESTED_CALLS_PER_SECOND });
 
   constructor(
-    { limits }: Pick<ProxyConfig, 'limits'>,
-    named: Pick<CallSources, 'isNamed'>,
-    limited: Pick<LimitedCalls, 'countOf'>,
+    { config: { limits }, limitedCalls, sources, transports }: CallLimitsParts,
     nowMs: () => number,
   ) {
     this.#limit = { maxCalls: limits.callsPerSource, callsPerSecond: limits.callsPerSecondPerSource };
-    this.#named = named;
-    this.#limited = limited;
+    this.#named = sources;
+    this.#limited = limitedCalls;
+    this.#transports = transports;
     this.#nowMs = nowMs;
   }
 
   /**
-   * Counts a request outside dialogs against the limits of its source and its route. Returns the function that ends its count, or the
+   * Counts a request outside dialogs against the limits of its source, its route and the pod. Returns the function that ends its count, or the
    * limit that it would exceed.
    */
   enter(method: string, flow: Flow, ofRoute: readonly CallMeter[]): (() => void) | LimitReason {
     const nowMs = this.#nowMs();
     const meters = [...this.#ofSource(flow), ...(LIMITED.has(method) ? ofRoute : [])];
+    if (LIMITED.has(method) && this.#transports.isCongested()) meters.push(this.#overload);
     const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs));
     if (full) return full.reason;
     for (const meter of meters) meter.enter(nowMs);

@@ -68,7 +68,8 @@ export function newRoutingParts(
   const limitReports = new LimitReports(runtime);
   const transactionLimits = new TransactionLimits(config.limits, transport.transactions);
   const locator = new RequestLocator({ ...shared, ...located }, runtime.monotonicMs);
-  const callLimits = new CallLimits(config, sources, limitedCalls, runtime.monotonicMs);
+  const limitParts = { config, limitedCalls, sources, transports };
+  const callLimits = new CallLimits(limitParts, runtime.monotonicMs);
   const destinations = new Destinations({ ...transport, targets });
   const dispatcher = new Dispatcher(runtime, {
     ...shared,
@@ -77,7 +78,7 @@ export function newRoutingParts(
     forwarder: new Forwarder(runtime, { ...shared, placement }),
     misrouted: new MisroutedResponses(runtime, transport),
     flowProbes: new FlowProbes(runtime, shared),
-    subscriptionLimits: new CallLimits(config, sources, limitedCalls, runtime.monotonicMs),
+    subscriptionLimits: new CallLimits(limitParts, runtime.monotonicMs),
     floodGuard: new FloodGuard({ ...shared, limitReports, sources }, runtime.monotonicMs),
     trustBoundary: new TrustBoundary(config),
   });

@@ -317,14 +317,14 @@ export class Dispatcher {
     invite.cancel?.(cancel);
   }
 
-  /** Answers a request that starts nothing here. */
-  #answer(request: SipMessage, flow: Flow, answer: Answer): void {
+  /** Answers a request that starts nothing here. `isLate`: it may have waited so long that its sender has repeated it. */
+  #answer(request: SipMessage, flow: Flow, answer: Answer, isLate = false): void {
     const { held, refusedCalls, responder } = this.#parts;
-    if (!held.wasHeld(request)) {
+    if (!isLate && !held.wasHeld(request)) {
       responder.respondStateless(request, flow, answer);
       return;
     }
-    // Its sender may repeat a held request. With a transaction, the repeats start nothing after this response.
+    // With a transaction, the repeats of a late or held request start nothing after this response.
     refusedCalls.add(request, flow, answer.status);
     this.#respond(request, flow, answer);
   }
@@ -380,7 +380,7 @@ export class Dispatcher {
       if (route.next) return this.#enter({ kind: 'route', route: route.next }, request, flow);
     }
     limitReports.add(left, flow.address);
-    this.#answer(request, flow, OVERLOADED);
+    this.#answer(request, flow, OVERLOADED, left === 'overload');
     return false;
   }
 }

@@ -3,6 +3,7 @@ import type { ListenerConfig } from '../../api/proxy-config.ts';
 import { defaultPort } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
+import { CongestionDetector } from './congestion-detector.ts';
 import { DatagramBatches } from './datagram-batches.ts';
 import type { Flow } from './flow.ts';
 import type { ListenerTls } from './listener-tls.ts';
@@ -10,6 +11,9 @@ import type { TargetTls } from './target-tls.ts';
 import type { FarEnd } from './tcp-connection.ts';
 import { DEFAULT_TCP_LIMITS, TcpListener, type TcpLimits, type TransportEvents } from './tcp-listener.ts';
 import { UdpSocket } from './udp-socket.ts';
+
+/** The address at which a socket that is bound to all addresses reaches itself. */
+const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
 
 /** Where one listener is bound. */
 export interface Binding extends Pick<ListenerConfig, 'bind' | 'name' | 'origins' | 'port' | 'transports'> {
@@ -28,6 +32,7 @@ export class Transports {
   readonly #batchDelayMs: number;
   readonly #udp = new Map<string, UdpSocket>();
   readonly #tcp = new Map<string, TcpListener>();
+  readonly #detectors: CongestionDetector[] = [];
   #datagrams: DatagramBatches | undefined;
 
   /** `batchDelayMs`: see `DatagramBatches`. */
@@ -82,6 +87,11 @@ export class Transports {
     await Promise.all(sockets.map((socket) => socket.close()));
   }
 
+  /** Whether datagrams arrive at a listener faster than the pod reads them. */
+  isCongested(): boolean {
+    return this.#detectors.some(({ isCongested }) => isCongested);
+  }
+
   /** Whether there is a live connection for a flow. */
   hasConnection(flow: Flow): boolean {
     return this.connectionTo(flow) !== undefined;
@@ -125,8 +135,12 @@ export class Transports {
   }
 
   async #openUdp({ bind, name, port }: Binding, datagrams: DatagramBatches): Promise<void> {
+    const detector = new CongestionDetector(systemClock, (marker) => {
+      socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
+    });
     const socket = new UdpSocket(isIPv6(bind) ? 6 : 4, {
       message: (text, from, fromPort) => {
+        if (detector.consumes(text)) return;
         datagrams.add(text, { listener: name, transport: 'UDP', address: from, port: fromPort });
       },
       error: () => {
@@ -135,6 +149,7 @@ export class Transports {
     });
     await socket.bind(bind, port);
     this.#udp.set(name, socket);
+    this.#detectors.push(detector);
   }
 
   async #openTcp({ bind, name, port, ...binding }: Binding, receive: Receive): Promise<void> {

@@ -150,6 +150,7 @@ function transportsWithoutSockets(send: Send): PodBase['transports'] {
     close: () => Promise.resolve(),
     connectionTo: () => undefined,
     hasConnection: () => false,
+    isCongested: () => false,
     isConnected: () => false,
   };
 }

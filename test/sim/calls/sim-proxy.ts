@@ -43,6 +43,7 @@ export class SimProxy implements Program {
       ),
       touchReport: () => undefined,
       transports: {
+        isCongested: () => false,
         start: () => Promise.resolve(),
         close: () => Promise.resolve(),
         connectionTo: () => undefined,

@@ -45,6 +45,8 @@ export class TestPod {
   readonly connections: Set<string> = new Set();
   /** Hosts that refuse TCP connections. */
   readonly refusing: Set<string> = new Set();
+  /** Whether datagrams arrive faster than the pod reads them. */
+  isCongested = false;
   /** Datagrams that the pod handles when it closes its sockets. */
   readonly lastBatch: string[] = [];
   /** What the pod has sent. */
@@ -81,6 +83,7 @@ export class TestPod {
         connectionTo: ({ address, port }) =>
           this.connections.has(`${address}:${String(port)}`) ? this.connections : undefined,
         hasConnection: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
+        isCongested: () => this.isCongested,
         isConnected: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
         send: (flow, text, failed) => {
           const isRefused = flow.transport !== 'UDP' && this.refusing.has(flow.address);

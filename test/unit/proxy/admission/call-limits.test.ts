@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { CONGESTED_CALLS_PER_SECOND } from '../../../../src/proxy/admission/call-limits.ts';
 import { routeKey } from '../../../../src/proxy/shards/limited-calls.ts';
 import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
@@ -44,6 +45,40 @@ describe.each([
     sent--;
     cancelLast();
     expect([call(), call()]).toEqual(['100', '503']);
+  });
+});
+
+describe('a congested pod', () => {
+  let responses: Set<string>;
+
+  beforeEach(() => {
+    const limits = { callsPerSource: 1000, callsPerSecondPerSource: 1000 };
+    const routes = [{ ...ROUTE, match: { methods: ['INVITE', 'PUBLISH'] } }];
+    pod = new TestPod(proxyConfig({ limits, routes, targets: [TARGET] }));
+    pod.isCongested = true;
+    responses = new Set(Array.from({ length: CONGESTED_CALLS_PER_SECOND }, () => call()));
+  });
+
+  test('accepts a low rate of calls, and rejects the others until it has caught up', async () => {
+    expect([...responses, call()]).toEqual(['100', '503']);
+    expect(await pod.metric('rehome_drops_total{reason="overload"}')).toBe(1);
+    pod.isCongested = false;
+    expect(call()).toBe('100');
+  });
+
+  test('starts no call for the retransmission of an INVITE that it has rejected', () => {
+    call();
+    pod.isCongested = false;
+    sent--;
+    expect(call()).toBe('503');
+    expect(pod.sentTo('10.0.0.9')).toEqual([]);
+  });
+
+  test('still relays other requests, and lets callers cancel', () => {
+    cancelLast();
+    expect(pod.sent.map(({ text }) => text.slice(0, 11))).toContain('SIP/2.0 487');
+    call(CALLER.address, 'PUBLISH');
+    expect(pod.sentTo('10.0.0.9')).toHaveLength(1);
   });
 });
 

@@ -1,8 +1,10 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { createSocket, type Socket } from 'node:dgram';
 import { connect } from 'node:net';
+import { DATAGRAMS_PER_MARKER, MAX_DELAY_MS } from '../../../../src/proxy/transport/congestion-detector.ts';
 import { BURST } from '../../../../src/proxy/transport/datagram-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
 
 const closers: (() => unknown)[] = [];
@@ -29,6 +31,29 @@ async function startPeer(address: string): Promise<{ socket: Socket; port: numbe
   });
   return { socket, port: socket.address().port, received };
 }
+
+it.each([
+  ['127.0.77.1', '127.0.77.1'],
+  ['0.0.0.0', '127.0.77.1'],
+  ['::', '::1'],
+])('a listener on %s detects that it falls behind, and passes on no markers', async (bind, address) => {
+  const pod = await startPod(bind);
+  const peer = await startPeer(address);
+  let nowMs = systemClock.nowMs();
+  // Each reading of the clock is later than the last, so that all markers are late.
+  const clock = jest.spyOn(systemClock, 'nowMs').mockImplementation(() => (nowMs += MAX_DELAY_MS + 1));
+  closers.push(() => {
+    clock.mockRestore();
+  });
+  for (let markers = 1; markers <= 15; markers++) {
+    for (let index = 0; index < DATAGRAMS_PER_MARKER; index++) peer.socket.send('x', pod.port, address);
+    await until(() => pod.received.length >= markers * DATAGRAMS_PER_MARKER, 'all datagrams');
+  }
+  // Back in time, so that the congestion has not expired.
+  clock.mockReturnValue(0);
+  expect(pod.transports.isCongested()).toBe(true);
+  expect(new Set(pod.received.map(({ text }) => text))).toEqual(new Set(['x']));
+});
 
 describe.each(['127.0.77.1', '::1'])('UDP on %s', (address) => {
   it('delivers each datagram with its flow, and answers along it from the listener', async () => {

@@ -1,0 +1,63 @@
+import { randomUUID } from 'node:crypto';
+import type { Clock } from '../../runtime/clock.ts';
+
+/** One marker is sent for this many received datagrams. */
+export const DATAGRAMS_PER_MARKER = 128;
+/** A marker that waits longer is late, in ms. A request and its response then take nearly T1 (RFC 3261 §17.1.1.1), and retransmissions begin. */
+export const MAX_DELAY_MS = 200;
+/** How long markers must be late or lost before the socket is congested, in ms. A burst or a pause is shorter. */
+export const ONSET_MS = 2000;
+/** An episode of late or lost markers ends after this long without one, in ms. */
+export const EPISODE_GAP_MS = 1000;
+/** How long the socket stays congested after a late or lost marker, in ms. */
+export const HOLD_MS = 200;
+
+/**
+ * Detects that datagrams arrive at a UDP socket faster than the pod reads them. Node reports neither the length of a receive queue nor its
+ * drops, so the socket sends numbered markers to itself, which wait in that queue like all other datagrams. If no marker ever arrives, the
+ * socket is never congested.
+ */
+export class CongestionDetector {
+  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #sendMarker: (text: string) => void;
+  /** Starts each marker. It is secret, so that nobody else can send one. */
+  readonly #prefix = `${randomUUID()} `;
+  #datagrams = 0;
+  #lastSent = 0;
+  #lastReceived = 0;
+  #episodeStartMs = -Infinity;
+  #lateOrLostAtMs = -Infinity;
+
+  /** `sendMarker` sends a datagram to the socket itself. */
+  constructor(clock: Pick<Clock, 'nowMs'>, sendMarker: (text: string) => void) {
+    this.#clock = clock;
+    this.#sendMarker = sendMarker;
+  }
+
+  get isCongested(): boolean {
+    const atMs = this.#lateOrLostAtMs;
+    return atMs - this.#episodeStartMs >= ONSET_MS && this.#clock.nowMs() - atMs < HOLD_MS;
+  }
+
+  /** Takes note of a received datagram. Returns true for a marker, which needs no further handling. */
+  consumes(text: string): boolean {
+    if (text.startsWith(this.#prefix)) {
+      this.#readMarker(text);
+      return true;
+    }
+    if (++this.#datagrams % DATAGRAMS_PER_MARKER === 0)
+      this.#sendMarker(`${this.#prefix}${String(++this.#lastSent)} ${String(this.#clock.nowMs())}`);
+    return false;
+  }
+
+  #readMarker(text: string): void {
+    const [number = 0, sentAtMs = 0] = text.slice(this.#prefix.length).split(' ').map(Number);
+    const nowMs = this.#clock.nowMs();
+    // A small buffer overflows before any datagram is late.
+    const followsLoss = number > this.#lastReceived + 1;
+    this.#lastReceived = Math.max(this.#lastReceived, number);
+    if (!followsLoss && nowMs - sentAtMs <= MAX_DELAY_MS) return;
+    if (nowMs - this.#lateOrLostAtMs > EPISODE_GAP_MS) this.#episodeStartMs = nowMs;
+    this.#lateOrLostAtMs = nowMs;
+  }
+}

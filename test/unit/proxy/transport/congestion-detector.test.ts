@@ -1,0 +1,90 @@
+import { beforeEach, expect, test } from '@jest/globals';
+import {
+  CongestionDetector,
+  DATAGRAMS_PER_MARKER,
+  EPISODE_GAP_MS,
+  HOLD_MS,
+  MAX_DELAY_MS,
+  ONSET_MS,
+} from '../../../../src/proxy/transport/congestion-detector.ts';
+import { ManualClock } from '../fakes.ts';
+
+const LATE_MS = MAX_DELAY_MS + 50;
+
+let clock: ManualClock;
+let detector: CongestionDetector;
+let markers: string[];
+
+beforeEach(() => {
+  clock = new ManualClock();
+  markers = [];
+  detector = new CongestionDetector(clock, (marker) => markers.push(marker));
+});
+
+/** Receives datagrams until a marker is sent, and returns it. */
+function nextMarker(): string {
+  for (let index = 0; index < DATAGRAMS_PER_MARKER; index++) detector.consumes('OPTIONS');
+  return markers.at(-1) ?? '';
+}
+
+/** For `durationMs`, each marker arrives after `delayMs`. With `losesSome`, every second one never arrives. */
+function run(durationMs: number, delayMs: number, losesSome = false): void {
+  for (let passedMs = 0; passedMs < durationMs; passedMs += delayMs) {
+    if (losesSome) nextMarker();
+    const marker = nextMarker();
+    clock.advance(delayMs);
+    detector.consumes(marker);
+  }
+}
+
+test('only its own markers are consumed', () => {
+  const other = new CongestionDetector(clock, () => undefined);
+  const marker = nextMarker();
+  expect(markers).toHaveLength(1);
+  expect([detector.consumes(marker), detector.consumes('OPTIONS'), other.consumes(marker)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+test('a socket whose markers arrive in time is not congested', () => {
+  run(3 * ONSET_MS, MAX_DELAY_MS);
+  expect(detector.isCongested).toBe(false);
+});
+
+test('markers must be late for some time', () => {
+  run(ONSET_MS, LATE_MS);
+  expect(detector.isCongested).toBe(false);
+  run(LATE_MS, LATE_MS);
+  expect(detector.isCongested).toBe(true);
+});
+
+test('lost markers count like late ones', () => {
+  run(2 * ONSET_MS, 10, true);
+  expect(detector.isCongested).toBe(true);
+});
+
+test('a pause of the process is no congestion', () => {
+  run(3 * 5000, 5000);
+  expect(detector.isCongested).toBe(false);
+});
+
+test('a socket that gets none of its markers is not congested', () => {
+  for (let index = 0; index < 100; index++) {
+    nextMarker();
+    clock.advance(LATE_MS);
+  }
+  expect(detector.isCongested).toBe(false);
+});
+
+test('congestion ends by itself, and returns at once only within the same episode', () => {
+  run(2 * ONSET_MS, LATE_MS);
+  clock.advance(HOLD_MS);
+  expect(detector.isCongested).toBe(false);
+  run(LATE_MS, LATE_MS);
+  expect(detector.isCongested).toBe(true);
+  clock.advance(EPISODE_GAP_MS);
+  run(LATE_MS, LATE_MS);
+  expect(detector.isCongested).toBe(false);
+});
