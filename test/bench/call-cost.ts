@@ -18,7 +18,7 @@ export interface CallCostOptions {
 const FIRST_NETWORK = 60;
 
 /** CPU time of all pods per call, which consists of INVITE, 100, 180, 200, ACK, BYE and 200. */
-export async function benchCallCost(options: CallCostOptions): Promise<Figure> {
+export async function benchCallCost(options: CallCostOptions): Promise<Figure[]> {
   const { bar, perSecond, seconds, standby, warmUpSeconds } = options;
   const network = await freeNetwork(FIRST_NETWORK);
   const load = await CallLoad.start(network);
@@ -38,14 +38,17 @@ export async function benchCallCost(options: CallCostOptions): Promise<Figure> {
     const run = (): ReturnType<CallLoad['run']> => load.run(pod.place.public, perSecond, seconds);
     const { result, perProcessMs } = await meter.measure(run);
     const { failed, repeats, successful } = result;
-    const setting = standby ? 'with one standby, both pods' : 'one pod, no copies';
-    return {
-      name: `CPU per call, ${setting}, ${String(perSecond)} calls/s`,
-      value: sum(perProcessMs) / successful,
-      unit: 'CPU-ms',
-      ...(bar === undefined ? {} : { bar: { atMost: bar } }),
-      note: `${String(successful)} calls, ${String(failed)} failed, ${String(repeats)} messages repeated`,
-    };
+    const setting = `${standby ? 'with one standby, both pods' : 'one pod, no copies'}, ${String(perSecond)} calls/s`;
+    return [
+      {
+        name: `CPU per call, ${setting}`,
+        value: sum(perProcessMs) / successful,
+        unit: 'CPU-ms',
+        ...(bar === undefined ? {} : { bar: { atMost: bar } }),
+        note: `${String(successful)} calls, ${String(repeats)} messages repeated`,
+      },
+      { name: `calls that failed, ${setting}`, value: failed, unit: '', bar: { atMost: 0 } },
+    ];
   } finally {
     await cluster.stop();
     await load.stop();

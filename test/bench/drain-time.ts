@@ -46,9 +46,9 @@ async function drainOne(local: DemoCluster, holders: HolderProcess, calls: numbe
   const [victim] = stayingPods(await untilSettled(local, REPLICAS, SETTLES_WITHIN_MS));
   if (victim === undefined) throw new Error('there are no pods');
   const pod = podAt(victim, PUBLIC_PORT);
-  const held = await holders.ask({ do: 'hold', calls, perSecond: CALLS_PER_SECOND, pod });
+  await holders.hold(calls, CALLS_PER_SECOND, pod);
   await until(
-    async () => (await dialogsOf(local, victim)) === held.calls,
+    async () => (await dialogsOf(local, victim)) === calls,
     COUNTED_WITHIN_MS,
     'the calls to be counted at the pod',
   );
@@ -57,18 +57,18 @@ async function drainOne(local: DemoCluster, holders: HolderProcess, calls: numbe
   const orderedAtMs = wallClockMs();
   const drained = local.steps.drainNode(victim.spec.nodeName ?? '');
   const endedAtMs = hasEnded(pid);
-  const moved = await untilMoved(local, holders, { victim, sinceMs: orderedAtMs, legs: 2 * held.calls });
+  const moved = await untilMoved(local, holders, { victim, sinceMs: orderedAtMs, legs: 2 * calls });
   await drained;
   const totalMs = (await endedAtMs) - orderedAtMs;
   const { calls: alive, talk } = await holders.ask({ do: 'talked' });
   for (const fault of talk?.faults.slice(0, FAULTS_SHOWN) ?? []) process.stderr.write(`  ${fault}\n`);
   const ended = await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
   return figures({
-    held: held.calls,
+    held: calls,
     homeSeconds: (moved.lastAtMs - orderedAtMs) / 1000,
     totalSeconds: totalMs / 1000,
     talk,
-    lost: held.calls - Math.min(alive, ended.calls),
+    lost: calls - Math.min(alive, ended.calls),
   });
 }
 

@@ -71,17 +71,17 @@ export async function failOver(
   const meter = new CpuMeter(survivors.map(({ pid = 0 }) => pid));
   // Also before the calls, because they may start the warm-up of the survivors.
   await meter.rest(REST_MS);
-  const held = await holders.ask({ do: 'hold', calls, perSecond: CALLS_PER_SECOND, pod });
+  await holders.hold(calls, CALLS_PER_SECOND, pod);
   await pause(PROTECTED_AFTER_MS);
   await meter.rest(REST_MS);
   const failedAtMs = wallClockMs();
   const { result: moved, perProcessMs } = await meter.measure(() => {
     victim.signal(signal);
-    return waitUntilMoved(holders, survivors, { sinceMs: failedAtMs, legs: 2 * held.calls });
+    return waitUntilMoved(holders, survivors, { sinceMs: failedAtMs, legs: 2 * calls });
   });
   const ended = await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
   const perDialogMs = sum(perProcessMs) / Math.max(1, moved.moved / 2);
-  return { held: held.calls, failedAtMs, moved, ended: ended.calls, perDialogMs };
+  return { held: calls, failedAtMs, moved, ended: ended.calls, perDialogMs };
 }
 
 async function waitUntilMoved(

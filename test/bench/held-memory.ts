@@ -31,14 +31,14 @@ export async function benchHeldMemory(calls: number): Promise<Figure[]> {
     const [owner, ...standbys] = cluster.pods;
     if (owner === undefined) throw new Error('no pod');
     const pod = owner.place.public;
-    await holders.ask({ do: 'hold', calls: WARM_UP_CALLS, perSecond: CALLS_PER_SECOND, pod });
+    await holders.hold(WARM_UP_CALLS, CALLS_PER_SECOND, pod);
     await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
     const before = await settledBytes(cluster.pods);
-    const held = await holders.ask({ do: 'hold', calls, perSecond: CALLS_PER_SECOND, pod });
+    await holders.hold(calls, CALLS_PER_SECOND, pod);
     const after = await settledBytes(cluster.pods);
-    const grown = after.map((bytes, index) => (bytes - (before[index] ?? 0)) / 1000 / held.calls);
+    const grown = after.map((bytes, index) => (bytes - (before[index] ?? 0)) / 1000 / calls);
     const copies = grown.slice(1).reduce((sum, kilobytes) => sum + kilobytes, 0) / standbys.length;
-    const note = `${String(held.calls)} calls, resident memory after a forced collection`;
+    const note = `${String(calls)} calls, resident memory after a forced collection`;
     return [
       { name: 'memory per held dialog, owner', value: grown[0] ?? 0, unit: 'kB', bar: { atMost: 6 }, note },
       { name: 'memory per held dialog, standby', value: copies, unit: 'kB', bar: { atMost: 2.5 }, note },

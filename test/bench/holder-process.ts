@@ -2,8 +2,9 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { at } from '../../workbench/free-network.ts';
-import { hostPort } from '../../workbench/phones/phone-address.ts';
+import { hostPort, type SocketAddress } from '../../workbench/phones/phone-address.ts';
 import type { HolderOrder, HolderReport } from './holders.ts';
+import { placeAll } from './place-all.ts';
 
 const HOLDERS = fileURLToPath(new URL('holders.ts', import.meta.url));
 
@@ -27,6 +28,15 @@ export class HolderProcess {
     const holders = new HolderProcess(child, hostPort(callee));
     await holders.ask({ do: 'open', caller: at(network, 1, 0), callee, talks });
     return holders;
+  }
+
+  /** Sets up exactly so many calls through a pod, or rejects. */
+  hold(calls: number, perSecond: number, pod: SocketAddress): Promise<void> {
+    return placeAll(
+      calls,
+      async (count) => (await this.ask({ do: 'hold', calls: count, perSecond, pod })).calls,
+      (text) => process.stderr.write(`  ${text}\n`),
+    );
   }
 
   /** Sends a command and waits for its result. */

@@ -31,7 +31,8 @@ const USAGE = `npm run bench [-- options]
   --json FILE    also writes the results as JSON
   --help         this text
 
-The exit code is 1 if a benchmark fails or a figure misses its bar. With --short, only the ratios and the idle pod count.
+The exit code is 1 if a benchmark fails or cannot run, or if a figure misses its bar. With --short, benchmarks that cannot run
+are skipped, and only the bars of the ratios and of the idle pod count.
 `;
 
 /** A benchmark. The UDP echo always runs first. */
@@ -54,18 +55,15 @@ const BENCHMARKS: readonly Benchmark[] = [
     name: 'cost',
     isPossible: sippThere,
     run: async (short) => [
-      await benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: false }),
-      ...(short
-        ? []
-        : [await benchCallCost({ ...lengths(short), perSecond: 1000, standby: false, bar: 0.5 })]),
+      ...(await benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: false })),
+      ...(short ? [] : await benchCallCost({ ...lengths(short), perSecond: 1000, standby: false, bar: 0.5 })),
     ],
   },
   {
     name: 'standby',
     isPossible: sippThere,
-    run: async (short) => [
-      await benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true, bar: 0.8 }),
-    ],
+    run: (short) =>
+      benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true, bar: 0.8 }),
   },
   {
     name: 'kill',
@@ -157,7 +155,10 @@ async function runAll(benchmarks: readonly Benchmark[], short: boolean, figures:
   let failed = 0;
   for (const { name, isPossible, run } of benchmarks) {
     try {
-      if (isPossible?.() === false) continue;
+      if (isPossible?.() === false) {
+        if (short) continue;
+        throw new Error('a program that it needs is missing');
+      }
       process.stdout.write(`${name} …\n`);
       const stolenTime = watchStolenTime(name);
       const found = await run(short);

@@ -66,7 +66,7 @@ async function moveAll({ holders, cluster, steering, calls }: Stage): Promise<Fi
   if (from === undefined || to === undefined) throw new Error('no pods');
   for (const pod of cluster.pods) await steering.tell(pod);
   const { public: pod } = from.place;
-  const held = await holders.ask({ do: 'hold', calls, perSecond: CALLS_PER_SECOND, pod });
+  await holders.hold(calls, CALLS_PER_SECOND, pod);
   await pause(PROTECTED_AFTER_MS);
   await holders.ask({ do: 'talk', everyMs: TALK_EVERY_MS });
   const talkingMs = await costOver(cluster.pods, () => pause(TALKS_MS));
@@ -75,7 +75,7 @@ async function moveAll({ holders, cluster, steering, calls }: Stage): Promise<Fi
   let tookMs = 0;
   const movingMs = await costOver(cluster.pods, async () => {
     await steering.move(from, to);
-    move = await untilMoved(holders, to, { sinceMs, legs: 2 * held.calls });
+    move = await untilMoved(holders, to, { sinceMs, legs: 2 * calls });
     tookMs = wallClockMs() - sinceMs;
   });
   await pause(TALKS_MS);
@@ -83,7 +83,7 @@ async function moveAll({ holders, cluster, steering, calls }: Stage): Promise<Fi
   const ended = await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
   for (const fault of talk.faults.slice(0, FAULTS_SHOWN)) process.stderr.write(`  ${fault}\n`);
   return figures({
-    held: held.calls,
+    held: calls,
     alive: Math.min(alive, ended.calls),
     tookSeconds: (move.lastAtMs - sinceMs) / 1000,
     cpuMs: movingMs - (talkingMs * tookMs) / TALKS_MS,

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { WARM_UP_FINISHED } from '../../src/proxy/warm-up/warm-up.ts';
 import { at, freeNetwork } from '../../workbench/free-network.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
@@ -141,11 +142,12 @@ async function warmUp(
   options: PeerOptions,
 ): Promise<void> {
   await standbyRound(contestants, load, { ...options, seconds: options.warmUpSeconds });
-  const isWarm = ({ files }: StaticPod): boolean =>
-    readFileSync(files.log).includes('warm-up for takeovers finished');
+  const isWarm = ({ files }: StaticPod): boolean => readFileSync(files.log).includes(WARM_UP_FINISHED);
   const untilMs = performance.now() + EXTRA_WARM_UP_MS;
   while (!contestants.copied.pods.every(isWarm) && performance.now() < untilMs)
     await standbyRound(contestants, load, { ...options, seconds: SHORT_TURN_SECONDS });
+  if (!contestants.copied.pods.every(isWarm))
+    process.stderr.write('  the pods still simulate takeovers, which raises the standby ratio\n');
 }
 
 async function standbyRound(

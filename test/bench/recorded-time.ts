@@ -31,7 +31,7 @@ export async function benchRecorded(calls: number): Promise<Figure[]> {
       const [victim] = stayingPods(settled);
       if (victim === undefined) throw new Error('there are no pods');
       const pod = podAt(victim, PUBLIC_PORT);
-      await holders.ask({ do: 'hold', calls, perSecond: CALLS_PER_SECOND, pod });
+      await holders.hold(calls, CALLS_PER_SECOND, pod);
       const { name } = victim.metadata;
       const delays = await killAndWatch(local, name, ownedBy(await look(local), name));
       return figures([...delays.values()], calls);

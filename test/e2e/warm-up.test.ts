@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { ADDRESSES } from '../../src/proxy/warm-up/simulated-endpoints.ts';
+import { WARM_UP_FINISHED } from '../../src/proxy/warm-up/warm-up.ts';
 import { until } from '../../workbench/until.ts';
 import { Fleet, hangUp } from './fleet.ts';
 import { metricOf } from './pod-metrics.ts';
@@ -24,7 +25,7 @@ test(
     for (let count = 0; count < CALLS; count += CALLS_AT_ONCE)
       await Promise.all((await fleet.hold(CALLS_AT_ONCE, owner)).map((call) => hangUp(call, 'caller')));
     const log = (): string => readFileSync(survivor.files.log, 'utf8');
-    await until(() => log().includes('warm-up for takeovers finished'), TIMEOUT_MS, 'the warm-up');
+    await until(() => log().includes(WARM_UP_FINISHED), TIMEOUT_MS, 'the warm-up');
     for (const trace of ['simulated', ADDRESSES.caller, 'UNCAUGHT']) expect(log()).not.toContain(trace);
     // The warm-up has re-homed more than 10,000 legs. A busy machine may have caused a few real ones.
     expect(await metricOf(survivor, 'rehome_rehomes_total')).toBeLessThan(CALLS);

@@ -22,6 +22,8 @@ const START_AT_RECORDS = 500;
 const STOP_BELOW_RECORDS = 100;
 /** After this many steps, V8 has compiled the code of a takeover. */
 export const WARM_UP_STEPS = 700;
+/** The log message after these steps. */
+export const WARM_UP_FINISHED = 'warm-up for takeovers finished';
 /** Pause between these steps, in ms. */
 const STEP_MS = 20;
 /** Interval of later steps, because V8 discards code that does not run, and of the checks whether a warm-up is needed, in ms. */
@@ -89,7 +91,7 @@ export class WarmUp {
       this.#simulation = { pod: newSimulatedPod(), specimens: newSpecimens() };
     exerciseRealMesh(mesh);
     this.#simulation?.pod.step();
-    if (++this.#steps === WARM_UP_STEPS) log.info('warm-up for takeovers finished');
+    if (++this.#steps === WARM_UP_STEPS) log.info(WARM_UP_FINISHED);
     const elapsedMs = monotonicMs() - start.atMs;
     return Math.max(0, elapsedMs - (cpuMs() - start.cpuMs));
   }
