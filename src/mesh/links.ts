@@ -133,6 +133,11 @@ export class Links {
     this.#unflushed.add(link);
   }
 
+  /** Whether bytes wait for the next `flush`. */
+  get hasUnflushed(): boolean {
+    return this.#unflushed.size > 0;
+  }
+
   /** Sends everything that was buffered. */
   flush(): void {
     for (const link of this.#unflushed) link.flush();

@@ -276,7 +276,7 @@ export class MeshNode {
     if (this.#state === 'stopped') return;
     feed();
     this.#performAll();
-    this.#performSoon();
+    if (this.#links.hasUnflushed) this.#performSoon();
   }
 
   /** Performs the pending effects, including those that they cause in turn. */

@@ -20,7 +20,8 @@ export class MeshTimer {
     clearTimeout(this.#timer);
     this.#atMs = atMs;
     if (atMs === Infinity) return;
-    this.#timer = setTimeout(this.#due.bind(this), Math.max(0, atMs - this.#nowMs()));
+    // Node rounds a delay down, and the mesh would have to wake up a second time.
+    this.#timer = setTimeout(this.#due.bind(this), Math.max(0, Math.ceil(atMs - this.#nowMs())));
   }
 
   /** Cancels the timer. */

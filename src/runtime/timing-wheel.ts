@@ -32,8 +32,8 @@ export class TimingWheel {
   /** Last processed tick. */
   private tick = 0;
   private count = 0;
-  /** Tick of the next wake-up; infinite without one. */
-  private wakeTick = Infinity;
+  /** Ticks of the pending wake-ups, the earliest last. A clock cannot cancel them. */
+  private readonly wakeTicks: number[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -56,7 +56,7 @@ export class TimingWheel {
     const dueTick = Math.max(Math.ceil((elapsedMs + delayMs) / TICK_MS / step) * step, nowTick + 1);
     const entry = append(this.slotOf(dueTick), callback, argument, dueTick);
     this.count++;
-    if (dueTick < this.wakeTick) this.wakeAt(dueTick);
+    this.wakeBy(dueTick);
     return entry;
   }
 
@@ -73,19 +73,18 @@ export class TimingWheel {
     return slot;
   }
 
-  private wakeAt(tick: number): void {
-    this.wakeTick = tick;
+  /** Makes the wheel wake up at this tick, unless it does by then anyway. */
+  private wakeBy(tick: number): void {
+    if (tick >= (this.wakeTicks.at(-1) ?? Infinity)) return;
+    this.wakeTicks.push(tick);
     const elapsedMs = this.clock.nowMs() - this.startMs;
     this.clock.after(Math.max(1, Math.ceil(tick * TICK_MS - elapsedMs)), () => {
-      // An earlier wake-up has replaced this one.
-      if (tick !== this.wakeTick) return;
-      this.wakeTick = Infinity;
+      this.wakeTicks.splice(this.wakeTicks.lastIndexOf(tick), 1);
       this.recordDelay(tick);
       try {
         this.turn();
       } finally {
-        const next = this.nextTick();
-        if (next < this.wakeTick) this.wakeAt(next);
+        this.wakeBy(this.nextTick());
       }
     });
   }

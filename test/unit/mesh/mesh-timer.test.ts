@@ -39,6 +39,14 @@ describe('MeshTimer', () => {
     expect(events).toHaveLength(1);
   });
 
+  it('does not fire before a time between two milliseconds', () => {
+    timer.wakeAt(1100.5);
+    advance(100);
+    expect(events).toEqual([]);
+    advance(1);
+    expect(events).toEqual(['fired at 1101']);
+  });
+
   it('can be set again after it has fired', () => {
     timer.wakeAt(1100);
     advance(100);

@@ -170,8 +170,18 @@ it('TimingWheel wakes up for due timers only', () => {
   const { clock, wheel } = newWheel();
   for (const delayMs of [500, 9_000, 300]) wheel.set(delayMs, () => undefined);
   clock.advance(10_000);
-  // One more was set for 500 ms before the timer of 300 ms came.
-  expect(clock.wakes).toBe(4);
+  expect(clock.wakes).toBe(3);
+});
+
+it('TimingWheel wakes up once for a timer, however many shorter ones come before it', () => {
+  const { clock, wheel } = newWheel();
+  wheel.set(5_000, () => undefined);
+  for (let timer = 0; timer < 10; timer += 1) {
+    wheel.set(50, () => undefined);
+    clock.advance(100);
+  }
+  clock.advance(10_000);
+  expect(clock.wakes).toBe(11);
 });
 
 it('TimingWheel fires timers on time after a long idle time', () => {
