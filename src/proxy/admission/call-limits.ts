@@ -53,6 +53,11 @@ export class CallMeter {
   /** Counts a new call until {@link leave}. */
   enter(nowMs: number): void {
     this.#calls++;
+    this.spend(nowMs);
+  }
+
+  /** Counts a request towards the rate only. */
+  spend(nowMs: number): void {
     this.#rate?.take(nowMs);
   }
 
@@ -77,7 +82,7 @@ export class CallLimits {
   readonly #limited: Pick<LimitedCalls, 'countOf'>;
   readonly #transports: Pick<Transports, 'isCongested'>;
   readonly #sources = new SourceTable<CallMeter>();
-  readonly #overload = new CallMeter('overload', { callsPerSecond: CONGESTED_CALLS_PER_SECOND });
+  readonly #overload = new TokenBucket(CONGESTED_CALLS_PER_SECOND, 0, BURST_MS);
 
   constructor(
     { config: { limits }, limitedCalls, sources, transports }: CallLimitsParts,
@@ -97,9 +102,13 @@ export class CallLimits {
   enter(method: string, flow: Flow, ofRoute: readonly CallMeter[]): (() => void) | LimitReason {
     const nowMs = this.#nowMs();
     const meters = [...this.#ofSource(flow), ...(LIMITED.has(method) ? ofRoute : [])];
-    if (LIMITED.has(method) && this.#transports.isCongested()) meters.push(this.#overload);
     const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs));
     if (full) return full.reason;
+    if (LIMITED.has(method) && !this.#passesOverloadLimit(nowMs)) {
+      // This rejection keeps a transaction for 32 s, so the rates must limit it as they limit calls.
+      for (const meter of meters) meter.spend(nowMs);
+      return 'overload';
+    }
     for (const meter of meters) meter.enter(nowMs);
     return () => {
       for (const meter of meters) meter.leave();
@@ -114,10 +123,15 @@ export class CallLimits {
     const nowMs = this.#nowMs();
     const meters = ofRoute.filter(({ reason }) => LIMITED.has(method) && reason === 'target_call_limit');
     if (!meters.every((meter) => this.#hasRoom(meter, method, nowMs))) return false;
-    for (const meter of meters) {
-      meter.enter(nowMs);
-      meter.leave();
-    }
+    for (const meter of meters) meter.spend(nowMs);
+    return true;
+  }
+
+  /** Whether the pod takes another call. A congested pod counts it towards its rate. */
+  #passesOverloadLimit(nowMs: number): boolean {
+    if (!this.#transports.isCongested()) return true;
+    if (!this.#overload.has(nowMs)) return false;
+    this.#overload.take(nowMs);
     return true;
   }
 

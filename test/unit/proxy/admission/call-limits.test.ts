@@ -66,6 +66,12 @@ describe('a congested pod', () => {
     expect(call()).toBe('100');
   });
 
+  test('keeps accepting that rate, however many calls it rejects', () => {
+    for (let count = 0; count < 10; count++) call();
+    pod.clock.advance(1000 / CONGESTED_CALLS_PER_SECOND);
+    expect([call(), call()]).toEqual(['100', '503']);
+  });
+
   test('starts no call for the retransmission of an INVITE that it has rejected', () => {
     call();
     pod.isCongested = false;
@@ -80,6 +86,18 @@ describe('a congested pod', () => {
     call(CALLER.address, 'PUBLISH');
     expect(pod.sentTo('10.0.0.9')).toHaveLength(1);
   });
+});
+
+test.each([
+  ['source', { callsPerSecondPerSource: 150 }, ROUTE],
+  ['route', { callsPerSecondPerSource: 1000 }, { ...ROUTE, callsPerSecond: 150 }],
+])('the rate of a %s also limits the transactions of overload rejections', async (what, rate, route) => {
+  const limits = { callsPerSource: 1000, ...rate };
+  pod = new TestPod(proxyConfig({ limits, routes: [route], targets: [TARGET] }));
+  pod.isCongested = true;
+  for (let count = 0; count < 200; count++) call();
+  expect(await pod.metric('rehome_drops_total{reason="overload"}')).toBe(150 - CONGESTED_CALLS_PER_SECOND);
+  expect(await pod.metric(`rehome_drops_total{reason="${what}_call_limit"}`)).toBe(50);
 });
 
 test('a target that is full of calls takes other requests, and only MESSAGEs count towards its rate', () => {
