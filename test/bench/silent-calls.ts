@@ -140,7 +140,7 @@ class Line {
 
   #send(callId: string, method: string, { contact, far }: FarEnd): void {
     const uri = uriOf(contact);
-    const to = addressOfUri(contact);
+    const to = addressOfUri(uri);
     if (!to) throw new Error(`${callId} has no usable Contact: ${contact}`);
     const text = buildRequest({
       method,

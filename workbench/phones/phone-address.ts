@@ -7,9 +7,9 @@ export interface SocketAddress {
   port: number;
 }
 
-/** Address and port in the SIP URI of a name-addr or addr-spec, port 5060 by default; undefined without a valid SIP URI. */
-export function addressOfUri(value: string): SocketAddress | undefined {
-  const uri = parseUri(uriOf(value));
+/** Address and port of a SIP URI, port 5060 by default; undefined if the text is no valid SIP URI. */
+export function addressOfUri(text: string): SocketAddress | undefined {
+  const uri = parseUri(text);
   return uri === undefined || uri.host === '' ? undefined : { address: uri.host, port: uri.port ?? 5060 };
 }
 
@@ -20,6 +20,6 @@ export function hostPort({ address, port }: SocketAddress): string {
 
 /** host:port in a Contact or Route value, '' for none. */
 export function contactHostPort(contact: string | undefined): string {
-  const at = contact === undefined ? undefined : addressOfUri(contact);
+  const at = contact === undefined ? undefined : addressOfUri(uriOf(contact));
   return at === undefined ? '' : hostPort(at);
 }

@@ -158,7 +158,7 @@ export class PhoneCall implements LineCall {
 
   /** host:port of the far end's current Contact. */
   get farContact(): string {
-    return contactHostPort(this.dialog.remoteTarget);
+    return contactHostPort(`<${this.dialog.remoteTarget}>`);
   }
 
   /** Updates the remote target from an INVITE, an UPDATE, or a 2xx to one (RFC 3261 §12.2). */

@@ -38,7 +38,7 @@ export interface RequestPath {
 /** The path of a request in a dialog (RFC 3261 §12.2.1.1); undefined when the next hop is not a valid SIP URI. */
 export function requestPath(dialog: PhoneDialog): RequestPath | undefined {
   const [first, ...rest] = dialog.routeSet;
-  const to = addressOfUri(first ?? dialog.remoteTarget);
+  const to = addressOfUri(first === undefined ? dialog.remoteTarget : uriOf(first));
   if (to === undefined) return undefined;
   if (first === undefined) return { uri: dialog.remoteTarget, routes: [], to };
   const isLooseRouter = uriParam(uriOf(first), 'lr') !== undefined;

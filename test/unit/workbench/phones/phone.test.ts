@@ -49,6 +49,14 @@ describe.each(['UDP', 'TCP'] as const)('two phones over %s', (transport) => {
     expect([...caller.ledger.errors, ...callee.ledger.errors]).toEqual([]);
   });
 
+  test('hang up when the user part of the remote target has a semicolon (RFC 3261 §25.1)', async () => {
+    const { caller, callee } = await talking();
+    caller.contact = () => [H.Contact, `<sip:+1555;tgrp=north@${hostPort(callers.local)}>`];
+    await caller.reinvite();
+    expect(callee.farContact).toBe(hostPort(callers.local));
+    expect((await callee.bye()).status).toBe(200);
+  });
+
   test('keep the session description unchanged while nothing changes', async () => {
     const { caller } = await talking();
     const before = caller.sdp.current();
