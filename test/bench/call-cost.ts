@@ -1,9 +1,9 @@
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
-import type { ConfigDocument } from '../../workbench/static/static-config.ts';
 import { freeNetwork } from '../../workbench/free-network.ts';
 import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import type { Figure } from './figure.ts';
+import { makeLastAWitness } from './witness.ts';
 
 /** Options of the measurement. */
 export interface CallCostOptions {
@@ -53,16 +53,4 @@ export async function benchCallCost(options: CallCostOptions): Promise<Figure[]>
     await cluster.stop();
     await load.stop();
   }
-}
-
-/** Configures two pods with one copy of each call, and a witness. */
-function makeLastAWitness(config: ConfigDocument): void {
-  config['replication'] = { factor: 1 };
-  const roster = config['roster'] as { members: { pod: string; role?: string }[] };
-  const witness = roster.members.at(-1);
-  if (witness === undefined) return;
-  witness.role = 'witness';
-  if (config['pod'] !== witness.pod) return;
-  config['role'] = 'witness';
-  for (const name of ['listeners', 'routes', 'targets']) config[name] = [];
 }

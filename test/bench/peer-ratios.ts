@@ -3,6 +3,7 @@ import { WARM_UP_FINISHED } from '../../src/proxy/warm-up/warm-up.ts';
 import { at, freeNetwork } from '../../workbench/free-network.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
+import type { ConfigDocument } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
 import { metricOf } from '../e2e/pod-metrics.ts';
@@ -10,6 +11,7 @@ import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { medianRound, ratioOf, type Figure } from './figure.ts';
 import { Kamailio } from './kamailio.ts';
+import { makeLastAWitness } from './witness.ts';
 
 /** Options of the comparison. */
 export interface PeerOptions {
@@ -26,10 +28,17 @@ const ROUNDS = 3;
 const REST_MS = 5000;
 /** The speed of a shared machine drifts. Short turns keep that drift from hiding the small cost of a standby. */
 const SHORT_TURN_SECONDS = 3;
-/** The shortest `replication.protectTimeout` that allows the longest pause between batches of changes. */
-const LONG_TIMEOUT = '100ms';
 /** How much longer a warm-up may last for pods that still simulate takeovers, in ms. They postpone that while the machine is busy. */
 const EXTRA_WARM_UP_MS = 90_000;
+
+/** Other clusters with one standby, which a full run also measures. */
+const VARIANTS: Readonly<Record<string, (config: ConfigDocument) => void>> = {
+  // The shortest timeout that allows the longest pause between batches of changes.
+  'protectTimeout 100ms': (config) => {
+    config['replication'] = { factor: 1, protectTimeout: '100ms' };
+  },
+  'two pods and a witness': makeLastAWitness,
+};
 
 /** Processes under load. */
 interface Contestant {
@@ -67,11 +76,12 @@ export async function benchPeer(options: PeerOptions, short: boolean): Promise<F
     kamailios.push(kamailio);
     return { meter: new CpuMeter(kamailio.pids), address };
   };
-  const startPods = async (pods: number, replication = {}): Promise<Pods> => {
+  const startPods = async (pods: number, change?: (config: ConfigDocument) => void): Promise<Pods> => {
     const cluster = await StaticCluster.start({
       ...{ callees: [load.callee], network: await freeNetwork(network + 1), pods },
       configure: (config) => {
-        config['replication'] = { factor: 1, ...replication };
+        config['replication'] = { factor: 1 };
+        change?.(config);
       },
     });
     clusters.push(cluster);
@@ -82,17 +92,19 @@ export async function benchPeer(options: PeerOptions, short: boolean): Promise<F
   try {
     const [packaged, tuned] = [await startKamailio(), await startKamailio('tlsf')];
     const [alone, copied] = [await startPods(1), await startPods(3)];
-    const longerWait = short ? [] : [await startPods(3, { protectTimeout: LONG_TIMEOUT })];
+    const variants = new Map<string, Pods>();
+    for (const [name, change] of short ? [] : Object.entries(VARIANTS))
+      variants.set(name, await startPods(3, change));
     // In its first minute, an idle pod uses up to four times as much CPU time as later. Subtracting that would favour Rehome.
     await pause(options.warmUpSeconds * 1000);
     await Promise.all(
-      [packaged, tuned, alone, copied, ...longerWait].map(({ meter }) => meter.rest(REST_MS)),
+      [packaged, tuned, alone, copied, ...variants.values()].map(({ meter }) => meter.rest(REST_MS)),
     );
     const { ratio, timeouts } = await compareStandby({ alone, copied }, load, options);
     const standby: Figure[] = [{ ...ratio, bar: { atMost: 1.25 }, shortRunBar: 2.5 }, timeouts];
-    for (const pods of longerWait)
+    for (const [name, pods] of variants)
       for (const figure of Object.values(await compareStandby({ alone, copied: pods }, load, options)))
-        standby.push({ ...figure, name: `${figure.name}, protectTimeout ${LONG_TIMEOUT}` });
+        standby.push({ ...figure, name: `${figure.name}, ${name}` });
     const peer = await compareKamailio({ alone, packaged, tuned }, load, options);
     for (const kamailio of kamailios) kamailio.assertHealthy();
     return [...peer, ...standby];
@@ -142,12 +154,17 @@ async function warmUp(
   options: PeerOptions,
 ): Promise<void> {
   await standbyRound(contestants, load, { ...options, seconds: options.warmUpSeconds });
-  const isWarm = ({ files }: StaticPod): boolean => readFileSync(files.log).includes(WARM_UP_FINISHED);
   const untilMs = performance.now() + EXTRA_WARM_UP_MS;
   while (!contestants.copied.pods.every(isWarm) && performance.now() < untilMs)
     await standbyRound(contestants, load, { ...options, seconds: SHORT_TURN_SECONDS });
   if (!contestants.copied.pods.every(isWarm))
     process.stderr.write('  the pods still simulate takeovers, which raises the standby ratio\n');
+}
+
+/** A witness takes over no calls, and so needs no warm-up. */
+function isWarm({ files }: StaticPod): boolean {
+  const { role } = JSON.parse(readFileSync(files.config, 'utf8')) as ConfigDocument;
+  return role === 'witness' || readFileSync(files.log).includes(WARM_UP_FINISHED);
 }
 
 async function standbyRound(
