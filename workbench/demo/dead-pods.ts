@@ -15,6 +15,12 @@ export class DeadPods {
     this.#kills.push({ atMs, calls: new Set(calls) });
   }
 
+  /** When the first request was sent that a step from `sinceMs` on can affect. That is earlier if the step killed a pod. */
+  affectedSince(sinceMs: number): number {
+    const kills = this.#kills.filter(({ atMs }) => atMs >= sinceMs);
+    return Math.min(sinceMs, ...kills.map(({ atMs }) => atMs - UNDER_WAY_MS));
+  }
+
   /** Excuses requests from shortly before a kill until the first re-INVITE after it. */
   get excuse(): Excuse {
     return (call, end, atMs) =>

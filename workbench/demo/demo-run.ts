@@ -113,7 +113,7 @@ export class DemoRun {
 
   /** Prints what happened since `sinceMs`, separately for these calls and for all others. */
   async report(label: string, calls: readonly TalkCall[], sinceMs: number): Promise<void> {
-    const span = { sinceMs, untilMs: wallClockMs() };
+    const span = { sinceMs: this.#dead.affectedSince(sinceMs), untilMs: wallClockMs() };
     await pause(ANSWERED_WITHIN_MS);
     const others = this.#talk.calls.filter((call) => !calls.includes(call));
     const groups = [
