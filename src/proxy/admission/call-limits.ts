@@ -27,18 +27,21 @@ export interface CallLimit {
   callsPerSecond?: number;
 }
 
-/** The limit that a call would exceed, as in `rehome_drops_total`. */
-export type LimitReason = 'overload' | 'source_call_limit' | 'route_call_limit' | 'target_call_limit';
+/** The limit of a meter, as in `rehome_drops_total`. */
+export type MeterReason = 'source_call_limit' | 'route_call_limit' | 'target_call_limit';
+
+/** The limit that a call would exceed. */
+type LimitReason = MeterReason | 'overload';
 
 /** Counts the calls of one source, route or target against its limits. */
 export class CallMeter {
-  readonly reason: LimitReason;
+  readonly reason: MeterReason;
   readonly key: string | undefined;
   readonly #maxCalls: number;
   readonly #rate: TokenBucket | undefined;
   #calls = 0;
 
-  constructor(reason: LimitReason, { callsPerSecond, key, maxCalls = Infinity }: CallLimit) {
+  constructor(reason: MeterReason, { callsPerSecond, key, maxCalls = Infinity }: CallLimit) {
     this.reason = reason;
     this.key = key;
     this.#maxCalls = maxCalls;

@@ -14,7 +14,7 @@ import { routeKey } from '../shards/limited-calls.ts';
 import { legAt, type Flow } from '../transport/flow.ts';
 import type { Destination, NextHops } from './next-hop.ts';
 import type { TargetServer } from '../dns/target-hosts.ts';
-import { CallMeter, type CallLimit, type LimitReason } from '../admission/call-limits.ts';
+import { CallMeter, type CallLimit, type MeterReason } from '../admission/call-limits.ts';
 import type { Targets } from './targets.ts';
 
 /** Where a route leads. */
@@ -65,7 +65,7 @@ export class RouteTable {
   replace({ routes, targets }: Pick<ProxyConfig, 'routes' | 'targets'>): void {
     const meters = new Map<string, CallMeter>();
     // What stays as it is keeps its meter, with the calls that are counted there.
-    const meterOf = (reason: LimitReason, limit: CallLimit, key: string): CallMeter => {
+    const meterOf = (reason: MeterReason, limit: CallLimit, key: string): CallMeter => {
       const id = JSON.stringify([reason, key, limit.callsPerSecond, limit.maxCalls]);
       const meter = meters.get(id) ?? this.#meters.get(id) ?? new CallMeter(reason, { ...limit, key });
       meters.set(id, meter);

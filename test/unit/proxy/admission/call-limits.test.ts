@@ -89,11 +89,12 @@ describe('a congested pod', () => {
 });
 
 test.each([
-  ['source', { callsPerSecondPerSource: 150 }, ROUTE],
-  ['route', { callsPerSecondPerSource: 1000 }, { ...ROUTE, callsPerSecond: 150 }],
-])('the rate of a %s also limits the transactions of overload rejections', async (what, rate, route) => {
-  const limits = { callsPerSource: 1000, ...rate };
-  pod = new TestPod(proxyConfig({ limits, routes: [route], targets: [TARGET] }));
+  ['source', { limits: { callsPerSource: 1000, callsPerSecondPerSource: 150 } }],
+  ['route', { routes: [{ ...ROUTE, callsPerSecond: 150 }] }],
+  ['target', { targets: [{ ...TARGET, callsPerSecond: 150 }] }],
+])('the rate of a %s also limits the transactions of overload rejections', async (what, rate) => {
+  const limits = { callsPerSource: 1000, callsPerSecondPerSource: 1000 };
+  pod = new TestPod(proxyConfig({ limits, routes: [ROUTE], targets: [TARGET], ...rate }));
   pod.isCongested = true;
   for (let count = 0; count < 200; count++) call();
   expect(await pod.metric('rehome_drops_total{reason="overload"}')).toBe(150 - CONGESTED_CALLS_PER_SECOND);
