@@ -65,7 +65,9 @@ describe('docs/reference/errors.md', () => {
     );
     const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/mesh-log.ts'))?.[1] ?? '';
     const noted = [...dropNotes.matchAll(/'([^']*)'/g)].map(([, code = '']) => code.replace('-', '_'));
-    const ofCalls = wordsOf('src/proxy/admission/call-limits.ts', 'LimitReason');
+    const ofCalls = ['MeterReason', 'LimitReason'].flatMap((type) =>
+      wordsOf('src/proxy/admission/call-limits.ts', type),
+    );
     const all = new Set([...counted, ...handedOn, ...noted, ...ofCalls]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());
   });
