@@ -65,6 +65,7 @@ export class Claims {
 
   /** Sends the requests that are due, several claims in each. */
   sendDue(): void {
+    if (this.#pending.size === 0) return;
     const due = new Map<string, Claim[]>();
     for (const state of this.#pending) {
       if (state.attempt === undefined) {

@@ -37,6 +37,7 @@ export function bucketOf(hash: number): number {
 /** Digest of a set of live records (key, epoch, version) and of ended ones, independent of their order. */
 export class SetDigest {
   readonly #words: Uint32Array = new Uint32Array(BUCKETS * 2);
+  #summary = 0;
 
   /** Adds an entry, or removes it: the operation is its own inverse. */
   toggle(hash: number, epoch: number, version: number): void {
@@ -44,6 +45,7 @@ export class SetDigest {
     const term = mix(Math.imul(epoch, PRIME_A) + Math.imul(version, PRIME_B));
     const low = mix((hash >>> 0) ^ term);
     this.#words[at] = (this.#words[at] ?? 0) ^ low;
+    this.#summary ^= low;
     this.#words[at + 1] =
       (this.#words[at + 1] ?? 0) ^ mix(low ^ Math.floor(hash / TWO_32) ^ Math.imul(term, PRIME_C));
   }
@@ -55,7 +57,7 @@ export class SetDigest {
 
   /** The digest reduced to one number. */
   summary(): number {
-    return this.#words.reduce((sum, word) => mix(sum ^ word) >>> 0, 0);
+    return this.#summary >>> 0;
   }
 
   /** The digest in network byte order. */

@@ -11,6 +11,8 @@ const UNKNOWN: Location = { node: '', zone: '' };
 
 /** The processes that the mesh talks to: the members of the roster, and the peers that the program configured. */
 export class Directory {
+  /** Incremented whenever the peers, their roles or their locations may have changed. */
+  version = 0;
   readonly #core: MeshCore;
   readonly #onRemoved: (pod: string) => void;
   /** Undefined until the program configures peers; until then, former members stay peers. */
@@ -44,6 +46,7 @@ export class Directory {
   }
 
   #update(): void {
+    this.version++;
     const expected = this.#expectedPeers();
     this.#core.role = expected.get(this.#core.pod)?.role ?? this.#core.settings.self.role;
     for (const { pod, role } of expected.values()) this.#core.addPeer(pod, role);

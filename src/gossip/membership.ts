@@ -1,3 +1,4 @@
+import { flat } from '../common/flat.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
 import type { Evidence } from './evidence.ts';
@@ -133,7 +134,7 @@ export class Membership {
   receiveHello(peer: Peer, boot: string, voterId: string): void {
     if (peer.boot !== boot) this.#adoptBoot(peer, boot);
     peer.exitedAtMs = -Infinity;
-    peer.voterId = voterId;
+    peer.voterId = flat(voterId);
     if (peer.link !== undefined) peer.link.greeted = true;
   }
 
@@ -247,7 +248,7 @@ export class Membership {
     peer.rosterDigest = message.rosterDigest;
     this.#parts.roster.noteResets(message.resets);
     if (peer.voterId !== message.voterId) {
-      peer.voterId = message.voterId;
+      peer.voterId = flat(message.voterId);
       this.#parts.roster.bindPeer(peer);
     }
     const differs = message.tableDigest !== this.#parts.ownership.tableDigest >>> 0;
@@ -260,7 +261,7 @@ export class Membership {
       if (peer.oldBoots.size <= MAX_OLD_BOOTS) break;
       peer.oldBoots.delete(old);
     }
-    peer.boot = boot;
+    peer.boot = flat(boot);
     peer.bootSinceMs = this.#core.nowMs;
     peer.exitedAtMs = -Infinity;
     peer.heardAtAwakeMs = this.#core.awakeMs;

@@ -1,6 +1,7 @@
 import { Candidates, HEARTBEAT_VALID_MS, inSyncAt } from './candidates.ts';
 import { Claims } from './claims.ts';
 import { MeshCore } from './core.ts';
+import { DesiredStandbys } from './desired-standbys.ts';
 import { Directory } from './directory.ts';
 import { Dispatch } from './dispatch.ts';
 import type { MeshEffect } from './effects.ts';
@@ -65,6 +66,7 @@ export class Mesh {
   readonly #ownership: Ownership;
   readonly #membership: Membership;
   readonly #claims: Claims;
+  readonly #desired: DesiredStandbys;
   readonly #streams: ReplicationStreams;
   readonly #standby: Standby;
   readonly #handover: Handover;
@@ -105,7 +107,8 @@ export class Mesh {
     this.#ownership = ownership;
     this.#membership = new Membership({ core, evidence, roster, memory, ownership });
     this.#claims = new Claims({ core, roster, memory, ownership, voter, candidates });
-    this.#streams = new ReplicationStreams({ core, evidence, repairs, directory });
+    this.#desired = new DesiredStandbys({ core, evidence, directory });
+    this.#streams = new ReplicationStreams({ core, evidence, repairs, desired: this.#desired });
     this.#standby = new Standby(core, ownership, memory);
     this.#handover = new Handover({ core, evidence, ownership, streams: this.#streams });
     this.#guests = new Guests({ core, repairs, membership: this.#membership });
@@ -124,9 +127,9 @@ export class Mesh {
     this.#rosterNumber = roster.number;
   }
 
-  /** Whether changes wait for `takeEffects`. */
+  /** Whether changes wait for `takeEffects`. They do not if they join a batch that is already due at the earliest possible time. */
   get hasChanges(): boolean {
-    return this.#dirty.size > 0;
+    return this.#dirty.size > 0 && this.#flushAtMs > this.#streams.nextBatchAtMs;
   }
 
   /** When `tick` must be called at the latest. */
@@ -342,13 +345,14 @@ export class Mesh {
       this.#rosterNumber = this.#roster.number;
       this.#ownership.rosterChanged();
     }
+    this.#desired.refresh();
     for (const state of this.#core.shards.values()) {
       if (this.#ownership.dropIfIdle(state)) continue;
       this.#ownership.tick(state);
       this.#handover.tick(state);
       this.#claims.tick(state);
       this.#streams.maintain(state);
-      this.#dirty.add(state);
+      if (state.tenure?.flushed !== state.tenure?.log.sequence) this.#dirty.add(state);
     }
     const isRound = this.#membership.tick();
     this.#roster.reportConflict();

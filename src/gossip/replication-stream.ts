@@ -1,13 +1,12 @@
+import { HEARTBEAT_VALID_MS } from './candidates.ts';
 import type { MeshCore } from './core.ts';
-import type { Directory } from './directory.ts';
+import type { DesiredStandbys } from './desired-standbys.ts';
 import type { Evidence } from './evidence.ts';
 import type { Position, ShardHeartbeat } from './message.ts';
 import type { Peer } from './peer.ts';
-import { ringOrder } from './placement.ts';
 import { readChunk } from './record-reader.ts';
 import type { Repairs } from './repair.ts';
 import type { ShardState, StandbyStream, Tenure } from './shard-state.ts';
-import { chooseStandbys, type StandbyCandidate } from './standby-choice.ts';
 
 /** How long changes wait to leave together. A prompt one waits only if others have left just before it. */
 export const BATCH_MS = 5;
@@ -15,8 +14,10 @@ export const BATCH_MS = 5;
 const PAUSE_PER_CHANGE_MS = 2;
 /** Interval of the heartbeats to standbys. */
 export const HEARTBEAT_MS = 500;
-/** The same for a shard without records, so that pods at rest wake up less often. */
-const EMPTY_HEARTBEAT_MS = 1000;
+/** The longest interval for a shard without records, so that pods at rest wake up less often. */
+const MAX_EMPTY_HEARTBEAT_MS = 1500;
+/** After this share of its interval, a heartbeat leaves with a round of probes. */
+const EARLY_HEARTBEAT_SHARE = 2 / 3;
 /** Interval at which copies in sync are compared by digest. */
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
@@ -29,7 +30,7 @@ export interface StreamsParts {
   core: MeshCore;
   evidence: Evidence;
   repairs: Repairs;
-  directory: Directory;
+  desired: DesiredStandbys;
 }
 
 /** The owner's ordered streams to its standbys (protocol §6). */
@@ -37,15 +38,23 @@ export class ReplicationStreams {
   readonly #core: MeshCore;
   readonly #evidence: Evidence;
   readonly #repairs: Repairs;
-  readonly #directory: Directory;
-  /** The earliest time for the next batch. */
+  readonly #desired: DesiredStandbys;
+  readonly #emptyHeartbeatMs: number;
   #nextBatchAtMs = -Infinity;
 
   constructor(parts: StreamsParts) {
     this.#core = parts.core;
     this.#evidence = parts.evidence;
     this.#repairs = parts.repairs;
-    this.#directory = parts.directory;
+    this.#desired = parts.desired;
+    // The last heartbeat must still be valid when the standbys notice that the owner is silent (protocol §6).
+    const spareMs = HEARTBEAT_VALID_MS - parts.core.settings.suspectAfterMs - HEARTBEAT_MS;
+    this.#emptyHeartbeatMs = Math.min(Math.max(HEARTBEAT_MS, spareMs), MAX_EMPTY_HEARTBEAT_MS);
+  }
+
+  /** The earliest time for the next batch, in ms. */
+  get nextBatchAtMs(): number {
+    return this.#nextBatchAtMs;
   }
 
   /**
@@ -178,13 +187,15 @@ export class ReplicationStreams {
    */
   #retireCopies(state: ShardState, tenure: Tenure): void {
     const isProtected = tenure.inSyncReported >= this.#core.settings.replicationFactor;
-    for (const peer of [...(isProtected ? this.#core.greetedPeers() : []), ...this.#core.guests.values()])
-      if (
-        peer.heldShards.has(state.shard) &&
-        !tenure.standbys.includes(peer.pod) &&
-        !tenure.repairs.has(peer.pod)
-      )
-        this.#repairs.start(state, peer, 'gather');
+    if (isProtected)
+      for (const peer of this.#core.peers.values())
+        if (peer.link?.greeted === true) this.#retireCopy(state, tenure, peer);
+    for (const guest of this.#core.guests.values()) this.#retireCopy(state, tenure, guest);
+  }
+
+  #retireCopy(state: ShardState, { repairs, standbys }: Tenure, peer: Peer): void {
+    if (peer.heldShards.has(state.shard) && !standbys.includes(peer.pod) && !repairs.has(peer.pod))
+      this.#repairs.start(state, peer, 'gather');
   }
 
   /** Announces positions and standbys of the owned shards, when due. `isRound`: peers are probed now, and wake up for it. */
@@ -194,8 +205,11 @@ export class ReplicationStreams {
       const { tenure } = state;
       // During a handover the copies stay in sync, in case the owner dies.
       if (tenure === undefined || tenure.phase === 'gathering') continue;
-      const intervalMs = state.store.size > 0 ? HEARTBEAT_MS : EMPTY_HEARTBEAT_MS;
-      if (this.#core.nowMs - tenure.heartbeatAtMs >= (isRound ? intervalMs / 2 : intervalMs)) {
+      const intervalMs = state.store.size > 0 ? HEARTBEAT_MS : this.#emptyHeartbeatMs;
+      if (
+        this.#core.nowMs - tenure.heartbeatAtMs >=
+        (isRound ? intervalMs * EARLY_HEARTBEAT_SHARE : intervalMs)
+      ) {
         tenure.heartbeatAtMs = this.#core.nowMs;
         due.push({
           shard: state.shard,
@@ -266,83 +280,45 @@ export class ReplicationStreams {
   /** Lists the desired standbys. Former ones in sync stay on the list until all new ones are in sync (protocol §6). */
   #updateStandbys(state: ShardState, tenure: Tenure): void {
     const before = tenure.standbys;
-    const desired = this.#desiredStandbys(state, tenure);
+    const desired = this.#desired.of(state, tenure);
+    if (isSameList(desired, before)) return;
     const areSynced = desired.every((pod) => isSynced(tenure, pod));
     const kept = before.filter(
       (pod) => !areSynced && !desired.includes(pod) && this.#evidence.alive(pod) && isSynced(tenure, pod),
     );
     const list = [...desired, ...kept];
-    if (list.length === before.length && list.every((pod, index) => pod === before[index])) return;
+    if (isSameList(list, before)) return;
     for (const pod of before.filter((pod) => !list.includes(pod))) {
       tenure.streams.delete(pod);
       tenure.repairs.delete(pod);
       this.#core.peers.get(pod)?.heldShards.add(state.shard);
     }
     tenure.standbys = list;
+    this.#desired.refresh();
     tenure.heartbeatAtMs = -Infinity;
     this.#reportProgress(state, tenure);
   }
 
-  /**
-   * Chooses standbys, preferring those of the placement, then current ones, then pods that have copies. Among equals, the pod that would
-   * take over the fewest shards of this one comes first, so that all survivors share the work of a takeover.
-   */
-  #desiredStandbys(state: ShardState, tenure: Tenure): string[] {
-    const { placement = [] } = state;
-    const before = tenure.standbys.filter((pod) => this.#evidence.alive(pod));
-    const connected = this.#core
-      .greetedPeers()
-      .filter((peer) => peer.role === 'proxy' && this.#evidence.alive(peer.pod))
-      .map((peer) => peer.pod);
-    const available = new Set([...before, ...connected]);
-    const ring = ringOrder(state.shard, [...available]);
-    const holders = ring.filter((pod) => this.#holds(pod, state.shard));
-    const shares = this.#successorsBefore(state);
-    const byShare = (a: string, b: string): number => (shares.get(a) ?? 0) - (shares.get(b) ?? 0);
-    const order = new Set([
-      ...placement,
-      ...[before, holders, ring].flatMap((pods) => pods.toSorted(byShare)),
-    ]);
-    const candidates = [...order]
-      .filter((pod) => available.has(pod))
-      .map((pod): StandbyCandidate => ({
-        ...this.#directory.locate(pod),
-        pod,
-        preferred: placement.includes(pod),
-      }));
-    const own = this.#directory.locate(this.#core.pod);
-    return chooseStandbys(own, candidates, this.#core.settings.replicationFactor).map(({ pod }) => pod);
-  }
-
-  /** How many of the shards that precede this one each pod would take over from this pod. */
-  #successorsBefore(state: ShardState): Map<string, number> {
-    const shares = new Map<string, number>();
-    for (const other of this.#core.shards.values()) {
-      if (other === state) break;
-      const pod = other.tenure?.standbys[0];
-      if (pod !== undefined) shares.set(pod, (shares.get(pod) ?? 0) + 1);
-    }
-    return shares;
-  }
-
-  #holds(pod: string, shard: string): boolean {
-    return this.#core.peers.get(pod)?.heldShards.has(shard) ?? false;
-  }
-
   /** Reports the number of standbys in sync, and the highest sequence that one of them has acknowledged. */
   #reportProgress(state: ShardState, tenure: Tenure): void {
-    const synced = [...tenure.streams].filter(([, stream]) => stream.state === 'synced');
-    if (synced.length !== tenure.inSyncReported) {
-      tenure.inSyncReported = synced.length;
+    let inSync = 0;
+    for (const stream of tenure.streams.values()) if (stream.state === 'synced') inSync++;
+    if (inSync !== tenure.inSyncReported) {
+      tenure.inSyncReported = inSync;
       tenure.heartbeatAtMs = -Infinity;
-      this.#core.emit({ kind: 'standbys', shard: state.shard, inSync: synced.length });
+      this.#core.emit({ kind: 'standbys', shard: state.shard, inSync });
     }
-    for (const [pod, { acknowledged }] of synced) {
-      if (acknowledged <= tenure.acknowledged) continue;
+    for (const [pod, stream] of tenure.streams) {
+      const { acknowledged } = stream;
+      if (stream.state !== 'synced' || acknowledged <= tenure.acknowledged) continue;
       tenure.acknowledged = acknowledged;
       this.#core.emit({ kind: 'acknowledged', shard: state.shard, sequence: acknowledged, pod });
     }
   }
+}
+
+function isSameList(some: readonly string[], others: readonly string[]): boolean {
+  return some.length === others.length && some.every((pod, index) => pod === others[index]);
 }
 
 function isSynced(tenure: Tenure, pod: string): boolean {

@@ -1,3 +1,4 @@
+import { flat } from '../common/flat.ts';
 import { MAX_RESETS, resetsOf } from '../common/epoch.ts';
 import type { MeshCore } from './core.ts';
 import { hashText } from './digest.ts';
@@ -287,7 +288,7 @@ export class Roster {
         const id = list.find((member) => member.pod === pod)?.voterId ?? '';
         counts.set(id, (counts.get(id) ?? 0) + 1);
       }
-      for (const [id, count] of counts) if (count >= this.majority) voterIds.set(pod, id);
+      for (const [id, count] of counts) if (count >= this.majority) voterIds.set(pod, flat(id));
     }
     return voterIds;
   }

@@ -48,6 +48,8 @@ export class Link {
   readonly #events: LinkEvents;
   readonly #deadline: NodeJS.Timeout;
   #unread: Buffer = Buffer.alloc(0);
+  #unflushed: Uint8Array[] = [];
+  #unflushedLength = 0;
   #state: 'handshake' | 'secure' | 'ended' = 'handshake';
 
   constructor(self: Identity, origin: LinkOrigin, events: LinkEvents) {
@@ -65,23 +67,27 @@ export class Link {
 
   /** Bytes that are not sent yet. */
   get waitingBytes(): number {
-    return this.#socket.writableLength;
+    return this.#socket.writableLength + this.#unflushedLength;
   }
 
   /** Buffers bytes until the next `flush`. */
   write(bytes: Uint8Array): void {
     if (this.#state === 'ended') return;
-    if (this.#socket.writableLength + bytes.length > MAX_WAITING_BYTES) {
+    if (this.waitingBytes + bytes.length > MAX_WAITING_BYTES) {
       this.close('overflow');
       return;
     }
-    if (this.#socket.writableCorked === 0) this.#socket.cork();
-    this.#socket.write(bytes);
+    this.#unflushed.push(bytes);
+    this.#unflushedLength += bytes.length;
   }
 
-  /** Sends the buffered bytes. */
+  /** Sends the buffered bytes in one write. */
   flush(): void {
-    if (this.#state !== 'ended' && this.#socket.writableCorked > 0) this.#socket.uncork();
+    const parts = this.#unflushed;
+    this.#unflushed = [];
+    this.#unflushedLength = 0;
+    if (this.#state === 'ended' || parts[0] === undefined) return;
+    this.#socket.write(parts.length === 1 ? parts[0] : Buffer.concat(parts));
   }
 
   /** Ends the stream. */

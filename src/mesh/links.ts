@@ -133,13 +133,9 @@ export class Links {
     this.#unflushed.add(link);
   }
 
-  /** Whether bytes wait for the next `flush`. */
-  get hasUnflushed(): boolean {
-    return this.#unflushed.size > 0;
-  }
-
   /** Sends everything that was buffered. */
   flush(): void {
+    if (this.#unflushed.size === 0) return;
     for (const link of this.#unflushed) link.flush();
     this.#unflushed.clear();
   }

@@ -276,7 +276,6 @@ export class MeshNode {
     if (this.#state === 'stopped') return;
     feed();
     this.#performAll();
-    if (this.#links.hasUnflushed) this.#performSoon();
   }
 
   /** Performs the pending effects, including those that they cause in turn. */
@@ -291,6 +290,7 @@ export class MeshNode {
       }
     } finally {
       this.#performing = false;
+      this.#links.flush();
     }
     this.#timer.wakeAt(this.#mesh.nextTickAt);
   }
@@ -300,7 +300,11 @@ export class MeshNode {
       case 'probe':
         // The owner table should arrive before the probe that asks for a new owner's lease.
         this.#links.flush();
-        this.#probes.send(effect.to, effect.bytes, parseHostPort(effect.mesh ?? ''));
+        this.#probes.send(
+          effect.to,
+          effect.bytes,
+          effect.mesh === undefined ? undefined : parseHostPort(effect.mesh),
+        );
         return;
       case 'frame':
         this.#metrics.sent(effect.bytes.length);
@@ -340,9 +344,7 @@ export class MeshNode {
   #performSoon(): void {
     this.#turn ??= setImmediate(() => {
       this.#turn = undefined;
-      if (this.#state !== 'running') return;
       this.#performAll();
-      this.#links.flush();
     });
   }
 }

@@ -21,12 +21,20 @@ export type SealFailure = 'malformed' | 'key' | 'mac' | 'receiver' | 'replay';
 export type Opened =
   { readonly from: string; readonly payload: Uint8Array } | { readonly failure: SealFailure };
 
+/** The state of the datagrams to one pod. */
+interface Receiver {
+  readonly keyId: string;
+  /** The bytes before the counter, for that key. */
+  readonly head: Uint8Array;
+  counter: number;
+}
+
 /** Authenticates probes with a truncated HMAC-SHA256, and accepts each counter only once. */
 export class ProbeSeal {
   readonly replays: ReplayGuard = new ReplayGuard();
   readonly #self: Identity;
   readonly #keys: KeyRing;
-  readonly #counters = new Map<string, number>();
+  readonly #receivers = new Map<string, Receiver>();
   readonly #firstCounter: number;
   readonly #scratch = Buffer.alloc(BLOCK_BYTES + MAX_PACKET_BYTES);
   readonly #outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES);
@@ -40,14 +48,10 @@ export class ProbeSeal {
 
   /** Creates a datagram for `receiver`. */
   seal(receiver: string, payload: Uint8Array): Buffer {
-    const counter = this.#counters.get(receiver) ?? this.#firstCounter;
-    this.#counters.set(receiver, counter + 1);
+    const to = this.#receiverOf(receiver);
     const packet = this.#scratch.subarray(BLOCK_BYTES);
-    let at = packet.writeUInt8(VERSION, 0);
-    for (const name of [this.#keys.first.id, this.#self.pod, receiver, this.#self.bootId]) {
-      at = writeName(packet, name, at);
-    }
-    at = packet.writeUIntBE(counter, at, COUNTER_BYTES);
+    packet.set(to.head);
+    let at = packet.writeUIntBE(to.counter++, to.head.length, COUNTER_BYTES);
     packet.set(payload, at);
     at += payload.length;
     packet.set(this.#mac(this.#keys.first, at), at);
@@ -68,6 +72,16 @@ export class ProbeSeal {
     return { from: head.sender, payload: datagram.subarray(head.end, macAt) };
   }
 
+  #receiverOf(pod: string): Receiver {
+    const known = this.#receivers.get(pod);
+    const keyId = this.#keys.first.id;
+    if (known?.keyId === keyId) return known;
+    const head = writeHead([keyId, this.#self.pod, pod, this.#self.bootId]);
+    const receiver = { keyId, head, counter: known?.counter ?? this.#firstCounter };
+    this.#receivers.set(pod, receiver);
+    return receiver;
+  }
+
   /**
    * HMAC over the first `length` bytes of the packet in the scratch buffer, valid until the next call. Two one-shot hashes are faster than
    * `createHmac`, and faster as strings than as new buffers.
@@ -82,10 +96,8 @@ export class ProbeSeal {
   }
 }
 
-function writeName(packet: Buffer, name: string, at: number): number {
-  const length = packet.write(name, at + 1);
-  packet.writeUInt8(length, at);
-  return at + 1 + length;
+function writeHead(names: readonly string[]): Uint8Array {
+  return Uint8Array.of(VERSION, ...names.flatMap((name) => [Buffer.byteLength(name), ...Buffer.from(name)]));
 }
 
 interface Head {

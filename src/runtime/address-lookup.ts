@@ -30,6 +30,8 @@ export class AddressLookup {
   readonly #nowMs: () => number;
   readonly #resolve: ResolveName;
   readonly #entries = new Map<string, Entry>();
+  /** Saves the regular expression of `isIP` while datagrams go to the same address. */
+  #lastLiteral: string | undefined;
 
   /** `bind`: literal address that the sockets are bound to. */
   constructor(bind: string, nowMs: () => number, resolve: ResolveName = lookup) {
@@ -52,18 +54,30 @@ export class AddressLookup {
 
   /** `lookup` option for TCP sockets. */
   readonly all: LookupFunction = (name, options, callback) => {
-    if (options.all !== true) this.one(name, {}, callback);
+    if (options.all !== true) this.#findOne(name, callback);
     else this.#find(name, callback);
   };
 
-  /** `lookup` option for UDP sockets. */
+  /** `lookup` option for UDP sockets. For a literal address of their family, it calls back before it returns. */
   readonly one: LookupOne = (name, _options, callback) => {
+    if (this.isLiteral(name)) callback(null, name, this.#family);
+    else this.#findOne(name, callback);
+  };
+
+  /** Whether this is an address of the sockets' family. */
+  isLiteral(name: string): boolean {
+    if (name !== this.#lastLiteral && isIP(name) !== this.#family) return false;
+    this.#lastLiteral = name;
+    return true;
+  }
+
+  #findOne(name: string, callback: Parameters<LookupOne>[2]): void {
     this.#find(name, (error, addresses) => {
       const [first] = addresses;
       if (error !== null || first === undefined) callback(error ?? notFound(name), '', this.#family);
       else callback(null, first.address, first.family);
     });
-  };
+  }
 
   #find(name: string, callback: Use): void {
     const family = isIP(name);

@@ -1,5 +1,4 @@
 import { createSocket, type Socket } from 'node:dgram';
-import { isIP } from 'node:net';
 import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
 
 /** A pause of some hundred milliseconds must not lose what came in meanwhile. */
@@ -26,22 +25,17 @@ export class UdpSocket {
   readonly #socket: Socket;
   readonly #events: UdpEvents;
   readonly #out = Buffer.allocUnsafe(MAX_DATAGRAM);
-  /** The last destination that was a literal address. Checking that takes a regular expression. */
-  #literal: string | undefined;
+  readonly #names: AddressLookup;
   #outgoing: Outgoing[] = [];
 
   constructor(family: 4 | 6, events: UdpEvents, resolve?: ResolveName) {
-    const names = new AddressLookup(family === 6 ? '::' : '0.0.0.0', () => performance.now(), resolve);
+    this.#names = new AddressLookup(family === 6 ? '::' : '0.0.0.0', () => performance.now(), resolve);
     this.#events = events;
     this.#socket = createSocket({
       type: family === 6 ? 'udp6' : 'udp4',
       ipv6Only: family === 6,
       recvBufferSize: RECEIVE_BUFFER_BYTES,
-      lookup: (host, options, callback) => {
-        // Literal addresses need no look-up, not even a turn of the event loop.
-        if (host === this.#literal || isIP(host) !== 0) callback(null, host, family);
-        else names.one(host, options, callback);
-      },
+      lookup: this.#names.one,
     });
     this.#socket.on('message', (bytes, remote) => {
       events.message(bytes.toString('latin1'), remote.address, remote.port);
@@ -82,9 +76,8 @@ export class UdpSocket {
   };
 
   #write({ text, address, port, failed }: Outgoing): void {
-    if (address !== this.#literal && isIP(address) !== 0) this.#literal = address;
     // With a literal address and an empty queue the bytes are in the kernel when `send` returns, so one buffer serves all.
-    const keeps = this.#socket.getSendQueueCount() > 0 || address !== this.#literal;
+    const keeps = this.#socket.getSendQueueCount() > 0 || !this.#names.isLiteral(address);
     const buffer = keeps ? Buffer.from(text, 'latin1') : this.#out;
     const length = keeps ? buffer.length : this.#out.write(text, 0, 'latin1');
     if (!failed) {

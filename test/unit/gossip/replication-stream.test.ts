@@ -31,6 +31,17 @@ describe('Replication', () => {
       });
   });
 
+  it('asks for another turn only if a change brings the next batch forward', () => {
+    const world = settled();
+    const needsTurn: boolean[] = [];
+    for (const [version, prompt] of [false, true, true, true].entries())
+      world.node('A').call((mesh, nowMs) => {
+        mesh.put({ shard: 'T', key: 'call', version, prompt }, nowMs);
+        needsTurn.push(mesh.hasChanges);
+      });
+    expect(needsTurn).toEqual([true, true, true, false]);
+  });
+
   it('gets a prompt change acknowledged within one round trip', () => {
     const world = settled();
     world.put('A', 'call');

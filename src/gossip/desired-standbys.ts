@@ -1,0 +1,97 @@
+import type { MeshCore } from './core.ts';
+import type { Directory } from './directory.ts';
+import type { Evidence } from './evidence.ts';
+import { ringOrder } from './placement.ts';
+import type { ShardState, Tenure } from './shard-state.ts';
+import { chooseStandbys, type StandbyCandidate } from './standby-choice.ts';
+
+/** Dependencies of `DesiredStandbys`. */
+export interface DesiredStandbysParts {
+  core: MeshCore;
+  evidence: Evidence;
+  directory: Directory;
+}
+
+/** The standbys that each shard of this pod should have (protocol §6). They are chosen again only after the cluster has changed. */
+export class DesiredStandbys {
+  readonly #core: MeshCore;
+  readonly #evidence: Evidence;
+  readonly #directory: Directory;
+  readonly #chosen = new Map<Tenure, readonly string[]>();
+  /** What these choices were based on. */
+  #inputs: readonly unknown[] = [];
+
+  constructor(parts: DesiredStandbysParts) {
+    this.#core = parts.core;
+    this.#evidence = parts.evidence;
+    this.#directory = parts.directory;
+  }
+
+  /**
+   * Forgets the choices if peers, placement or standbys have changed; to be called before `of` whenever they may have. Which pods have
+   * copies does not count, because that never displaces a current standby.
+   */
+  refresh(): void {
+    const inputs: unknown[] = [this.#core.placementVersion, this.#directory.version];
+    for (const { link, pod } of this.#core.peers.values())
+      inputs.push(link?.greeted, this.#evidence.alive(pod));
+    for (const { tenure } of this.#core.shards.values()) if (tenure) inputs.push(tenure, tenure.standbys);
+    if (inputs.length === this.#inputs.length && inputs.every((input, at) => input === this.#inputs[at]))
+      return;
+    this.#inputs = inputs;
+    this.#chosen.clear();
+  }
+
+  /** The standbys of a shard, in the order of succession. */
+  of(state: ShardState, tenure: Tenure): readonly string[] {
+    const chosen = this.#chosen.get(tenure) ?? this.#choose(state, tenure);
+    this.#chosen.set(tenure, chosen);
+    return chosen;
+  }
+
+  /**
+   * Chooses standbys, preferring those of the placement, then current ones, then pods that have copies. Among equals, the pod that would
+   * take over the fewest shards of this one comes first, so that all survivors share the work of a takeover.
+   */
+  #choose(state: ShardState, tenure: Tenure): string[] {
+    const { placement = [] } = state;
+    const before = tenure.standbys.filter((pod) => this.#evidence.alive(pod));
+    const connected = this.#core
+      .greetedPeers()
+      .filter((peer) => peer.role === 'proxy' && this.#evidence.alive(peer.pod))
+      .map((peer) => peer.pod);
+    const available = new Set([...before, ...connected]);
+    const ring = ringOrder(state.shard, [...available]);
+    const holders = ring.filter((pod) => this.#holds(pod, state.shard));
+    const shares = this.#successorsBefore(state);
+    const byShare = (a: string, b: string): number => (shares.get(a) ?? 0) - (shares.get(b) ?? 0);
+    const order = new Set([
+      ...placement,
+      ...[before, holders, ring].flatMap((pods) => pods.toSorted(byShare)),
+    ]);
+    const candidates = [...order]
+      .filter((pod) => available.has(pod))
+      .map((pod): StandbyCandidate => ({
+        ...this.#directory.locate(pod),
+        pod,
+        preferred: placement.includes(pod),
+      }));
+    const own = this.#directory.locate(this.#core.pod);
+    return chooseStandbys(own, candidates, this.#core.settings.replicationFactor).map(({ pod }) => pod);
+  }
+
+  /** How many of the shards that precede this one each pod would take over from this pod. */
+  #successorsBefore(state: ShardState): Map<string, number> {
+    const shares = new Map<string, number>();
+    for (const other of this.#core.shards.values()) {
+      if (other === state) break;
+      const pod = other.tenure?.standbys[0];
+      if (pod !== undefined) shares.set(pod, (shares.get(pod) ?? 0) + 1);
+    }
+    return shares;
+  }
+
+  #holds(pod: string, shard: string): boolean {
+    return this.#core.peers.get(pod)?.heldShards.has(shard) ?? false;
+  }
+}
