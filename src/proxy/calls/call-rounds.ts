@@ -12,6 +12,7 @@ const CALLS_PER_STEP = 1_000;
 /** Dependencies of `CallRounds`. */
 export interface CallRoundParts {
   readonly rehoming: Pick<Rehoming, 'pace'>;
+  readonly calls: { readonly size: number };
   /** Begins a round, and returns its calls. */
   readonly begin: () => Iterator<Call>;
   readonly visit: (call: Call) => void;
@@ -24,6 +25,8 @@ export class CallRounds {
   /** The calls that are left in this round; undefined between two rounds. */
   #round: Iterator<Call> | undefined;
   #budget: TokenBucket;
+  /** Whether the rounds have stopped for lack of calls, so that an idle pod does not wake up for them. */
+  #isIdle = false;
 
   constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: CallRoundParts) {
     this.#runtime = runtime;
@@ -32,16 +35,28 @@ export class CallRounds {
   }
 
   start(): void {
+    this.#isIdle = this.#round === undefined && this.#parts.calls.size === 0;
+    if (this.#isIdle) return;
     // Set first, so that an error does not end the cycle.
-    this.#runtime.wheel.set(this.#round === undefined ? ROUND_MS : STEP_MS, () => {
-      this.start();
-    });
+    this.#continueAfter(this.#round === undefined ? ROUND_MS : STEP_MS);
     this.#step();
+  }
+
+  /** Resumes the rounds; to be called for each new call. */
+  wake(): void {
+    if (this.#isIdle) this.#continueAfter(ROUND_MS);
+    this.#isIdle = false;
   }
 
   /** Counts requests that were sent to endpoints. */
   spend(requests: number): void {
     for (let left = requests; left > 0; left--) this.#budget.take(this.#runtime.monotonicMs());
+  }
+
+  #continueAfter(delayMs: number): void {
+    this.#runtime.wheel.set(delayMs, () => {
+      this.start();
+    });
   }
 
   /** Visits the next calls of the round, as long as there is a budget for requests. */

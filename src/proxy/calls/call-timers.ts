@@ -44,7 +44,7 @@ const KEEP_ALIVE: Ending = {
 /** Dependencies of `CallTimers`. */
 export interface CallTimerParts {
   readonly config: Pick<ProxyConfig, 'calls'>;
-  readonly calls: Pick<CallTable, 'values'>;
+  readonly calls: Pick<CallTable, 'size' | 'values'>;
   readonly closer: Pick<CallCloser, 'close'>;
   readonly mesh: Pick<MeshView, 'mayAct' | 'ownedShards' | 'ownerOf' | 'pod'>;
   readonly nextHops: Pick<NextHops, 'hasLostPod'>;
@@ -93,11 +93,13 @@ export class CallTimers {
     this.#parts = parts;
     const { calls, rehoming } = parts;
     this.#deadlines = new CallRounds(runtime, {
+      calls,
       rehoming,
       begin: this.#newRound.bind(this),
       visit: this.#check.bind(this),
     });
     this.#keepAliveRounds = new CallRounds(runtime, {
+      calls,
       rehoming,
       begin: () => calls.values(),
       visit: this.#checkAlive.bind(this),
@@ -124,6 +126,12 @@ export class CallTimers {
   start(): void {
     this.#deadlines.start();
     if (this.#keepAlive) this.#keepAliveRounds.start();
+  }
+
+  /** To be called for each new call, because the checks pause while there is none. */
+  wake(): void {
+    this.#deadlines.wake();
+    this.#keepAliveRounds.wake();
   }
 
   #newRound(): Iterator<Call> {

@@ -57,7 +57,10 @@ export function newRoutingParts(
   const sources = new CallSources(config.listeners, transport.targetHosts);
   sources.replace(config.targets);
   const limitedCalls = new LimitedCalls(runtime, { ...transport, calls: table, mesh });
-  table.added = limitedCalls.changed;
+  table.added = () => {
+    limitedCalls.changed();
+    calls.timers.wake();
+  };
   limitedCalls.replace(config);
   const targets = new Targets(runtime, transport);
   const connections = transports;

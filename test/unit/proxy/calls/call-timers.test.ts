@@ -51,6 +51,16 @@ function byes(): (string | undefined)[] {
   return [ALICE, BOB].flatMap((address) => pod.sentTo(address, 'BYE').map((bye) => bye.get(H.Reason)));
 }
 
+test('a pod without calls sets no timer for them, and checks its next call again', () => {
+  begin({ calls: { maxDuration: '60s' } });
+  pod.pod.calls.table.end(call);
+  pod.clock.advance(10 * ROUND_MS);
+  expect(pod.runtime.wheel.size).toBe(0);
+  addCall();
+  pod.clock.advance(END_MS + ROUND_MS);
+  expect(byes()).not.toEqual([]);
+});
+
 describe('a session that nobody refreshes', () => {
   beforeEach(() => {
     begin();
