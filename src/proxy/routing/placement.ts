@@ -71,7 +71,8 @@ export class NewCallPlacement {
   #cordonedSinceMs = Infinity;
   /** The shards that this pod owned when it was cordoned; none if it is not. */
   #leavingShards: readonly string[] = [];
-  #lastShard = 0;
+  /** For each group, the index of the shard that got the last call. */
+  readonly #lastTurns = new Map<string, number>();
 
   constructor(shards: ShardTable, mesh: MeshView, monotonicMs: Runtime['monotonicMs']) {
     this.#shards = shards;
@@ -105,7 +106,7 @@ export class NewCallPlacement {
   /** Chooses the pod for a call of this group, the same one for a repeated INVITE. `isForwarded`: another pod chose this one. */
   place(group: string, callId: string, isForwarded: boolean): Placement {
     if (this.isClosed) return { kind: 'nowhere' };
-    const owns = this.#owned(group).length > 0;
+    const owns = this.#mesh.takenOverShards().some((shard) => this.#isOwned(shard, group));
     if (owns && (isForwarded || !this.isPastGrace())) return { kind: 'here' };
     const others = this.#withoutBusy(this.#othersWith(group));
     const other = others[parseInt(shardHash(callId), 16) % others.length];
@@ -118,15 +119,25 @@ export class NewCallPlacement {
   /** The shard of a new call here: this pod's shards of the group in turn, those with a lease first. */
   nextShard(group: string): string | undefined {
     if (this.isClosed) return undefined;
-    const owned = this.#owned(group);
-    this.#lastShard = (this.#lastShard + 1) % Math.max(1, owned.length);
-    const inTurn = owned[this.#lastShard];
-    if (inTurn !== undefined && this.#mesh.mayAct(inTurn)) return inTurn;
-    return owned.find((shard) => this.#mesh.mayAct(shard)) ?? inTurn;
+    return this.#takeTurn(group, (shard) => this.#mesh.mayAct(shard)) ?? this.#takeTurn(group, () => true);
   }
 
-  #owned(group: string): string[] {
-    return this.#mesh.ownedShards().filter((shard) => this.#shards.groupOf(shard) === group);
+  /** The first accepted shard of the group after the one that was chosen last. */
+  #takeTurn(group: string, accepts: (shard: string) => boolean): string | undefined {
+    const shards = this.#mesh.takenOverShards();
+    const last = this.#lastTurns.get(group) ?? 0;
+    for (let step = 1; step <= shards.length; step++) {
+      const turn = (last + step) % shards.length;
+      const shard = shards[turn] ?? '';
+      if (!this.#isOwned(shard, group) || !accepts(shard)) continue;
+      this.#lastTurns.set(group, turn);
+      return shard;
+    }
+    return undefined;
+  }
+
+  #isOwned(shard: string, group: string): boolean {
+    return this.#shards.groupOf(shard) === group && this.#mesh.owns(shard);
   }
 
   /** Shards of the group that other live pods own. */

@@ -130,6 +130,11 @@ export class MeshView {
     return [...this.#ready].filter((shard) => this.owns(shard));
   }
 
+  /** The shards whose calls this pod has taken over. Cheaper than `ownedShards`, but it may have lost some of them a moment ago. */
+  takenOverShards(): readonly string[] {
+    return [...this.#ready];
+  }
+
   inSyncStandbys(shard: string): number {
     return this.#standbys.get(shard) ?? 0;
   }

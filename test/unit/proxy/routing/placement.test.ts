@@ -28,6 +28,12 @@ describe('a new call', () => {
     expect(placement.place('unknown', 'x', false)).toEqual({ kind: 'nowhere' });
   });
 
+  test('gets the shards of its group in turn, even between calls of another group', () => {
+    mesh.own('gold');
+    const chosen = ['', 'premium', '', 'premium', ''].map((group) => placement.nextShard(group));
+    expect(chosen).toEqual(['more', 'gold', 'plain', 'gold', 'more']);
+  });
+
   test('waits for the successor if the owner of the shard is dead', () => {
     mesh.setAlive('b', false);
     expect(placement.place('premium', 'x', false)).toEqual({ kind: 'later', shard: 'gold' });
