@@ -111,7 +111,7 @@ function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedR
   const edit = new MessageEdit(request);
   rewriteHeaders(edit, request, rewrites);
   edit.requestLine(request.method, requestUri);
-  edit.setAll(H.Via, [viaOf(hop)]);
+  edit.set(H.Via, viaOf(hop));
   edit.set(H.MaxForwards, String(nextMaxForwards(request)));
   edit.remove(H.RecordRoute);
   edit.remove(H.ProxyRequire);
@@ -121,8 +121,8 @@ function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedR
   setIfDifferent(edit, H.CallId, leg.callId, request.callId);
   if (cseqOut !== request.cseq) edit.set(H.CSeq, `${String(cseqOut)} ${request.method}`);
   // RFC 3261 §8.1.1.8: every request that creates a dialog has a Contact, even if the received one had none (RFC 2543).
-  if (request.get(H.Contact) !== undefined || CREATES_DIALOG.has(request.method))
-    edit.setAll(H.Contact, [contactOf(record, to, hop, request.contactParams)]);
+  if (request.has(H.Contact) || CREATES_DIALOG.has(request.method))
+    edit.set(H.Contact, contactOf(record, to, hop, request.contactParams));
   hideIdentities(edit, request, hop);
   if (request.method === 'PRACK') mapRAck(record, numbered, edit);
   if (record.refers.length > 0) noteReport(record, numbered, edit);

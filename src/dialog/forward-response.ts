@@ -38,7 +38,7 @@ export function forwardResponse(
   if (response.cseq !== request.cseq) edit.set(H.CSeq, `${String(request.cseq)} ${request.method}`);
   // RFC 3261 §12.1.1: a response that creates a dialog repeats the Record-Route of the request.
   edit.setAll(H.RecordRoute, createsDialog(exchange) ? request.list(H.RecordRoute) : []);
-  if (needsOwnContact(response)) edit.setAll(H.Contact, [contactOf(record, to, hop, response.contactParams)]);
+  if (needsOwnContact(response)) edit.set(H.Contact, contactOf(record, to, hop, response.contactParams));
   hideIdentities(edit, response, hop);
   return edit.toString();
 }
@@ -60,5 +60,5 @@ function needsOwnContact(response: SipMessage): boolean {
   const { status } = response;
   if ((status >= 300 && status < 400) || status === 485) return false;
   const refreshes = status >= 200 && status < 300 && TARGET_REFRESH.has(response.method);
-  return refreshes || response.get(H.Contact) !== undefined;
+  return refreshes || response.has(H.Contact);
 }

@@ -33,6 +33,5 @@ function noteIdentity(leg: Leg, message: SipMessage): void {
 }
 
 function valueOf(message: SipMessage, header: HeaderId): string | undefined {
-  const lines = message.all(header);
-  return lines.length === 0 ? undefined : flat(lines.join(', '));
+  return message.has(header) ? flat(message.all(header).join(', ')) : undefined;
 }

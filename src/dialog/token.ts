@@ -41,7 +41,8 @@ export function shardHash(shard: string): string {
 /** Creates the id of a dialog from the hash of its shard and at least 18 random hex digits. */
 export function mintToken(hash: string, randomHex: string, sign: Sign): string {
   const signed = VERSION + hash + randomHex.slice(0, RANDOM_DIGITS).padStart(RANDOM_DIGITS, '0');
-  return signed + sign(signed).slice(0, MAC_DIGITS);
+  // The id is a key of several maps. V8 compares the result of join() faster than a concatenation.
+  return [signed, sign(signed).slice(0, MAC_DIGITS)].join('');
 }
 
 /** Parses a token, in upper or lower case; undefined when this version cannot have created it. */

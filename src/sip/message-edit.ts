@@ -5,27 +5,27 @@ import { onOneLine } from './whitespace.ts';
 /** Changes to a message, applied by `toString()`. Everything else is copied byte for byte: order, case and folding. */
 export class MessageEdit {
   readonly #message: SipMessage;
-  readonly #ids: HeaderId[] = [];
-  readonly #values: (readonly string[])[] = [];
-  readonly #removedNames: string[] = [];
-  /** Lines of headers without an id, by name; undefined without any. */
-  #named: Map<string, string> | undefined;
+  /** For each header field of the message, the lines that replace it; undefined if it stays. */
+  readonly #replaced: (string | undefined)[];
+  /** Lines of the headers that the message lacks, by id or by name in lower case; undefined without any. */
+  #added: Map<HeaderId | string, string> | undefined;
   #startLine: string | undefined;
   #body: string | undefined;
 
   constructor(message: SipMessage) {
     this.#message = message;
+    this.#replaced = new Array<string | undefined>(message.headers.ids.length);
   }
 
   /** Replaces the start line by a request line. */
   requestLine(method: string, uri: string): this {
-    this.#startLine = `${onOneLine(method)} ${onOneLine(uri)} SIP/2.0`;
+    this.#startLine = `${onOneLine(method)} ${onOneLine(uri)} SIP/2.0\r\n`;
     return this;
   }
 
   /** Replaces the start line by a status line. */
   statusLine(status: number, reason: string): this {
-    this.#startLine = `SIP/2.0 ${String(status)} ${onOneLine(reason)}`;
+    this.#startLine = `SIP/2.0 ${String(status)} ${onOneLine(reason)}\r\n`;
     return this;
   }
 
@@ -34,30 +34,30 @@ export class MessageEdit {
    * any other new header before Content-Length. Line breaks in the value become spaces.
    */
   set(id: HeaderId, value: string): this {
-    return this.setAll(id, [value]);
+    return this.#replace(id, lineOf(id, value));
   }
 
   /** Same as `set`, with one header field for each value. */
   setAll(id: HeaderId, values: readonly string[]): this {
-    const known = this.#ids.indexOf(id);
-    if (known >= 0) this.#values[known] = values;
-    else {
-      this.#ids.push(id);
-      this.#values.push(values);
-    }
-    return this;
+    let lines = '';
+    for (const value of values) lines += lineOf(id, value);
+    return this.#replace(id, lines);
   }
 
   /** Removes all header fields with this id. */
   remove(id: HeaderId): this {
-    return this.setAll(id, []);
+    return this.#replace(id, '');
   }
 
   /** Removes all header fields with this name, case-insensitive, long or compact. */
   removeNamed(name: string): this {
     const id = headerId(name);
     if (id !== H.Other) return this.remove(id);
-    this.#removedNames.push(name.toLowerCase());
+    const removed = name.toLowerCase();
+    this.#message.headers.ids.forEach((other, line) => {
+      if (other === H.Other && this.#message.lineName(line).toLowerCase() === removed)
+        this.#replaced[line] = '';
+    });
     return this;
   }
 
@@ -65,8 +65,8 @@ export class MessageEdit {
   setNamed(name: string, value: string): this {
     const id = headerId(name);
     if (id !== H.Other) return this.set(id, value);
-    this.#named ??= new Map();
-    this.#named.set(name.toLowerCase(), `${onOneLine(name)}: ${onOneLine(value)}\r\n`);
+    this.#added ??= new Map();
+    this.#added.set(name.toLowerCase(), `${onOneLine(name)}: ${onOneLine(value)}\r\n`);
     return this.removeNamed(name);
   }
 
@@ -79,62 +79,66 @@ export class MessageEdit {
   /** The changed message, with a correct Content-Length. */
   toString(): string {
     const { text, headers } = this.#message;
-    const body = this.#body ?? this.#message.body;
-    this.#correctContentLength(body.length);
-    const first = headers.starts[0] ?? 0;
-    const startLine = this.#startLine === undefined ? text.slice(0, first) : `${this.#startLine}\r\n`;
-    return `${startLine}${this.#absentVia()}${this.#headerLines(first)}\r\n${body}`;
-  }
-
-  #headerLines(first: number): string {
-    const { text, headers } = this.#message;
     const { ids, starts } = headers;
     const lengthLine = ids.indexOf(H.ContentLength);
+    this.#correctContentLength(lengthLine);
+    if (this.#added) return this.#withAdded(this.#added, lengthLine < 0 ? ids.length : lengthLine);
+    return (this.#startLine ?? text.slice(0, starts[0])) + this.#lines(0, ids.length) + this.#end();
+  }
+
+  /** The changed message with a new Via at the top, and other new headers before the header field `line`. */
+  #withAdded(added: ReadonlyMap<HeaderId | string, string>, line: number): string {
+    const { text, headers } = this.#message;
+    let out =
+      (this.#startLine ?? text.slice(0, headers.starts[0])) + (added.get(H.Via) ?? '') + this.#lines(0, line);
+    for (const [header, lines] of added) if (header !== H.Via) out += lines;
+    return out + this.#lines(line, headers.ids.length) + this.#end();
+  }
+
+  /** The header fields from `from` up to `to`. Those that stay are copied in as few pieces as possible. */
+  #lines(from: number, to: number): string {
+    const { text, headers } = this.#message;
+    const { starts } = headers;
     let out = '';
-    let copied = first;
+    let copied = from;
+    for (let line = from; line < to; line++) {
+      const lines = this.#replaced[line];
+      if (lines === undefined) continue;
+      if (copied < line) out += text.slice(starts[copied], starts[line]);
+      out += lines;
+      copied = line + 1;
+    }
+    return out + text.slice(starts[copied], starts[to]);
+  }
+
+  /** The empty line and the body. */
+  #end(): string {
+    const { text, headers } = this.#message;
+    return this.#body === undefined ? text.slice(headers.starts[headers.ids.length]) : `\r\n${this.#body}`;
+  }
+
+  #replace(id: HeaderId, lines: string): this {
+    const { ids } = this.#message.headers;
+    let isFound = false;
     for (let line = 0; line < ids.length; line++) {
-      const id = ids[line] ?? H.Other;
-      const edit = this.#ids.indexOf(id);
-      const isKept = edit < 0 && !this.#isRemovedByName(id, line);
-      if (isKept && line !== lengthLine) continue;
-      out += text.slice(copied, starts[line]);
-      copied = starts[isKept ? line : line + 1] ?? text.length;
-      if (line === lengthLine) out += this.#absentLines();
-      if (edit >= 0 && ids.indexOf(id) === line) out += this.#linesOf(edit);
+      if (ids[line] !== id) continue;
+      this.#replaced[line] = isFound ? '' : lines;
+      isFound = true;
     }
-    out += text.slice(copied, starts[ids.length]);
-    return lengthLine < 0 ? out + this.#absentLines() : out;
+    if (isFound) return this;
+    if (lines === '') this.#added?.delete(id);
+    else (this.#added ??= new Map()).set(id, lines);
+    return this;
   }
 
-  #correctContentLength(length: number): void {
+  #correctContentLength(line: number): void {
     const message = this.#message;
+    const { length } = this.#body ?? message.body;
     const isRight = message.contentLength === length && message.count(H.ContentLength) === 1;
-    if (!isRight || this.#ids.includes(H.ContentLength)) this.set(H.ContentLength, String(length));
+    if (!isRight || this.#replaced[line] !== undefined) this.set(H.ContentLength, String(length));
   }
+}
 
-  #isRemovedByName(id: HeaderId, line: number): boolean {
-    if (id !== H.Other || this.#removedNames.length === 0) return false;
-    return this.#removedNames.includes(this.#message.lineName(line).toLowerCase());
-  }
-
-  #absentVia(): string {
-    const edit = this.#ids.indexOf(H.Via);
-    return edit < 0 || this.#message.headers.ids.includes(H.Via) ? '' : this.#linesOf(edit);
-  }
-
-  #absentLines(): string {
-    let lines = this.#named ? [...this.#named.values()].join('') : '';
-    for (let edit = 0; edit < this.#ids.length; edit++) {
-      const id = this.#ids[edit] ?? H.Other;
-      if (id !== H.Via && !this.#message.headers.ids.includes(id)) lines += this.#linesOf(edit);
-    }
-    return lines;
-  }
-
-  #linesOf(edit: number): string {
-    const prefix = headerPrefix(this.#ids[edit] ?? H.Other);
-    let lines = '';
-    for (const value of this.#values[edit] ?? []) lines += `${prefix}${onOneLine(value)}\r\n`;
-    return lines;
-  }
+function lineOf(id: HeaderId, value: string): string {
+  return `${headerPrefix(id)}${onOneLine(value)}\r\n`;
 }

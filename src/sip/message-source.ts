@@ -1,8 +1,7 @@
 import { firstOfList } from './header-list.ts';
 import { H } from './header-names.ts';
 import type { HeaderTable } from './header-table.ts';
-import { withoutParam, withParam } from './parameters.ts';
-import type { Via } from './via.ts';
+import { parseVia, withReceived, type Via } from './via.ts';
 import { cutTrimmed, unfolded } from './whitespace.ts';
 
 /** Source address and port of a received message. */
@@ -11,11 +10,10 @@ export interface MessageSource {
   readonly port: number;
 }
 
-/** A request as it was received. */
-interface Received {
+/** A request with its source. */
+interface Marked {
   readonly text: string;
-  readonly headers: HeaderTable;
-  /** The top Via; undefined when absent or malformed. */
+  /** The top Via, if it has been parsed. */
   readonly via: Via | undefined;
 }
 
@@ -24,22 +22,22 @@ interface Received {
  * `received` and `rport` when the sender requests it (RFC 3581 §4). Adjusts the positions in `headers`. A request without
  * a valid top Via stays unchanged.
  */
-export function withSource({ headers, text, via }: Received, { address, port }: MessageSource): string {
-  if (via === undefined || (via.rport === undefined && via.host === address)) return text;
+export function withSource(text: string, headers: HeaderTable, { address, port }: MessageSource): Marked {
   const line = headers.ids.indexOf(H.Via);
+  if (line < 0) return { text, via: undefined };
   const start = (headers.colons[line] ?? 0) + 1;
   const written = firstOfList(cutTrimmed(text, start, (headers.starts[line + 1] ?? 0) - 2));
-  const withAddress = `${withPort(written, via, port)};received=${address}`;
+  const value = headers.mayHaveFolds ? unfolded(written) : written;
+  const via = parseVia(value);
+  if (via === undefined || (via.rport === undefined && via.host === address)) return { text, via };
+  const marked = withReceived(value, via, address, port);
   const at = text.indexOf(written, start);
-  shiftAfter(headers, line, withAddress.length - written.length);
+  shiftAfter(headers, line, marked.value.length - written.length);
   // join() makes a string whose characters are faster to read than those of a concatenation.
-  return [text.slice(0, at), withAddress, text.slice(at + written.length)].join('');
-}
-
-/** A Via on one line, without `received`, and with the port in its `rport`, if it has one. */
-function withPort(written: string, { rport }: Via, port: number): string {
-  const bare = withoutParam(unfolded(written), 'received');
-  return rport === undefined ? bare : withParam(bare, 'rport', String(port));
+  return {
+    text: [text.slice(0, at), marked.value, text.slice(at + written.length)].join(''),
+    via: marked.via,
+  };
 }
 
 function shiftAfter({ starts, colons }: HeaderTable, line: number, distance: number): void {

@@ -38,7 +38,9 @@ export class SipMessage {
   #contact: NameAddr | undefined;
   #contactParams: string | undefined;
 
-  constructor(text: string, startLine: StartLine, headers: HeaderTable) {
+  /** `via`: the top Via, if the caller has parsed it already. */
+  constructor(text: string, startLine: StartLine, headers: HeaderTable, via?: Via) {
+    this.#via = via;
     this.startLine = startLine;
     this.headers = headers;
     this.#bodyStart = (headers.starts[headers.ids.length] ?? text.length) + 2;
@@ -81,21 +83,25 @@ export class SipMessage {
     return this.startLine.reason;
   }
 
+  /** Whether there is a header field with this id. */
+  has(id: HeaderId): boolean {
+    return this.#firstLine(id) >= 0;
+  }
+
   /** Value of the first header field with this id, trimmed and unfolded, a comma list in one piece. */
   get(id: HeaderId): string | undefined {
-    const { ids } = this.headers;
-    for (let line = 0; line < ids.length; line++) if (ids[line] === id) return this.#value(line);
-    return undefined;
+    const line = this.#firstLine(id);
+    return line < 0 ? undefined : this.#value(line);
   }
 
   /** Values of all header fields with this id. */
   all(id: HeaderId): string[] {
     const { ids } = this.headers;
-    const first = ids.indexOf(id);
+    const first = this.#firstLine(id);
     if (first < 0) return [];
     const values = [this.#value(first)];
-    for (let line = ids.indexOf(id, first + 1); line >= 0; line = ids.indexOf(id, line + 1))
-      values.push(this.#value(line));
+    for (let line = first + 1; line < ids.length; line++)
+      if (ids[line] === id) values.push(this.#value(line));
     return values;
   }
 
@@ -202,6 +208,13 @@ export class SipMessage {
     return this.text.slice(this.#bodyStart);
   }
 
+  /** For so few numbers, a loop is faster than `indexOf`. */
+  #firstLine(id: HeaderId): number {
+    const { ids } = this.headers;
+    for (let line = 0; line < ids.length; line++) if (ids[line] === id) return line;
+    return -1;
+  }
+
   #firstVia(): string {
     return (this.#topVia ??= firstOfList(this.get(H.Via) ?? ''));
   }
@@ -252,10 +265,9 @@ function parseTrimmed(text: string, source: MessageSource | undefined): SipMessa
   const headers = indexHeaders(text, lineFeed + 1);
   if (headers === undefined) return parseTrimmed(withFullLineBreaks(text), source);
   if (headers instanceof ParseFailure) return headers;
-  const message = new SipMessage(text, startLine, headers);
-  if (source === undefined || !message.isRequest) return message;
-  const marked = withSource(message, source);
-  return marked === message.text ? message : new SipMessage(marked, startLine, headers);
+  if (source === undefined || startLine.status !== 0) return new SipMessage(text, startLine, headers);
+  const marked = withSource(text, headers, source);
+  return new SipMessage(marked.text, startLine, headers, marked.via);
 }
 
 /** The message with CRLF after each line of its head. Some senders end single lines with LF alone. */

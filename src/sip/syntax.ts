@@ -69,7 +69,7 @@ function isAddress(value: string): boolean {
 }
 
 function malformedLine(message: SipMessage): Fault {
-  if (message.headers.ids.includes(H.Malformed)) return 'Malformed Header Line';
+  if (message.has(H.Malformed)) return 'Malformed Header Line';
   return hasBareCarriageReturn(message) ? 'Bare Carriage Return' : undefined;
 }
 
@@ -82,17 +82,14 @@ function hasBareCarriageReturn({ text, headers }: SipMessage): boolean {
   return false;
 }
 
-function missingHeader({ headers: { ids } }: SipMessage): Fault {
-  if (!ids.includes(H.Via)) return 'Missing Via';
-  const missing = MANDATORY.find((id) => !ids.includes(id));
+function missingHeader(message: SipMessage): Fault {
+  if (!message.has(H.Via)) return 'Missing Via';
+  const missing = MANDATORY.find((id) => !message.has(id));
   return missing === undefined ? undefined : `Missing ${headerName(missing)}`;
 }
 
-function repeatedHeader({ headers: { ids } }: SipMessage): Fault {
-  const repeated = SINGLE.find((id) => {
-    const first = ids.indexOf(id);
-    return first >= 0 && ids.includes(id, first + 1);
-  });
+function repeatedHeader(message: SipMessage): Fault {
+  const repeated = SINGLE.find((id) => message.count(id) > 1);
   return repeated === undefined ? undefined : `More Than One ${headerName(repeated)}`;
 }
 
@@ -138,7 +135,7 @@ function malformedCallId(message: SipMessage): Fault {
 /** The Contact of a request that sets the remote target (RFC 3261 §12.2, RFC 3311 §5.1). */
 function malformedTarget(request: SipMessage): Fault {
   if (request.method !== 'INVITE' && request.method !== 'UPDATE') return undefined;
-  const isMalformed = request.get(H.Contact) !== undefined && request.contact === undefined;
+  const isMalformed = request.has(H.Contact) && request.contact === undefined;
   return isMalformed ? 'Malformed Contact' : undefined;
 }
 
@@ -152,7 +149,7 @@ function malformedAddressList(message: SipMessage): Fault {
 }
 
 function isAddressList(message: SipMessage, id: HeaderId): boolean {
-  if (message.get(id) === undefined) return true;
+  if (!message.has(id)) return true;
   const addresses = message.list(id);
   return addresses.length > 0 && addresses.every(isAddress);
 }
@@ -162,7 +159,7 @@ const UNSENT_LINE_BREAK = 2;
 
 /** RFC 3261 §18.3: a datagram shorter than its Content-Length is an error. */
 function malformedContentLength(message: SipMessage): Fault {
-  if (!message.headers.ids.includes(H.ContentLength)) return undefined;
+  if (!message.has(H.ContentLength)) return undefined;
   const length = message.contentLength;
   if (length === undefined) return 'Malformed Content-Length';
   const missing = length - message.body.length;

@@ -37,7 +37,7 @@ export class SipUri {
 
   /** Whether the URI carries header fields (`?name=value`). */
   get hasHeaders(): boolean {
-    return parametersIn(this.text)[1] < this.text.length;
+    return this.text.includes('?') && parametersIn(this.text)[1] < this.text.length;
   }
 }
 
@@ -93,6 +93,7 @@ export function userAtHost(uri: string): string {
 
 /** Value of a URI parameter, escapes resolved; '' when it has none, undefined when it is absent. `name` is in lower case. */
 export function uriParam(uri: string, name: string): string | undefined {
+  if (!uri.includes(';')) return undefined;
   const [start, end] = parametersIn(uri);
   for (let at = start + 1; at <= end;) {
     const next = Math.min(indexOrEnd(uri, ';', at), end);

@@ -1,7 +1,7 @@
 import { decimal } from '../common/decimal.ts';
 import { MAX_PORT } from '../common/host-port.ts';
 import { parseHostPort } from './host.ts';
-import { parseParameters, type Parameters } from './parameters.ts';
+import { parseParameters, withoutParam, withParam, type Parameters } from './parameters.ts';
 import { isToken } from './token.ts';
 
 /** One Via value (RFC 3261 §20.42). */
@@ -27,6 +27,35 @@ type Sent = Pick<Via, 'host' | 'port' | 'transport'>;
 /** Parses one Via value; undefined when it is malformed. */
 export function parseVia(value: string): Via | undefined {
   return parseUsualVia(value) ?? parseAnyVia(value);
+}
+
+/** A Via value, and what it parses as. */
+export interface WrittenVia {
+  readonly value: string;
+  /** Undefined if the value is yet to be parsed. */
+  readonly via: Via | undefined;
+}
+
+/** Sets `received` in a Via value that parses as `via`, and fills in its `rport`, if it has one. */
+export function withReceived(value: string, via: Via, received: string, sourcePort: number): WrittenVia {
+  const rport = via.rport === undefined ? undefined : sourcePort;
+  if (via instanceof AnyVia || via.received !== '') {
+    const bare = withoutParam(value, 'received');
+    const filled = rport === undefined ? bare : withParam(bare, 'rport', String(rport));
+    return { value: `${filled};received=${received}`, via: undefined };
+  }
+  const { branch, host, maddr, port, transport } = via;
+  const filled = rport === undefined ? value : withUsualRport(value, rport);
+  return {
+    value: `${filled};received=${received}`,
+    via: { transport, host, port, branch, received, rport, maddr },
+  };
+}
+
+function withUsualRport(value: string, rport: number): string {
+  const start = value.indexOf(';rport');
+  const end = value.indexOf(';', start + 1);
+  return `${value.slice(0, start)};rport=${String(rport)}${end < 0 ? '' : value.slice(end)}`;
 }
 
 const SENT_BY = String.raw`([-.0-9a-z]+)(?::(\d{1,5}))?`;

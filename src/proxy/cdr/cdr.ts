@@ -63,7 +63,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, { cluster, pod, no
     target: record.target,
     via: callee.listener,
     shard: record.shard,
-    pods: [...new Set([...formerPods, pod].map(podNameOf))],
+    pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
     mediaRelay,
     callerPackets,
     calleePackets,

@@ -62,3 +62,23 @@ describe('parseMessage with a source', () => {
     expect(message).toEqual(parseMessage('OPTIONS sip:a@b SIP/2.0\r\nCall-ID: c\r\n\r\n'));
   });
 });
+
+describe.each([SOURCE, { address: '2001:db8::7', port: 5060 }])('a request from $address', (source) => {
+  test.each([
+    'h.example;branch=z',
+    'h.example:5070;rport;branch=z',
+    'h.example;branch=z;rport=9',
+    'h.example;rport;branch=z;rport=9',
+    'h.example;branch=z;rport;received=10.9.9.9',
+    'H.example;maddr=192.0.2.8;RPORT;branch=z',
+  ])('reads its Via %s as does a pod to which it is forwarded', (via) => {
+    const here = parseMessage(
+      `OPTIONS sip:a@b SIP/2.0\r\nVia: SIP/2.0/UDP ${via}\r\n\r\n`,
+      source,
+    ) as SipMessage;
+    const there = parseMessage(here.text) as SipMessage;
+    expect(here.via?.received).toBe(source.address);
+    for (const field of ['transport', 'host', 'port', 'branch', 'received', 'rport', 'maddr'] as const)
+      expect(here.via?.[field]).toBe(there.via?.[field]);
+  });
+});
