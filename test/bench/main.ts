@@ -9,7 +9,7 @@ import { benchFailover } from './failover-time.ts';
 import { figureTable, keeps, ofShortRun, type Figure } from './figure.ts';
 import { benchHeldMemory } from './held-memory.ts';
 import { kamailioThere } from './kamailio.ts';
-import { benchIdlePods } from './idle-pods.ts';
+import { benchIdlePods, benchManagedIdlePods } from './idle-pods.ts';
 import { benchMediaCost } from './media-cost.ts';
 import { benchMediaGaps } from './media-gaps.ts';
 import { benchMediaReturn } from './media-return.ts';
@@ -83,7 +83,11 @@ const BENCHMARKS: readonly Benchmark[] = [
     name: 'operator',
     run: (short) => (short ? benchOperatorAtRest(2, 5) : benchOperatorAtRest(10, 60)),
   },
-  { name: 'idle', run: (short) => (short ? benchIdlePods(5, 3) : benchIdlePods(60, 20)) },
+  {
+    name: 'idle',
+    run: async (short) =>
+      short ? benchIdlePods(5, 3) : [...(await benchIdlePods(60, 20)), await benchManagedIdlePods(60, 20)],
+  },
   {
     name: 'media',
     isPossible: () => relaysThere() && sippThere(),
