@@ -140,6 +140,11 @@ export class ForwardedRequests {
     else if (forwarded) forwarded.hasProvisional = true;
   }
 
+  /** Removes a request that another pod has sent back. Otherwise, it would go to the same pod again and again. */
+  returned(request: SipMessage): void {
+    this.#forget(clientKey(request) ?? '');
+  }
+
   /** Standbys have a copy of the call that this INVITE began. */
   copied(key: string): void {
     const forwarded = this.#byKey.get(key);

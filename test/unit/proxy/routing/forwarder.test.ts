@@ -1,4 +1,4 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD } from '../fakes.ts';
@@ -41,4 +41,30 @@ test('any other pod leaves retransmissions to the caller', () => {
   pod.receive(INVITE);
   pod.clock.advance(2_000);
   expect([pod.lines, timesForwarded()]).toEqual([[], 1]);
+});
+
+describe('an INVITE that comes back, because the other pod has handed over its shards', () => {
+  function sendBack(): void {
+    const flow = { ...CALLER, via: pod.mesh.view.pod };
+    pod.events.dispatch({
+      kind: 'payload',
+      from: 'b',
+      bytes: encodePodMessage({ kind: 'handle', flow, text: INVITE }),
+    });
+  }
+
+  beforeEach(() => {
+    pod.receive(INVITE);
+    pod.mesh.own();
+  });
+
+  test('starts its call here', () => {
+    sendBack();
+    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([1, 1]);
+  });
+
+  test('differs from a retransmission of the caller, which goes to the other pod again', () => {
+    pod.receive(INVITE);
+    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([0, 2]);
+  });
 });
