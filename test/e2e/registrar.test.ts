@@ -143,9 +143,11 @@ runs('phones that register at Kamailio through the pods', () => {
       const [next] = nat.rejected;
       const other = cluster.pods.find((pod) => pod !== second && hostPort(pod.place.public) !== next);
       expect((await registration.register(other?.place.public ?? bob.local)).status).toBe(200);
-      await all(({ ledger }) => ledger.reinvites().length === 1, 'each re-INVITE to reach Carol');
+      await all(({ ledger }) => ledger.reinvites().length > 0, 'a re-INVITE of each call to reach Carol');
       for (const call of placed) expect((await call.bye()).status).toBe(200);
       await all(({ state }) => state === 'ended', 'each BYE to reach Carol');
+      // Each call passes through the pods twice, so Carol may also get the re-INVITE of its other dialog.
+      for (const { ledger } of carol.calls) expect(ledger.reinvites().length).toBeLessThanOrEqual(2);
       await carol.close();
     },
     TIMEOUT_MS,
