@@ -128,7 +128,7 @@ export class Mesh {
   }
 
   /** Whether changes wait for `takeEffects`. They do not if they join a batch that is already due at the earliest possible time. */
-  get hasChanges(): boolean {
+  get needsTurn(): boolean {
     return this.#dirty.size > 0 && this.#flushAtMs > this.#streams.nextBatchAtMs;
   }
 

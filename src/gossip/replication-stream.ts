@@ -16,8 +16,6 @@ const PAUSE_PER_CHANGE_MS = 2;
 export const HEARTBEAT_MS = 500;
 /** The longest interval for a shard without records, so that pods at rest wake up less often. */
 const MAX_EMPTY_HEARTBEAT_MS = 1500;
-/** After this share of its interval, a heartbeat leaves with a round of probes. */
-const EARLY_HEARTBEAT_SHARE = 2 / 3;
 /** Interval at which copies in sync are compared by digest. */
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
@@ -206,10 +204,8 @@ export class ReplicationStreams {
       // During a handover the copies stay in sync, in case the owner dies.
       if (tenure === undefined || tenure.phase === 'gathering') continue;
       const intervalMs = state.store.size > 0 ? HEARTBEAT_MS : this.#emptyHeartbeatMs;
-      if (
-        this.#core.nowMs - tenure.heartbeatAtMs >=
-        (isRound ? intervalMs * EARLY_HEARTBEAT_SHARE : intervalMs)
-      ) {
+      const earlyMs = isRound ? Math.min(intervalMs / 2, HEARTBEAT_MS) : 0;
+      if (this.#core.nowMs - tenure.heartbeatAtMs >= intervalMs - earlyMs) {
         tenure.heartbeatAtMs = this.#core.nowMs;
         due.push({
           shard: state.shard,

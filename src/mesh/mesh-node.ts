@@ -132,17 +132,17 @@ export class MeshNode {
     this.#links.stop();
   }
 
-  /** Replicates a change at the end of this event loop turn; see `Mesh.put`. */
+  /** Replicates a change with the next batch; see `Mesh.put`. */
   put(change: Change): number {
     const sequence = this.#mesh.put(change, this.#nowMs);
-    if (this.#mesh.hasChanges) this.#performSoon();
+    if (this.#mesh.needsTurn) this.#performSoon();
     return sequence;
   }
 
   /** Ends a record for good; returns the same as `put`. */
   end(shard: string, key: string): number {
     const sequence = this.#mesh.end(shard, key, this.#nowMs);
-    if (this.#mesh.hasChanges) this.#performSoon();
+    if (this.#mesh.needsTurn) this.#performSoon();
     return sequence;
   }
 
@@ -291,8 +291,8 @@ export class MeshNode {
     } finally {
       this.#performing = false;
       this.#links.flush();
+      this.#timer.wakeAt(this.#mesh.nextTickAt);
     }
-    this.#timer.wakeAt(this.#mesh.nextTickAt);
   }
 
   #perform(effect: MeshEffect): void {
@@ -340,7 +340,7 @@ export class MeshNode {
     this.#parts.onEffect(effect);
   }
 
-  /** Performs effects once more at the end of this event loop turn, so that changes share frames and frames share a write. */
+  /** Performs effects at the end of this event loop turn, so that changes share frames and frames share a write. */
   #performSoon(): void {
     this.#turn ??= setImmediate(() => {
       this.#turn = undefined;

@@ -97,7 +97,13 @@ export class ProbeSeal {
 }
 
 function writeHead(names: readonly string[]): Uint8Array {
-  return Uint8Array.of(VERSION, ...names.flatMap((name) => [Buffer.byteLength(name), ...Buffer.from(name)]));
+  const head = Buffer.alloc(1 + names.length + Buffer.byteLength(names.join('')));
+  let at = head.writeUInt8(VERSION);
+  for (const name of names) {
+    at = head.writeUInt8(Buffer.byteLength(name), at);
+    at += head.write(name, at);
+  }
+  return head;
 }
 
 interface Head {

@@ -19,7 +19,7 @@ export class CallTable {
   /** Numbers of calls by route and target. */
   readonly #counts = new Map<string, number>();
   readonly #events: CallEvents;
-  /** Called when there is another call of a route or target. */
+  /** Called when a call is added, or changes its target. */
   added: () => void = () => undefined;
   #bytes = 0;
 

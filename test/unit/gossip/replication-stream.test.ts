@@ -22,12 +22,12 @@ describe('Replication', () => {
   it.each([
     [0, false],
     [1, true],
-  ])('has something to send after a change with %i standbys: %s', (replicationFactor, hasChanges) => {
+  ])('has something to send after a change with %i standbys: %s', (replicationFactor, needsTurn) => {
     settled({ replicationFactor })
       .node('A')
       .call((mesh, nowMs) => {
         expect(mesh.put({ shard: 'T', key: 'call', version: 1, prompt: false }, nowMs)).toBeGreaterThan(0);
-        expect(mesh.hasChanges).toBe(hasChanges);
+        expect(mesh.needsTurn).toBe(needsTurn);
       });
   });
 
@@ -37,7 +37,7 @@ describe('Replication', () => {
     for (const [version, prompt] of [false, true, true, true].entries())
       world.node('A').call((mesh, nowMs) => {
         mesh.put({ shard: 'T', key: 'call', version, prompt }, nowMs);
-        needsTurn.push(mesh.hasChanges);
+        needsTurn.push(mesh.needsTurn);
       });
     expect(needsTurn).toEqual([true, true, true, false]);
   });
