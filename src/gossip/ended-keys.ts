@@ -84,6 +84,8 @@ export class EndedKeys {
 
   /** Adds encoded ends, except invalid ones, and calls `added` with the hash of each new one. */
   addEncoded(bytes: Uint8Array, nowMs: number, added?: (hash: number) => void): void {
+    const count = bytes.length / ENTRY_LENGTH;
+    if (count > MAX_LOAD * this.#hashes.length) this.#rebuild(count);
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     for (let at = 0; at + ENTRY_LENGTH <= bytes.length; at += ENTRY_LENGTH) {
       const hash = view.getFloat64(at);
@@ -113,11 +115,11 @@ export class EndedKeys {
     this.#size++;
   }
 
-  /** Moves the ends into the smallest table that has room for them. */
-  #rebuild(): void {
+  /** Moves the ends into the smallest table that has room for `count` of them. */
+  #rebuild(count = this.#size): void {
     const [hashes, expiries] = [this.#hashes, this.#expiries];
     let slots = FIRST_SLOTS;
-    while (this.#size > MAX_LOAD * slots) slots *= 2;
+    while (count > MAX_LOAD * slots) slots *= 2;
     this.#hashes = new Float64Array(slots);
     this.#expiries = new Uint32Array(slots);
     this.#firstExpiry = Infinity;

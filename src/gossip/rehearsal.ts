@@ -10,13 +10,14 @@ const SHARDS: readonly string[] = ['x', 'y'];
 const RECORDS_PER_STEP = 5;
 const ENDS_PER_STEP = 200;
 const RECORD = new Uint8Array(600);
-/** Virtual time of a step, in ms. It has a fraction, as real times do, because V8 compiles other code for integers. */
-const STEP_MS = 60.1;
-/** Steps until the shards have an owner and a standby. */
-const START_STEPS = 40;
+/** Virtual time of a tick, in ms. It has a fraction, as real times do, because V8 compiles other code for integers. */
+const TICK_MS = 60.1;
+/** Steps until the shards have an owner and a standby, and the ticks in each of them. Most of these ticks do little. */
+const START_STEPS = 4;
+const TICKS_PER_START_STEP = 10;
 /** Number of steps in which records are added; as many follow the death of the owner. */
 const PHASE_STEPS = 8;
-/** Messages take no time, so a step is limited to this many exchanges. */
+/** Messages take no time, so a tick is limited to this many exchanges. */
 const MAX_ROUNDS = 20;
 
 /**
@@ -26,7 +27,7 @@ const MAX_ROUNDS = 20;
 export class Rehearsal {
   readonly #random: () => number;
   readonly #meshes = new Map<string, Mesh>();
-  #nowMs = STEP_MS;
+  #nowMs = TICK_MS;
   #keys = 0;
   /** Records that the survivors have taken over. */
   #takenOver = 0;
@@ -41,7 +42,7 @@ export class Rehearsal {
     for (const pod of PODS) this.#meshes.set(pod, this.#newMesh(pod));
     for (const [pod, mesh] of this.#meshes)
       for (const peer of PODS) if (peer !== pod) mesh.streamOpened(peer, this.#nowMs);
-    yield* this.#wait(START_STEPS);
+    yield* this.#wait(START_STEPS, TICKS_PER_START_STEP);
     for (let step = 0; step < PHASE_STEPS; step++) {
       this.#fillShards();
       yield* this.#wait(1);
@@ -82,12 +83,12 @@ export class Rehearsal {
     }
   }
 
-  *#wait(steps: number): Generator<undefined> {
-    for (let step = 0; step < steps; step++) {
-      this.#nowMs += STEP_MS;
+  *#wait(steps: number, ticksPerStep = 1): Generator<undefined> {
+    for (let tick = 1; tick <= steps * ticksPerStep; tick++) {
+      this.#nowMs += TICK_MS;
       for (const mesh of this.#meshes.values()) mesh.tick(this.#nowMs);
       for (let round = 0; round < MAX_ROUNDS; round++) if (this.#performAll() === 0) break;
-      yield undefined;
+      if (tick % ticksPerStep === 0) yield undefined;
     }
   }
 

@@ -149,6 +149,9 @@ export class ProxyMetrics extends MetricSet {
     'Results of re-homing a leg: home, refused, unreached, ended (the call is over). By the cause of the takeover: dead, handover, vacant.',
     { result: ['home', 'refused', 'unreached', 'ended'], cause: ['dead', 'handover', 'vacant'] },
   );
+  readonly countLegHome: (cause: string) => void = this.tally((cause, count) => {
+    this.rehomes.inc({ result: 'home', cause }, count);
+  });
   readonly refusedLegs: Counter<'status'> = this.counter(
     'rehome_legs_refused_total',
     'Re-home requests that were refused, by status code.',

@@ -40,6 +40,18 @@ export abstract class MetricSet {
     return counter;
   }
 
+  /** Returns a function that counts events by one label. `add` gets the counts at the next scrape, because `Counter.inc` is slow with labels. */
+  protected tally(add: (label: string, count: number) => void): (label: string) => void {
+    const counts = new Map<string, number>();
+    this.onScrape(() => {
+      for (const [label, count] of counts) add(label, count);
+      counts.clear();
+    });
+    return (label) => {
+      counts.set(label, (counts.get(label) ?? 0) + 1);
+    };
+  }
+
   protected gauge<L extends string = never>(name: string, help: string, labelNames: L[] = []): Gauge<L> {
     return new Gauge({ name, help, labelNames, registers: [this.registry] });
   }

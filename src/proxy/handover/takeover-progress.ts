@@ -84,7 +84,7 @@ export class TakeoverProgress implements RehomeObserver {
     const { log, metrics } = this.#runtime;
     const cause = this.#cause.reason;
     if (effect.type === 'home') {
-      metrics.rehomes.inc({ result: 'home', cause });
+      metrics.countLegHome(cause);
       return;
     }
     const { state, status } = effect.rehomeResult;

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { Duplex } from 'node:stream';
 import type { ProxyConfig } from '../../api/proxy-config.ts';
 import { CodecReader } from '../../common/codec-reader.ts';
 import { HEADER_LENGTH } from '../../common/codec-writer.ts';
@@ -35,5 +36,7 @@ export function newSpecimens(
     // Classes of Node: an Immediate, and a Buffer that C++ code has created, as it does for each datagram.
     setImmediate(() => undefined),
     hash('sha256', '', 'buffer'),
+    // The first error of any stream discards the compiled code of all. That must not be the failed connection to a dead pod.
+    new Duplex().on('error', () => undefined).destroy(new Error('specimen')),
   ];
 }
