@@ -30,6 +30,16 @@ describe('proxy metrics', () => {
       expect(lines).toContain(line);
   });
 
+  it('count each re-homed leg once, however often they are scraped', async () => {
+    const metrics = new ProxyMetrics();
+    for (const cause of ['dead', 'handover', 'dead']) metrics.countLegHome(cause);
+    await metrics.text();
+    metrics.countLegHome('dead');
+    const lines = (await metrics.text()).split('\n');
+    expect(lines).toContain('rehome_legs_rehomed_total{result="home",cause="dead"} 3');
+    expect(lines).toContain('rehome_legs_rehomed_total{result="home",cause="handover"} 1');
+  });
+
   it('include the version, and those of the process and of Node that need no timer', async () => {
     const text = await new ProxyMetrics().text();
     expect(text).toMatch(/^rehome_build_info\{version="\d+\.\d+\.\d+.*"\} 1$/m);
