@@ -112,7 +112,8 @@ export class Dispatcher {
   receiveForwarded(text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
     const message = this.#parse(text);
     if (!message) return;
-    if (message.isRequest && flow.via === undefined) this.#parts.forwarded.returned(message);
+    const hasReturned = message.isRequest && flow.via === undefined;
+    if (hasReturned && !this.#parts.forwarded.takeBack(message, isResumed === true)) return;
     if (binding) this.#parts.phones.received(message, binding);
     if (isResumed === true) this.#resumed.add(message);
     this.#dispatchInOrder(message, flow);

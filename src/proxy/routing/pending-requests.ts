@@ -140,9 +140,15 @@ export class ForwardedRequests {
     else if (forwarded) forwarded.hasProvisional = true;
   }
 
-  /** Removes a request that another pod has sent back. Otherwise, it would go to the same pod again and again. */
-  returned(request: SipMessage): void {
-    this.#forget(clientKey(request) ?? '');
+  /**
+   * Removes a request that another pod has sent back, so that it does not go to the same pod again. False for a late copy of an INVITE that
+   * already rings elsewhere, which would start a second call. `isResumed`: the pod where it rang has died.
+   */
+  takeBack(request: SipMessage, isResumed: boolean): boolean {
+    const key = clientKey(request) ?? '';
+    if (request.toTag === '' && !isResumed && this.#byKey.get(key)?.hasProvisional === true) return false;
+    this.#forget(key);
+    return true;
   }
 
   /** Standbys have a copy of the call that this INVITE began. */

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
+import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
@@ -18,6 +18,15 @@ function timesForwarded(): number {
   return pod.mesh.sent.filter((sent) => sent.message.kind === 'handle').length;
 }
 
+function receiveFromPod(sent: PodMessage): void {
+  pod.events.dispatch({ kind: 'payload', from: 'b', bytes: encodePodMessage(sent) });
+}
+
+function respond(status: number): void {
+  const text = buildResponse(message(INVITE), status, { toTag: 'b' });
+  receiveFromPod({ kind: 'emit', flow: CALLER, text });
+}
+
 test.each([180, 486])(
   'a pod that is leaving its Service answers a forwarded INVITE with 100, and repeats it until the %i',
   (status) => {
@@ -26,12 +35,7 @@ test.each([180, 486])(
     expect([pod.lines, timesForwarded()]).toEqual([['SIP/2.0 100 Trying'], 1]);
     pod.clock.advance(2_000);
     expect(timesForwarded()).toBe(3);
-    const text = buildResponse(message(INVITE), status, { toTag: 'b' });
-    pod.events.dispatch({
-      kind: 'payload',
-      from: 'b',
-      bytes: encodePodMessage({ kind: 'emit', flow: CALLER, text }),
-    });
+    respond(status);
     pod.clock.advance(30_000);
     expect(timesForwarded()).toBe(3);
   },
@@ -44,13 +48,9 @@ test('any other pod leaves retransmissions to the caller', () => {
 });
 
 describe('an INVITE that comes back, because the other pod has handed over its shards', () => {
-  function sendBack(): void {
+  function sendBack(isResumed = false): void {
     const flow = { ...CALLER, via: pod.mesh.view.pod };
-    pod.events.dispatch({
-      kind: 'payload',
-      from: 'b',
-      bytes: encodePodMessage({ kind: 'handle', flow, text: INVITE }),
-    });
+    receiveFromPod({ kind: 'handle', flow, text: INVITE, isResumed });
   }
 
   beforeEach(() => {
@@ -61,6 +61,14 @@ describe('an INVITE that comes back, because the other pod has handed over its s
   test('starts its call here', () => {
     sendBack();
     expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([1, 1]);
+  });
+
+  test('starts no second call if a copy of it rings elsewhere, unless that pod has died', () => {
+    respond(180);
+    sendBack();
+    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([0, 1]);
+    sendBack(true);
+    expect(pod.pod.calls.table.size).toBe(1);
   });
 
   test('differs from a retransmission of the caller, which goes to the other pod again', () => {
