@@ -1,4 +1,5 @@
 export { isNewer } from './copy-store.ts';
+export { Bits } from './digest.ts';
 export { Mesh, type Change, type ForwardedRecord } from './mesh.ts';
 export type {
   Member,

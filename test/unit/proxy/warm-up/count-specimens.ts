@@ -1,6 +1,7 @@
 /** Prints the short-lived classes that have no live object. It is a process of its own, because `queryObjects` sees no objects of Jest's contexts. */
 import { queryObjects } from 'node:v8';
 import { CodecReader } from '../../../../src/common/codec-reader.ts';
+import { Bits } from '../../../../src/gossip/index.ts';
 import { Call } from '../../../../src/proxy/calls/call.ts';
 import { DeliveryQueue } from '../../../../src/proxy/calls/delivery-queue.ts';
 import { InitialInvite } from '../../../../src/proxy/calls/initial-invite.ts';
@@ -9,7 +10,7 @@ import { MessageEdit, SipMessage } from '../../../../src/sip/index.ts';
 import { SipUri } from '../../../../src/sip/uri.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
-const SHORT_LIVED = [Call, CodecReader, DeliveryQueue, InitialInvite, MessageEdit, SipMessage, SipUri];
+const SHORT_LIVED = [Bits, Call, CodecReader, DeliveryQueue, InitialInvite, MessageEdit, SipMessage, SipUri];
 const HOUR_MS = 3_600_000;
 
 const clock = new ManualClock();

@@ -28,6 +28,8 @@ describe.each([
       rehomes.reset();
       pod.step();
       clock.advance(STEP_MS);
+      // A scrape adds the re-homed legs to their counter.
+      await runtime.metrics.text();
     }
     expect(await Promise.all([rehomes, refusedLegs, drops].map(totalOf))).toEqual([
       2 * SIMULATED_CALLS,
@@ -57,7 +59,7 @@ test('its steps also run one failover of simulated meshes after the other', () =
     pod.step();
     clock.advance(100);
   }
-  const [failovers, survivors] = [2, 2];
+  const [failovers, survivors] = [6, 2];
   expect(refused).toHaveBeenCalledTimes(failovers * survivors);
   refused.mockRestore();
 });

@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, jest, test } from '@jest/globals';
+import { OwnRequests } from '../../../../src/proxy/calls/own-requests.ts';
 import { Rehoming } from '../../../../src/proxy/calls/rehoming.ts';
 import { newSpecimens } from '../../../../src/proxy/warm-up/specimens.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
@@ -13,11 +14,13 @@ test('specimens survive all timeouts and a full garbage collection, and set no t
   expect(JSON.parse(stdout)).toEqual({ extinct: [], timers: 0 });
 }, 120_000);
 
-test('specimens include a call that is being re-homed, even on a slow machine', () => {
+test('specimens include acknowledged re-INVITEs and calls that are being re-homed, even on a slow machine', () => {
   const begin = jest.spyOn(Rehoming.prototype, 'begin');
+  const acknowledged = jest.spyOn(OwnRequests.prototype, 'acknowledgeRepeats');
   let nowMs = 0;
   const runtime = { ...fakeRuntime(new ManualClock()), monotonicMs: () => (nowMs += 50) };
   newSpecimens(runtime, { body: 'Outbound', method: 'Reinvite' });
-  expect(begin.mock.results).toEqual([{ type: 'return', value: true }]);
-  begin.mockRestore();
+  expect(begin.mock.results).toEqual(Array(3).fill({ type: 'return', value: true }));
+  expect(acknowledged).toHaveBeenCalledTimes(2);
+  jest.restoreAllMocks();
 });
