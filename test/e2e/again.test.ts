@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { LedgerEntry } from '../../workbench/phones/call-ledger.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
 import {
@@ -75,10 +76,11 @@ describe('pods that return after a failure', () => {
       const calls = await fleet.hold(CALLS, sleeper);
       await failOver(calls, 'SIGSTOP');
       await pause(SETTLES_MS);
-      const seen = countSeen(calls);
+      const seen = countSentBy(sleeper, calls);
+      expect(seen).not.toContain(0);
       sleeper.signal('SIGCONT');
       await pause(WAKES_MS);
-      expect(countSeen(calls)).toEqual(seen);
+      expect(countSentBy(sleeper, calls)).toEqual(seen);
       for (const call of calls) {
         for (const end of ENDS) expect(await requestThrough(call, end, sleeper)).toBe(200);
       }
@@ -133,9 +135,10 @@ describe('pods that return after a failure', () => {
   );
 });
 
-/** Number of messages that the ends of all calls have received. */
-function countSeen(calls: readonly HeldCall[]): number[] {
-  return calls.flatMap((call) =>
-    ENDS.map((end) => call[end].ledger.entries.filter((entry) => entry.way === 'received').length),
-  );
+/** Number of messages that the ends of all calls have received from a pod. On a busy machine, other pods may still be retransmitting. */
+function countSentBy(pod: StaticPod, calls: readonly HeldCall[]): number[] {
+  const host = `${pod.place.public.address}:`;
+  const isFromPod = ({ contact, text, way }: LedgerEntry): boolean =>
+    way === 'received' && (text.includes(`SIP/2.0/UDP ${host}`) || contact.startsWith(host));
+  return calls.flatMap((call) => ENDS.map((end) => call[end].ledger.entries.filter(isFromPod).length));
 }

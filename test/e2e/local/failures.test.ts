@@ -1,15 +1,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { TALK_ENDS } from '../../../workbench/phones/talk.ts';
 import { pause, until } from '../../../workbench/until.ts';
+import { processOf } from '../../bench/local-cluster.ts';
 import { LocalFleet } from './local-fleet.ts';
 import { openScene } from './local-scene.ts';
 
 const TIMEOUT_MS = 300_000;
 const CALLS = 24;
 const TALK_MS = 2000;
+const FROZEN_MS = 1000;
 
 describe('on three pods with an operator,', () => {
-  // Longer than two commands on a busy machine. A killed process is detected earlier, by its closed streams.
+  // Longer than a freeze, even on a busy machine. A killed process is detected earlier, by its closed streams.
   const scene = openScene(CALLS, { spec: '  failover: { suspectAfter: 6s }' });
 
   test(
@@ -91,8 +93,11 @@ describe('on three pods with an operator,', () => {
       const asked = (): number[] =>
         held.flatMap((call) => TALK_ENDS.map((end) => call[end].ledger.reinvites().length));
       const before = asked();
-      await scene.fleet.rehome('pause', pod.metadata.name);
-      await scene.fleet.rehome('resume', pod.metadata.name);
+      // On a busy machine, `rehome resume` may take many seconds to start.
+      const pid = await processOf(scene.fleet.cluster, { namespace: 'default', ...pod.metadata });
+      process.kill(pid, 'SIGSTOP');
+      await pause(FROZEN_MS);
+      process.kill(pid, 'SIGCONT');
       await pause(TALK_MS);
       expect(asked()).toEqual(before);
       expect(await scene.fleet.useAll(held)).toEqual([]);
