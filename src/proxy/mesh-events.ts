@@ -228,7 +228,7 @@ export class MeshEvents {
     message: PodMessage & { kind: 'handle' },
   ): void {
     if (message.record) owners.received(message.record);
-    dispatcher.receiveForwarded(message.text, flowFrom(from, message.flow, mesh.pod), message);
+    dispatcher.receiveForwarded(from, message.text, flowFrom(from, message.flow, mesh.pod), message);
   }
 
   /** Handles what another pod reports about itself, about a phone, or about a call that has changed its shard. */

@@ -108,12 +108,15 @@ export class Dispatcher {
     });
   };
 
-  /** A message that another pod forwarded, and what that pod knows of it. */
-  receiveForwarded(text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
+  /** A message that the pod `from` forwarded, and what that pod knows of it. */
+  receiveForwarded(from: string, text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
     const message = this.#parse(text);
     if (!message) return;
     const hasReturned = message.isRequest && flow.via === undefined;
-    if (hasReturned && !this.#parts.forwarded.takeBack(message, isResumed === true)) return;
+    if (hasReturned && !this.#parts.forwarded.takeBack(message, from, isResumed === true)) {
+      this.#runtime.metrics.drops.inc({ reason: 'returned_late' });
+      return;
+    }
     if (binding) this.#parts.phones.received(message, binding);
     if (isResumed === true) this.#resumed.add(message);
     this.#dispatchInOrder(message, flow);
@@ -229,8 +232,9 @@ export class Dispatcher {
 
   /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */
   #isAdmitted(request: SipMessage, flow: Flow): boolean {
-    if (flow.via !== undefined || this.#parts.held.wasHeld(request)) return true;
-    return this.#parts.floodGuard.admits(flow, request.get(H.UserAgent));
+    const { floodGuard, forwarded, held } = this.#parts;
+    if (flow.via !== undefined || held.wasHeld(request) || forwarded.hasReturned(request)) return true;
+    return floodGuard.admits(flow, request.get(H.UserAgent));
   }
 
   #act(location: Location, request: SipMessage, flow: Flow): void {

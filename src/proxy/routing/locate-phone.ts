@@ -12,7 +12,7 @@ import type { Registrations } from '../registrations/registrations.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type Location } from './location.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
 import type { HeldRequests } from './pending-requests.ts';
 import type { ShardTable } from './placement.ts';
 import type { Addressee, RouteTable } from './routes.ts';
@@ -28,14 +28,6 @@ export interface PhoneLocatorParts {
   readonly routes: Pick<RouteTable, 'find'>;
   readonly shards: Pick<ShardTable, 'find' | 'inGroup'>;
   readonly tokens: Pick<TokenKeys, 'keyOf'>;
-}
-
-/** How requests of any kind are located. */
-export interface OtherLocations {
-  /** The owner of the shard has to handle the request. */
-  atOwner(request: SipMessage, flow: Flow, shard: string): Location;
-  /** The request begins a call on this pod. */
-  newCallHere(flow: Flow, addressee: Addressee): Location;
 }
 
 /** RFC 3261 §21.4.18. */

@@ -5,7 +5,6 @@ import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
-import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { Transfers } from '../calls/transfers.ts';
 import type { TokenKeys } from '../keys.ts';
 import { phoneToken } from '../registrations/phones.ts';
@@ -19,22 +18,21 @@ import { ALLOW } from '../transactions/responder.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { CALLS_SHARE, heapBytes } from '../admission/transaction-limits.ts';
 import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type Location } from './location.ts';
-import type { ForwardedRequests, HeldRequests } from './pending-requests.ts';
+import { TransferLocator, type TransferLocatorParts } from './locate-transfer.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
+import type { HeldRequests } from './pending-requests.ts';
 import type { NewCallPlacement, Placement, ShardTable } from './placement.ts';
 import type { Addressee, RouteTable } from './routes.ts';
 
 /** Dependencies of `RequestLocator`. */
-export interface LocatorParts extends PhoneLocatorParts {
+export interface LocatorParts extends PhoneLocatorParts, TransferLocatorParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy' | 'isOtherCall' | 'isReachedBy'>;
   readonly config: Pick<ProxyConfig, 'limits'>;
   readonly calls: Pick<CallTable, 'bytes' | 'findByTags' | 'findReplaced' | 'get' | 'isRinging' | 'size'>;
-  readonly forwarded: Pick<ForwardedRequests, 'podOf'>;
   readonly held: Pick<HeldRequests, 'size' | 'waitedMs' | 'wasHeld'>;
   readonly listeners: Pick<Listeners, 'hop'>;
   readonly mesh: Pick<MeshView, 'hasJustWoken' | 'isAlive' | 'isReady' | 'mayAct' | 'owns' | 'ownerOf'>;
   readonly placement: Pick<NewCallPlacement, 'nextShard' | 'place' | 'turnsAway'>;
-  readonly replaced: Pick<ReplacedCalls, 'podOf'>;
   readonly routes: Pick<RouteTable, 'find'>;
   readonly shards: Pick<ShardTable, 'all' | 'find' | 'groupOf' | 'inGroup'>;
   readonly sources: Pick<CallSources, 'admits'>;
@@ -100,15 +98,20 @@ export class RequestLocator {
   readonly #monotonicMs: Runtime['monotonicMs'];
   readonly #callBytes: number;
   readonly #phones: PhoneLocator;
+  readonly #transfers: TransferLocator;
 
   constructor(parts: LocatorParts, monotonicMs: Runtime['monotonicMs']) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
     this.#callBytes = parts.config.limits.callBytes ?? heapBytes(CALLS_SHARE);
-    this.#phones = new PhoneLocator(parts, monotonicMs, {
-      atOwner: (request, flow, shard) => this.#atOwner(request, flow, shard, undefined),
+    const others: OtherLocations = {
+      atOwner: (request, flow, shard, call) => this.#atOwner(request, flow, shard, call),
       newCallHere: (flow, addressee) => this.#newCallHere(flow, addressee, this.#groupOf(addressee)),
-    });
+      hasWaited: (request) => this.#hasWaited(request),
+      unsettledShard: () => this.#unsettledShard(),
+    };
+    this.#phones = new PhoneLocator(parts, monotonicMs, others);
+    this.#transfers = new TransferLocator(parts, others);
   }
 
   locate(request: SipMessage, flow: Flow): Location {
@@ -213,13 +216,16 @@ export class RequestLocator {
    * only while there is room for others.
    */
   #unknownHere({ via }: Flow): Location {
-    const { config, held, shards } = this.#parts;
-    if (held.size < config.limits.heldMessages / 2) {
-      // A pod that has just started knows no shards until its operator names them.
-      const shard = shards.all.length === 0 ? '' : shards.all.find((each) => !this.#isSettled(each));
-      if (shard !== undefined) return { kind: 'hold', shard };
-    }
+    const { config, held } = this.#parts;
+    const shard = held.size < config.limits.heldMessages / 2 ? this.#unsettledShard() : undefined;
+    if (shard !== undefined) return { kind: 'hold', shard };
     return via === undefined ? OFFER : UNKNOWN_FORWARDED;
+  }
+
+  #unsettledShard(): string | undefined {
+    const { all } = this.#parts.shards;
+    // A pod that has just started knows no shards until its operator names them.
+    return all.length === 0 ? '' : all.find((shard) => !this.#isSettled(shard));
   }
 
   /** Whether a pod knows all calls of the shard. */
@@ -270,7 +276,7 @@ export class RequestLocator {
     if (!addressee) return NOT_FOUND;
     const route = addressee.kind === 'route' ? addressee.route.key : '';
     if (this.#parts.calls.isRinging(request, route)) return LOOP_DETECTED;
-    const transfer = endpoint ? undefined : this.#transfer(request, flow, addressee);
+    const transfer = endpoint ? undefined : this.#transfers.locate(request, flow);
     return transfer ?? this.#newCall(request, flow, addressee);
   }
 
@@ -307,21 +313,8 @@ export class RequestLocator {
     return isRelayed ? this.#standalone(this.#routed(request, flow), own) : own;
   }
 
-  /**
-   * An INVITE that replaces a call is for the endpoint of that call, wherever the routes lead (RFC 3891). It needs a route all
-   * the same, as any new call does. Undefined if it replaces none.
-   */
-  #transfer(request: SipMessage, flow: Flow, routed: Addressee): Location | undefined {
-    const replaces = request.get(H.Replaces);
-    if (replaces === undefined) return undefined;
-    const found = this.#parts.calls.findReplaced(replaces);
-    if (found) return this.#newCall(request, flow, { kind: 'endpoint', ...found });
-    if (flow.via !== undefined) return undefined;
-    const pod = this.#parts.replaced.podOf(request);
-    if (pod === undefined) return { kind: 'offer', isTransfer: true };
-    return pod === ''
-      ? undefined
-      : { kind: 'pod', pod, call: undefined, otherwise: this.#newCall(request, flow, routed) };
+  #hasWaited(request: SipMessage): boolean {
+    return this.#parts.held.waitedMs(request, this.#monotonicMs()) > NEW_CALL_WAIT_MS;
   }
 
   #routed(request: SipMessage, flow: Flow): Addressee | undefined {
@@ -335,8 +328,7 @@ export class RequestLocator {
     if (placement.kind === 'here' || placement.kind === 'nowhere')
       return this.#newCallHere(flow, addressee, group);
     const { shard } = placement;
-    const hasWaited = this.#parts.held.waitedMs(request, this.#monotonicMs()) > NEW_CALL_WAIT_MS;
-    const otherwise: Location = hasWaited
+    const otherwise: Location = this.#hasWaited(request)
       ? this.#newCallHere(flow, addressee, group)
       : { kind: 'hold', shard };
     if (placement.kind === 'later' || !this.#mayForward(request, flow)) return otherwise;

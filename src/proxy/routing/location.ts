@@ -4,6 +4,7 @@ import type { Call } from '../calls/call.ts';
 import type { Binding } from '../registrations/binding.ts';
 import type { Answer } from '../transactions/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
+import type { Flow } from '../transport/flow.ts';
 import type { Addressee } from './routes.ts';
 
 /** What the owner of a shard knows of a REGISTER. */
@@ -46,6 +47,18 @@ export type Location =
   /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
   | { kind: 'refuse'; reason: 'forbidden_source' | 'invalid_request' | 'unknown_source'; answer: Answer }
   | { kind: 'drop'; reason: 'stray_ack' | 'unknown_forwarded' };
+
+/** How requests of any kind are located. */
+export interface OtherLocations {
+  /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */
+  atOwner(request: SipMessage, flow: Flow, shard: string, call?: Call): Location;
+  /** The request begins a call on this pod. */
+  newCallHere(flow: Flow, addressee: Addressee): Location;
+  /** Whether a new call has been held for as long as it may. */
+  hasWaited(request: SipMessage): boolean;
+  /** A shard whose calls no pod knows at the moment. */
+  unsettledShard(): string | undefined;
+}
 
 /** Seconds after which a caller may try again if the pod can take no call now. */
 const RETRY_AFTER = '5';

@@ -83,6 +83,8 @@ interface ForwardedRequest extends PendingRequest {
   /** If that pod dies, the next owner of the shard goes on with the copy of the ringing call. */
   isCopied: boolean;
   hasProvisional: boolean;
+  /** The pod that last sent it back. */
+  returnedBy: string | undefined;
 }
 
 /**
@@ -91,6 +93,7 @@ interface ForwardedRequest extends PendingRequest {
  */
 export class ForwardedRequests {
   readonly #byKey = new Map<string, ForwardedRequest>();
+  readonly #returnedBy = new WeakMap<SipMessage, string>();
   readonly #limit: number;
   #bytes = 0;
 
@@ -113,9 +116,10 @@ export class ForwardedRequests {
   add(pod: string, { request, flow }: PendingRequest, nowMs: number): void {
     const key = request.method === 'ACK' ? undefined : clientKey(request);
     if (key === undefined) return;
+    const returnedBy = this.#returnedBy.get(request) ?? this.#byKey.get(key)?.returnedBy;
     this.#forget(key);
     const untilMs = nowMs + SENDER_TIMEOUT_MS;
-    this.#byKey.set(key, { pod, request, flow, untilMs, isCopied: false, hasProvisional: false });
+    this.#byKey.set(key, { pod, request, flow, untilMs, isCopied: false, hasProvisional: false, returnedBy });
     this.#bytes += request.text.length;
     this.#dropOld(nowMs);
   }
@@ -141,14 +145,26 @@ export class ForwardedRequests {
   }
 
   /**
-   * Removes a request that another pod has sent back, so that it does not go to the same pod again. False for a late copy of an INVITE that
-   * already rings elsewhere, which would start a second call. `isResumed`: the pod where it rang has died.
+   * Removes a request that the pod `from` has sent back, so that it does not go to the same pod again. False for a late copy of a request outside
+   * dialogs, which would start a second call. `isResumed`: the pod where it rang has died.
    */
-  takeBack(request: SipMessage, isResumed: boolean): boolean {
-    const key = clientKey(request) ?? '';
-    if (request.toTag === '' && !isResumed && this.#byKey.get(key)?.hasProvisional === true) return false;
+  takeBack(request: SipMessage, from: string, isResumed: boolean): boolean {
+    this.#returnedBy.set(request, from);
+    const key = clientKey(request);
+    if (key === undefined) return true;
+    if (request.toTag === '' && !isResumed) {
+      const forwarded = this.#byKey.get(key);
+      if (!forwarded || forwarded.hasProvisional) return false;
+      // An earlier copy has come back the same way and gone on to a third pod. This one follows it, like a retransmission.
+      if (forwarded.returnedBy === from && forwarded.pod !== from) return true;
+    }
     this.#forget(key);
     return true;
+  }
+
+  /** Whether another pod has sent this request back. */
+  hasReturned(request: SipMessage): boolean {
+    return this.#returnedBy.has(request);
   }
 
   /** Standbys have a copy of the call that this INVITE began. */

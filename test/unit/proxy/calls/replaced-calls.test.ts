@@ -1,8 +1,9 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { CORDON_GRACE_MS } from '../../../../src/proxy/routing/placement.ts';
 import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { H, uriHeader, uriOf } from '../../../../src/sip/index.ts';
-import { proxyConfig } from '../fakes.ts';
+import { POD, proxyConfig, SHARD } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
 const CAROL = '192.0.2.30';
@@ -79,9 +80,19 @@ describe('a REFER to an endpoint of another call', () => {
 });
 
 describe('an INVITE that replaces a call', () => {
+  const INVITE = requestText('INVITE', OWN_URI).replace('Content-Length', `Replaces: ${AS_CALLER}\r\n$&`);
+
   function invite(): void {
-    const text = requestText('INVITE', OWN_URI);
-    pod.receive(text.replace('Content-Length', `Replaces: ${AS_CALLER}\r\nContent-Length`));
+    pod.receive(INVITE);
+  }
+
+  /** One of three pods. It owns one shard, and pod b the other. */
+  function twoShards(): TestPod {
+    const created = new TestPod();
+    created.pod.routing.shards.replace([SHARD, 'other'].map((shard) => ({ shard, group: '' })));
+    for (const name of ['b', 'c']) created.mesh.setAlive(name);
+    created.mesh.lose('other', 'b');
+    return created;
   }
 
   test('goes to the endpoint of that call, which knows it by other names', () => {
@@ -106,6 +117,47 @@ describe('an INVITE that replaces a call', () => {
     expect(pod.sent).toEqual([]);
   });
 
+  test('stays at a cordoned pod that has that call, although other new calls leave it', () => {
+    pod = twoShards();
+    addSecondCall(pod);
+    pod.pod.routing.placement.isCordoned = true;
+    pod.clock.advance(CORDON_GRACE_MS);
+    invite();
+    expect(pod.sentTo(CAROL, 'INVITE')).toHaveLength(1);
+  });
+
+  test.each([
+    ['b', 'c'],
+    ['c', 'b'],
+  ])('goes from a pod without shards to %s, the new owner of that call, and not to %s', (owner, other) => {
+    pod = twoShards();
+    addSecondCall(pod);
+    pod.mesh.lose(SHARD, owner);
+    pod.mesh.lose('other', other);
+    invite();
+    expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: owner, message: { kind: 'handle' } });
+  });
+
+  test('waits while that call is taken over', () => {
+    pod = twoShards();
+    pod.mesh.lose(SHARD, 'dead');
+    pod.mesh.own('other');
+    invite();
+    pod.clock.advance(1_000);
+    addSecondCall(pod);
+    pod.mesh.own();
+    pod.clock.advance(200);
+    expect(pod.sentTo(CAROL, 'INVITE')).toHaveLength(1);
+  });
+
+  test('follows its route if it comes back from a pod with an outdated copy of that call', () => {
+    invite();
+    answerQuestion();
+    const bytes = encodePodMessage({ kind: 'handle', flow: { ...CALLER, via: POD }, text: INVITE });
+    pod.events.dispatch({ kind: 'payload', from: 'b', bytes });
+    expect(pod.sentTo('10.0.0.9', 'INVITE')).toHaveLength(1);
+  });
+
   test('follows its route if no pod knows that call', () => {
     invite();
     pod.clock.advance(510);
@@ -114,9 +166,7 @@ describe('an INVITE that replaces a call', () => {
 
   test('gets 404 if no route is open to its sender', () => {
     addSecondCall(pod);
-    const text = requestText('INVITE', OWN_URI);
-    const flow = { ...CALLER, listener: 'trunk' };
-    pod.receive(text.replace('Content-Length', `Replaces: ${AS_CALLER}\r\nContent-Length`), flow);
+    pod.receive(INVITE, { ...CALLER, listener: 'trunk' });
     expect(pod.lines).toEqual([expect.stringContaining('404')]);
   });
 });

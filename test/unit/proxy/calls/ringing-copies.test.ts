@@ -96,7 +96,7 @@ describe('the copy of a ringing call', () => {
 
   test('is announced once to the pod that forwarded the INVITE, which would start the call again', () => {
     pod.mesh.setAlive('b');
-    pod.pod.routing.dispatcher.receiveForwarded(INVITE, { ...CALLER, via: 'b' });
+    pod.pod.routing.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
     pod.clock.advance(COPIED_MS);
     answer(180);
     pod.clock.advance(COPIED_MS);

@@ -228,7 +228,12 @@ describe('a request for a registered phone', () => {
     pod.mesh.lose(SHARD, 'b');
     const text = requestText('MESSAGE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
     const { dispatcher } = pod.pod.routing;
-    dispatcher.receiveForwarded(text, { ...FROM_REGISTRAR, via: 'b' }, payload ? { binding: payload } : {});
+    dispatcher.receiveForwarded(
+      'b',
+      text,
+      { ...FROM_REGISTRAR, via: 'b' },
+      payload ? { binding: payload } : {},
+    );
     expect(pod.sentTo(PHONE.address, 'MESSAGE ')).toHaveLength(1);
   });
 });
@@ -282,7 +287,12 @@ describe('a phone whose flow has ended', () => {
     const payload = pod.pod.calls.registrations.read(`phone:${binding.id}`);
     const text = requestText('INVITE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
     const { dispatcher, held } = pod.pod.routing;
-    dispatcher.receiveForwarded(text, { ...FROM_REGISTRAR, via: 'b' }, payload ? { binding: payload } : {});
+    dispatcher.receiveForwarded(
+      'b',
+      text,
+      { ...FROM_REGISTRAR, via: 'b' },
+      payload ? { binding: payload } : {},
+    );
     expect(pod.bindings()[0]?.pod).toBe('');
     expect(held.size).toBe(1);
   });

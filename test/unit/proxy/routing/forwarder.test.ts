@@ -1,4 +1,5 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { FloodGuard } from '../../../../src/proxy/admission/flood-guard.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD } from '../fakes.ts';
@@ -69,6 +70,29 @@ describe('an INVITE that comes back, because the other pod has handed over its s
     expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([0, 1]);
     sendBack(true);
     expect(pod.pod.calls.table.size).toBe(1);
+  });
+
+  test('starts no second call if a copy of it is on its way to a third pod', () => {
+    pod.mesh.setAlive('c');
+    pod.mesh.lose(SHARD, 'c');
+    sendBack();
+    pod.receive(INVITE);
+    pod.mesh.own();
+    sendBack();
+    expect([pod.pod.calls.table.size, pod.mesh.sent.at(-1)?.pod]).toEqual([0, 'c']);
+  });
+
+  test('is dropped and counted if a copy of it was answered', async () => {
+    respond(200);
+    sendBack();
+    expect(pod.pod.calls.table.size).toBe(0);
+    expect(await pod.metric('rehome_drops_total{reason="returned_late"}')).toBe(1);
+  });
+
+  test('counts only once towards a ban of its source', () => {
+    const admits = jest.spyOn(FloodGuard.prototype, 'admits');
+    sendBack();
+    expect(admits).not.toHaveBeenCalled();
   });
 
   test('differs from a retransmission of the caller, which goes to the other pod again', () => {

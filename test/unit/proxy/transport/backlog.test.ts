@@ -35,7 +35,7 @@ function info(number: number): string {
 
 function forward(...numbers: number[]): void {
   for (const number of numbers)
-    pod.pod.routing.dispatcher.receiveForwarded(info(number), { ...CALLER, via: 'b' });
+    pod.pod.routing.dispatcher.receiveForwarded('b', info(number), { ...CALLER, via: 'b' });
 }
 
 test('a burst of forwarded requests is handled in slices', () => {
@@ -74,7 +74,7 @@ test.each([
   ['a response over a connection', 'INFO', 200, 'TCP'],
 ] as const)('%s does not overtake the backlog', (_name, method, status, transport) => {
   forward(1, 2);
-  pod.pod.routing.dispatcher.receiveForwarded(callersRequest(call, method, FIRST_CSEQ + 3), {
+  pod.pod.routing.dispatcher.receiveForwarded('b', callersRequest(call, method, FIRST_CSEQ + 3), {
     ...CALLER,
     via: 'b',
   });
@@ -135,7 +135,7 @@ test('a full backlog handles its oldest messages at once, and loses none', () =>
   const numbers = Array.from({ length: fitting + 20 }, (_, index) => index + 1);
   for (const number of numbers) {
     const text = info(number).replace('Contact:', padding);
-    pod.pod.routing.dispatcher.receiveForwarded(text, { ...CALLER, via: 'b' });
+    pod.pod.routing.dispatcher.receiveForwarded('b', text, { ...CALLER, via: 'b' });
     call.transactions.bytes = 0;
   }
   expect(handled.length).toBeGreaterThanOrEqual(20);
