@@ -8,7 +8,7 @@ import type { Pod } from '../../src/kube/objects.ts';
 import type { Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';
-import { edgeDocument, INTERNAL_PORT, processOf, PUBLIC_PORT } from './local-cluster.ts';
+import { edgeDocument, INTERNAL_PORT, PUBLIC_PORT } from './local-cluster.ts';
 
 const FIRST_NETWORK = 62;
 const REPLICAS = 3;
@@ -53,7 +53,7 @@ async function drainOne(local: DemoCluster, holders: HolderProcess, calls: numbe
     'the calls to be counted at the pod',
   );
   await holders.ask({ do: 'talk', everyMs: TALK_EVERY_MS });
-  const pid = await processOf(local, { namespace: 'default', ...victim.metadata });
+  const pid = await local.processOf({ namespace: 'default', ...victim.metadata });
   const orderedAtMs = wallClockMs();
   const drained = local.steps.drainNode(victim.spec.nodeName ?? '');
   const endedAtMs = hasEnded(pid);

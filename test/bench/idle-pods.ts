@@ -11,7 +11,7 @@ import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import type { Figure } from './figure.ts';
-import { edgeDocument, processOf } from './local-cluster.ts';
+import { edgeDocument } from './local-cluster.ts';
 import { residentBytesOf, wakeUpsOf } from './process-cost.ts';
 
 const BUNDLE = fileURLToPath(new URL('../../scripts/bundle.mjs', import.meta.url));
@@ -78,7 +78,7 @@ export async function benchManagedIdlePods(settleSeconds: number, seconds: numbe
   try {
     const pods = stayingPods(await untilSettled(local, MANAGED_PODS, SETTLES_WITHIN_MS));
     const pids = await Promise.all(
-      pods.map(({ metadata }) => processOf(local, { namespace: 'default', ...metadata })),
+      pods.map(({ metadata }) => local.processOf({ namespace: 'default', ...metadata })),
     );
     await pause(settleSeconds * 1000);
     return {

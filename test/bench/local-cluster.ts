@@ -1,5 +1,5 @@
 import type { DialogShard } from '../../src/api/dialog-shard.ts';
-import { DIALOG_SHARDS, EVENTS } from '../../src/kube/kinds.ts';
+import { DIALOG_SHARDS } from '../../src/kube/kinds.ts';
 import type { DemoCluster } from '../../workbench/demo/demo-cluster.ts';
 
 /** Configuration of the benchmarks on `rehome local`. */
@@ -27,20 +27,6 @@ spec:
   routes: [{ from: public, to: phones, via: internal }]
   targets: [{ name: phones, addresses: ["${callee}"] }]
 `;
-}
-
-/** Process id of a pod, from the latest Event about its start. Throws if there is none. */
-export async function processOf(
-  local: DemoCluster,
-  pod: { namespace: string; uid?: string },
-): Promise<number> {
-  const events = await local.list(EVENTS, pod.namespace);
-  const started = events.filter(
-    ({ reason, regarding }) => reason === 'Started' && (pod.uid === undefined || regarding.uid === pod.uid),
-  );
-  const pid = /process (\d+)/.exec(started.at(-1)?.note ?? '')?.[1];
-  if (pid === undefined) throw new Error('no Event tells of the process');
-  return Number(pid);
 }
 
 /** Watches DialogShards until it is stopped. */

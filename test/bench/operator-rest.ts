@@ -3,7 +3,6 @@ import { freeNetwork } from '../../workbench/free-network.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import type { Figure } from './figure.ts';
-import { processOf } from './local-cluster.ts';
 import { cpuMsOf } from './process-cost.ts';
 
 const FIRST_NETWORK = 62;
@@ -25,7 +24,7 @@ export async function benchOperatorAtRest(clusters: number, seconds: number): Pr
     };
     await until(ready, READY_WITHIN_MS, 'all clusters to be ready');
     await pause(SETTLES_MS);
-    const pid = await processOf(local, { namespace: 'rehome-system' });
+    const pid = await local.processOf({ namespace: 'rehome-system' });
     const before = cpuMsOf(pid);
     await pause(seconds * 1000);
     const share = (cpuMsOf(pid) - before) / (seconds * 10);

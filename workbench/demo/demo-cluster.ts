@@ -16,7 +16,7 @@ import type { DialogShard } from '../../src/api/dialog-shard.ts';
 import type { KubeObject } from '../../src/api/object-type.ts';
 import type { SipCluster } from '../../src/api/sip-cluster.ts';
 import type { ResourceKind } from '../../src/kube/api.ts';
-import { DIALOG_SHARDS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
+import { DIALOG_SHARDS, EVENTS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import { RestClient } from '../../src/kube/rest-client.ts';
 import { readKubeconfig } from '../../src/kube/credentials/kubeconfig.ts';
@@ -154,6 +154,17 @@ export class DemoCluster {
   async list<T extends KubeObject>(kind: ResourceKind<T>, namespace = 'default'): Promise<T[]> {
     const { items } = await this.#client().list(kind, kind.namespaced ? { namespace } : {});
     return items;
+  }
+
+  /** Process id of a pod, from the latest Event about its start. Throws if there is none. */
+  async processOf(pod: { namespace: string; uid?: string }): Promise<number> {
+    const events = await this.list(EVENTS, pod.namespace);
+    const started = events.findLast(
+      ({ reason, regarding }) => reason === 'Started' && (pod.uid === undefined || regarding.uid === pod.uid),
+    );
+    const pid = /process (\d+)/.exec(started?.note ?? '')?.[1];
+    if (pid === undefined) throw new Error('no Event names the process');
+    return Number(pid);
   }
 
   /** A new client of its API server, which the caller has to close. */

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { TALK_ENDS } from '../../../workbench/phones/talk.ts';
 import { pause, until } from '../../../workbench/until.ts';
-import { processOf } from '../../bench/local-cluster.ts';
 import { LocalFleet } from './local-fleet.ts';
 import { openScene } from './local-scene.ts';
 
@@ -94,7 +93,7 @@ describe('on three pods with an operator,', () => {
         held.flatMap((call) => TALK_ENDS.map((end) => call[end].ledger.reinvites().length));
       const before = asked();
       // On a busy machine, `rehome resume` may take many seconds to start.
-      const pid = await processOf(scene.fleet.cluster, { namespace: 'default', ...pod.metadata });
+      const pid = await scene.fleet.cluster.processOf({ namespace: 'default', ...pod.metadata });
       process.kill(pid, 'SIGSTOP');
       await pause(FROZEN_MS);
       process.kill(pid, 'SIGCONT');
