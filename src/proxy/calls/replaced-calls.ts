@@ -29,16 +29,17 @@ export class ReplacedCalls {
     this.#parts = parts;
   }
 
-  /** The pod with the call that an INVITE replaces; '' if there is none, undefined before {@link ask}. */
+  /** The pod with the call that an INVITE replaces; '' if there is none, undefined without an answer to {@link ask}. */
   podOf(invite: SipMessage): string | undefined {
     return this.#pods.get(invite);
   }
 
-  /** Asks the other pods for the call that an INVITE replaces. */
+  /** Asks the other pods for the call that an INVITE replaces. The answer is valid only during `done`, since calls move. */
   ask(invite: SipMessage, done: () => void): void {
     this.#parts.peers.findReplaced(invite.get(H.Replaces) ?? '', (found) => {
       this.#pods.set(invite, found?.pod ?? '');
       done();
+      this.#pods.delete(invite);
     });
   }
 

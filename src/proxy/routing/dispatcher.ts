@@ -112,8 +112,9 @@ export class Dispatcher {
   receiveForwarded(from: string, text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
     const message = this.#parse(text);
     if (!message) return;
+    const nowMs = this.#runtime.monotonicMs();
     const hasReturned = message.isRequest && flow.via === undefined;
-    if (hasReturned && !this.#parts.forwarded.takeBack(message, from, isResumed === true)) {
+    if (hasReturned && !this.#parts.forwarded.takeBack(message, from, isResumed === true, nowMs)) {
       this.#runtime.metrics.drops.inc({ reason: 'returned_late' });
       return;
     }
@@ -238,10 +239,9 @@ export class Dispatcher {
   }
 
   #act(location: Location, request: SipMessage, flow: Flow): void {
-    const { transactions } = this.#parts;
     switch (location.kind) {
       case 'transaction':
-        transactions.receiveAgain(location.server, request);
+        this.#parts.transactions.receiveAgain(location.server, request);
         return;
       case 'cancel':
         this.#cancel(location.invite, request, flow);

@@ -108,7 +108,7 @@ export class RequestLocator {
       atOwner: (request, flow, shard, call) => this.#atOwner(request, flow, shard, call),
       newCallHere: (flow, addressee) => this.#newCallHere(flow, addressee, this.#groupOf(addressee)),
       hasWaited: (request) => this.#hasWaited(request),
-      unsettledShard: () => this.#unsettledShard(),
+      untilSettled: () => this.#untilSettled(),
     };
     this.#phones = new PhoneLocator(parts, monotonicMs, others);
     this.#transfers = new TransferLocator(parts, others);
@@ -212,20 +212,19 @@ export class RequestLocator {
 
   /**
    * A request that matches nothing here. The other pods are asked for it once, by the pod that it reached first, and not
-   * before every shard has an owner: until then nobody knows its calls. Strangers can send such requests, so they are held
-   * only while there is room for others.
+   * before every shard has an owner: until then nobody knows its calls.
    */
   #unknownHere({ via }: Flow): Location {
-    const { config, held } = this.#parts;
-    const shard = held.size < config.limits.heldMessages / 2 ? this.#unsettledShard() : undefined;
-    if (shard !== undefined) return { kind: 'hold', shard };
-    return via === undefined ? OFFER : UNKNOWN_FORWARDED;
+    return this.#untilSettled() ?? (via === undefined ? OFFER : UNKNOWN_FORWARDED);
   }
 
-  #unsettledShard(): string | undefined {
-    const { all } = this.#parts.shards;
+  /** Strangers can send requests for unknown calls, so these are held only while there is room for others. */
+  #untilSettled(): Location | undefined {
+    const { config, held, shards } = this.#parts;
+    if (held.size >= config.limits.heldMessages / 2) return undefined;
     // A pod that has just started knows no shards until its operator names them.
-    return all.length === 0 ? '' : all.find((shard) => !this.#isSettled(shard));
+    const shard = shards.all.length === 0 ? '' : shards.all.find((each) => !this.#isSettled(each));
+    return shard === undefined ? undefined : { kind: 'hold', shard };
   }
 
   /** Whether a pod knows all calls of the shard. */

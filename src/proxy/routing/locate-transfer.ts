@@ -11,7 +11,7 @@ import type { Addressee } from './routes.ts';
 export interface TransferLocatorParts {
   readonly calls: Pick<CallTable, 'findReplaced' | 'get'>;
   readonly forwarded: Pick<ForwardedRequests, 'hasReturned' | 'podOf'>;
-  readonly mesh: Pick<MeshView, 'owns'>;
+  readonly mesh: Pick<MeshView, 'isReady'>;
   readonly replaced: Pick<ReplacedCalls, 'podOf'>;
 }
 
@@ -40,26 +40,17 @@ export class TransferLocator {
     const { calls, mesh } = this.#parts;
     const { id, shard } = endpoint.record;
     const call = calls.get(id);
-    return mesh.owns(shard) || call?.phase.name === 'ringing' || this.#others.hasWaited(invite)
+    return mesh.isReady(shard) || call?.phase.name === 'ringing' || this.#others.hasWaited(invite)
       ? this.#others.newCallHere(flow, endpoint)
       : this.#others.atOwner(invite, flow, shard, call);
   }
 
-  /** The pod that the INVITE reached first asks the others, but only once. */
+  /** The pod that the INVITE reached first asks the others. If none has the call, it may be in a shard that is being taken over. */
   #unknown(invite: SipMessage, flow: Flow): Location | undefined {
     const { forwarded, replaced } = this.#parts;
-    const mayWait = !this.#others.hasWaited(invite);
-    const shard = this.#others.unsettledShard();
-    if (shard !== undefined && mayWait) return { kind: 'hold', shard };
-    if (flow.via !== undefined || forwarded.hasReturned(invite)) return undefined;
-    const pod = replaced.podOf(invite);
+    const pod = flow.via !== undefined || forwarded.hasReturned(invite) ? '' : replaced.podOf(invite);
     if (pod === undefined) return { kind: 'offer', isTransfer: true };
-    if (pod === '') return undefined;
-    return {
-      kind: 'pod',
-      pod,
-      call: undefined,
-      otherwise: mayWait ? { kind: 'hold', shard: '' } : UNAVAILABLE,
-    };
+    if (pod !== '') return { kind: 'pod', pod, call: undefined, otherwise: UNAVAILABLE };
+    return this.#others.hasWaited(invite) ? undefined : this.#others.untilSettled();
   }
 }

@@ -56,8 +56,8 @@ export interface OtherLocations {
   newCallHere(flow: Flow, addressee: Addressee): Location;
   /** Whether a new call has been held for as long as it may. */
   hasWaited(request: SipMessage): boolean;
-  /** A shard whose calls no pod knows at the moment. */
-  unsettledShard(): string | undefined;
+  /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard, or no room. */
+  untilSettled(): Location | undefined;
 }
 
 /** Seconds after which a caller may try again if the pod can take no call now. */

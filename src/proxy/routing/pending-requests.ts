@@ -96,6 +96,8 @@ export class ForwardedRequests {
   readonly #returnedBy = new WeakMap<SipMessage, string>();
   readonly #limit: number;
   #bytes = 0;
+  /** Until this time, a request that is not in the table may have been forgotten for lack of room, rather than answered. */
+  #incompleteUntilMs = -Infinity;
 
   /** If there are more than `limit`, or they are too long, the oldest are forgotten. */
   constructor(limit: number) {
@@ -148,13 +150,14 @@ export class ForwardedRequests {
    * Removes a request that the pod `from` has sent back, so that it does not go to the same pod again. False for a late copy of a request outside
    * dialogs, which would start a second call. `isResumed`: the pod where it rang has died.
    */
-  takeBack(request: SipMessage, from: string, isResumed: boolean): boolean {
+  takeBack(request: SipMessage, from: string, isResumed: boolean, nowMs: number): boolean {
     this.#returnedBy.set(request, from);
     const key = clientKey(request);
     if (key === undefined) return true;
     if (request.toTag === '' && !isResumed) {
       const forwarded = this.#byKey.get(key);
-      if (!forwarded || forwarded.hasProvisional) return false;
+      if (!forwarded) return nowMs < this.#incompleteUntilMs;
+      if (forwarded.hasProvisional) return false;
       // An earlier copy has come back the same way and gone on to a third pod. This one follows it, like a retransmission.
       if (forwarded.returnedBy === from && forwarded.pod !== from) return true;
     }
@@ -185,6 +188,7 @@ export class ForwardedRequests {
   #dropOld(nowMs: number): void {
     for (const [key, { untilMs }] of this.#byKey) {
       if (untilMs > nowMs && this.#byKey.size <= this.#limit && this.#bytes <= MAX_BYTES) return;
+      this.#incompleteUntilMs = untilMs;
       this.#forget(key);
     }
   }

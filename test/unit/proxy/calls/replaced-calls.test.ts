@@ -146,9 +146,30 @@ describe('an INVITE that replaces a call', () => {
     pod.clock.advance(1_000);
     addSecondCall(pod);
     pod.mesh.own();
-    pod.clock.advance(200);
+    pod.clock.advance(600);
     expect(pod.sentTo(CAROL, 'INVITE')).toHaveLength(1);
   });
+
+  test('waits at a pod that has that call, but not yet the whole shard', () => {
+    pod.mesh.lose(SHARD, 'dead');
+    pod.mesh.owners.set(SHARD, POD);
+    addSecondCall(pod);
+    invite();
+    pod.mesh.own();
+    pod.clock.advance(200);
+    expect([pod.finalStatuses, pod.sentTo(CAROL, 'INVITE').length]).toEqual([[], 1]);
+  });
+
+  test.each([0, 700])(
+    'goes to a pod that has that call after %i ms, while a shard has no owner',
+    (afterMs) => {
+      pod.mesh.lose(SHARD, 'dead');
+      invite();
+      pod.clock.advance(afterMs);
+      answerQuestion();
+      expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle' } });
+    },
+  );
 
   test('follows its route if it comes back from a pod with an outdated copy of that call', () => {
     invite();

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { FloodGuard } from '../../../../src/proxy/admission/flood-guard.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
-import { SHARD } from '../fakes.ts';
+import { proxyConfig, SHARD } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
 
 const INVITE = requestText('INVITE', 'sip:c@203.0.113.1');
@@ -87,6 +87,16 @@ describe('an INVITE that comes back, because the other pod has handed over its s
     sendBack();
     expect(pod.pod.calls.table.size).toBe(0);
     expect(await pod.metric('rehome_drops_total{reason="returned_late"}')).toBe(1);
+  });
+
+  test('starts its call if the pod had no room to remember it', () => {
+    pod = new TestPod(proxyConfig({ limits: { heldMessages: 0 } }));
+    pod.mesh.setAlive('b');
+    pod.mesh.lose(SHARD, 'b');
+    pod.receive(INVITE);
+    pod.mesh.own();
+    sendBack();
+    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([1, 1]);
   });
 
   test('counts only once towards a ban of its source', () => {
