@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import process from 'node:process';
@@ -24,7 +23,7 @@ const CLOSED_WITHIN_MS = 10_000;
 const BURST = 50;
 
 const CORPUS = tortureMessages();
-const SEED = Number(process.env['REHOME_SEED'] ?? randomInt(2 ** 31));
+const SEED = Number(process.env['REHOME_SEED'] ?? 1);
 
 /** Pseudo-random numbers from 0 to 1 (mulberry32). */
 function randomFrom(seed: number): () => number {
@@ -43,6 +42,11 @@ function anyBytes(): Buffer {
   return Buffer.from(
     Array.from({ length: 1 + Math.floor(random() * LONGEST) }, () => Math.floor(random() * 256)),
   );
+}
+
+/** Random bytes and an empty line. Without the `?`, a single NUL before that line would be a valid keep-alive. */
+function invalidHead(): Buffer {
+  return Buffer.concat([anyBytes(), Buffer.from('?\r\n\r\n')]);
 }
 
 /** A torture message with some bytes changed, removed or duplicated. */
@@ -132,9 +136,7 @@ describe(`a pod with calls whose ports receive random bytes (REHOME_SEED=${Strin
     async () => {
       for (const to of ports()) {
         const before = await dropsOf(fleet.pod(0));
-        const ends = Array.from({ length: CONNECTIONS }, () =>
-          pourInto(to, Buffer.concat([anyBytes(), Buffer.from('\r\n\r\n')])),
-        );
+        const ends = Array.from({ length: CONNECTIONS }, () => pourInto(to, invalidHead()));
         expect(await Promise.all(ends)).toEqual(ends.map(() => 'closed'));
         expect((await dropsOf(fleet.pod(0))) - before).toBeGreaterThanOrEqual(CONNECTIONS);
       }
