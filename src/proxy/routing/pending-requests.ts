@@ -34,6 +34,11 @@ export class HeldRequests {
     return this.#count;
   }
 
+  /** Whether the requests take half of the room or more, by number or by size. */
+  get isHalfFull(): boolean {
+    return this.#count >= this.#limit / 2 || this.#bytes >= MAX_BYTES / 2;
+  }
+
   hold(shard: string, pending: PendingRequest, nowMs: number): void {
     const { request } = pending;
     const others = this.#byShard.get(shard) ?? new Map<string, PendingRequest>();
