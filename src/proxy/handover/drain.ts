@@ -2,7 +2,7 @@ import type { ProxyConfig } from '../../api/proxy-config.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { Dispatcher } from '../routing/dispatcher.ts';
-import type { ForwardedRequests } from '../routing/pending-requests.ts';
+import type { ForwardedRequests, HeldRequests } from '../routing/pending-requests.ts';
 import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../routing/placement.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
@@ -38,6 +38,7 @@ export interface DrainParts {
   readonly finalByes: Pick<FinalByes, 'add' | 'left' | 'progressMs' | 'step'>;
   readonly forwarded: Pick<ForwardedRequests, 'isAwaited'>;
   readonly handovers: Pick<Handovers, 'plan'>;
+  readonly held: Pick<HeldRequests, 'size'>;
   readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
   readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast'>;
@@ -90,11 +91,11 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. It stays longer while other pods still re-home its calls, or owe responses to requests that it has forwarded: these
+   * owner falls silent. It stays longer while other pods still re-home its calls, and while it has held or forwarded requests, whose responses
    * leave through its sockets. A pod without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
-    const { calls, config, dispatcher, forwarded, peers } = this.#parts;
+    const { calls, config, dispatcher, forwarded, held, peers } = this.#parts;
     const { relayWaitMs } = config.drain;
     const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
     let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
@@ -109,7 +110,7 @@ export class Drain {
         endMs = Math.max(endMs, nowMs + Math.min(relayWaitMs, LAST_REQUESTS_MS));
         return false;
       }
-      if (nowMs >= endMs) return !(this.#mayStayLonger() && forwarded.isAwaited(nowMs));
+      if (nowMs >= endMs) return !(this.#mayStayLonger() && (held.size > 0 || forwarded.isAwaited(nowMs)));
       return !isNeeded && (hadCalls || (calls.size === 0 && dispatcher.isIdle()));
     });
   }

@@ -5,7 +5,7 @@ import type { LeavingPods } from '../../../../src/proxy/shards/peers.ts';
 import { settled } from '../../kube/virtual-clock.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
 import { SHARD } from '../fakes.ts';
-import { TestPod } from '../test-pod.ts';
+import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
 
 const DELETION_WAIT_MS = 30_000;
 const RELAY_WAIT_MS = 32_000;
@@ -64,7 +64,7 @@ beforeEach(() => {
       return pod.clock.nowMs();
     },
   };
-  const { placement, shards } = pod.pod.routing;
+  const { held, placement, shards } = pod.pod.routing;
   const config = { drain: { deletionWaitMs: DELETION_WAIT_MS, relayWaitMs: RELAY_WAIT_MS } };
   const dispatcher = { isIdle: () => isIdle };
   const parts = {
@@ -74,6 +74,7 @@ beforeEach(() => {
     finalByes,
     forwarded: { isAwaited: (nowMs: number) => nowMs < answeredAtMs },
     handovers: { plan },
+    held,
     leaving,
     placement,
     shards,
@@ -111,6 +112,17 @@ describe('a pod with calls that shuts down', () => {
     ['for a limited time', Infinity, 3 + 60],
   ])('waits for the responses to forwarded requests %s', async (_name, answeredAfter, stoppedAfter) => {
     answeredAtMs = answeredAfter * 1000;
+    pod.addCall();
+    expect(await run()).toBe(stoppedAfter);
+  });
+
+  test.each([
+    ['until it is released', 40, 40],
+    ['for a limited time', 100, 3 + 60],
+  ])('waits for a held request %s', async (_name, releasedAfter, stoppedAfter) => {
+    const { held } = pod.pod.routing;
+    held.hold(SHARD, { request: message(requestText('INVITE', 'sip:c@d')), flow: CALLER }, 0);
+    pod.clock.after(releasedAfter * 1000, () => held.take(SHARD, 0));
     pod.addCall();
     expect(await run()).toBe(stoppedAfter);
   });
