@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { CORDON_GRACE_MS } from '../../../../src/proxy/routing/placement.ts';
 import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
@@ -115,6 +115,13 @@ describe('an INVITE that replaces a call', () => {
     answerQuestion();
     expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle', flow: CALLER } });
     expect(pod.sent).toEqual([]);
+  });
+
+  test('gets 503 if the pod that has that call cannot be reached', () => {
+    invite();
+    jest.spyOn(pod.mesh.view, 'send').mockReturnValue(false);
+    answerQuestion();
+    expect(pod.finalStatuses).toEqual(['503']);
   });
 
   test('stays at a cordoned pod that has that call, although other new calls leave it', () => {
