@@ -20,6 +20,9 @@ export class ProxyMetrics extends MetricSet {
     'Answered calls that have ended, by cause: bye, lost, unreachable, shutdown, session_expired, max_duration, keep_alive.',
     { cause: ['bye', 'lost', 'unreachable', 'shutdown', 'session_expired', 'max_duration', 'keep_alive'] },
   );
+  readonly countCallEnded: (cause: string) => void = this.tally((cause, count) => {
+    this.callsEnded.inc({ cause }, count);
+  });
   readonly sessionRefreshes: Counter<'result'> = this.counter(
     'rehome_session_refreshes_total',
     'Session refreshes that the pod itself sent, by result: accepted, refused, unreached.',

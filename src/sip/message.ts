@@ -23,6 +23,8 @@ export class SipMessage {
   readonly headers: HeaderTable;
   /** Value of Content-Length in bytes, undefined when the header is absent or malformed. */
   readonly contentLength: number | undefined;
+  /** Only for `serverKey()`, which is called several times for each request. */
+  cachedServerKey: string | undefined;
   readonly #bodyStart: number;
   #cseq: CSeq | undefined;
   #from: string | undefined;

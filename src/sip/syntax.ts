@@ -84,13 +84,13 @@ function hasBareCarriageReturn({ text, headers }: SipMessage): boolean {
 
 function missingHeader(message: SipMessage): Fault {
   if (!message.has(H.Via)) return 'Missing Via';
-  const missing = MANDATORY.find((id) => !message.has(id));
-  return missing === undefined ? undefined : `Missing ${headerName(missing)}`;
+  for (const id of MANDATORY) if (!message.has(id)) return `Missing ${headerName(id)}`;
+  return undefined;
 }
 
 function repeatedHeader(message: SipMessage): Fault {
-  const repeated = SINGLE.find((id) => message.count(id) > 1);
-  return repeated === undefined ? undefined : `More Than One ${headerName(repeated)}`;
+  for (const id of SINGLE) if (message.count(id) > 1) return `More Than One ${headerName(id)}`;
+  return undefined;
 }
 
 function malformedVia(message: SipMessage): Fault {

@@ -17,6 +17,7 @@ const OFFENCES = [
   'export const later = await 1;',
 ];
 const HEADER_EXPRESSION = 'export const tag = /;\\s*tag=/;';
+const ASSIGNED_FUNCTION = 'export const call = { left: () => 1 };\ncall.left = () => 2;';
 const GIVEN_TIME = 'export const at = (ms: number): Date => new Date(ms);';
 
 // Rules that need types are off, because the judged text belongs to no project.
@@ -40,6 +41,7 @@ const snippets: readonly Snippet[] = [
   ...['common', 'dialog', 'gossip', 'rehome', 'api'].map((folder): Snippet => [folder, CLOCK]),
   ['sip', GIVEN_TIME],
   ['proxy', CLOCK],
+  ['proxy/calls', ASSIGNED_FUNCTION],
   ...['sip', 'dialog', 'rehome', 'proxy'].map((folder): Snippet => [folder, HEADER_EXPRESSION]),
 ];
 const broken = new Map<string, readonly string[]>();
@@ -84,4 +86,8 @@ describe('lint keeps the parsing of header values in src/sip:', () => {
   test('it accepts one in src/sip', () => {
     expect(rulesBroken('sip', HEADER_EXPRESSION)).toEqual([]);
   });
+});
+
+test('lint rejects a function literal that is assigned to a property in the code of calls', () => {
+  expect(rulesBroken('proxy/calls', ASSIGNED_FUNCTION)).toEqual(['no-restricted-syntax']);
 });

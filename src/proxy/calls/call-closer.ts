@@ -52,7 +52,7 @@ export class CallCloser {
     if (cause === 'bye') transfers.add(call);
     // A BYE that the former owner relayed before it died explains why the endpoints no longer know the call.
     const known = cause === 'lost' && record.hangUp ? 'bye' : cause;
-    this.#runtime.metrics.callsEnded.inc({ cause: known });
+    this.#runtime.metrics.countCallEnded(known);
     media.end(record, (measured) => {
       cdrs.answered(record, { cause: known, status: 200, reason, media: measured });
     });

@@ -191,11 +191,11 @@ export class InDialogRequests {
     const client = { transactions, wheel: this.#runtime.wheel };
     const request = { text: sent.text, method, branch: sent.branch, flow, account: call.transactions };
     const invite = method === 'INVITE' && new InviteClient(client, request, TIMER_C_MS);
-    if (invite)
-      server.cancel = (cancel) => {
-        relay.isCancelled = true;
-        invite.cancel(cancel.all(H.Reason));
-      };
+    const cancel = (message: SipMessage): void => {
+      relay.isCancelled = true;
+      if (invite) invite.cancel(message.all(H.Reason));
+    };
+    if (invite) server.cancel = cancel;
     if (absent.isHolding(receiver)) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);

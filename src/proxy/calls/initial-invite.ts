@@ -89,18 +89,13 @@ export class InitialInvite implements Setup {
     this.#parts = parts;
     this.#server = server;
     this.#targets = start.targets;
-    this.#targets.turned = (target) => {
-      parts.calls.retarget(this.#call, target);
-    };
     this.#callerHop = start.callerHop;
     this.#invite = server.request;
     this.#call = parts.calls.add(newRecord(runtime, parts, server, start), { name: 'ringing', setup: this });
     this.#left = start.left;
     this.#forks = new Forks(parts.requests);
-    this.#call.left = () => {
-      start.left();
-      this.#release();
-    };
+    this.#targets.turned = parts.calls.retarget.bind(parts.calls, this.#call);
+    this.#call.left = this.#release.bind(this);
     parts.ringing.watch();
   }
 
@@ -108,9 +103,7 @@ export class InitialInvite implements Setup {
   start(): void {
     this.#runtime.metrics.callsStarted.inc();
     this.#parts.responder.respond(this.#server, TRYING);
-    this.#server.cancel = (cancel) => {
-      this.#cancel(cancel);
-    };
+    this.#server.cancel = this.#cancel.bind(this);
     this.#targets.avoidDown();
     const { media } = this.#targets.current;
     if (media === '') this.#tryNext();
@@ -369,8 +362,9 @@ export class InitialInvite implements Setup {
     attempt.invite.cancel();
   }
 
-  /** After an answered call has ended, its record is enough for what may still come from the callee. */
+  /** The call leaves this pod. If it was answered and has ended, its record is enough for what may still come from the callee. */
   #release(): void {
+    this.#left();
     const { phase, record } = this.#call;
     if (phase.name !== 'ended' || this.#server.tx.state !== 'accepted') return;
     this.#runtime.wheel.clear(this.#needed);

@@ -90,9 +90,10 @@ export class Rehoming {
     this.#paceTimer = new PaceTimer(runtime, { backlog: parts.backlog, pacing: this.#pacing }, (paced) => {
       this.#start(paced);
     });
-    parts.absent.over = (call, leg, isBack): void => {
+    const endWait: AbsentEndpoints['over'] = (call, leg, isBack) => {
       this.#notify(call, { type: 'awaited', leg, isBack });
     };
+    parts.absent.over = endWait;
   }
 
   /** Changes the requests and their pace. Jobs that have begun keep their requests. */

@@ -10,7 +10,7 @@ export const HASH_DIGITS = 16;
  * from it need not be stored (RFC 3261 §8.2.7, §16.11).
  */
 export function requestHash(request: SipMessage): string {
-  const key = `${request.callId}\n${serverKey(request) ?? ''}`;
+  const key = [request.callId, serverKey(request) ?? ''].join('\n');
   const hash = fnv1a(key);
   return hex32(hash) + hex32(fnv1a(key, hash));
 }

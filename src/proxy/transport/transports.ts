@@ -138,10 +138,14 @@ export class Transports {
     const detector = new CongestionDetector(systemClock, (marker) => {
       socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
     });
+    // Consecutive datagrams of one sender share their flow, which each transaction keeps for 32 s.
+    let flow: Flow | undefined;
     const socket = new UdpSocket(isIPv6(bind) ? 6 : 4, {
       message: (text, from, fromPort) => {
         if (detector.consumes(text)) return;
-        datagrams.add(text, { listener: name, transport: 'UDP', address: from, port: fromPort });
+        if (flow?.port !== fromPort || flow.address !== from)
+          flow = { listener: name, transport: 'UDP', address: from, port: fromPort };
+        datagrams.add(text, flow);
       },
       error: () => {
         this.#events.drop('udp_error');

@@ -8,7 +8,8 @@ const SEPARATOR = '\n';
  * valid Via.
  */
 export function serverKey(request: SipMessage): string | undefined {
-  return keyOf(request, request.method === 'ACK' ? 'INVITE' : request.method);
+  request.cachedServerKey ??= keyOf(request, request.method === 'ACK' ? 'INVITE' : request.method);
+  return request.cachedServerKey;
 }
 
 /** Key of the INVITE server transaction that a CANCEL refers to (RFC 3261 §9.2); undefined without a valid Via. */
