@@ -253,7 +253,7 @@ export class Dispatcher {
         this.#forward(location, request, flow);
         return;
       case 'hold':
-        this.#hold(location.shard, request, flow);
+        this.#hold(location.shard, request, flow, location.isUnknown);
         this.#parts.flowProbes.start(location.lost);
         return;
       case 'newCall':
@@ -274,8 +274,8 @@ export class Dispatcher {
     }
   }
 
-  #hold(shard: string, request: SipMessage, flow: Flow): void {
-    this.#parts.held.hold(shard, { request, flow }, this.#runtime.monotonicMs());
+  #hold(shard: string, request: SipMessage, flow: Flow, isUnknown = false): void {
+    this.#parts.held.hold(shard, { request, flow }, this.#runtime.monotonicMs(), isUnknown);
     this.#retries.wake();
   }
 
@@ -301,7 +301,7 @@ export class Dispatcher {
         if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
       },
       unanswered: () => {
-        this.#hold(UNKNOWN_SHARD, request, flow);
+        this.#hold(UNKNOWN_SHARD, request, flow, true);
       },
     });
     if (!isOffered) limitReports.add('offer_limit', flow.address);

@@ -29,7 +29,7 @@ export interface LocatorParts extends PhoneLocatorParts, TransferLocatorParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy' | 'isOtherCall' | 'isReachedBy'>;
   readonly config: Pick<ProxyConfig, 'limits'>;
   readonly calls: Pick<CallTable, 'bytes' | 'findByTags' | 'findReplaced' | 'get' | 'isRinging' | 'size'>;
-  readonly held: Pick<HeldRequests, 'isHalfFull' | 'waitedMs' | 'wasHeld'>;
+  readonly held: Pick<HeldRequests, 'waitedMs' | 'wasHeld'>;
   readonly listeners: Pick<Listeners, 'hop'>;
   readonly mesh: Pick<MeshView, 'hasJustWoken' | 'isAlive' | 'isReady' | 'mayAct' | 'owns' | 'ownerOf'>;
   readonly placement: Pick<NewCallPlacement, 'nextShard' | 'place' | 'turnsAway'>;
@@ -218,13 +218,11 @@ export class RequestLocator {
     return this.#untilSettled() ?? (via === undefined ? OFFER : UNKNOWN_FORWARDED);
   }
 
-  /** Strangers can send requests for unknown calls, so these are held only while there is room for others. */
   #untilSettled(): Location | undefined {
-    const { held, shards } = this.#parts;
-    if (held.isHalfFull) return undefined;
+    const { shards } = this.#parts;
     // A pod that has just started knows no shards until its operator names them.
     const shard = shards.all.length === 0 ? '' : shards.all.find((each) => !this.#isSettled(each));
-    return shard === undefined ? undefined : { kind: 'hold', shard };
+    return shard === undefined ? undefined : { kind: 'hold', shard, isUnknown: true };
   }
 
   /** Whether a pod knows all calls of the shard. */

@@ -34,8 +34,8 @@ export type Location =
       /** The binding of the registered phone that the request is for. */
       binding?: Binding | undefined;
     }
-  /** Nobody can act for the shard, or reach the phone, now; the request is located again later. */
-  | { kind: 'hold'; shard: string; lost?: Binding }
+  /** Nobody can act for the shard, or reach the phone, now; the request is located again later. `isUnknown`: it matches no known call. */
+  | { kind: 'hold'; shard: string; lost?: Binding; isUnknown?: true }
   | { kind: 'newCall'; addressee: Addressee; shard: string; callerHop: LegHop }
   /** Any other request outside dialogs that is relayed. */
   | { kind: 'standalone'; addressee: Addressee; register?: Registering }
@@ -56,7 +56,7 @@ export interface OtherLocations {
   newCallHere(flow: Flow, addressee: Addressee): Location;
   /** Whether a new call has been held for as long as it may. */
   hasWaited(request: SipMessage): boolean;
-  /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard, or no room. */
+  /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
   untilSettled(): Location | undefined;
 }
 

@@ -34,16 +34,13 @@ export class HeldRequests {
     return this.#count;
   }
 
-  /** Whether the requests take half of the room or more, by number or by size. */
-  get isHalfFull(): boolean {
-    return this.#count >= this.#limit / 2 || this.#bytes >= MAX_BYTES / 2;
-  }
-
-  hold(shard: string, pending: PendingRequest, nowMs: number): void {
+  /** `isUnknown`: the request matches no known call. Strangers can send such requests, so they are dropped once half of the room is taken. */
+  hold(shard: string, pending: PendingRequest, nowMs: number, isUnknown = false): void {
     const { request } = pending;
     const others = this.#byShard.get(shard) ?? new Map<string, PendingRequest>();
     if (others.has(request.text)) return;
-    if (this.#count >= this.#limit || this.#bytes >= MAX_BYTES) {
+    const share = isUnknown ? 0.5 : 1;
+    if (this.#count >= share * this.#limit || this.#bytes >= share * MAX_BYTES) {
       this.#dropped();
       return;
     }

@@ -292,22 +292,16 @@ describe('a request without a token that matches nothing here', () => {
     expect(locate(requestText(method, OWN_URI, { toTag: '2' }))).toEqual({ kind: 'offer' });
   });
 
-  test('is held until every shard has an owner, unless too many wait', () => {
+  test('is held until every shard has an owner', () => {
     const request = requestText('INFO', OWN_URI, { toTag: '2' });
     pod.mesh.owners.clear();
-    expect(locate(request)).toEqual({ kind: 'hold', shard: SHARD });
-    const { held } = pod.pod.routing;
-    for (let count = 0; count < proxyConfig().limits.heldMessages / 2; count++) {
-      const other = requestText('INFO', OWN_URI, { toTag: '2', branch: String(count) });
-      held.hold(SHARD, { request: message(other), flow: CALLER }, 0);
-    }
-    expect(locate(request)).toEqual({ kind: 'offer' });
+    expect(locate(request)).toEqual({ kind: 'hold', shard: SHARD, isUnknown: true });
   });
 
   test('is held by a new owner that is still fetching copies', () => {
     const request = requestText('INFO', OWN_URI, { toTag: '2' });
     pod.mesh.view.update({ kind: 'paused', shard: SHARD, epoch: 1, to: 'b' });
-    expect(locate(request, FROM_B)).toEqual({ kind: 'hold', shard: SHARD });
+    expect(locate(request, FROM_B)).toEqual({ kind: 'hold', shard: SHARD, isUnknown: true });
   });
 
   test('is not offered again by a pod that it was offered to', () => {
@@ -340,6 +334,7 @@ describe('a request without a token that matches nothing here', () => {
       expect(locate(requestText('BYE', OWN_URI, { toTag: '2' }), flow)).toEqual({
         kind: 'hold',
         shard: SHARD,
+        isUnknown: true,
       });
   });
 });

@@ -1,17 +1,55 @@
-import { expect, test } from '@jest/globals';
-import { callersRequest, requestText, TestPod } from '../test-pod.ts';
-import { SHARD } from '../fakes.ts';
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { proxyConfig, SHARD } from '../fakes.ts';
+import { CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
-test('long requests for unknown calls leave room for those of a call that is being taken over', () => {
-  const pod = new TestPod();
-  const { held } = pod.pod.routing;
-  pod.mesh.lose(SHARD, 'dead');
-  const subject = `Subject: ${'x'.repeat(16_000)}\r\n$&`;
-  for (let count = 0; count < 1_100; count++) {
-    const request = requestText('INFO', 'sip:c@203.0.113.1', { toTag: '2', branch: String(count) });
-    pod.receive(request.replace('Contact', subject));
-  }
-  const before = held.size;
-  pod.receive(callersRequest({ record: pod.newRecord() }, 'BYE', 200));
-  expect(held.size).toBe(before + 1);
+const LIMIT = 1_000;
+
+let pod: TestPod;
+
+beforeEach(() => {
+  pod = new TestPod(proxyConfig({ limits: { heldMessages: LIMIT } }));
+});
+
+function unknownRequest(branch: string, padding = 0): string {
+  const request = requestText('INFO', 'sip:c@203.0.113.1', { toTag: '2', branch });
+  return (
+    request.replace('Length: 0', `Length: ${String(padding)}\r\nContent-Type: text/plain`) +
+    'x'.repeat(padding)
+  );
+}
+
+function flood(count: number, padding: number): void {
+  for (let index = 0; index < count; index++) pod.receive(unknownRequest(String(index), padding));
+}
+
+describe.each([
+  { name: 'many', count: LIMIT, padding: 0, held: LIMIT / 2 },
+  { name: 'long', count: 300, padding: 60_000, held: 140 },
+])('$name requests for unknown calls during a takeover', ({ count, held, padding }) => {
+  beforeEach(() => {
+    pod.mesh.lose(SHARD, 'dead');
+    flood(count, padding);
+  });
+
+  test('leave room for a request with a token', () => {
+    pod.receive(callersRequest({ record: pod.newRecord() }, 'BYE', 200));
+    expect(pod.pod.routing.held.size).toBe(held + 1);
+  });
+
+  test('get no 481, which might end a live call', () => {
+    pod.clock.advance(1_000);
+    expect(pod.finalStatuses).toEqual([]);
+  });
+
+  test('do not make the pod decline an offer', () => {
+    const flow = { ...CALLER, via: 'b' };
+    expect(pod.pod.routing.dispatcher.hasPlaceFor(unknownRequest('offered'), flow)).toBeUndefined();
+  });
+});
+
+test('requests that were offered to a silent pod take only half of the room, too', () => {
+  pod.mesh.setAlive('b');
+  flood(300, 60_000);
+  pod.clock.advance(520);
+  expect(pod.pod.routing.held.size).toBe(140);
 });
