@@ -90,7 +90,7 @@ export class Pod {
     const { config, mesh, runtime } = this.#base;
     const { table, ...calls } = this.calls;
     const parts = {
-      ...{ config, mesh, calls: table, peers: this.transport.peers },
+      ...{ config, mesh, calls: table, backlog: this.transport.backlog, peers: this.transport.peers },
       ...this.routing,
       ...this.handover,
       finalByes: new FinalByes(runtime, { ...calls, mesh, calls: table }),

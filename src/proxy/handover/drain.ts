@@ -7,6 +7,7 @@ import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../rout
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import type { LeavingPods, Peers } from '../shards/peers.ts';
+import type { Backlog } from '../transport/backlog.ts';
 import type { FinalByes } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
 import { RehomingWatch } from './rehoming-watch.ts';
@@ -32,6 +33,7 @@ const REASON = 'the pod is shutting down';
 
 /** Dependencies of `Drain`. */
 export interface DrainParts {
+  readonly backlog: Pick<Backlog, 'isEmpty'>;
   readonly config: Pick<ProxyConfig, 'drain'>;
   readonly calls: Pick<CallTable, 'size' | 'values'>;
   readonly dispatcher: Pick<Dispatcher, 'isIdle'>;
@@ -91,11 +93,11 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. It stays longer while other pods still re-home its calls, and while it has held or forwarded requests, whose responses
+   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds or has forwarded await responses: these
    * leave through its sockets. A pod without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
-    const { calls, config, dispatcher, forwarded, held, peers } = this.#parts;
+    const { calls, config, dispatcher, peers } = this.#parts;
     const { relayWaitMs } = config.drain;
     const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
     let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
@@ -110,9 +112,14 @@ export class Drain {
         endMs = Math.max(endMs, nowMs + Math.min(relayWaitMs, LAST_REQUESTS_MS));
         return false;
       }
-      if (nowMs >= endMs) return !(this.#mayStayLonger() && (held.size > 0 || forwarded.isAwaited(nowMs)));
+      if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
       return !isNeeded && (hadCalls || (calls.size === 0 && dispatcher.isIdle()));
     });
+  }
+
+  #owesResponses(nowMs: number): boolean {
+    const { backlog, forwarded, held } = this.#parts;
+    return held.size > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
   }
 
   #mayStayLonger(): boolean {

@@ -68,6 +68,7 @@ beforeEach(() => {
   const config = { drain: { deletionWaitMs: DELETION_WAIT_MS, relayWaitMs: RELAY_WAIT_MS } };
   const dispatcher = { isIdle: () => isIdle };
   const parts = {
+    backlog: pod.pod.transport.backlog,
     calls: table,
     config,
     dispatcher,
@@ -125,6 +126,14 @@ describe('a pod with calls that shuts down', () => {
     pod.clock.after(releasedAfter * 1000, () => held.take(SHARD, 0));
     pod.addCall();
     expect(await run()).toBe(stoppedAfter);
+  });
+
+  test('waits for its backlog, where released requests go', async () => {
+    jest
+      .spyOn(pod.pod.transport.backlog, 'isEmpty', 'get')
+      .mockImplementation(() => pod.clock.nowMs() >= 40_000);
+    pod.addCall();
+    expect(await run()).toBe(40);
   });
 
   test('relays at once if its shards are gone already', async () => {
