@@ -10,7 +10,7 @@ import type { OwnRequests } from './own-requests.ts';
  * branch is ended (RFC 3261 §13.2.2.4).
  */
 export class LateAnswers implements ClientUser {
-  // Only what an ACK and a BYE need, because it stays in memory for up to 32 s.
+  // Only what an ACK and a BYE need, because this object stays in memory for up to 32 s.
   readonly #call: Partial<DialogRecord>;
   readonly #callee: Partial<Leg>;
   readonly #requests: Pick<OwnRequests, 'acknowledge'>;
@@ -59,5 +59,6 @@ function dialogState(leg: Leg): Partial<Leg> {
     isDirect: leg.isDirect,
     connectedTo: leg.connectedTo,
     account: leg.account,
+    rehomeResult: leg.rehomeResult,
   };
 }

@@ -5,7 +5,7 @@ import type { LegStart } from '../../dialog/call-start.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 
-/** Where a message came from and how to answer it: a listener's socket or connection, of this pod or of `via`. Messages may share one. */
+/** Where a message came from and how to answer it: a listener's socket or connection, of this pod or of `via`. Messages may share this object, so do not change it. */
 export interface Flow {
   listener: string;
   transport: Transport;

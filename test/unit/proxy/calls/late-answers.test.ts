@@ -31,3 +31,18 @@ test.each<[string, Partial<Leg>]>([
   expect(pod.lines.map((line) => line.slice(0, 3))).toEqual(['ACK', 'ACK', 'BYE']);
   expect(pod.sent).toEqual(expected);
 });
+
+test('keeps what leases, credentials, rewrites and reconnections need', () => {
+  const rewrites = [{ removeHeaders: ['Subject'], setHeaders: [] }];
+  const call = { id: 'id', shard: 'shard', target: 'pbx', rewrites };
+  const rehomeResult = { state: 'unreached', status: 408, sinceMs: 1, attempts: 1 } as const;
+  const callee = { account: 'bob@example.com', connectedTo: 'b', rehomeResult };
+  const record = new TestPod().newRecord(call);
+  Object.assign(record.legs[1], callee);
+  const requests = { acknowledge: jest.fn(), endFork: jest.fn() };
+
+  const late = new LateAnswers(record, requests, new Forks(requests));
+  late.response(message(buildResponse(INVITE, 200, { toTag: 'fork' })));
+
+  expect(requests.endFork.mock.calls).toMatchObject([[{ ...call, legs: [{}, callee] }, INVITE.cseq]]);
+});
