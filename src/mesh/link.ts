@@ -1,5 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import { encodeIntroduction, readIntroduction, type Identity, type Introduction } from './introduction.ts';
+import { TlsRecords } from './tls-records.ts';
 
 /** Time limit from the first byte to the peer's introduction. */
 export const HANDSHAKE_TIMEOUT_MS = 2000;
@@ -101,13 +102,18 @@ export class Link {
     socket.allowHalfOpen = true;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    socket.on('data', (bytes: Buffer) => {
+    const records = new TlsRecords((bytes) => {
       this.#read(bytes);
     });
+    socket.on('data', (bytes: Buffer) => {
+      records.add(bytes);
+    });
     socket.on('end', () => {
+      records.flush();
       this.#end('remote', 'end');
     });
     socket.on('error', (error: NodeJS.ErrnoException) => {
+      records.flush();
       this.#end(this.#classify(error.code ?? ''), error.code ?? error.message);
     });
     socket.on('close', () => {

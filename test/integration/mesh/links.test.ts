@@ -5,6 +5,7 @@ import { AddressLookup } from '../../../src/runtime/address-lookup.ts';
 import { encodeIntroduction } from '../../../src/mesh/introduction.ts';
 import { KeyRing, type MeshKey } from '../../../src/mesh/key-ring.ts';
 import { Links, type MeshAddress } from '../../../src/mesh/links.ts';
+import { FULL_RECORD_BYTES } from '../../../src/mesh/tls-records.ts';
 import { clientSettings } from '../../../src/mesh/tls-settings.ts';
 import { freePort, until } from './mesh-cluster.ts';
 
@@ -117,6 +118,16 @@ describe('Links', () => {
     await until('the bytes to arrive', () => b.text.get('a') === 'one two' && a.text.get('b') === 'back');
     await new Promise((resolve) => setTimeout(resolve, 400));
     expect([a.streams, b.streams]).toEqual([1, 1]);
+  });
+
+  it('delivers a full TLS record that a pod sent just before it closed the stream', async () => {
+    const [a, b] = await pair();
+    await until('an open stream', () => a.isOpen && b.isOpen);
+    a.links.write('b', Buffer.alloc(FULL_RECORD_BYTES));
+    a.links.flush();
+    a.links.stop();
+    await until('the end of the stream', () => !b.isOpen);
+    expect(b.text.get('a')).toHaveLength(FULL_RECORD_BYTES);
   });
 
   it('lets the pod with the higher name dial if the other one cannot', async () => {
