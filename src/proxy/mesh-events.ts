@@ -10,7 +10,7 @@ import type { MovedCalls } from './handover/moved-calls.ts';
 import type { OwnerChanges } from './handover/owner-changes.ts';
 import type { PendingLegs } from './handover/pending-legs.ts';
 import type { Dispatcher } from './routing/dispatcher.ts';
-import type { ForwardedRequests } from './routing/pending-requests.ts';
+import type { ForwardedRequests } from './routing/forwarded-requests.ts';
 import type { TargetRegistrations } from './routing/target-registrations.ts';
 import type { Reconnections } from './registrations/reconnections.ts';
 import type { Registrations } from './registrations/registrations.ts';

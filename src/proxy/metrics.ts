@@ -74,7 +74,7 @@ export class ProxyMetrics extends MetricSet {
     'rehome_drops_total',
     'Messages, packets and connections dropped, by reason.',
     // Those that can cost calls.
-    { reason: ['dialog_record', 'held_too_long', 'internal_error', 'pod_message'] },
+    { reason: ['dialog_record', 'held_limit', 'held_too_long', 'internal_error', 'pod_message'] },
   );
   readonly bans: Counter<'cause'> = this.counter(
     'rehome_bans_total',

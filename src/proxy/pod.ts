@@ -90,7 +90,8 @@ export class Pod {
     const { config, mesh, runtime } = this.#base;
     const { table, ...calls } = this.calls;
     const parts = {
-      ...{ config, mesh, calls: table, backlog: this.transport.backlog, peers: this.transport.peers },
+      ...{ config, mesh, calls: table },
+      ...this.transport,
       ...this.routing,
       ...this.handover,
       finalByes: new FinalByes(runtime, { ...calls, mesh, calls: table }),

@@ -3,7 +3,7 @@ import type { ProxyConfig } from '../../api/proxy-config.ts';
 import type { MeshReport, ShardReport } from '../../gossip/index.ts';
 import type { Rehoming } from '../calls/rehoming.ts';
 import type { MediaRelays } from '../media/relays.ts';
-import type { HeldRequests } from '../routing/pending-requests.ts';
+import type { HeldRequests } from '../routing/held-requests.ts';
 import type { TargetRegistrations } from '../routing/target-registrations.ts';
 import type { Runtime } from '../runtime.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';

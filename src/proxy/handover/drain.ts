@@ -1,12 +1,13 @@
 import type { ProxyConfig } from '../../api/proxy-config.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { CallTable } from '../calls/call-table.ts';
-import type { Dispatcher } from '../routing/dispatcher.ts';
-import type { ForwardedRequests, HeldRequests } from '../routing/pending-requests.ts';
+import type { ForwardedRequests } from '../routing/forwarded-requests.ts';
+import type { HeldRequests } from '../routing/held-requests.ts';
 import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../routing/placement.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import type { LeavingPods, Peers } from '../shards/peers.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import type { FinalByes } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
@@ -36,16 +37,16 @@ export interface DrainParts {
   readonly backlog: Pick<Backlog, 'isEmpty'>;
   readonly config: Pick<ProxyConfig, 'drain'>;
   readonly calls: Pick<CallTable, 'size' | 'values'>;
-  readonly dispatcher: Pick<Dispatcher, 'isIdle'>;
   readonly finalByes: Pick<FinalByes, 'add' | 'left' | 'progressMs' | 'step'>;
   readonly forwarded: Pick<ForwardedRequests, 'isAwaited'>;
   readonly handovers: Pick<Handovers, 'plan'>;
   readonly held: Pick<HeldRequests, 'size'>;
   readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
-  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast'>;
+  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast' | 'isAsking'>;
   readonly placement: Pick<NewCallPlacement, 'isClosed' | 'isCordoned' | 'isPastGrace'>;
   readonly shards: Pick<ShardTable, 'all'>;
+  readonly transactions: Pick<Transactions, 'count'>;
 }
 
 /**
@@ -93,11 +94,11 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds or has forwarded await responses: these
+   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds, offers or has forwarded await responses: these
    * leave through its sockets. A pod without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
-    const { calls, config, dispatcher, peers } = this.#parts;
+    const { config, peers } = this.#parts;
     const { relayWaitMs } = config.drain;
     const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
     let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
@@ -113,13 +114,18 @@ export class Drain {
         return false;
       }
       if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
-      return !isNeeded && (hadCalls || (calls.size === 0 && dispatcher.isIdle()));
+      return !isNeeded && (hadCalls || this.#isIdle(nowMs));
     });
   }
 
+  #isIdle(nowMs: number): boolean {
+    const { calls, transactions } = this.#parts;
+    return calls.size === 0 && transactions.count === 0 && !this.#owesResponses(nowMs);
+  }
+
   #owesResponses(nowMs: number): boolean {
-    const { backlog, forwarded, held } = this.#parts;
-    return held.size > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
+    const { backlog, forwarded, held, peers } = this.#parts;
+    return held.size > 0 || !backlog.isEmpty || peers.isAsking || forwarded.isAwaited(nowMs);
   }
 
   #mayStayLonger(): boolean {

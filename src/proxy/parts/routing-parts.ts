@@ -11,7 +11,8 @@ import { Dispatcher } from '../routing/dispatcher.ts';
 import { Forwarder } from '../routing/forwarder.ts';
 import { RequestLocator } from '../routing/locate-request.ts';
 import { NewRequests } from '../routing/new-requests.ts';
-import { ForwardedRequests, HeldRequests } from '../routing/pending-requests.ts';
+import { ForwardedRequests } from '../routing/forwarded-requests.ts';
+import { HeldRequests } from '../routing/held-requests.ts';
 import { NewCallPlacement, NO_GROUP, ShardTable } from '../routing/placement.ts';
 import { Destinations, RouteTable } from '../routing/routes.ts';
 import { TargetRegistrations } from '../routing/target-registrations.ts';
@@ -45,8 +46,8 @@ export function newRoutingParts(
   { table, ...calls }: CallParts,
 ): RoutingParts {
   const { heldMessages } = config.limits;
-  const held = new HeldRequests(heldMessages, () => {
-    runtime.metrics.drops.inc({ reason: 'held_too_long' });
+  const held = new HeldRequests(heldMessages, (reason) => {
+    runtime.metrics.drops.inc({ reason });
   });
   const forwarded = new ForwardedRequests(heldMessages);
   const shards = new ShardTable(

@@ -29,7 +29,8 @@ import type { Forwarder } from './forwarder.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type Location } from './location.ts';
 import type { NewRequests } from './new-requests.ts';
-import type { ForwardedRequests, HeldRequests } from './pending-requests.ts';
+import type { ForwardedRequests } from './forwarded-requests.ts';
+import type { HeldRequests } from './held-requests.ts';
 import type { Addressee } from './routes.ts';
 
 /** Dependencies of `Dispatcher`. */
@@ -69,8 +70,8 @@ interface Entered {
 /** What a pod sends along with a request that it forwards. */
 export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isResumed'>;
 
-/** Requests are held under this name until every pod has said whether it knows them. */
-const UNKNOWN_SHARD = '';
+/** A request is held until every pod has said whether it knows it. */
+const UNDECIDED: Location = { kind: 'hold', shard: '', isUnknown: true };
 /** How often held requests are located again, besides after each change of an owner, in ms. */
 const RETRY_HELD_MS = 100;
 
@@ -135,10 +136,10 @@ export class Dispatcher {
   retryHeld(shard: string, isBlocked = false): void {
     const nowMs = this.#runtime.monotonicMs();
     const released: (() => void)[] = [];
-    for (const { request, flow } of this.#parts.held.take(shard, nowMs))
-      if (request.toTag === '') this.#retry(request, flow);
-      else if (isBlocked) this.#parts.held.hold(shard, { request, flow }, nowMs);
-      else released.push(this.#dispatch.bind(this, request, flow));
+    for (const held of this.#parts.held.take(shard, nowMs))
+      if (held.request.toTag === '') this.#retry(held.request, held.flow);
+      else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
+      else released.push(this.#dispatch.bind(this, held.request, held.flow));
     this.#parts.backlog.prepend(released);
   }
 
@@ -166,13 +167,6 @@ export class Dispatcher {
     }
     this.#respond(request, flow, { status: 503 });
     return false;
-  }
-
-  /** Whether no request is open or waits. */
-  isIdle(): boolean {
-    const { forwarded, held, transactions } = this.#parts;
-    const hasWaiting = held.size > 0 || !this.#parts.backlog.isEmpty;
-    return !hasWaiting && transactions.count === 0 && !forwarded.isAwaited(this.#runtime.monotonicMs());
   }
 
   /**
@@ -275,7 +269,7 @@ export class Dispatcher {
   }
 
   #hold(shard: string, request: SipMessage, flow: Flow, isUnknown = false): void {
-    this.#parts.held.hold(shard, { request, flow }, this.#runtime.monotonicMs(), isUnknown);
+    this.#parts.held.hold(shard, { request, flow, isUnknown }, this.#runtime.monotonicMs());
     this.#retries.wake();
   }
 
@@ -297,11 +291,14 @@ export class Dispatcher {
   #offer(request: SipMessage, flow: Flow): void {
     const { limitReports, peers } = this.#parts;
     const isOffered = peers.offer(request, flow, {
+      accepted: (pod) => {
+        this.#forward({ kind: 'pod', pod, call: undefined, otherwise: UNDECIDED }, request, flow);
+      },
       declined: () => {
         if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
       },
       unanswered: () => {
-        this.#hold(UNKNOWN_SHARD, request, flow, true);
+        this.#act(UNDECIDED, request, flow);
       },
     });
     if (!isOffered) limitReports.add('offer_limit', flow.address);

@@ -7,7 +7,8 @@ import type { Peers } from '../shards/peers.ts';
 import type { PodMessage } from '../shards/pod-message.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { Location } from './location.ts';
-import type { ForwardedRequests, PendingRequest } from './pending-requests.ts';
+import type { ForwardedRequests } from './forwarded-requests.ts';
+import type { PendingRequest } from './pending-request.ts';
 import type { NewCallPlacement } from './placement.ts';
 
 /** When an INVITE is forwarded again in place of its caller, in ms: as by timer A (RFC 3261 §17.1.1.2). */

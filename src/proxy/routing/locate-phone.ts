@@ -13,7 +13,7 @@ import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
 import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
-import type { HeldRequests } from './pending-requests.ts';
+import type { HeldRequests } from './held-requests.ts';
 import type { ShardTable } from './placement.ts';
 import type { Addressee, RouteTable } from './routes.ts';
 

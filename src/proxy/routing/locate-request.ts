@@ -20,7 +20,7 @@ import { CALLS_SHARE, heapBytes } from '../admission/transaction-limits.ts';
 import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
 import { TransferLocator, type TransferLocatorParts } from './locate-transfer.ts';
 import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
-import type { HeldRequests } from './pending-requests.ts';
+import type { HeldRequests } from './held-requests.ts';
 import type { NewCallPlacement, Placement, ShardTable } from './placement.ts';
 import type { Addressee, RouteTable } from './routes.ts';
 

@@ -4,7 +4,7 @@ import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { MeshView } from '../shards/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
 import { UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
-import type { ForwardedRequests } from './pending-requests.ts';
+import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { Addressee } from './routes.ts';
 
 /** Dependencies of `TransferLocator`. */

@@ -63,15 +63,6 @@ describe('while the backlog waits for its next slice', () => {
     pod.clock.advance(20);
     expect(unsent).toHaveBeenCalledWith('k');
   });
-
-  test('a pod with a request in it is not idle', () => {
-    const { dispatcher } = pod.pod.routing;
-    const text = requestText('BYE', `sip:c@203.0.113.1;rh=${pod.newToken()}a`, { toTag: '2' });
-    receive('b', { kind: 'handle', flow: CALLER, text });
-    expect(dispatcher.isIdle()).toBe(false);
-    pod.clock.advance(20);
-    expect(dispatcher.isIdle()).toBe(true);
-  });
 });
 
 describe('a message of another pod', () => {

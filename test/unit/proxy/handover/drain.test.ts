@@ -66,12 +66,10 @@ beforeEach(() => {
   };
   const { held, placement, shards } = pod.pod.routing;
   const config = { drain: { deletionWaitMs: DELETION_WAIT_MS, relayWaitMs: RELAY_WAIT_MS } };
-  const dispatcher = { isIdle: () => isIdle };
   const parts = {
     backlog: pod.pod.transport.backlog,
     calls: table,
     config,
-    dispatcher,
     finalByes,
     forwarded: { isAwaited: (nowMs: number) => nowMs < answeredAtMs },
     handovers: { plan },
@@ -79,6 +77,11 @@ beforeEach(() => {
     leaving,
     placement,
     shards,
+    transactions: {
+      get count() {
+        return isIdle ? 0 : 1;
+      },
+    },
   };
   const { peers } = pod.pod.transport;
   jest.spyOn(peers, 'askIfNeeded').mockImplementation((use) => {
@@ -134,6 +137,15 @@ describe('a pod with calls that shuts down', () => {
       .mockImplementation(() => pod.clock.nowMs() >= 40_000);
     pod.addCall();
     expect(await run()).toBe(40);
+  });
+
+  test('waits for the answer to a request that it has offered to other pods', async () => {
+    pod.clock.after(34_900, () => {
+      pod.receive(requestText('BYE', 'sip:c@d', { toTag: '2' }));
+    });
+    pod.addCall();
+    // The other pod never answers.
+    expect(await run()).toBe(3 + 60);
   });
 
   test('relays at once if its shards are gone already', async () => {

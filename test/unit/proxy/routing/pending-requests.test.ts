@@ -1,9 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import {
-  ForwardedRequests,
-  HeldRequests,
-  type PendingRequest,
-} from '../../../../src/proxy/routing/pending-requests.ts';
+import { ForwardedRequests } from '../../../../src/proxy/routing/forwarded-requests.ts';
+import { HeldRequests } from '../../../../src/proxy/routing/held-requests.ts';
+import type { PendingRequest } from '../../../../src/proxy/routing/pending-request.ts';
 import { buildResponse, clientKey } from '../../../../src/sip/index.ts';
 import { CALLER as flow, message, requestText } from '../test-pod.ts';
 

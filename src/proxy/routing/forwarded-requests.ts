@@ -1,83 +1,5 @@
 import { clientKey, type SipMessage } from '../../sip/index.ts';
-import type { Flow } from '../transport/flow.ts';
-
-/** A request and where it came from. */
-export interface PendingRequest {
-  request: SipMessage;
-  flow: Flow;
-}
-
-/** After this time the sender of a request has given up, in ms (timer F, RFC 3261 §17.1.2.2). */
-const SENDER_TIMEOUT_MS = 32_000;
-
-/** Maximum length of the text that waits in each of the two tables, in bytes: a request may have 64 KiB. */
-const MAX_BYTES = 16 * 1024 * 1024;
-
-/** Requests that wait because nobody can act for their shard at the moment (design §4). Bounded in number and time. */
-export class HeldRequests {
-  /** By shard and text, so that a request is held once however often its sender repeats it. */
-  readonly #byShard = new Map<string, Map<string, PendingRequest>>();
-  /** A request that is held again keeps its first deadline. */
-  readonly #deadlines = new WeakMap<SipMessage, number>();
-  readonly #limit: number;
-  readonly #dropped: () => void;
-  #count = 0;
-  #bytes = 0;
-
-  /** `dropped` is called for each request that is given up. */
-  constructor(limit: number, dropped: () => void) {
-    this.#limit = limit;
-    this.#dropped = dropped;
-  }
-
-  get size(): number {
-    return this.#count;
-  }
-
-  /** `isUnknown`: the request matches no known call. Strangers can send such requests, so they are dropped once half of the room is taken. */
-  hold(shard: string, pending: PendingRequest, nowMs: number, isUnknown = false): void {
-    const { request } = pending;
-    const others = this.#byShard.get(shard) ?? new Map<string, PendingRequest>();
-    if (others.has(request.text)) return;
-    const share = isUnknown ? 0.5 : 1;
-    if (this.#count >= share * this.#limit || this.#bytes >= share * MAX_BYTES) {
-      this.#dropped();
-      return;
-    }
-    if (!this.#deadlines.has(request)) this.#deadlines.set(request, nowMs + SENDER_TIMEOUT_MS);
-    this.#byShard.set(shard, others.set(request.text, pending));
-    this.#count++;
-    this.#bytes += request.text.length;
-  }
-
-  /** Whether this request was held before. */
-  wasHeld(request: SipMessage): boolean {
-    return this.#deadlines.has(request);
-  }
-
-  /** How long ago this request was first held, in ms; 0 if it never was. */
-  waitedMs(request: SipMessage, nowMs: number): number {
-    const deadlineMs = this.#deadlines.get(request);
-    return deadlineMs === undefined ? 0 : nowMs - (deadlineMs - SENDER_TIMEOUT_MS);
-  }
-
-  shards(): string[] {
-    return [...this.#byShard.keys()];
-  }
-
-  /** Removes and returns the requests of a shard in order of arrival; expired ones are dropped. */
-  take(shard: string, nowMs: number): PendingRequest[] {
-    const held = [...(this.#byShard.get(shard)?.values() ?? [])];
-    this.#byShard.delete(shard);
-    this.#count -= held.length;
-    for (const { request } of held) this.#bytes -= request.text.length;
-    return held.filter(({ request }) => {
-      const isFresh = (this.#deadlines.get(request) ?? 0) > nowMs;
-      if (!isFresh) this.#dropped();
-      return isFresh;
-    });
-  }
-}
+import { MAX_PENDING_BYTES, SENDER_TIMEOUT_MS, type PendingRequest } from './pending-request.ts';
 
 interface ForwardedRequest extends PendingRequest {
   pod: string;
@@ -189,7 +111,7 @@ export class ForwardedRequests {
   /** The oldest come first. */
   #dropOld(nowMs: number): void {
     for (const [key, { untilMs }] of this.#byKey) {
-      if (untilMs > nowMs && this.#byKey.size <= this.#limit && this.#bytes <= MAX_BYTES) return;
+      if (untilMs > nowMs && this.#byKey.size <= this.#limit && this.#bytes <= MAX_PENDING_BYTES) return;
       this.#incompleteUntilMs = untilMs;
       this.#forget(key);
     }

@@ -1,0 +1,143 @@
+import { tokenOfUri } from '../../dialog/token.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import { MAX_PENDING_BYTES, SENDER_TIMEOUT_MS, type PendingRequest } from './pending-request.ts';
+
+/** A request that has to wait. */
+export interface HeldRequest extends PendingRequest {
+  /** It matches no known call. Anybody can send such requests. */
+  isUnknown?: boolean;
+}
+
+/** In a full table, a request displaces those of a lower priority. */
+const PRIORITY = { unknown: 0, beyondCallQuota: 1, outsideDialog: 2, inCall: 3 } as const;
+type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
+
+/** How much of each call has the highest priority, in bytes: everyone who was ever called has a valid token. */
+const CALL_QUOTA_BYTES = 16_384;
+/** A request takes at least this much of that quota. */
+const MIN_REQUEST_BYTES = 2_048;
+/** Held requests are located ten times a second, so unknown ones may take only this share of the table. */
+const UNKNOWN_SHARE = 0.5;
+
+/** The held requests of one shard. */
+interface Queue {
+  /** By text, so that a request is held once however often its sender repeats it. */
+  readonly entries: Map<string, Entry>;
+  /** How much of its quota each call has used. */
+  readonly callBytes: Map<string, number>;
+}
+
+interface Entry {
+  readonly held: HeldRequest;
+  readonly priority: Priority;
+  readonly queue: Queue;
+}
+
+type DropReason = 'held_limit' | 'held_too_long';
+
+/** Requests that wait because nobody can act for their shard at the moment (design §4). Bounded in number, size and time. */
+export class HeldRequests {
+  readonly #byShard = new Map<string, Queue>();
+  readonly #byPriority = [new Set<Entry>(), new Set<Entry>(), new Set<Entry>(), new Set<Entry>()] as const;
+  /** A request that is held again keeps its first deadline. */
+  readonly #deadlines = new WeakMap<SipMessage, number>();
+  readonly #limit: number;
+  readonly #dropped: (reason: DropReason) => void;
+  #count = 0;
+  #bytes = 0;
+
+  /** `dropped` is called for each request that is given up. */
+  constructor(limit: number, dropped: (reason: DropReason) => void) {
+    this.#limit = limit;
+    this.#dropped = dropped;
+  }
+
+  get size(): number {
+    return this.#count;
+  }
+
+  /** Holds a request, or drops it if there is no room. */
+  hold(shard: string, held: HeldRequest, nowMs: number): void {
+    const { request } = held;
+    const queue: Queue = this.#byShard.get(shard) ?? { entries: new Map(), callBytes: new Map() };
+    if (queue.entries.has(request.text)) return;
+    const call = tokenOfUri(request.requestUri)?.id ?? request.callId;
+    const callBytes = (queue.callBytes.get(call) ?? 0) + Math.max(request.text.length, MIN_REQUEST_BYTES);
+    const priority = priorityOf(held, callBytes);
+    if (!this.#makeRoom(priority)) {
+      this.#dropped('held_limit');
+      return;
+    }
+    if (priority === PRIORITY.inCall) queue.callBytes.set(call, callBytes);
+    if (!this.#deadlines.has(request)) this.#deadlines.set(request, nowMs + SENDER_TIMEOUT_MS);
+    this.#byShard.set(shard, queue);
+    this.#add({ held, priority, queue });
+  }
+
+  /** Whether this request was held before. */
+  wasHeld(request: SipMessage): boolean {
+    return this.#deadlines.has(request);
+  }
+
+  /** How long ago this request was first held, in ms; 0 if it never was. */
+  waitedMs(request: SipMessage, nowMs: number): number {
+    const deadlineMs = this.#deadlines.get(request);
+    return deadlineMs === undefined ? 0 : nowMs - (deadlineMs - SENDER_TIMEOUT_MS);
+  }
+
+  shards(): string[] {
+    return [...this.#byShard.keys()];
+  }
+
+  /** Removes and returns the requests of a shard in order of arrival; expired ones are dropped. */
+  take(shard: string, nowMs: number): HeldRequest[] {
+    const fresh: HeldRequest[] = [];
+    for (const entry of this.#byShard.get(shard)?.entries.values() ?? []) {
+      this.#remove(entry);
+      if ((this.#deadlines.get(entry.held.request) ?? 0) > nowMs) fresh.push(entry.held);
+      else this.#dropped('held_too_long');
+    }
+    this.#byShard.delete(shard);
+    return fresh;
+  }
+
+  get #isFull(): boolean {
+    return this.#count >= this.#limit || this.#bytes >= MAX_PENDING_BYTES;
+  }
+
+  /** Drops requests of a lower priority while the table is full, and returns whether there is room. */
+  #makeRoom(priority: Priority): boolean {
+    if (priority === PRIORITY.unknown && this.#byPriority[priority].size >= UNKNOWN_SHARE * this.#limit)
+      return false;
+    while (this.#isFull) {
+      const [lowest] = this.#byPriority.find(({ size }) => size > 0) ?? [];
+      if (lowest === undefined || lowest.priority >= priority) return false;
+      this.#remove(lowest);
+      this.#dropped('held_limit');
+    }
+    return true;
+  }
+
+  #add(entry: Entry): void {
+    const { text } = entry.held.request;
+    entry.queue.entries.set(text, entry);
+    this.#byPriority[entry.priority].add(entry);
+    this.#count++;
+    this.#bytes += text.length;
+  }
+
+  #remove(entry: Entry): void {
+    const { text } = entry.held.request;
+    entry.queue.entries.delete(text);
+    this.#byPriority[entry.priority].delete(entry);
+    this.#count--;
+    this.#bytes -= text.length;
+  }
+}
+
+/** `callBytes`: how much of its quota the call would have used with this request. */
+function priorityOf({ isUnknown, request }: HeldRequest, callBytes: number): Priority {
+  if (isUnknown === true) return PRIORITY.unknown;
+  if (request.toTag === '') return PRIORITY.outsideDialog;
+  return callBytes > CALL_QUOTA_BYTES ? PRIORITY.beyondCallQuota : PRIORITY.inCall;
+}
