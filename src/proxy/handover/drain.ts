@@ -43,7 +43,7 @@ export interface DrainParts {
   readonly held: Pick<HeldRequests, 'size'>;
   readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
-  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast' | 'isAsking'>;
+  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast'>;
   readonly placement: Pick<NewCallPlacement, 'isClosed' | 'isCordoned' | 'isPastGrace'>;
   readonly shards: Pick<ShardTable, 'all'>;
   readonly transactions: Pick<Transactions, 'count'>;
@@ -94,7 +94,7 @@ export class Drain {
 
   /**
    * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
-   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds, offers or has forwarded await responses: these
+   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds or has forwarded await responses: these
    * leave through its sockets. A pod without calls waits only for such responses.
    */
   async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
@@ -124,8 +124,8 @@ export class Drain {
   }
 
   #owesResponses(nowMs: number): boolean {
-    const { backlog, forwarded, held, peers } = this.#parts;
-    return held.size > 0 || !backlog.isEmpty || peers.isAsking || forwarded.isAwaited(nowMs);
+    const { backlog, forwarded, held } = this.#parts;
+    return held.size > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
   }
 
   #mayStayLonger(): boolean {

@@ -70,8 +70,8 @@ interface Entered {
 /** What a pod sends along with a request that it forwards. */
 export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isResumed'>;
 
-/** A request is held until every pod has said whether it knows it. */
-const UNDECIDED: Location = { kind: 'hold', shard: '', isUnknown: true };
+/** Requests are held under this name until every pod has said whether it knows them. */
+const UNKNOWN_SHARD = '';
 /** How often held requests are located again, besides after each change of an owner, in ms. */
 const RETRY_HELD_MS = 100;
 
@@ -291,14 +291,11 @@ export class Dispatcher {
   #offer(request: SipMessage, flow: Flow): void {
     const { limitReports, peers } = this.#parts;
     const isOffered = peers.offer(request, flow, {
-      accepted: (pod) => {
-        this.#forward({ kind: 'pod', pod, call: undefined, otherwise: UNDECIDED }, request, flow);
-      },
       declined: () => {
         if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
       },
       unanswered: () => {
-        this.#act(UNDECIDED, request, flow);
+        this.#hold(UNKNOWN_SHARD, request, flow, true);
       },
     });
     if (!isOffered) limitReports.add('offer_limit', flow.address);

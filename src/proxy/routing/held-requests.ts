@@ -8,15 +8,15 @@ export interface HeldRequest extends PendingRequest {
   isUnknown?: boolean;
 }
 
-/** In a full table, a request displaces those of a lower priority. */
-const PRIORITY = { unknown: 0, beyondCallQuota: 1, outsideDialog: 2, inCall: 3 } as const;
+/** In a full table, a request of the highest priority displaces one of the lowest. */
+const PRIORITY = { beyondCallQuota: 0, outsideDialog: 1, unknown: 2, inCall: 3 } as const;
 type Priority = (typeof PRIORITY)[keyof typeof PRIORITY];
 
 /** How much of each call has the highest priority, in bytes: everyone who was ever called has a valid token. */
 const CALL_QUOTA_BYTES = 16_384;
 /** A request takes at least this much of that quota. */
 const MIN_REQUEST_BYTES = 2_048;
-/** Held requests are located ten times a second, so unknown ones may take only this share of the table. */
+/** Unknown requests may take only this share of the table. */
 const UNKNOWN_SHARE = 0.5;
 
 /** The held requests of one shard. */
@@ -45,6 +45,7 @@ export class HeldRequests {
   readonly #dropped: (reason: DropReason) => void;
   #count = 0;
   #bytes = 0;
+  #unknownBytes = 0;
 
   /** `dropped` is called for each request that is given up. */
   constructor(limit: number, dropped: (reason: DropReason) => void) {
@@ -61,7 +62,7 @@ export class HeldRequests {
     const { request } = held;
     const queue: Queue = this.#byShard.get(shard) ?? { entries: new Map(), callBytes: new Map() };
     if (queue.entries.has(request.text)) return;
-    const call = tokenOfUri(request.requestUri)?.id ?? request.callId;
+    const call = quotaKeyOf(request);
     const callBytes = (queue.callBytes.get(call) ?? 0) + Math.max(request.text.length, MIN_REQUEST_BYTES);
     const priority = priorityOf(held, callBytes);
     if (!this.#makeRoom(priority)) {
@@ -105,13 +106,18 @@ export class HeldRequests {
     return this.#count >= this.#limit || this.#bytes >= MAX_PENDING_BYTES;
   }
 
-  /** Drops requests of a lower priority while the table is full, and returns whether there is room. */
+  get #hasRoomForUnknown(): boolean {
+    const { size } = this.#byPriority[PRIORITY.unknown];
+    return size < UNKNOWN_SHARE * this.#limit && this.#unknownBytes < UNKNOWN_SHARE * MAX_PENDING_BYTES;
+  }
+
+  /** Returns whether there is room for a request. For one of the highest priority, others are dropped if necessary. */
   #makeRoom(priority: Priority): boolean {
-    if (priority === PRIORITY.unknown && this.#byPriority[priority].size >= UNKNOWN_SHARE * this.#limit)
-      return false;
+    if (priority === PRIORITY.unknown && !this.#hasRoomForUnknown) return false;
+    if (priority !== PRIORITY.inCall) return !this.#isFull;
     while (this.#isFull) {
       const [lowest] = this.#byPriority.find(({ size }) => size > 0) ?? [];
-      if (lowest === undefined || lowest.priority >= priority) return false;
+      if (lowest === undefined || lowest.priority === PRIORITY.inCall) return false;
       this.#remove(lowest);
       this.#dropped('held_limit');
     }
@@ -124,6 +130,7 @@ export class HeldRequests {
     this.#byPriority[entry.priority].add(entry);
     this.#count++;
     this.#bytes += text.length;
+    if (entry.priority === PRIORITY.unknown) this.#unknownBytes += text.length;
   }
 
   #remove(entry: Entry): void {
@@ -132,7 +139,14 @@ export class HeldRequests {
     this.#byPriority[entry.priority].delete(entry);
     this.#count--;
     this.#bytes -= text.length;
+    if (entry.priority === PRIORITY.unknown) this.#unknownBytes -= text.length;
   }
+}
+
+/** The BYEs of a call have a quota of their own, so that an endpoint can hang up after any number of other requests. */
+function quotaKeyOf({ callId, method, requestUri }: SipMessage): string {
+  const call = tokenOfUri(requestUri)?.id ?? callId;
+  return method === 'BYE' ? `BYE ${call}` : call;
 }
 
 /** `callBytes`: how much of its quota the call would have used with this request. */

@@ -19,10 +19,8 @@ interface Finder {
   replaces: string;
 }
 
-/** Gets the outcome of an offered request. */
+/** Called if no pod takes an offered request. */
 export interface OfferUser {
-  /** That pod knows it, and expects the whole request. */
-  accepted(pod: string): void;
   /** No pod knows it. */
   declined(): void;
   /** A pod has not answered in time, and may know it. */
@@ -59,11 +57,6 @@ export class Peers {
     this.#wheel = wheel;
   }
 
-  /** Whether an offer or another question awaits its answer. */
-  get isAsking(): boolean {
-    return this.#questions.size > 0;
-  }
-
   /** False if that pod cannot be reached now. */
   send(pod: string, message: PodMessage): boolean {
     return this.#mesh.send(pod, encodePodMessage(message));
@@ -86,7 +79,7 @@ export class Peers {
     const question = (offerId: number): PodMessage => ({ kind: 'offer', offerId, flow, text });
     return this.#ask(text.length, question, (outcome) => {
       if (typeof outcome === 'string') user[outcome]();
-      else user.accepted(outcome.pod);
+      else this.send(outcome.pod, { kind: 'handle', flow, text: request.text });
     });
   }
 

@@ -139,15 +139,6 @@ describe('a pod with calls that shuts down', () => {
     expect(await run()).toBe(40);
   });
 
-  test('waits for the answer to a request that it has offered to other pods', async () => {
-    pod.clock.after(34_900, () => {
-      pod.receive(requestText('BYE', 'sip:c@d', { toTag: '2' }));
-    });
-    pod.addCall();
-    // The other pod never answers.
-    expect(await run()).toBe(3 + 60);
-  });
-
   test('relays at once if its shards are gone already', async () => {
     pod.mesh.lose(SHARD, 'b');
     pod.addCall();

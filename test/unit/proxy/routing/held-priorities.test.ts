@@ -50,15 +50,20 @@ describe('in a full table of held requests', () => {
   test('one token keeps only eight requests', () => {
     hold(LIMIT, withOldToken);
     expect(held.size).toBe(LIMIT);
-    hold(LIMIT, register);
-    expect(takeAll()).toEqual({ INFO: 8, REGISTER: LIMIT - 8 });
+    hold(LIMIT, bye);
+    expect(takeAll()).toEqual({ INFO: 8, BYE: LIMIT - 8 });
   });
 
-  test('unknown requests are displaced first', () => {
-    hold(LIMIT - 3, register);
-    hold(3, unknown);
-    hold(2, bye);
-    expect(takeAll()).toEqual({ REGISTER: LIMIT - 3, NOTIFY: 1, BYE: 2 });
+  test('a call that has used its quota can still hang up', () => {
+    hold(LIMIT, withOldToken);
+    hold(1, () => pending('BYE', `sip:c@d;rh=${OLD_TOKEN}a`, '2'));
+    expect(takeAll()).toEqual({ INFO: LIMIT - 1, BYE: 1 });
+  });
+
+  test('floods do not displace an unknown request, which may belong to a call', () => {
+    hold(1, unknown);
+    for (const make of [register, withOldToken]) hold(LIMIT, make);
+    expect(takeAll()).toEqual({ NOTIFY: 1, INFO: 8, REGISTER: LIMIT - 9 });
   });
 
   test('nothing displaces the requests of calls', () => {
