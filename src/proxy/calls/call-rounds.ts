@@ -15,12 +15,13 @@ export interface CallRoundParts {
   readonly calls: { readonly size: number };
   /** Begins a round, and returns its calls. */
   readonly begin: () => Iterator<Call>;
-  readonly visit: (call: Call) => void;
+  /** `nowMs`: the wall-clock time at which this step of the round began. */
+  readonly visit: (call: Call, nowMs: number) => void;
 }
 
 /** Visits all calls again and again. A round waits while its requests to endpoints exceed the pace of re-homing a single peer. */
 export class CallRounds {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel'>;
   readonly #parts: CallRoundParts;
   /** The calls that are left in this round; undefined between two rounds. */
   #round: Iterator<Call> | undefined;
@@ -28,7 +29,7 @@ export class CallRounds {
   /** Whether the rounds have stopped for lack of calls, so that an idle pod does not wake up for them. */
   #isIdle = false;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: CallRoundParts) {
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel'>, parts: CallRoundParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#budget = this.#newBudget();
@@ -64,13 +65,14 @@ export class CallRounds {
     if (this.#round === undefined) this.#budget = this.#newBudget();
     const round = (this.#round ??= this.#parts.begin());
     const nowMs = this.#runtime.monotonicMs();
+    const wallMs = this.#runtime.wallMs();
     for (let left = CALLS_PER_STEP; left > 0 && this.#budget.has(nowMs); left--) {
       const next = round.next();
       if (next.done === true) {
         this.#round = undefined;
         return;
       }
-      this.#parts.visit(next.value);
+      this.#parts.visit(next.value, wallMs);
     }
   }
 

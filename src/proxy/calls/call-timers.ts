@@ -1,6 +1,6 @@
 import type { ProxyConfig } from '../../api/proxy-config.ts';
 import { isBusy } from '../../dialog/open-request.ts';
-import type { DialogRecord, LegIndex, Subscription } from '../../dialog/record.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
 import { formatReason } from '../../sip/index.ts';
@@ -48,7 +48,7 @@ export interface CallTimerParts {
   readonly closer: Pick<CallCloser, 'close'>;
   readonly mesh: Pick<MeshView, 'mayAct' | 'ownedShards' | 'ownerOf' | 'pod'>;
   readonly nextHops: Pick<NextHops, 'hasLostPod'>;
-  readonly reconnections: Pick<Reconnections, 'follow'>;
+  readonly reconnections: Pick<Reconnections, 'follow' | 'hasMoved'>;
   readonly rehoming: Pick<
     Rehoming,
     'begin' | 'isActive' | 'isAsking' | 'isRehoming' | 'pace' | 'refresh' | 'stop'
@@ -144,26 +144,37 @@ export class CallTimers {
     return calls.values();
   }
 
-  #check(call: Call): void {
+  /** Whether anything may be due for a call. This is asked for every call in every round, so it reads neither a clock nor the lease. */
+  #mayBeDue(record: DialogRecord, nowMs: number): boolean {
+    const { legs, subscription } = record;
+    const { reconnections } = this.#parts;
+    if (reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1])) return true;
+    if (subscription) return isExpired(subscription, nowMs);
+    if (this.#endingOf(record, 0, nowMs)) return true;
+    return this.#needsRefresh(record, 0, nowMs) || this.#needsRefresh(record, 1, nowMs);
+  }
+
+  #check(call: Call, nowMs: number): void {
     const { mesh } = this.#parts;
     const { phase, record } = call;
+    if (!this.#mayBeDue(record, nowMs)) return;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next one.
     if (owned === undefined || owned.epoch < record.epoch) return;
     if (phase.name !== 'up' || !mesh.mayAct(record.shard)) return;
     this.#follow(call);
     if (record.subscription) {
-      this.#checkSubscription(call, record.subscription);
+      if (isExpired(record.subscription, nowMs)) this.#endSubscription(call);
       return;
     }
-    const ending = this.#endingOf(record, owned.sinceMs);
+    const ending = this.#endingOf(record, owned.sinceMs, nowMs);
     if (ending) this.#deadlines.spend(this.#end(call, ending, BOTH));
-    else this.#refreshDue(call);
+    else this.#refreshDue(call, nowMs);
   }
 
   #checkAlive(call: Call): void {
     const { phase, record } = call;
-    if (phase.name !== 'up' || record.subscription || !this.#parts.mesh.mayAct(record.shard)) return;
+    if (phase.name !== 'up' || record.subscription) return;
     this.#keepAliveRounds.spend(this.#keepAlive?.check(call) ?? 0);
   }
 
@@ -175,8 +186,7 @@ export class CallTimers {
     replicator.replicate(call, false);
   }
 
-  #checkSubscription(call: Call, subscription: Subscription): void {
-    if (!isExpired(subscription, this.#runtime.wallMs())) return;
+  #endSubscription(call: Call): void {
     this.#parts.rehoming.stop(call);
     this.#parts.closer.close(call, 'lost');
   }
@@ -185,8 +195,7 @@ export class CallTimers {
    * Why a call is over now. A takeover restarts the session timers in full: the endpoints may have sent their refreshes to the
    * dead pod, and the clocks of two pods may differ.
    */
-  #endingOf({ answeredMs, legs }: DialogRecord, sinceMs: number): Ending | undefined {
-    const nowMs = this.#runtime.wallMs();
+  #endingOf({ answeredMs, legs }: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
     const { maxDurationMs } = this.#parts.config.calls;
     if (maxDurationMs > 0 && nowMs - answeredMs >= maxDurationMs) return MAX_DURATION;
     return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
@@ -202,16 +211,17 @@ export class CallTimers {
     return legs.length;
   }
 
-  /**
-   * Starts to refresh one leg whose session is due, or whose endpoint has to connect again; the other one follows in a later
-   * round.
-   */
-  #refreshDue(call: Call): void {
-    const { record } = call;
-    const { nextHops, rehoming } = this.#parts;
-    const isDue = (leg: LegIndex): boolean =>
-      refreshDueAtMs(record, leg) <= this.#runtime.wallMs() || nextHops.hasLostPod(record.legs[leg]);
-    const due = BOTH.find((leg) => isDue(leg) && !rehoming.isRehoming(call, leg));
+  /** Whether the session of a leg is due, or its endpoint has to connect again. */
+  #needsRefresh(record: DialogRecord, leg: LegIndex, nowMs: number): boolean {
+    return refreshDueAtMs(record, leg) <= nowMs || this.#parts.nextHops.hasLostPod(record.legs[leg]);
+  }
+
+  /** Starts to refresh one leg that needs it; the other one follows in a later round. */
+  #refreshDue(call: Call, nowMs: number): void {
+    const { rehoming } = this.#parts;
+    const due = BOTH.find(
+      (leg) => this.#needsRefresh(call.record, leg, nowMs) && !rehoming.isRehoming(call, leg),
+    );
     if (due !== undefined) this.#refresh(call, due);
   }
 

@@ -96,7 +96,7 @@ export class InitialInvite implements Setup {
     this.#forks = new Forks(parts.requests);
     this.#targets.turned = parts.calls.retarget.bind(parts.calls, this.#call);
     this.#call.left = this.#release.bind(this);
-    parts.ringing.watch();
+    parts.ringing.watch(this.#call);
   }
 
   /** Sends the INVITE to the first target. */

@@ -50,6 +50,7 @@ export class KeepAlive {
     return BOTH.filter((leg) => {
       const state = states[leg];
       if (!this.#isDue(state, nowMs) || this.#parts.rehoming.isRehoming(call, leg)) return false;
+      if (!this.#parts.mesh.mayAct(call.record.shard)) return false;
       return state.answers === false ? this.#refresh(call, leg, state) : this.#sendOptions(call, leg, state);
     }).length;
   }

@@ -10,12 +10,12 @@ import { encodeRingingCall, type RingingCall } from './ringing-call.ts';
 
 /** How the keys of these copies start; no token does. */
 const KEY_PREFIX = 'ringing:';
-/** A call that is answered or rejected sooner is not copied, in ms. */
+/** Time between two rounds over the ringing calls, in ms. A call that rings for less may never be copied. */
 const COPY_INTERVAL_MS = 500;
 
 /** Dependencies of `RingingCopies`. */
 export interface RingingCopiesParts {
-  readonly calls: Pick<CallTable, 'get' | 'values'>;
+  readonly calls: Pick<CallTable, 'get'>;
   readonly mesh: Pick<MeshView, 'end' | 'isReady' | 'mayAct' | 'ownerOf' | 'put'>;
   readonly peers: Pick<Peers, 'send'>;
 }
@@ -33,6 +33,8 @@ export class RingingCopies {
   readonly #copied = new Map<Call, { key: string; version: number; bytes: Uint8Array }>();
   /** Calls whose shard was taken from this pod while the standbys had a copy. */
   readonly #taken = new WeakSet<Call>();
+  /** Ids of the calls that may still ring. A list of the calls themselves would keep ended ones in memory. */
+  #watched: string[] = [];
 
   constructor(runtime: Pick<Runtime, 'wheel'>, { calls, mesh, peers }: RingingCopiesParts) {
     this.#rounds = new RepeatedTask(runtime.wheel, COPY_INTERVAL_MS, () => this.#copyAll());
@@ -42,7 +44,8 @@ export class RingingCopies {
   }
 
   /** A new call may ring soon. */
-  watch(): void {
+  watch(call: Call): void {
+    this.#watched.push(call.record.id);
     this.#rounds.wake();
   }
 
@@ -50,13 +53,12 @@ export class RingingCopies {
   #copyAll(): boolean {
     // Endpoints can also end a ringing call by BYE.
     for (const call of [...this.#copied.keys()]) if (call.phase.name !== 'ringing') this.end(call);
-    let isAnyRinging = false;
-    for (const call of this.#calls.values()) {
-      if (call.phase.name !== 'ringing') continue;
-      isAnyRinging = true;
-      this.#replicate(call, call.phase.setup);
+    this.#watched = this.#watched.filter((id) => this.#calls.get(id)?.phase.name === 'ringing');
+    for (const id of this.#watched) {
+      const call = this.#calls.get(id);
+      if (call?.phase.name === 'ringing') this.#replicate(call, call.phase.setup);
     }
-    return isAnyRinging;
+    return this.#watched.length > 0;
   }
 
   /** Whether a record of a shard is a ringing call. */

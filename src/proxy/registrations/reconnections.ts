@@ -54,9 +54,13 @@ export class Reconnections {
     }
   }
 
+  /** Whether {@link follow} would change a leg. */
+  hasMoved(leg: Leg): boolean {
+    return this.#nextOf(leg) !== undefined;
+  }
+
   /** Directs a leg to the current connection of its phone; false if it was there already. */
   follow(leg: Leg): boolean {
-    if (this.#known.size === 0) return false;
     for (let changes = 0; changes < MAX_CHANGES; changes++) {
       const next = this.#nextOf(leg);
       if (next === undefined) return changes > 0;
@@ -72,10 +76,12 @@ export class Reconnections {
    * here, unless its NAT lets in no other: once a request of this pod had no answer.
    */
   #nextOf(leg: Leg): Flow | undefined {
+    if (this.#known.size === 0) return undefined;
     const key = keyOf(flowTo(leg));
     const next = this.#known.get(key);
+    if (next === undefined) return undefined;
     // Behind a NAT, another phone may have got the port of the old connection.
-    if (next?.aor !== accountOf(leg) || next.to.listener !== leg.listener) return undefined;
+    if (next.aor !== accountOf(leg) || next.to.listener !== leg.listener) return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
     const isReached = leg.transport === 'UDP' && !next.isSamePod && leg.rehomeResult.state !== 'unreached';
     return isThere || isReached ? undefined : next.to;

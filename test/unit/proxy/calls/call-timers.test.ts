@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { SessionTimer } from '../../../../src/dialog/record.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { buildResponse, H, type SipMessage } from '../../../../src/sip/index.ts';
@@ -59,6 +59,16 @@ test('a pod without calls sets no timer for them, and checks its next call again
   addCall();
   pod.clock.advance(END_MS + ROUND_MS);
   expect(byes()).not.toEqual([]);
+});
+
+test('the rounds do not ask for the lease while nothing is due', () => {
+  begin({ calls: { keepAlive: { every: '1h' } } });
+  setTimers('endpoint', 'pod');
+  const mayAct = jest.spyOn(pod.mesh, 'mayAct');
+  pod.clock.advance(5 * ROUND_MS);
+  expect(mayAct).not.toHaveBeenCalled();
+  pod.clock.advance(END_MS);
+  expect(mayAct).toHaveBeenCalled();
 });
 
 describe('a session that nobody refreshes', () => {

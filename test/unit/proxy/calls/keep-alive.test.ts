@@ -147,3 +147,12 @@ test('silence towards a pod that may not act for the call does not count', () =>
   pass(SILENCE_MS);
   expect(pod.pod.calls.table.size).toBe(1);
 });
+
+test('a pod sends no OPTIONS while it may not act for the call', () => {
+  pod.mesh.hasLease = false;
+  pass(2 * EVERY_MS);
+  expect(asked(BOB)).toBe(0);
+  pod.mesh.hasLease = true;
+  pass(2 * ROUND_MS);
+  expect(asked(BOB)).toBe(1);
+});
