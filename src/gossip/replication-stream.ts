@@ -9,7 +9,7 @@ import type { Repairs } from './repair.ts';
 import type { ShardState, StandbyStream, Tenure } from './shard-state.ts';
 
 /** How long changes wait to leave together. A prompt one waits only if others have left just before it. */
-export const BATCH_MS = 5;
+const BATCH_MS = 5;
 /** A batch costs more CPU time than the changes in it. So after a large one, the next waits this long per change, up to `maxBatchPauseMs`. */
 const PAUSE_PER_CHANGE_MS = 2;
 /** Interval of the heartbeats to standbys. */
@@ -20,6 +20,8 @@ const MAX_EMPTY_HEARTBEAT_MS = 1500;
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
 const MAX_UNACKNOWLEDGED_BYTES = 8_388_608;
+/** With more unacknowledged bytes, changes are prompt, so that delayed acknowledgements do not make a standby seem slow. */
+const PROMPT_ABOVE_BYTES = 524_288;
 /** How many missed records a standby gets at once when it reconnects, in equal shares for all shards. More might overflow its stream. */
 const MAX_RESUMED_KEYS = 500;
 
@@ -231,7 +233,8 @@ export class ReplicationStreams {
       const items = readChunk(this.#core, state, part.keys);
       const to = part.keys.length === 0 ? tenure.flushed : from;
       const { shard } = state;
-      const { prompt } = part;
+      const prompt =
+        part.prompt || receivers.some(([, stream]) => stream.unacknowledgedBytes > PROMPT_ABOVE_BYTES);
       const length = this.#core.broadcast(peers, {
         kind: 'changes',
         shard,

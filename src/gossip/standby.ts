@@ -22,8 +22,8 @@ import type { ShardState } from './shard-state.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
 const ITEMS_PER_FRAME = 512;
-/** How long an acknowledgement waits to share a frame with others, unless the change was prompt. */
-const ACK_DELAY_MS = 20;
+/** How long an acknowledgement waits to share a frame with others, unless the change was prompt. Each frame wakes both pods. */
+const ACK_DELAY_MS = 250;
 
 /** Keeps this pod's copies of shards that others own (protocol §6). */
 export class Standby {

@@ -106,6 +106,35 @@ describe('Replication', () => {
     expect(successors?.sort()).toEqual(['B', 'B', 'B', 'C', 'C', 'C']);
   });
 
+  it('gets changes that are not prompt acknowledged together, after 250 ms', () => {
+    const world = settled();
+    for (let call = 0; call < 5; call++) {
+      world.node('A').call((mesh, nowMs) => mesh.end('T', `call ${String(call)}`, nowMs));
+      world.run(40);
+    }
+    expect(world.effects('A', 'acknowledged')).toEqual([]);
+    world.run(70);
+    expect(world.effects('A', 'acknowledged')).toMatchObject([{ sequence: 5 }]);
+  });
+
+  it('does not consider a standby slow that gets 12 MB before an acknowledgement is due', () => {
+    const world = settled();
+    world.node('A').padding = 200_000;
+    for (let call = 0; call < 60; call++) {
+      world.put('A', `call ${String(call)}`);
+      world.run(10);
+    }
+    const before = world.network.streamBytes;
+    for (let call = 0; call < 60; call++) {
+      const change = { shard: 'T', key: `call ${String(call)}`, version: 9, prompt: false };
+      world.node('A').call((mesh, nowMs) => mesh.put(change, nowMs));
+      world.run(2);
+    }
+    world.run(20);
+    expect(world.notes('standby-overrun')).toEqual([]);
+    expect(world.network.streamBytes - before).toBeGreaterThan(24_000_000);
+  });
+
   it('sends changes that are not prompt together', () => {
     const world = settled();
     world.put('A', 'call');
