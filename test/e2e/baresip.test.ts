@@ -72,11 +72,16 @@ const SOME_PACKETS = 25;
       fleet.pod(0).signal(signal);
       await until(() => reinvites() === 1, WITHIN_MS, 'the re-INVITE of the next pod');
       await hears();
+      const spokenBeforeHold = voice.spoken;
       await baresip.command('hold');
       await until(() => reinvites() === 2, WITHIN_MS, 'the re-INVITE of a hold');
       await baresip.command('resume');
+      await until(() => reinvites() === 3, WITHIN_MS, 'the re-INVITE that ends the hold');
+      // baresip ignores what is spoken during the hold, which lasts longer on a busy machine.
+      const spokenOnHold = voice.spoken - spokenBeforeHold;
       await hears();
-      const spoken = voice.spoken;
+      await hears();
+      const spoken = voice.spoken - spokenOnHold;
       await baresip.command('hangup');
       await until(() => phone.state === 'ended', WITHIN_MS, 'the BYE');
       await until(() => baresip.heard !== undefined, WITHIN_MS, 'the summary of baresip');
