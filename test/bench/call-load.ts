@@ -22,18 +22,21 @@ const DAY_S = 86_400;
 /** How long a run may take beyond the duration of its calls, in s: some of them may have to retransmit messages. */
 const LATE_S = 10;
 const RECORD_ROUTE = { headers: ['[last_Record-Route:]'] };
+const waitFor = (seconds: number): Step[] => (seconds > 0 ? [pauseFor(seconds * 1000)] : []);
 // The caller retransmits, because a busy machine may lose messages.
-const CALLER: readonly Step[] = [
+const callerSteps = (talkSeconds: number): Step[] => [
   request('INVITE', SDP),
   trying(),
   expectResponse(180, { optional: true }),
   expectResponse(200),
   request('ACK'),
+  ...waitFor(talkSeconds),
   ...HANGS_UP,
 ];
-const CALLEE: readonly Step[] = [
+const calleeSteps = (ringSeconds: number): Step[] => [
   expectRequest('INVITE'),
   response(180, RECORD_ROUTE),
+  ...waitFor(ringSeconds),
   response(200, { ...SDP, ...RECORD_ROUTE }),
   expectRequest('ACK', { optional: true }),
   ...IS_HUNG_UP_ON,
@@ -60,13 +63,13 @@ export class CallLoad {
   readonly #caller: SocketAddress;
   readonly #answering: Sipp;
 
-  private constructor(network: number) {
+  private constructor(network: number, ringSeconds: number) {
     const local = at(network, 2, SIP_PORT);
     this.callee = hostPort(local);
     this.#caller = at(network, 1, SIP_PORT);
     this.#answering = new Sipp({
       side: 'callee',
-      steps: CALLEE,
+      steps: calleeSteps(ringSeconds),
       local,
       calls: UNLIMITED,
       timeoutS: DAY_S,
@@ -74,23 +77,23 @@ export class CallLoad {
   }
 
   /** Starts the callee; caller and callee are `.1` and `.2` of the network. */
-  static async start(network: number): Promise<CallLoad> {
-    const load = new CallLoad(network);
+  static async start(network: number, ringSeconds = 0): Promise<CallLoad> {
+    const load = new CallLoad(network, ringSeconds);
     await pause(CALLEE_STARTS_MS);
     return load;
   }
 
   /** Makes calls through a proxy, and resolves when all have ended. */
-  async run(proxy: SocketAddress, perSecond: number, seconds: number): Promise<LoadResult> {
+  async run(proxy: SocketAddress, perSecond: number, seconds: number, talkSeconds = 0): Promise<LoadResult> {
     const calls = Math.ceil(perSecond * seconds);
     const { successful, retransmissions } = await new Sipp({
       side: 'caller',
-      steps: CALLER,
+      steps: callerSteps(talkSeconds),
       local: this.#caller,
       remote: proxy,
       calls,
       rate: perSecond,
-      timeoutS: seconds + LATE_S,
+      timeoutS: seconds + talkSeconds + LATE_S,
     }).result;
     if (successful === 0) throw new Error(`no call through ${hostPort(proxy)} succeeded`);
     return { successful, failed: calls - successful, repeats: retransmissions };

@@ -22,6 +22,8 @@ const CALLS_PER_SECOND = 300;
 const PROTECTED_AFTER_MS = 2000;
 const REST_MS = 2000;
 const MOVED_WITHIN_MS = 30_000;
+/** A count that must be 0, in a short run too. */
+const NONE = { unit: '', bar: { atMost: 0 }, shortRunBar: 0 };
 const DEFAULT_PACING = '4,000 legs/s a pod, 1,000 legs/s and 200 in flight a peer address';
 
 /** Time from the failure of a pod until the phones of its calls have moved to another pod. */
@@ -127,12 +129,11 @@ function figures({ signal, legsPerSecond }: FailoverTimeOptions, failover: Failo
       ...(killed ? { bar: { atMost: legsPerSecond === undefined ? 1.5 : 3 } } : {}),
       note: `${String(moved.moved)} legs moved, ${String(moved.repeats ?? 0)} re-INVITEs repeated`,
     },
-    { name: `${what}, ${calls}: calls lost`, value: held - ended, unit: '', bar: { atMost: 0 } },
+    { name: `${what}, ${calls}: calls lost`, value: held - ended, ...NONE },
     {
       name: `${what}, ${calls}: legs with a wrong Contact`,
       value: moved.wrong,
-      unit: '',
-      bar: { atMost: 0 },
+      ...NONE,
     },
     {
       name: `${what}, ${calls}: CPU per re-homed dialog, both legs`,

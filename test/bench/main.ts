@@ -10,6 +10,7 @@ import { figureTable, keeps, ofShortRun, type Figure } from './figure.ts';
 import { benchHeldMemory } from './held-memory.ts';
 import { kamailioThere } from './kamailio.ts';
 import { benchIdlePods, benchManagedIdlePods } from './idle-pods.ts';
+import { benchLongCalls } from './long-calls.ts';
 import { benchMediaCost } from './media-cost.ts';
 import { benchMediaGaps } from './media-gaps.ts';
 import { benchMediaReturn } from './media-return.ts';
@@ -25,14 +26,14 @@ import { benchUdpEcho } from './udp-echo.ts';
 const USAGE = `npm run bench [-- options]
 
   --short        a quick run; shows that everything works, and checks the ratios and an idle pod
-  --only NAME    only the benchmarks whose name contains NAME: parse, cost, standby, kill, stop, move, drain,
+  --only NAME    only the benchmarks whose name contains NAME: parse, cost, standby, long, kill, stop, move, drain,
                  recorded, operator, idle, media, memory, peer, rehome
   --peer NAME    only the ratios of CPU time, with this other proxy: kamailio
   --json FILE    also writes the results as JSON
   --help         this text
 
 The exit code is 1 if a benchmark fails or cannot run, or if a figure misses its bar. With --short, benchmarks that cannot run
-are skipped, and only the bars of the ratios and of the idle pod count.
+are skipped, and only the bars of the ratios, of the idle pod and of calls lost in a failover count.
 `;
 
 /** A benchmark. The UDP echo always runs first. */
@@ -65,6 +66,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     run: (short) =>
       benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true, bar: 0.8 }),
   },
+  { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90) },
   {
     name: 'kill',
     run: async (short) => [
