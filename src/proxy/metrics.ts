@@ -204,7 +204,7 @@ export class ProxyMetrics extends MetricSet {
   );
   readonly unacknowledgedChanges: Gauge = this.gauge(
     'rehome_replication_unacknowledged_changes',
-    'Replication lag: changes that no standby has acknowledged yet, over all shards of this pod.',
+    'Replication lag: changes that no standby has acknowledged yet, over all shards of this pod. Those of the last 250 ms are normal.',
   );
   readonly eventLoopLag: Gauge<'quantile'> = this.gauge(
     'rehome_event_loop_lag_seconds',

@@ -124,7 +124,7 @@ export class Replicator {
   prepareCSeq(call: Call, leg: LegIndex): boolean {
     if (this.#mayUseNextCSeq(call, leg)) return true;
     call.record.version++;
-    this.replicate(call, false);
+    this.replicate(call, true);
     return false;
   }
 

@@ -117,6 +117,18 @@ describe('Replication', () => {
     expect(world.effects('A', 'acknowledged')).toMatchObject([{ sequence: 5 }]);
   });
 
+  it('keeps a change whose owner dies before the acknowledgement is due', () => {
+    const world = settled();
+    for (const key of ['ends', 'stays']) world.put('A', key);
+    world.run(50);
+    world.end('A', 'ends');
+    world.run(10);
+    world.node('A').crash();
+    expectSettled(world);
+    const node = world.node('B');
+    expect(node.mesh?.report(node.clockMs).shards).toMatchObject([{ records: 1, ended: 1 }]);
+  });
+
   it('does not consider a standby slow that gets 12 MB before an acknowledgement is due', () => {
     const world = settled();
     world.node('A').padding = 200_000;
