@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { takeCSeq, takeOverRecord } from '../../../../src/dialog/epoch-cseq.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { CallTable, RelayedCalls } from '../../../../src/proxy/calls/call-table.ts';
@@ -149,6 +149,17 @@ describe('the next CSeq of a leg', () => {
     expect(replicator.prepareCSeq(call, 1)).toBe(false);
     expect(replicator.gateFor(call, message(requestText('INFO', 'sip:c@203.0.113.1')))).toBeDefined();
     expect(call.record.version).toBe(version + 2);
+  });
+
+  test('waits for a copy that the standbys acknowledge at once', () => {
+    const call = newCall();
+    call.record.epoch = EPOCH;
+    call.record.legs[1].localCSeqEpoch = EPOCH;
+    replicator.reset(call);
+    call.record.legs[1].localCSeq += 999;
+    const put = jest.spyOn(mesh, 'put');
+    replicator.prepareCSeq(call, 1);
+    expect(put.mock.calls).toMatchObject([[{ prompt: true }]]);
   });
 
   test('may be used if none was in the epochs before', () => {

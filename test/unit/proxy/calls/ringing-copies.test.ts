@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { decodeRingingCall, type RingingCall } from '../../../../src/proxy/calls/ringing-call.ts';
 import { SHARD } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';
@@ -29,6 +29,18 @@ function copy(): RingingCall | undefined {
   const bytes = pod.events.read(SHARD, keys().at(-1) ?? '');
   return bytes && decodeRingingCall(bytes);
 }
+
+test('the rounds of copies forget a call that no longer rings', () => {
+  pod.receive(INVITE, CALLER);
+  answer(180);
+  pod.clock.advance(COPIED_MS);
+  expect(keys()).toHaveLength(1);
+  answer(486);
+  pod.clock.advance(COPIED_MS);
+  const get = jest.spyOn(pod.pod.calls.table, 'get');
+  pod.clock.advance(COPIED_MS);
+  expect(get).not.toHaveBeenCalled();
+});
 
 describe('the copy of a ringing call', () => {
   test('has the INVITE of the caller, and the CANCEL and early dialog of the callee', () => {
