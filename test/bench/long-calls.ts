@@ -11,7 +11,7 @@ const WARM_UP_PER_SECOND = 300;
 
 /**
  * CPU time per call if calls ring, last for `seconds`, and arrive too slowly for batches. It includes what the pods use at rest.
- * Calls begin for `seconds`, and so do those of the warm-up.
+ * The warm-up and the measurement each place new calls for `seconds`.
  */
 export async function benchLongCalls(seconds: number): Promise<Figure[]> {
   const network = await freeNetwork(FIRST_NETWORK);

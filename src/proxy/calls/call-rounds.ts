@@ -15,8 +15,8 @@ export interface CallRoundParts {
   readonly calls: { readonly size: number };
   /** Begins a round, and returns its calls. */
   readonly begin: () => Iterator<Call>;
-  /** `nowMs`: the wall-clock time at which this step of the round began. */
-  readonly visit: (call: Call, nowMs: number) => void;
+  /** `wallMs`: the wall-clock time at which this step of the round began. */
+  readonly visit: (call: Call, wallMs: number) => void;
 }
 
 /** Visits all calls again and again. A round waits while its requests to endpoints exceed the pace of re-homing a single peer. */
