@@ -27,6 +27,9 @@ interface Peer {
   held: Heap<PacedLeg>;
 }
 
+/** How often idle peers are forgotten while legs start, in ms. */
+const SWEEP_MS = 1_000;
+
 /** Decides which legs may send their request, so that neither the pod nor a peer is overloaded. */
 export class Pacing {
   #policy: PacingPolicy;
@@ -36,6 +39,7 @@ export class Pacing {
   readonly #peers = new Map<string, Peer>();
   /** Peers with waiting legs. */
   readonly #holding = new Set<Peer>();
+  #nextSweepMs = -Infinity;
 
   constructor(policy: PacingPolicy, nowMs: number) {
     this.#policy = policy;
@@ -68,6 +72,7 @@ export class Pacing {
    */
   take(nowMs: number, most = Infinity): PacedLeg[] {
     const taken: PacedLeg[] = [];
+    if (nowMs >= this.#nextSweepMs) this.#forgetIdlePeers(nowMs);
     this.#moveDueLegs(nowMs);
     while (taken.length < most && this.#bucket.has(nowMs)) {
       const leg = this.#ready.pop();
@@ -88,11 +93,8 @@ export class Pacing {
 
   /** Returns the slot of a leg at its peer. */
   release(address: PeerAddress): void {
-    const key = keyOf(address);
-    const peer = this.#peers.get(key);
-    if (peer === undefined) return;
-    peer.inFlight--;
-    if (peer.inFlight <= 0 && peer.held.size === 0) this.#peers.delete(key);
+    const peer = this.#peers.get(keyOf(address));
+    if (peer && peer.inFlight > 0) peer.inFlight--;
   }
 
   /** When `take` may return legs again; Infinity when that first needs a `release` or `queue`. */
@@ -126,6 +128,13 @@ export class Pacing {
       }
       if (peer.held.size === 0) this.#holding.delete(peer);
     }
+  }
+
+  /** A peer stays until its bucket is full. Otherwise, one that answers quickly would get a new burst each time. */
+  #forgetIdlePeers(nowMs: number): void {
+    this.#nextSweepMs = nowMs + SWEEP_MS;
+    for (const [key, { bucket, held, inFlight }] of this.#peers)
+      if (inFlight === 0 && held.size === 0 && bucket.isFull(nowMs)) this.#peers.delete(key);
   }
 
   #mayGo(peer: Peer, nowMs: number): boolean {

@@ -28,6 +28,12 @@ export class TokenBucket {
     return this.available(nowMs) >= 1;
   }
 
+  /** Whether it allows as much as a new bucket. */
+  isFull(nowMs: number): boolean {
+    this.available(nowMs);
+    return this.#tokens === this.#capacity;
+  }
+
   /** Takes one token; call only after `has` returned true. */
   take(nowMs: number): void {
     this.available(nowMs);

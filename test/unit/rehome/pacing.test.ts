@@ -42,6 +42,15 @@ describe('Pacing', () => {
     expect(drain(pacing, 1_000).length).toBeLessThanOrEqual(52);
   });
 
+  test('limits the rate of a peer that answers each request before the next one starts', () => {
+    const pacing = new Pacing({ legsPerSecond: 4_000, perPeer: { legsPerSecond: 1_000, maxInFlight: 200 } }, 0);
+    fill(pacing, 5_000, 'trunk');
+    for (let nowMs = 0; nowMs <= 1_000; nowMs += 5)
+      for (const { peer } of pacing.take(nowMs, 32)) pacing.release(peer);
+    // One second at its rate, and a burst of 50 ms.
+    expect(5_000 - pacing.waiting).toBe(1_050);
+  });
+
   test('limits the legs in flight at one peer until slots are released', () => {
     const pacing = new Pacing(
       { legsPerSecond: 10_000, perPeer: { legsPerSecond: 10_000, maxInFlight: 3 } },
