@@ -44,6 +44,13 @@ const calleeSteps = (ringSeconds: number): Step[] => [
   pauseFor(CALLEE_REMEMBERS_MS),
 ];
 
+/** How the calls are made; by default over UDP, and answered at once. */
+export interface LoadOptions {
+  ringSeconds?: number;
+  /** Of the caller and of the callee. Over TCP, all calls of a side share one connection. */
+  transports?: readonly [caller: 'UDP' | 'TCP', callee: 'UDP' | 'TCP'];
+}
+
 /** The outcomes of the calls of one run. */
 export interface LoadResult {
   successful: number;
@@ -58,27 +65,31 @@ export interface LoadResult {
  * the dialog, so that any proxy can be between them.
  */
 export class CallLoad {
-  /** host:port that the proxies under load send calls to. */
+  /** The address that the proxies under load send calls to. */
   readonly callee: string;
   readonly #caller: SocketAddress;
+  readonly #callerTransport: 'UDP' | 'TCP';
   readonly #answering: Sipp;
 
-  private constructor(network: number, ringSeconds: number) {
+  private constructor(network: number, { ringSeconds = 0, transports = ['UDP', 'UDP'] }: LoadOptions) {
+    const [callerTransport, transport] = transports;
     const local = at(network, 2, SIP_PORT);
-    this.callee = hostPort(local);
+    this.callee = hostPort(local) + (transport === 'TCP' ? ';transport=tcp' : '');
+    this.#callerTransport = callerTransport;
     this.#caller = at(network, 1, SIP_PORT);
     this.#answering = new Sipp({
       side: 'callee',
       steps: calleeSteps(ringSeconds),
       local,
+      transport,
       calls: UNLIMITED,
       timeoutS: DAY_S,
     });
   }
 
   /** Starts the callee; caller and callee are `.1` and `.2` of the network. */
-  static async start(network: number, ringSeconds = 0): Promise<CallLoad> {
-    const load = new CallLoad(network, ringSeconds);
+  static async start(network: number, options: LoadOptions = {}): Promise<CallLoad> {
+    const load = new CallLoad(network, options);
     await pause(CALLEE_STARTS_MS);
     return load;
   }
@@ -91,6 +102,7 @@ export class CallLoad {
       steps: callerSteps(talkSeconds),
       local: this.#caller,
       remote: proxy,
+      transport: this.#callerTransport,
       calls,
       rate: perSecond,
       timeoutS: seconds + talkSeconds + LATE_S,

@@ -15,7 +15,7 @@ const WARM_UP_PER_SECOND = 300;
  */
 export async function benchLongCalls(seconds: number): Promise<Figure[]> {
   const network = await freeNetwork(FIRST_NETWORK);
-  const load = await CallLoad.start(network, RING_SECONDS);
+  const load = await CallLoad.start(network, { ringSeconds: RING_SECONDS });
   const cluster = await StaticCluster.start({ callees: [load.callee], network });
   try {
     const [pod] = cluster.pods;

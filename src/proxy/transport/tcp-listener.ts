@@ -2,6 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
+import { BufferLimit } from './buffer-limit.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
 import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import { Handshakes, type HandshakeBinding, type HandshakeLimits } from './handshakes.ts';
@@ -29,9 +30,6 @@ export interface TcpLimits extends ConnectionLimits, HandshakeLimits, SilenceLim
   /** What all accepted connections together may hold in memory. */
   bufferedBytes: number;
 }
-
-/** How often that is checked, in ms. */
-const CHECK_MS = 250;
 
 /** Idle time after which the system probes a connection, in ms. It keeps firewalls open and finds dead peers within 40 s. */
 const KEEP_ALIVE_MS = 30_000;
@@ -68,6 +66,8 @@ export interface TransportEvents extends Pick<HandshakeEvents, 'refused'> {
 /** What a TCP listener reports. */
 export interface TcpEvents extends TransportEvents {
   message(text: string, from: FarEnd): void;
+  /** A peer has closed its side of a connection. What is sent to it during this call still leaves over that connection. */
+  halfClosed(): void;
 }
 
 /** Where a TCP listener is bound, and what its connections carry. */
@@ -90,7 +90,7 @@ export class TcpListener {
   readonly #all = new Set<MessageConnection>();
   /** Accepted connections that carry messages, with their addresses. */
   readonly #readers = new Map<MessageConnection, string>();
-  #check: NodeJS.Timeout | undefined;
+  readonly #buffers: BufferLimit;
   readonly #byFarEnd = new Map<string, MessageConnection>();
   /** Connections that were replaced by others to the same far end, one for each, and may still bring late responses. */
   readonly #replaced = new Map<string, MessageConnection>();
@@ -103,6 +103,9 @@ export class TcpListener {
     this.#targetTls = binding.targetTls;
     this.#events = events;
     this.#limits = limits;
+    this.#buffers = new BufferLimit(limits.bufferedBytes, (address) => {
+      events.limit('tcp_buffer_limit', address);
+    });
     this.#handshakes = new Handshakes(binding, limits, {
       ready: (stream) => {
         this.#startReading(stream);
@@ -144,14 +147,13 @@ export class TcpListener {
 
   /** Sends on the connection to that far end, or makes one; `failed` is called, later, when the message did not leave. */
   send(text: string, to: FarEnd, failed: (() => void) | undefined): void {
-    const connection = this.#connectionFor(to);
+    const connection = this.#connectionFor(to, text);
     if (!failed) connection?.send(text);
     else if (!connection) process.nextTick(failed);
     else this.#transmit(connection, { text, to, failed, isSettled: false }, this.#unanswered.get(connection));
   }
 
   close(): Promise<void> {
-    this.#stopChecking();
     this.#handshakes.stop();
     for (const connection of this.#all) connection.close();
     for (const socket of this.#accepted) socket.destroy();
@@ -162,8 +164,11 @@ export class TcpListener {
     });
   }
 
-  #connectionFor(to: FarEnd): MessageConnection | undefined {
-    return this.connectionTo(to) ?? this.#aliasOf(to) ?? this.#open(to);
+  /** The connection over which a message is about to be sent. */
+  #connectionFor(to: FarEnd, text: string): MessageConnection | undefined {
+    const connection = this.connectionTo(to) ?? this.#aliasOf(to);
+    if (connection) this.#watchBuffers(connection);
+    return connection ?? this.#open(to, text);
   }
 
   /** A firewall or the far end has forgotten the connection without closing it, so the next request opens another one. */
@@ -184,7 +189,7 @@ export class TcpListener {
     for (const request of requests) {
       if (request.isSettled) continue;
       request.isSettled = true;
-      const next = this.#connectionFor(request.to);
+      const next = this.#connectionFor(request.to, request.text);
       if (next) this.#transmit(next, { ...request, isSettled: false });
       else request.failed();
     }
@@ -221,11 +226,6 @@ export class TcpListener {
     this.#handshakes.accept(socket);
   }
 
-  #stopChecking(): void {
-    clearInterval(this.#check);
-    this.#check = undefined;
-  }
-
   #countAccepted(address: string, change: 1 | -1): void {
     const count = (this.#bySource.get(address) ?? 0) + change;
     if (count === 0) this.#bySource.delete(address);
@@ -242,31 +242,25 @@ export class TcpListener {
     }
     const connection = this.#adopt(stream, { transport, address, port });
     this.#readers.set(connection, address);
-    this.#check ??= setInterval(this.#freeBuffers, CHECK_MS);
+    socket.on('data', () => {
+      this.#watchBuffers(connection);
+    });
     const certificate = transport === 'TLS' ? verifiedCertificate(socket as TLSSocket) : undefined;
     if (certificate) this.#aliases.add(connection, certificate);
     socket.once('close', () => {
       this.#readers.delete(connection);
       this.#aliases.delete(connection);
-      if (this.#readers.size === 0) this.#stopChecking();
+      this.#buffers.forget(connection);
     });
     socket.setTimeout(this.#limits.idleMs);
     socket.resume();
   }
 
-  /** Closes those that hold most when all together hold too much: each alone may be within its limits. */
-  readonly #freeBuffers = (): void => {
-    let total = 0;
-    for (const connection of this.#readers.keys()) total += connection.bufferedBytes;
-    if (total <= this.#limits.bufferedBytes) return;
-    const largest = [...this.#readers].sort(([one], [other]) => other.bufferedBytes - one.bufferedBytes);
-    for (const [connection, address] of largest) {
-      if (total <= this.#limits.bufferedBytes / 2) return;
-      total -= connection.bufferedBytes;
-      this.#events.limit('tcp_buffer_limit', address);
-      connection.close();
-    }
-  };
+  /** Only accepted connections count towards the limit. */
+  #watchBuffers(connection: MessageConnection): void {
+    const address = this.#readers.get(connection);
+    if (address !== undefined) this.#buffers.watch(connection, address);
+  }
 
   #admits(address: string): boolean {
     const { connections, connectionsPerSource } = this.#limits;
@@ -277,9 +271,11 @@ export class TcpListener {
     return false;
   }
 
-  #open(to: FarEnd): MessageConnection | undefined {
+  #open(to: FarEnd, text: string): MessageConnection | undefined {
+    // Anybody can make the pod connect for a response, by closing a connection early. Half of the places stay free for requests.
+    const places = this.#limits.connections / (text.startsWith('SIP/') ? 2 : 1);
     // Accepted connections do not use up the places of the pod's own.
-    if (this.#all.size - this.#readers.size >= this.#limits.connections) {
+    if (this.#all.size - this.#readers.size >= places) {
       this.#events.limit('tcp_connection_limit', to.address);
       return undefined;
     }
@@ -339,6 +335,9 @@ export class TcpListener {
     const connection: MessageConnection = webSocket
       ? new WebSocketConnection(webSocket, socket, events, this.#limits)
       : new TcpConnection(socket, events, this.#limits);
+    socket.on('end', () => {
+      this.#events.halfClosed();
+    });
     socket.on('timeout', () => {
       connection.close();
     });

@@ -4,7 +4,7 @@ import { defaultPort } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { CongestionDetector } from './congestion-detector.ts';
-import { DatagramBatches } from './datagram-batches.ts';
+import { MessageBatches } from './message-batches.ts';
 import type { Flow } from './flow.ts';
 import type { ListenerTls } from './listener-tls.ts';
 import type { TargetTls } from './target-tls.ts';
@@ -33,9 +33,9 @@ export class Transports {
   readonly #udp = new Map<string, UdpSocket>();
   readonly #tcp = new Map<string, TcpListener>();
   readonly #detectors: CongestionDetector[] = [];
-  #datagrams: DatagramBatches | undefined;
+  #batches: MessageBatches | undefined;
 
-  /** `batchDelayMs`: see `DatagramBatches`. */
+  /** `batchDelayMs`: see `MessageBatches`. */
   constructor(
     bindings: readonly Binding[],
     events: TransportEvents,
@@ -60,17 +60,13 @@ export class Transports {
 
   /** Binds every listener and passes on what arrives. Rejects, with nothing left open, if one cannot be bound. */
   async start(receive: Receive): Promise<void> {
-    const datagrams = new DatagramBatches(systemClock, this.#batchDelayMs, receive);
-    this.#datagrams = datagrams;
-    // An endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1).
-    const receiveInOrder: Receive = (text, flow) => {
-      datagrams.flush();
-      receive(text, flow);
-    };
+    // One queue for all: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1).
+    const batches = new MessageBatches(systemClock, this.#batchDelayMs, receive);
+    this.#batches = batches;
     try {
       for (const binding of this.#bindings) {
-        if (binding.transports.includes('UDP')) await this.#openUdp(binding, datagrams);
-        if (binding.transports.some((each) => each !== 'UDP')) await this.#openTcp(binding, receiveInOrder);
+        if (binding.transports.includes('UDP')) await this.#openUdp(binding, batches);
+        if (binding.transports.some((each) => each !== 'UDP')) await this.#openTcp(binding, batches);
       }
     } catch (error) {
       await this.close();
@@ -80,7 +76,7 @@ export class Transports {
 
   /** Closes all sockets; sending fails from then on. */
   async close(): Promise<void> {
-    this.#datagrams?.flush();
+    this.#batches?.flush();
     const sockets = [...this.#udp.values(), ...this.#tcp.values()];
     this.#udp.clear();
     this.#tcp.clear();
@@ -134,7 +130,7 @@ export class Transports {
     return true;
   }
 
-  async #openUdp({ bind, name, port }: Binding, datagrams: DatagramBatches): Promise<void> {
+  async #openUdp({ bind, name, port }: Binding, batches: MessageBatches): Promise<void> {
     const detector = new CongestionDetector(systemClock, (marker) => {
       socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
     });
@@ -145,7 +141,7 @@ export class Transports {
         if (detector.consumes(text)) return;
         if (flow?.port !== fromPort || flow.address !== from)
           flow = { listener: name, transport: 'UDP', address: from, port: fromPort };
-        datagrams.add(text, flow);
+        batches.add(text, flow);
       },
       error: () => {
         this.#events.drop('udp_error');
@@ -156,13 +152,16 @@ export class Transports {
     this.#detectors.push(detector);
   }
 
-  async #openTcp({ bind, name, port, ...binding }: Binding, receive: Receive): Promise<void> {
+  async #openTcp({ bind, name, port, ...binding }: Binding, batches: MessageBatches): Promise<void> {
     const listener = new TcpListener(
       { ...binding, address: bind },
       {
         ...this.#events,
         message: (text, from) => {
-          receive(text, { listener: name, ...from });
+          batches.add(text, { listener: name, ...from });
+        },
+        halfClosed: () => {
+          batches.flush();
         },
       },
       this.#limits,

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
-import { Transports, type Binding } from '../../../../src/proxy/transport/transports.ts';
+import { Transports, type Binding, type Receive } from '../../../../src/proxy/transport/transports.ts';
 
 const DEADLINE_MS = 60_000;
 
@@ -66,10 +66,11 @@ export class Loopback {
     );
   }
 
-  /** Binds the listeners. */
-  start(): Promise<void> {
+  /** Binds the listeners. `receive` gets each message, too. */
+  start(receive?: Receive): Promise<void> {
     return this.transports.start((text, flow) => {
       this.received.push({ text, flow });
+      receive?.(text, flow);
     });
   }
 

@@ -1,77 +1,11 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { readFileSync } from 'node:fs';
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { connect } from 'node:net';
 import { Worker } from 'node:worker_threads';
-import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
+import { BURST } from '../../../../src/proxy/transport/message-batches.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
-
-const POD = '127.0.78.1';
-const PEER = '127.0.78.2';
-const closers: (() => unknown)[] = [];
-
-afterEach(async () => {
-  for (const close of closers.splice(0).reverse()) await close();
-});
-
-async function startPod(
-  limits: Partial<TcpLimits> = {},
-  address = POD,
-): Promise<Loopback & { port: number }> {
-  const port = await freePort(address);
-  const pod = new Loopback([{ name: 'public', bind: address, port, transports: ['TCP'] }], {
-    ...DEFAULT_TCP_LIMITS,
-    ...limits,
-  });
-  await pod.start();
-  closers.push(() => pod.transports.close());
-  return Object.assign(pod, { port });
-}
-
-interface Peer {
-  port: number;
-  sockets: Socket[];
-  received: string;
-  chunks: number;
-}
-
-async function startPeer(address = PEER, port = 0): Promise<Peer> {
-  const peer: Peer = { port, sockets: [], received: '', chunks: 0 };
-  const server = createServer((socket) => {
-    listen(socket, peer);
-  });
-  await new Promise<void>((resolve) => server.listen(port, address, resolve));
-  peer.port = (server.address() as AddressInfo).port;
-  closers.push(() => {
-    for (const socket of peer.sockets) socket.destroy();
-    server.close();
-  });
-  return peer;
-}
-
-async function dial(port: number, address = POD): Promise<{ socket: Socket; peer: Peer }> {
-  const socket = connect({ host: address, port, ...(address === POD && { localAddress: PEER }) });
-  const peer: Peer = { port: 0, sockets: [], received: '', chunks: 0 };
-  listen(socket, peer);
-  closers.push(() => {
-    socket.destroy();
-  });
-  await new Promise<void>((resolve) => socket.once('connect', resolve));
-  return { socket, peer };
-}
-
-function listen(socket: Socket, peer: Peer): void {
-  peer.sockets.push(socket);
-  socket.on('error', () => undefined);
-  socket.on('data', (bytes) => {
-    peer.received += bytes.toString('latin1');
-    peer.chunks += 1;
-  });
-}
-
-function flowTo(port: number, address = PEER): Flow {
-  return { listener: 'public', transport: 'TCP', address, port };
-}
+import { closers, dial, flowTo, PEER, POD, startPeer, startPod } from './tcp-peers.ts';
 
 describe.each([
   [POD, PEER],
@@ -338,43 +272,25 @@ describe('a lost connection', () => {
   });
 });
 
-describe('too many connections', () => {
-  it('are refused, counted with their address, and leave room for those that the pod makes', async () => {
-    const pod = await startPod({ connections: 1 });
-    const peer = await startPeer();
-    const other = await startPeer();
-    const first = await dial(pod.port);
-    first.socket.write(request('one'));
-    await until(() => pod.received.length === 1, 'the first connection');
-    const second = await dial(pod.port);
-    await until(() => second.socket.destroyed, 'the refusal');
-    pod.transports.send(flowTo(peer.port), request('out'));
-    await until(() => peer.received === request('out'), 'a request of the pod');
-    const outcome = pod.send(flowTo(other.port), request('out'));
-    await until(() => outcome.failures === 1, 'the failure');
-    expect(pod.drops).toEqual([`tcp_connection_limit ${PEER}`, `tcp_connection_limit ${PEER}`]);
-    first.socket.end();
-    await until(() => !pod.transports.hasConnection(flowTo(pod.flow.port, PEER)), 'room');
-    const third = await dial(pod.port);
-    third.socket.write(request('three'));
-    await until(() => pod.received.length === 2, 'a connection in that room');
-  });
-
-  it('from one address are refused, and others are accepted', async () => {
-    const pod = await startPod({ connectionsPerSource: 1 });
-    const first = await dial(pod.port);
-    first.socket.write(request('one'));
-    await until(() => pod.received.length === 1, 'the first connection');
-    const second = await dial(pod.port);
-    await until(() => second.socket.destroyed, 'the refusal');
-    expect(pod.drops).toEqual([`tcp_source_limit ${PEER}`]);
-    const other = connect({ host: POD, port: pod.port, localAddress: '127.0.78.3' });
-    closers.push(() => {
-      other.destroy();
-    });
-    other.write(request('other'));
-    await until(() => pod.received.length === 2, 'a message from another address');
-  });
+it('a busy pod collects messages, and answers them over their connection even if the peer closes its side', async () => {
+  // The clock stands still, so that no batch is ever due.
+  const spies = [
+    jest.spyOn(systemClock, 'nowMs').mockReturnValue(0),
+    jest.spyOn(systemClock, 'after').mockReturnValue(),
+  ];
+  for (const spy of spies) closers.push(spy.mockRestore.bind(spy));
+  const port = await freePort(POD);
+  const pod = new Loopback([{ name: 'public', bind: POD, port, transports: ['TCP'] }], undefined, 8);
+  await pod.start((text, flow) => pod.send(flow, text));
+  closers.push(() => pod.transports.close());
+  const { socket, peer } = await dial(port);
+  const texts = Array.from({ length: 2 * BURST }, (_, index) => request(String(index)));
+  socket.write(texts.join(''));
+  await until(() => peer.received !== '', 'the first answers');
+  expect(pod.texts).toEqual(texts.slice(0, BURST));
+  socket.end();
+  await until(() => socket.destroyed, 'the end of the connection');
+  expect(peer.received).toBe(texts.join(''));
 });
 
 it('close ends every connection and frees the port', async () => {

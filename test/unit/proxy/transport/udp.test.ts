@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { createSocket, type Socket } from 'node:dgram';
 import { connect } from 'node:net';
 import { DATAGRAMS_PER_MARKER, MAX_DELAY_MS } from '../../../../src/proxy/transport/congestion-detector.ts';
-import { BURST } from '../../../../src/proxy/transport/datagram-batches.ts';
+import { BURST } from '../../../../src/proxy/transport/message-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
@@ -222,7 +222,7 @@ it('a message over TCP does not overtake the datagrams that wait in a batch', as
   for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
   const connection = connect(port, address);
   closers.push(() => connection.destroy());
-  connection.write(request('tcp'));
+  connection.end(request('tcp'));
   await until(() => pod.texts.includes(request('tcp')), 'the message over TCP');
   expect(pod.texts).toEqual([...datagrams, request('tcp')]);
 });

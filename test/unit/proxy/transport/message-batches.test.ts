@@ -1,18 +1,18 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { BURST, DatagramBatches, MAX_BATCH } from '../../../../src/proxy/transport/datagram-batches.ts';
+import { BURST, MessageBatches, MAX_BATCH } from '../../../../src/proxy/transport/message-batches.ts';
 import { ManualClock } from '../fakes.ts';
 
 const DELAY_MS = 8;
 const FLOW = { listener: 'public', transport: 'UDP', address: '192.0.2.1', port: 5060 } as const;
 
 let clock: ManualClock;
-let batches: DatagramBatches;
+let batches: MessageBatches;
 let added: number;
-/** The number of each datagram that was passed on, and how long it had waited. */
+/** The number of each message that was passed on, and how long it had waited. */
 let passed: { number: number; waitedMs: number }[];
 
 function open(delayMs: number): void {
-  batches = new DatagramBatches(clock, delayMs, (text) => {
+  batches = new MessageBatches(clock, delayMs, (text) => {
     const [number = 0, atMs = 0] = text.split(' ').map(Number);
     passed.push({ number, waitedMs: clock.nowMs() - atMs });
   });
@@ -36,13 +36,13 @@ beforeEach(() => {
   open(DELAY_MS);
 });
 
-test('a pod that receives 500 datagrams a second, or a short burst, delays none', () => {
+test('a pod that receives 500 messages a second, or a short burst, delays none', () => {
   add(1000, 2);
   add(BURST, 0);
   expect([passed.length, longestWaitMs()]).toEqual([added, 0]);
 });
 
-test('a busy pod passes on all datagrams in their order, each within the delay', () => {
+test('a busy pod passes on all messages in their order, each within the delay', () => {
   add(1000, 0.25);
   clock.advance(DELAY_MS);
   expect(passed.map(({ number }) => number)).toEqual(Array.from({ length: added }, (_, number) => number));
@@ -64,7 +64,7 @@ test('a pod delays nothing soon after a flood has ended, however long that was',
   expect(passed).toEqual([{ number: 10_000, waitedMs: 0 }]);
 });
 
-test('a datagram does not overtake those that wait when the pod stops being busy', () => {
+test('a message does not overtake those that wait when the pod stops being busy', () => {
   add(BURST + 1, 0);
   clock.sleep(100);
   add(1, 0);

@@ -3,25 +3,25 @@ import type { Flow } from './flow.ts';
 
 /** A batch of this size is handled at once, so that the backlog of an overloaded pod stays in the buffers of its sockets. */
 export const MAX_BATCH = 128;
-/** A pod is busy if datagrams follow each other more closely than this on average, in ms. */
+/** A pod is busy if messages follow each other more closely than this on average, in ms. */
 const BUSY_GAP_MS = 2;
-/** A burst of up to this many datagrams does not make a pod busy. */
+/** A burst of up to this many messages does not make a pod busy. */
 export const BURST = 32;
 
 /**
- * Passes on the datagrams of a busy pod in batches, in the order in which they arrived. The code that handles them then stays in the caches
+ * Passes on the messages of a busy pod in batches, in the order in which they arrived. The code that handles them then stays in the caches
  * of the processor, from which each wake-up and system call displaces it (decision 0016). A pod that is not busy delays nothing.
  */
-export class DatagramBatches {
+export class MessageBatches {
   readonly #clock: Clock;
   readonly #delayMs: number;
   readonly #receive: (text: string, flow: Flow) => void;
   #batch: { text: string; flow: Flow }[] = [];
   #isTimerSet = false;
-  /** A leaky bucket: each datagram adds `BUSY_GAP_MS`, and the bucket is empty at this time. */
+  /** A leaky bucket: each message adds `BUSY_GAP_MS`, and the bucket is empty at this time. */
   #spacedUntilMs = -Infinity;
 
-  /** `delayMs`: how long a datagram waits at most; 0 for no batches. */
+  /** `delayMs`: how long a message waits at most; 0 for no batches. */
   constructor(clock: Clock, delayMs: number, receive: (text: string, flow: Flow) => void) {
     this.#clock = clock;
     this.#delayMs = delayMs;
@@ -35,14 +35,14 @@ export class DatagramBatches {
     else if (!this.#isTimerSet) this.#flushLater();
   }
 
-  /** Passes on all datagrams that wait. */
+  /** Passes on all messages that wait. */
   flush(): void {
     const batch = this.#batch;
     this.#batch = [];
     for (const { text, flow } of batch) this.#receive(text, flow);
   }
 
-  /** Counts a datagram, and returns whether the pod is busy. */
+  /** Counts a message, and returns whether the pod is busy. */
   #count(): boolean {
     const nowMs = this.#clock.nowMs();
     const aheadMs = Math.max(0, this.#spacedUntilMs - nowMs);

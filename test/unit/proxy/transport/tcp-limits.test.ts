@@ -1,0 +1,69 @@
+import { describe, expect, it } from '@jest/globals';
+import { connect } from 'node:net';
+import { CHECK_MS } from '../../../../src/proxy/transport/buffer-limit.ts';
+import { pause } from '../../../../workbench/until.ts';
+import { request, until } from './loopback.ts';
+import { closers, dial, flowTo, PEER, POD, startPeer, startPod } from './tcp-peers.ts';
+
+describe('too many connections', () => {
+  it('are refused, counted with their address, and leave room for those that the pod makes', async () => {
+    const pod = await startPod({ connections: 1 });
+    const peer = await startPeer();
+    const other = await startPeer();
+    const first = await dial(pod.port);
+    first.socket.write(request('one'));
+    await until(() => pod.received.length === 1, 'the first connection');
+    const second = await dial(pod.port);
+    await until(() => second.socket.destroyed, 'the refusal');
+    pod.transports.send(flowTo(peer.port), request('out'));
+    await until(() => peer.received === request('out'), 'a request of the pod');
+    const outcome = pod.send(flowTo(other.port), request('out'));
+    await until(() => outcome.failures === 1, 'the failure');
+    expect(pod.drops).toEqual([`tcp_connection_limit ${PEER}`, `tcp_connection_limit ${PEER}`]);
+    first.socket.end();
+    await until(() => !pod.transports.hasConnection(flowTo(pod.flow.port, PEER)), 'room');
+    const third = await dial(pod.port);
+    third.socket.write(request('three'));
+    await until(() => pod.received.length === 2, 'a connection in that room');
+  });
+
+  it('that the pod makes for responses leave room for those of requests', async () => {
+    const pod = await startPod({ connections: 2 });
+    const [first, second, trunk] = [await startPeer(), await startPeer(), await startPeer()];
+    for (const { port } of [first, second]) {
+      const via = `Via: SIP/2.0/TCP ${PEER}:${String(port)};branch=z9hG4bK1`;
+      pod.transports.send(flowTo(1), `SIP/2.0 403 Forbidden\r\n${via}\r\nContent-Length: 0\r\n\r\n`);
+    }
+    expect(pod.drops).toEqual([`tcp_connection_limit ${PEER}`]);
+    pod.transports.send(flowTo(trunk.port), request('out'));
+    await until(() => first.received !== '' && trunk.received !== '', 'a response and the request');
+  });
+
+  it('from one address are refused, and others are accepted', async () => {
+    const pod = await startPod({ connectionsPerSource: 1 });
+    const first = await dial(pod.port);
+    first.socket.write(request('one'));
+    await until(() => pod.received.length === 1, 'the first connection');
+    const second = await dial(pod.port);
+    await until(() => second.socket.destroyed, 'the refusal');
+    expect(pod.drops).toEqual([`tcp_source_limit ${PEER}`]);
+    const other = connect({ host: POD, port: pod.port, localAddress: '127.0.78.3' });
+    closers.push(() => {
+      other.destroy();
+    });
+    other.write(request('other'));
+    await until(() => pod.received.length === 2, 'a message from another address');
+  });
+});
+
+it('what a silent peer leaves unread counts towards the buffer limit', async () => {
+  const pod = await startPod({ bufferedBytes: 50_000, unsentBytes: Infinity });
+  const { socket } = await dial(pod.port);
+  socket.pause();
+  socket.write(request('one'));
+  await until(() => pod.received.length === 1, 'the connection');
+  await pause(2 * CHECK_MS);
+  pod.transports.send(pod.flow, request('large', 'x'.repeat(32_000_000)));
+  await until(() => pod.drops.length > 0, 'the limit');
+  expect(pod.drops).toEqual([`tcp_buffer_limit ${PEER}`]);
+});
