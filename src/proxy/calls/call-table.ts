@@ -1,3 +1,4 @@
+import { Tally } from '../../common/tally.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
@@ -17,7 +18,7 @@ export class CallTable {
   readonly #byCallId = new Map<string, Call | Call[]>();
 
   /** Numbers of calls by route and target. */
-  readonly #counts = new Map<string, number>();
+  readonly #counts = new Tally();
   readonly #events: CallEvents;
   /** Called when a call is added, or changes its target. */
   added: () => void = () => undefined;
@@ -58,7 +59,7 @@ export class CallTable {
 
   /** Number of calls of a route or target, without those that another pod counts. */
   countOf(key: string): number {
-    return this.#counts.get(key) ?? 0;
+    return this.#counts.countOf(key);
   }
 
   values(): IterableIterator<Call> {
@@ -161,12 +162,7 @@ export class CallTable {
 
   #count({ route, subscription, target }: DialogRecord, change: number): void {
     if (subscription) return;
-    for (const key of [route, target]) {
-      if (key === '') continue;
-      const count = this.countOf(key) + change;
-      if (count === 0) this.#counts.delete(key);
-      else this.#counts.set(key, count);
-    }
+    for (const key of [route, target]) if (key !== '') this.#counts.add(key, change);
   }
 
   #index(callId: string, call: Call): void {

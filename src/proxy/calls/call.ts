@@ -57,7 +57,7 @@ export class Call {
   skipped: readonly [SkippedCSeqs, SkippedCSeqs] | undefined;
   /** What the keep-alive knows of the endpoints; undefined while it does not watch the call. */
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
-  /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. */
+  /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. Set by `MediaSessions.noteLost`. */
   hasLostMedia = false;
   /**
    * An endpoint has rejected a CSeq of this pod, which had no lease: another pod may have taken the call over, so requests wait for the

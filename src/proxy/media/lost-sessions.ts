@@ -10,7 +10,7 @@ const FAST = 250;
 /** Dependencies of `LostSessions`. */
 export interface LostSessionParts {
   readonly calls: Pick<CallTable, 'get' | 'size' | 'values'>;
-  readonly media: Pick<MediaSessions, 'find'>;
+  readonly media: Pick<MediaSessions, 'find' | 'noteLost'>;
   readonly relays: Pick<MediaRelays, 'avoid' | 'isUsable'>;
 }
 
@@ -47,7 +47,7 @@ export class LostSessions {
     if (!relays.isUsable(session.target, session.relay)) return;
     media.find(record, session.relay, (isThere) => {
       if (isThere || call.record.media !== session) return;
-      call.hasLostMedia = true;
+      media.noteLost(call);
       // Endpoints still send to the ports of their former sessions, which it would give to others.
       relays.avoid(session.relay);
       this.#toCheckFast = calls.size;

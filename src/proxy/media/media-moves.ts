@@ -16,12 +16,12 @@ import type { MediaRelays } from './relays.ts';
 /** Dependencies of `MediaMoves`. */
 export interface MediaMoveParts {
   readonly calls: Pick<CallTable, 'get' | 'size' | 'values'>;
-  readonly media: Pick<MediaSessions, 'describe' | 'endAt' | 'find'>;
+  readonly media: Pick<MediaSessions, 'describe' | 'endAt' | 'find' | 'losses' | 'noteLost'>;
   readonly mesh: Pick<MeshView, 'mayAct'>;
   readonly rehoming: Pick<Rehoming, 'isActive' | 'isAsking' | 'keepRelay' | 'reoffer'>;
   readonly relays: Pick<
     MediaRelays,
-    'avoid' | 'confirm' | 'inOrder' | 'isAnswering' | 'isListed' | 'isUsable'
+    'avoid' | 'changes' | 'confirm' | 'inOrder' | 'isAnswering' | 'isListed' | 'isUsable'
   >;
   readonly replicator: Pick<Replicator, 'replicate'>;
 }
@@ -56,6 +56,8 @@ const AUTOMATIC = { others: [], legs: BOTH_LEGS, isFinal: true, settled: (): voi
 const PAUSE_MS = { first: 1_000, longest: 60_000 };
 /** How long after a pause a further failure counts as the first one again, in ms. */
 const FORGOTTEN_MS = 10_000;
+/** Interval of the searches through all calls while nothing changes, in ms. They find calls whose relay was removed just as it accepted them. */
+const SEARCH_MS = 5_000;
 
 /**
  * Moves the media of calls to other relays (RFC 3264 §8.3.1), by itself if theirs is silent, no longer in the config, or has lost them.
@@ -72,6 +74,9 @@ export class MediaMoves {
   readonly #returns = new Map<Call, Move>();
   readonly #pauses = new WeakMap<Call, { lengthMs: number; untilMs: number }>();
   #isHandingOver = false;
+  /** Changes of relays and lost sessions until the last search. */
+  #changesSeen = 0;
+  #nextSearchMs = -Infinity;
 
   constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>, parts: MediaMoveParts) {
     this.#runtime = runtime;
@@ -80,7 +85,7 @@ export class MediaMoves {
   }
 
   /**
-   * Checks all calls; to be called repeatedly. While the pod is handing its calls over, those whose relay is being removed wait for the next
+   * Starts the moves that are needed; to be called repeatedly. While the pod is handing its calls over, those whose relay is being removed wait for the next
    * owner, so that one re-INVITE tells an endpoint both.
    */
   check(isHandingOver: boolean): void {
@@ -88,7 +93,7 @@ export class MediaMoves {
     this.#lost.check();
     this.#sendBack();
     if (this.#waiting.length === 0) {
-      for (const call of this.#parts.calls.values()) if (this.#mustMove(call)) this.#waiting.push(call);
+      this.#search();
       for (const call of this.#renewals.keys()) this.#waiting.push(call);
     }
     this.#moveNext();
@@ -101,6 +106,7 @@ export class MediaMoves {
   mayNeedRelay(call: Call, target: string, isPodDead: boolean): boolean {
     const { rehoming, relays } = this.#parts;
     const { id, legs, media } = call.record;
+    this.#nextSearchMs = -Infinity;
     const isDescribed = legs.every(({ sdpReceived }) => sdpReceived !== '');
     if (isDescribed && relays.inOrder(target, id).length > 0) {
       this.#renewals.set(call, target);
@@ -116,14 +122,30 @@ export class MediaMoves {
     return isPodDead;
   }
 
+  /** Queues the calls that must move. While none lacks a relay, a search waits for a change, since it visits all calls. */
+  #search(): void {
+    const { calls, media, relays } = this.#parts;
+    const changes = relays.changes + media.losses;
+    const nowMs = this.#runtime.monotonicMs();
+    if (changes === this.#changesSeen && nowMs < this.#nextSearchMs) return;
+    this.#changesSeen = changes;
+    this.#nextSearchMs = nowMs + SEARCH_MS;
+    for (const call of calls.values()) {
+      if (!this.#lacksRelay(call)) continue;
+      this.#nextSearchMs = -Infinity;
+      if (this.#mustMove(call)) this.#waiting.push(call);
+    }
+  }
+
+  #lacksRelay({ hasLostMedia, record: { media } }: Call): boolean {
+    return hasLostMedia || (media !== undefined && !this.#parts.relays.isUsable(media.target, media.relay));
+  }
+
   #mustMove(call: Call): boolean {
     const { media } = call.record;
-    const { relays } = this.#parts;
-    const isCarried =
-      !media ||
-      relays.isUsable(media.target, media.relay) ||
-      (this.#isHandingOver && !relays.isListed(media.target, media.relay));
-    return (!isCarried || call.hasLostMedia) && !this.#isPaused(call) && this.mayMove(call);
+    const isRemoved = media !== undefined && !this.#parts.relays.isListed(media.target, media.relay);
+    if (this.#isHandingOver && isRemoved && !call.hasLostMedia) return false;
+    return this.#lacksRelay(call) && !this.#isPaused(call) && this.mayMove(call);
   }
 
   #isPaused(call: Call): boolean {

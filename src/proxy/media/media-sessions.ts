@@ -45,6 +45,7 @@ export class MediaSessions {
   readonly #parts: MediaSessionParts;
   readonly #commands: SessionCommands;
   readonly #offers = new WeakMap<Call, Offer>();
+  #losses = 0;
 
   constructor(runtime: Pick<Runtime, 'log' | 'metrics'>, parts: MediaSessionParts) {
     this.#runtime = runtime;
@@ -110,7 +111,7 @@ export class MediaSessions {
       const sdp = sdps.at(-1);
       this.#note(call, description, message.cseq);
       if (relay !== record.media?.relay) {
-        call.hasLostMedia = true;
+        this.noteLost(call);
         // This one has only translated the description.
         if (relay) this.#commands.end(record, relay);
       }
@@ -147,7 +148,7 @@ export class MediaSessions {
     const isUsable = this.#parts.relays.isUsable(media.target, media.relay);
     this.#ask(call, isUsable ? [{ relay: media.relay, descriptions, isNew: false }] : [], (sdps) => {
       const [forFar = leg.sdpReceived, answer = leg.sdpSent] = sdps;
-      call.hasLostMedia ||= sdps.length === 0;
+      if (sdps.length === 0) this.noteLost(call);
       leg.sdpOriginal = flat(original);
       leg.sdpSent = nextDescription(answer, leg.sdpSent);
       use(withDescription(message, nextDescription(forFar, leg.sdpReceived)));
@@ -173,7 +174,7 @@ export class MediaSessions {
     } else if (this.#parts.relays.isUsable(media.target, media.relay)) {
       const attempt = { relay: media.relay, descriptions: exchangeOf(record), isNew: false };
       this.#ask(call, [attempt], (sdps) => {
-        if (sdps.length === 0) call.hasLostMedia = true;
+        if (sdps.length === 0) this.noteLost(call);
       });
     }
   }
@@ -201,6 +202,17 @@ export class MediaSessions {
       if (reply && reply.quality.mos > 0) this.#runtime.metrics.mediaMos.observe(reply.quality.mos);
       settled({ relay: nameOfRelay(relay), quality: reply?.quality });
     });
+  }
+
+  /** Marks a call whose relay does not know what its endpoints have agreed on. */
+  noteLost(call: Call): void {
+    call.hasLostMedia = true;
+    this.#losses++;
+  }
+
+  /** How often {@link noteLost} was called. */
+  get losses(): number {
+    return this.#losses;
   }
 
   /** Calls `use` with false if a relay has no session for a call. */

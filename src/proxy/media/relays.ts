@@ -31,6 +31,7 @@ export class MediaRelays {
   readonly #confirmations = new Map<string, (() => void)[]>();
   #targets: ReadonlyMap<string, TargetConfig> = new Map();
   #byTarget: ReadonlyMap<string, readonly Relay[]> = new Map();
+  #changes = 0;
   #isPinging = false;
   #isConfigured = false;
   #checked: () => void = () => undefined;
@@ -57,6 +58,7 @@ export class MediaRelays {
   /** Replaces the relays by those among these targets. */
   replace(targets: readonly TargetConfig[]): void {
     this.#isConfigured = true;
+    this.#changes++;
     const groups = targets.filter(({ mediaRelays }) => mediaRelays !== undefined);
     this.#targets = new Map(groups.map((target) => [target.name, target]));
     const addresses = groups.flatMap((target) => target.addresses);
@@ -74,6 +76,11 @@ export class MediaRelays {
   async stop(): Promise<void> {
     this.replace([]);
     await this.#client.close();
+  }
+
+  /** Grows whenever the set of usable relays may have changed. */
+  get changes(): number {
+    return this.#changes;
   }
 
   /** The relays that do not answer, as host:port. */
@@ -111,7 +118,7 @@ export class MediaRelays {
     return this.#find(target, relay) !== undefined;
   }
 
-  /** Whether a relay belongs to a target and works. This is asked for every call four times a second, so it builds no names. */
+  /** Whether a relay belongs to a target and works. This is asked for all calls in a row, so it builds no names. */
   isUsable(target: string, relay: PeerAddress): boolean {
     return this.#byTarget.get(target)?.some(({ address, isUp }) => isUp && isSame(address, relay)) === true;
   }
@@ -187,6 +194,7 @@ export class MediaRelays {
     const name = nameOfRelay(relay.address);
     if (relay.isUp === isUp || this.#relays.get(name) !== relay) return;
     relay.isUp = isUp;
+    this.#changes++;
     this.#touchReport();
     const { log, metrics } = this.#runtime;
     metrics.mediaRelayUp.set({ relay: name }, isUp ? 1 : 0);

@@ -1,3 +1,4 @@
+import { Tally } from '../../common/tally.ts';
 import type { Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { Peers } from '../shards/peers.ts';
@@ -22,7 +23,9 @@ export class Reconnections {
   readonly #peers: Pick<Peers, 'broadcast'>;
   readonly #monotonicMs: () => number;
   /** By the old connection; the oldest come first. */
-  readonly #known = new Map<string, { aor: string; isSamePod: boolean; to: Flow; untilMs: number }>();
+  readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
+  /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
+  readonly #byAddress = new Tally();
 
   constructor(peers: Pick<Peers, 'broadcast'>, monotonicMs: () => number) {
     this.#peers = peers;
@@ -46,11 +49,12 @@ export class Reconnections {
   /** A phone has another connection, to whichever pod. */
   learn({ aor, from, to }: Omit<Reconnection, 'kind'>): void {
     const nowMs = this.#monotonicMs();
-    for (const flow of [from, to]) this.#known.delete(keyOf(flow));
-    this.#known.set(keyOf(from), { aor, isSamePod: from.via === to.via, to, untilMs: nowMs + TTL_MS });
+    for (const flow of [from, to]) this.#forget(keyOf(flow));
+    this.#known.set(keyOf(from), { aor, from, to, untilMs: nowMs + TTL_MS });
+    this.#byAddress.add(from.address, 1);
     for (const [oldest, { untilMs }] of this.#known) {
       if (untilMs > nowMs && this.#known.size <= MAX_KNOWN) return;
-      this.#known.delete(oldest);
+      this.#forget(oldest);
     }
   }
 
@@ -76,15 +80,22 @@ export class Reconnections {
    * here, unless its NAT lets in no other: once a request of this pod had no answer.
    */
   #nextOf(leg: Leg): Flow | undefined {
-    if (this.#known.size === 0) return undefined;
+    if (this.#known.size === 0 || this.#byAddress.countOf(leg.peer.address) === 0) return undefined;
     const key = keyOf(flowTo(leg));
     const next = this.#known.get(key);
     if (next === undefined) return undefined;
     // Behind a NAT, another phone may have got the port of the old connection.
     if (next.aor !== accountOf(leg) || next.to.listener !== leg.listener) return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
-    const isReached = leg.transport === 'UDP' && !next.isSamePod && leg.rehomeResult.state !== 'unreached';
+    const isSamePod = next.from.via === next.to.via;
+    const isReached = leg.transport === 'UDP' && !isSamePod && leg.rehomeResult.state !== 'unreached';
     return isThere || isReached ? undefined : next.to;
+  }
+
+  #forget(key: string): void {
+    const known = this.#known.get(key);
+    if (known) this.#byAddress.add(known.from.address, -1);
+    this.#known.delete(key);
   }
 }
 

@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { Tally } from '../../common/tally.ts';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
 import { BufferLimit } from './buffer-limit.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
@@ -86,7 +87,7 @@ export class TcpListener {
   readonly #handshakes: Handshakes;
   /** Accepted sockets, and their numbers by address. */
   readonly #accepted = new Set<Socket>();
-  readonly #bySource = new Map<string, number>();
+  readonly #bySource = new Tally();
   readonly #all = new Set<MessageConnection>();
   /** Accepted connections that carry messages, with their addresses. */
   readonly #readers = new Map<MessageConnection, string>();
@@ -218,18 +219,12 @@ export class TcpListener {
       return;
     }
     this.#accepted.add(socket);
-    this.#countAccepted(address, 1);
+    this.#bySource.add(address, 1);
     socket.once('close', () => {
       this.#accepted.delete(socket);
-      this.#countAccepted(address, -1);
+      this.#bySource.add(address, -1);
     });
     this.#handshakes.accept(socket);
-  }
-
-  #countAccepted(address: string, change: 1 | -1): void {
-    const count = (this.#bySource.get(address) ?? 0) + change;
-    if (count === 0) this.#bySource.delete(address);
-    else this.#bySource.set(address, count);
   }
 
   /** Reads messages from an accepted connection. */
@@ -266,7 +261,7 @@ export class TcpListener {
     const { connections, connectionsPerSource } = this.#limits;
     const isFull = this.#accepted.size >= connections;
     if (isFull) this.#events.limit('tcp_connection_limit', address);
-    else if ((this.#bySource.get(address) ?? 0) < connectionsPerSource) return true;
+    else if (this.#bySource.countOf(address) < connectionsPerSource) return true;
     else this.#events.limit('tcp_source_limit', address);
     return false;
   }

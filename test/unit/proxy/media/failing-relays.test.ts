@@ -1,4 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
+import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { EPOCH, POD, proxyConfig } from '../fakes.ts';
 import { ALICE, BOB, TestPod } from '../test-pod.ts';
 
@@ -8,6 +9,7 @@ const SDP = 'v=0\r\no=- 1 1 IN IP4 h\r\ns=-\r\nc=IN IP4 h\r\nt=0 0\r\nm=audio 10
 const QUALITY = { callerPackets: 0, calleePackets: 0, mos: 0 };
 
 let pod: TestPod;
+let call: Call;
 /** The relays that were offered the call, in order. */
 let offered: string[];
 
@@ -17,7 +19,7 @@ beforeEach(async () => {
   pod = new TestPod(proxyConfig({ targets: [{ name: 'relays', addresses, mediaRelays: {} }], routes: [] }));
   offered = [];
   await pod.pod.start();
-  const call = pod.addCall({ media: { target: 'relays', relay: { address: OWN, port: 2223 } } });
+  call = pod.addCall({ media: { target: 'relays', relay: { address: OWN, port: 2223 } } });
   for (const leg of call.record.legs)
     Object.assign(leg, { sdpOriginal: SDP, home: { pod: POD, epoch: EPOCH } });
 });
@@ -75,4 +77,13 @@ test('a call that a relay loses every 20 s goes on within three seconds each tim
     expect(pod.sentTo(ALICE, 'INVITE')).toHaveLength(losses);
     pass(17_000, () => undefined);
   }
+});
+
+test('while no relay changes, calls are only searched every five seconds', () => {
+  pass(500, () => undefined);
+  call.record.media = { target: 'relays', relay: { address: '10.0.0.99', port: 2223 } };
+  pass(4_000, () => undefined);
+  expect(offered).toEqual([]);
+  pass(1_500, () => undefined);
+  expect(offered).toHaveLength(1);
 });
