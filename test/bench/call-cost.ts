@@ -1,12 +1,12 @@
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { freeNetwork } from '../../workbench/free-network.ts';
-import { CallLoad } from './call-load.ts';
+import { CallLoad, type LoadOptions } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import type { Figure } from './figure.ts';
 import { makeLastAWitness } from './witness.ts';
 
 /** Options of the measurement. */
-export interface CallCostOptions {
+export interface CallCostOptions extends Pick<LoadOptions, 'transports'> {
   perSecond: number;
   seconds: number;
   warmUpSeconds: number;
@@ -21,7 +21,7 @@ const FIRST_NETWORK = 60;
 export async function benchCallCost(options: CallCostOptions): Promise<Figure[]> {
   const { bar, perSecond, seconds, standby, warmUpSeconds } = options;
   const network = await freeNetwork(FIRST_NETWORK);
-  const load = await CallLoad.start(network);
+  const load = await CallLoad.start(network, options);
   const cluster = await StaticCluster.start({
     callees: [load.callee],
     network,
@@ -38,7 +38,8 @@ export async function benchCallCost(options: CallCostOptions): Promise<Figure[]>
     const run = (): ReturnType<CallLoad['run']> => load.run(pod.place.public, perSecond, seconds);
     const { result, perProcessMs } = await meter.measure(run);
     const { failed, repeats, successful } = result;
-    const setting = `${standby ? 'with one standby, both pods' : 'one pod, no copies'}, ${String(perSecond)} calls/s`;
+    const over = options.transports ? `, from ${options.transports.join(' to ')}` : '';
+    const setting = `${standby ? 'with one standby, both pods' : 'one pod, no copies'}, ${String(perSecond)} calls/s${over}`;
     return [
       {
         name: `CPU per call, ${setting}`,

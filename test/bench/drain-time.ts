@@ -101,7 +101,7 @@ function figures({ held, homeSeconds, totalSeconds, talk, lost }: DrainCounts): 
     },
     { name: `${what}: messages lost, of ${talk?.sent ?? 0}`, value: talk?.lost ?? unknown, ...none },
     { name: `${what}: faults in both ledgers`, value: talk?.faults.length ?? unknown, ...none },
-    { name: `${what}: calls lost`, value: lost, ...none },
+    { name: `${what}: calls lost`, value: lost, ...none, shortRunBar: 0 },
   ];
 }
 

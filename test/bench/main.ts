@@ -26,14 +26,14 @@ import { benchUdpEcho } from './udp-echo.ts';
 const USAGE = `npm run bench [-- options]
 
   --short        a quick run; shows that everything works, and checks the ratios and an idle pod
-  --only NAME    only the benchmarks whose name contains NAME: parse, cost, standby, long, kill, stop, move, drain,
+  --only NAME    only the benchmarks whose name contains NAME: parse, cost, tcp, standby, long, kill, stop, move, drain,
                  recorded, operator, idle, media, memory, peer, rehome
   --peer NAME    only the ratios of CPU time, with this other proxy: kamailio
   --json FILE    also writes the results as JSON
   --help         this text
 
 The exit code is 1 if a benchmark fails or cannot run, or if a figure misses its bar. With --short, benchmarks that cannot run
-are skipped, and only the bars of the ratios, of the idle pod and of calls lost in a failover count.
+are skipped, and only the bars of the ratios, of the idle pod and of calls lost in a failover, move or drain count.
 `;
 
 /** A benchmark. The UDP echo always runs first. */
@@ -59,6 +59,17 @@ const BENCHMARKS: readonly Benchmark[] = [
       ...(await benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: false })),
       ...(short ? [] : await benchCallCost({ ...lengths(short), perSecond: 1000, standby: false, bar: 0.5 })),
     ],
+  },
+  {
+    name: 'tcp',
+    isPossible: sippThere,
+    run: async (short) => {
+      const load = { ...lengths(short), perSecond: short ? 100 : 500, standby: false };
+      return [
+        ...(await benchCallCost({ ...load, transports: ['TCP', 'UDP'] })),
+        ...(await benchCallCost({ ...load, transports: ['TCP', 'TCP'] })),
+      ];
+    },
   },
   {
     name: 'standby',

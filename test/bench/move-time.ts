@@ -113,7 +113,7 @@ function figures({ held, alive, tookSeconds, cpuMs, talk }: MoveCounts): Figure[
     },
     { name: `${what}: messages lost, of ${talk.sent}`, value: talk.lost, ...none },
     { name: `${what}: faults in the ledgers of both ends`, value: talk.faults.length, ...none },
-    { name: `${what}: calls lost`, value: held - alive, ...none },
+    { name: `${what}: calls lost`, value: held - alive, ...none, shortRunBar: 0 },
   ];
 }
 
