@@ -267,7 +267,7 @@ export const sharedSettings = {
       },
       batchDelayMs: {
         schema: duration(0, 50),
-        doc: 'How long a pod that receives more than 500 messages a second collects them before it handles them. This saves about a third of its CPU time, and delays each message by up to this time. 0s turns it off.',
+        doc: 'How long a pod that receives more than 500 messages a second collects them before it handles them. This saves up to a third of its CPU time, and delays each message by up to this time. 0s turns it off.',
         default: '8ms',
       },
     }),

@@ -79,7 +79,7 @@ export class Pod {
     this.routing.targets.stop();
     this.routing.targetRegistrations.stop();
     this.transport.backlog.flush();
-    // The last batch of datagrams may end calls, and the CDRs of those may wait for a media relay.
+    // The last batch of messages may end calls, and the CDRs of those may wait for a media relay.
     await this.#base.transports.close();
     await this.calls.relays.stop();
     this.calls.cdrs.flush();

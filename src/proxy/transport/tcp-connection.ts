@@ -91,6 +91,7 @@ export class TcpConnection implements MessageConnection {
   }
 
   close(): void {
+    this.#uncork();
     this.#socket.destroy();
   }
 

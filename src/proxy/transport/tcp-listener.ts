@@ -24,11 +24,11 @@ export interface TcpLimits extends ConnectionLimits, HandshakeLimits, SilenceLim
   connectMs: number;
   /** How long a connection may carry nothing. */
   idleMs: number;
-  /** Connections that were accepted, and as many that the pod has made. */
+  /** Connections that peers have caused, and as many that the pod has opened for requests. */
   connections: number;
-  /** Accepted connections of one address. */
+  /** Connections that one address has caused. */
   connectionsPerSource: number;
-  /** What all accepted connections together may hold in memory. */
+  /** What the connections that peers have caused may hold in memory together. */
   bufferedBytes: number;
 }
 
@@ -67,7 +67,7 @@ export interface TransportEvents extends Pick<HandshakeEvents, 'refused'> {
 /** What a TCP listener reports. */
 export interface TcpEvents extends TransportEvents {
   message(text: string, from: FarEnd): void;
-  /** A peer has closed its side of a connection. What is sent to it during this call still leaves over that connection. */
+  /** A peer has closed its side of a connection. Over TCP and TLS, what is sent to it during this call still reaches it. */
   halfClosed(): void;
 }
 
@@ -75,6 +75,13 @@ export interface TcpEvents extends TransportEvents {
 export interface TcpBinding extends HandshakeBinding {
   readonly address: string;
   readonly targetTls?: Pick<TargetTls, 'domainOf' | 'optionsFor'> | undefined;
+}
+
+/** Who has caused a connection. */
+interface Peer {
+  readonly address: string;
+  /** False if the pod has opened the connection for a response. */
+  readonly isAccepted: boolean;
 }
 
 /** One bound TCP port and all connections made to it or from its address; a connection is known by its far end. */
@@ -85,12 +92,12 @@ export class TcpListener {
   readonly #limits: TcpLimits;
   readonly #server: Server;
   readonly #handshakes: Handshakes;
-  /** Accepted sockets, and their numbers by address. */
-  readonly #accepted = new Set<Socket>();
+  /** Sockets that peers have caused, and their numbers by address: accepted ones, and those opened for responses. */
+  readonly #peerSockets = new Set<Socket>();
   readonly #bySource = new Tally();
+  /** The connections on these sockets. */
+  readonly #peerConnections = new Map<MessageConnection, Peer>();
   readonly #all = new Set<MessageConnection>();
-  /** Accepted connections that carry messages, with their addresses. */
-  readonly #readers = new Map<MessageConnection, string>();
   readonly #buffers: BufferLimit;
   readonly #byFarEnd = new Map<string, MessageConnection>();
   /** Connections that were replaced by others to the same far end, one for each, and may still bring late responses. */
@@ -143,7 +150,7 @@ export class TcpListener {
   /** Whether this far end has a live connection that it opened itself. */
   isConnected(from: FarEnd): boolean {
     const connection = this.connectionTo(from);
-    return connection !== undefined && this.#readers.has(connection);
+    return connection !== undefined && this.#peerConnections.get(connection)?.isAccepted === true;
   }
 
   /** Sends on the connection to that far end, or makes one; `failed` is called, later, when the message did not leave. */
@@ -157,7 +164,7 @@ export class TcpListener {
   close(): Promise<void> {
     this.#handshakes.stop();
     for (const connection of this.#all) connection.close();
-    for (const socket of this.#accepted) socket.destroy();
+    for (const socket of this.#peerSockets) socket.destroy();
     return new Promise((resolve) => {
       this.#server.close(() => {
         resolve();
@@ -167,9 +174,12 @@ export class TcpListener {
 
   /** The connection over which a message is about to be sent. */
   #connectionFor(to: FarEnd, text: string): MessageConnection | undefined {
-    const connection = this.connectionTo(to) ?? this.#aliasOf(to);
+    const connection =
+      this.connectionTo(to) ??
+      this.#aliasOf(to) ??
+      (text.startsWith('SIP/') ? this.#openForResponse(to) : this.#openForRequest(to));
     if (connection) this.#watchBuffers(connection);
-    return connection ?? this.#open(to, text);
+    return connection;
   }
 
   /** A firewall or the far end has forgotten the connection without closing it, so the next request opens another one. */
@@ -218,13 +228,17 @@ export class TcpListener {
       socket.destroy();
       return;
     }
-    this.#accepted.add(socket);
+    this.#addPeerSocket(socket, address);
+    this.#handshakes.accept(socket);
+  }
+
+  #addPeerSocket(socket: Socket, address: string): void {
+    this.#peerSockets.add(socket);
     this.#bySource.add(address, 1);
     socket.once('close', () => {
-      this.#accepted.delete(socket);
+      this.#peerSockets.delete(socket);
       this.#bySource.add(address, -1);
     });
-    this.#handshakes.accept(socket);
   }
 
   /** Reads messages from an accepted connection. */
@@ -236,44 +250,55 @@ export class TcpListener {
       return;
     }
     const connection = this.#adopt(stream, { transport, address, port });
-    this.#readers.set(connection, address);
-    socket.on('data', () => {
-      this.#watchBuffers(connection);
-    });
+    this.#addPeerConnection(connection, socket, { address, isAccepted: true });
     const certificate = transport === 'TLS' ? verifiedCertificate(socket as TLSSocket) : undefined;
     if (certificate) this.#aliases.add(connection, certificate);
     socket.once('close', () => {
-      this.#readers.delete(connection);
       this.#aliases.delete(connection);
-      this.#buffers.forget(connection);
     });
     socket.setTimeout(this.#limits.idleMs);
     socket.resume();
   }
 
-  /** Only accepted connections count towards the limit. */
+  #addPeerConnection(connection: MessageConnection, socket: Socket, peer: Peer): void {
+    this.#peerConnections.set(connection, peer);
+    socket.on('data', () => {
+      this.#watchBuffers(connection);
+    });
+  }
+
   #watchBuffers(connection: MessageConnection): void {
-    const address = this.#readers.get(connection);
+    const address = this.#peerConnections.get(connection)?.address;
     if (address !== undefined) this.#buffers.watch(connection, address);
   }
 
   #admits(address: string): boolean {
     const { connections, connectionsPerSource } = this.#limits;
-    const isFull = this.#accepted.size >= connections;
+    const isFull = this.#peerSockets.size >= connections;
     if (isFull) this.#events.limit('tcp_connection_limit', address);
     else if (this.#bySource.countOf(address) < connectionsPerSource) return true;
     else this.#events.limit('tcp_source_limit', address);
     return false;
   }
 
-  #open(to: FarEnd, text: string): MessageConnection | undefined {
-    // Anybody can make the pod connect for a response, by closing a connection early. Half of the places stay free for requests.
-    const places = this.#limits.connections / (text.startsWith('SIP/') ? 2 : 1);
-    // Accepted connections do not use up the places of the pod's own.
-    if (this.#all.size - this.#readers.size >= places) {
-      this.#events.limit('tcp_connection_limit', to.address);
-      return undefined;
-    }
+  /** Anybody can make the pod connect, by closing a connection before its response. So the limits of accepted connections apply. */
+  #openForResponse(to: FarEnd): MessageConnection | undefined {
+    const { address } = to;
+    if (!this.#admits(address)) return undefined;
+    const { connection, socket } = this.#open(to);
+    this.#addPeerSocket(socket, address);
+    this.#addPeerConnection(connection, socket, { address, isAccepted: false });
+    return connection;
+  }
+
+  #openForRequest(to: FarEnd): MessageConnection | undefined {
+    if (this.#all.size - this.#peerConnections.size < this.#limits.connections)
+      return this.#open(to).connection;
+    this.#events.limit('tcp_connection_limit', to.address);
+    return undefined;
+  }
+
+  #open(to: FarEnd): { connection: MessageConnection; socket: Socket } {
     const { transport, address, port } = to;
     const where = { host: address, port, localAddress: this.#address };
     const socket = isSecure(transport) ? this.#openTls(to, where) : connect(where);
@@ -293,7 +318,7 @@ export class TcpListener {
       socket.setTimeout(this.#limits.idleMs);
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
     });
-    return connection;
+    return { connection, socket };
   }
 
   #openTls({ address, serverName }: FarEnd, where: ConnectionOptions): TLSSocket {
@@ -319,6 +344,8 @@ export class TcpListener {
       },
       closed: () => {
         this.#all.delete(connection);
+        this.#peerConnections.delete(connection);
+        this.#buffers.forget(connection);
         for (const connections of [this.#byFarEnd, this.#replaced])
           if (connections.get(key) === connection) connections.delete(key);
         // What could not be sent is reported first.

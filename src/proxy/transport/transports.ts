@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { ListenerConfig } from '../../api/proxy-config.ts';
-import { defaultPort } from '../../common/transport.ts';
+import { defaultPort, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { CongestionDetector } from './congestion-detector.ts';
@@ -126,6 +126,8 @@ export class Transports {
     const listener = this.#tcp.get(flow.listener);
     if (!listener) return false;
     const port = listener.connectionTo(flow) ? undefined : responsePort(text);
+    // A WebSocket client accepts no connections (RFC 7118 §5).
+    if (port !== undefined && isWebSocket(flow.transport)) return false;
     listener.send(text, port === undefined ? flow : { ...flow, port }, failed);
     return true;
   }

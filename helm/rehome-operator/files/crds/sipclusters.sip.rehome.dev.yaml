@@ -1619,7 +1619,7 @@ spec:
                       default: 5s
                       type: string
                     batchDelay:
-                      description: "How long a pod that receives more than 500 messages a second collects them before it handles them. This saves about a third of its CPU time, and delays each message by up to this time. 0s turns it off. A duration from 0s to 50ms. Default: 8ms."
+                      description: "How long a pod that receives more than 500 messages a second collects them before it handles them. This saves up to a third of its CPU time, and delays each message by up to this time. 0s turns it off. A duration from 0s to 50ms. Default: 8ms."
                       x-kubernetes-validations:
                         - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('50ms')
                           message: must be a duration from 0s to 50ms

@@ -87,3 +87,11 @@ test('while no relay changes, calls are only searched every five seconds', () =>
   pass(1_500, () => undefined);
   expect(offered).toHaveLength(1);
 });
+
+test('a call that comes to this pod with an unusable relay does not wait for that search', () => {
+  pass(500, () => undefined);
+  call.record.media = { target: 'relays', relay: { address: '10.0.0.99', port: 2223 } };
+  expect(pod.pod.calls.mediaMoves.mayNeedRelay(call, '', true)).toBe(true);
+  pass(500, () => undefined);
+  expect(offered).toHaveLength(1);
+});

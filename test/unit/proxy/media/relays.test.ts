@@ -28,7 +28,9 @@ test('a relay that does not answer is reported until it is removed, and each cha
   clock.advance(SILENCE_MS);
   expect(relays.unavailable).toEqual([`${silent}:2223`]);
   expect(reports).toBe(1);
+  const { changes } = relays;
   relays.replace(targetsWith('10.0.0.31:2223'));
+  expect(relays.changes).toBeGreaterThan(changes);
   expect(relays.unavailable).toEqual([]);
   expect(reports).toBe(2);
 });

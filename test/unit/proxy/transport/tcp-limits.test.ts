@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { connect } from 'node:net';
 import { CHECK_MS } from '../../../../src/proxy/transport/buffer-limit.ts';
 import { pause } from '../../../../workbench/until.ts';
-import { request, until } from './loopback.ts';
-import { closers, dial, flowTo, PEER, POD, startPeer, startPod } from './tcp-peers.ts';
+import { request, until, type Loopback } from './loopback.ts';
+import { closers, dial, flowTo, PEER, POD, startPeer, startPod, type Peer } from './tcp-peers.ts';
 
 describe('too many connections', () => {
   it('are refused, counted with their address, and leave room for those that the pod makes', async () => {
@@ -27,18 +27,6 @@ describe('too many connections', () => {
     await until(() => pod.received.length === 2, 'a connection in that room');
   });
 
-  it('that the pod makes for responses leave room for those of requests', async () => {
-    const pod = await startPod({ connections: 2 });
-    const [first, second, trunk] = [await startPeer(), await startPeer(), await startPeer()];
-    for (const { port } of [first, second]) {
-      const via = `Via: SIP/2.0/TCP ${PEER}:${String(port)};branch=z9hG4bK1`;
-      pod.transports.send(flowTo(1), `SIP/2.0 403 Forbidden\r\n${via}\r\nContent-Length: 0\r\n\r\n`);
-    }
-    expect(pod.drops).toEqual([`tcp_connection_limit ${PEER}`]);
-    pod.transports.send(flowTo(trunk.port), request('out'));
-    await until(() => first.received !== '' && trunk.received !== '', 'a response and the request');
-  });
-
   it('from one address are refused, and others are accepted', async () => {
     const pod = await startPod({ connectionsPerSource: 1 });
     const first = await dial(pod.port);
@@ -53,6 +41,37 @@ describe('too many connections', () => {
     });
     other.write(request('other'));
     await until(() => pod.received.length === 2, 'a message from another address');
+  });
+});
+
+describe('a connection that the pod opens for a response', () => {
+  function respond(pod: Loopback, { port }: Peer): void {
+    const via = `Via: SIP/2.0/TCP ${PEER}:${String(port)};branch=z9hG4bK1`;
+    pod.transports.send(flowTo(1), `SIP/2.0 403 Forbidden\r\n${via}\r\nContent-Length: 0\r\n\r\n`);
+  }
+
+  it.each([
+    ['tcp_connection_limit', { connections: 1 }],
+    ['tcp_source_limit', { connectionsPerSource: 1 }],
+  ])('counts towards %s, and leaves room for requests', async (reason, limits) => {
+    const pod = await startPod(limits);
+    const [first, second, trunk] = [await startPeer(), await startPeer(), await startPeer()];
+    respond(pod, first);
+    respond(pod, second);
+    pod.transports.send(flowTo(trunk.port), request('out'));
+    expect(pod.drops).toEqual([`${reason} ${PEER}`]);
+    await until(() => first.received !== '' && trunk.received !== '', 'a response and the request');
+    expect(pod.transports.isConnected(flowTo(first.port))).toBe(false);
+  });
+
+  it('counts towards the buffer limit', async () => {
+    const pod = await startPod({ bufferedBytes: 10_000 });
+    const peer = await startPeer();
+    respond(pod, peer);
+    await until(() => peer.received !== '', 'the response');
+    peer.sockets[0]?.write(`INVITE sip:a@b SIP/2.0\r\nX: ${'x'.repeat(20_000)}`);
+    await until(() => pod.drops.length > 0, 'a limit');
+    expect(pod.drops).toEqual([`tcp_buffer_limit ${PEER}`]);
   });
 });
 

@@ -272,26 +272,31 @@ describe('a lost connection', () => {
   });
 });
 
-it('a busy pod collects messages, and answers them over their connection even if the peer closes its side', async () => {
-  // The clock stands still, so that no batch is ever due.
-  const spies = [
-    jest.spyOn(systemClock, 'nowMs').mockReturnValue(0),
-    jest.spyOn(systemClock, 'after').mockReturnValue(),
-  ];
-  for (const spy of spies) closers.push(spy.mockRestore.bind(spy));
-  const port = await freePort(POD);
-  const pod = new Loopback([{ name: 'public', bind: POD, port, transports: ['TCP'] }], undefined, 8);
-  await pod.start((text, flow) => pod.send(flow, text));
-  closers.push(() => pod.transports.close());
-  const { socket, peer } = await dial(port);
-  const texts = Array.from({ length: 2 * BURST }, (_, index) => request(String(index)));
-  socket.write(texts.join(''));
-  await until(() => peer.received !== '', 'the first answers');
-  expect(pod.texts).toEqual(texts.slice(0, BURST));
-  socket.end();
-  await until(() => socket.destroyed, 'the end of the connection');
-  expect(peer.received).toBe(texts.join(''));
-});
+it.each(['peer', 'pod'])(
+  'messages that wait in a batch are answered if the %s closes their connection',
+  async (who) => {
+    // The clock stands still, so that no batch is ever due.
+    const spies = [
+      jest.spyOn(systemClock, 'nowMs').mockReturnValue(0),
+      jest.spyOn(systemClock, 'after').mockReturnValue(),
+    ];
+    for (const spy of spies) closers.push(spy.mockRestore.bind(spy));
+    const port = await freePort(POD);
+    const pod = new Loopback([{ name: 'public', bind: POD, port, transports: ['TCP'] }], undefined, 8);
+    await pod.start((text, flow) => pod.send(flow, text));
+    closers.push(() => pod.transports.close());
+    const { socket, peer } = await dial(port);
+    const texts = Array.from({ length: 2 * BURST }, (_, index) => request(String(index)));
+    socket.write(`${texts.join('')}\r\n\r\n`);
+    const early = `${texts.slice(0, BURST).join('')}\r\n`;
+    await until(() => peer.received.length >= early.length, 'the answer to the keep-alive');
+    expect(peer.received).toBe(early);
+    if (who === 'peer') socket.end();
+    else await pod.transports.close();
+    await until(() => socket.destroyed, 'the end of the connection');
+    expect(peer.received).toBe(early + texts.slice(BURST).join(''));
+  },
+);
 
 it('close ends every connection and frees the port', async () => {
   const pod = await startPod();

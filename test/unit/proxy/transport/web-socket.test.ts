@@ -92,6 +92,13 @@ function say({ socket }: Browser, text: string): void {
 }
 
 describe.each(['WS', 'WSS'] as const)('a browser over %s', (transport) => {
+  it('is not dialled for a response after its connection has closed', async () => {
+    const pod = await startPod();
+    const response = `SIP/2.0 200 OK\r\nVia: SIP/2.0/${transport} a.invalid;branch=z9hG4bK1\r\n\r\n`;
+    pod.transports.send({ listener: 'web', transport, address: '127.0.0.1', port: 1 }, response);
+    expect(pod.drops).toEqual(['unsendable']);
+  });
+
   it('sends a message in each frame, and gets the answers on its connection', async () => {
     const pod = await startPod();
     const browser = await browse(pod.port, transport);
