@@ -43,7 +43,10 @@ describe('Pacing', () => {
   });
 
   test('limits the rate of a peer that answers each request before the next one starts', () => {
-    const pacing = new Pacing({ legsPerSecond: 4_000, perPeer: { legsPerSecond: 1_000, maxInFlight: 200 } }, 0);
+    const pacing = new Pacing(
+      { legsPerSecond: 4_000, perPeer: { legsPerSecond: 1_000, maxInFlight: 200 } },
+      0,
+    );
     fill(pacing, 5_000, 'trunk');
     for (let nowMs = 0; nowMs <= 1_000; nowMs += 5)
       for (const { peer } of pacing.take(nowMs, 32)) pacing.release(peer);
