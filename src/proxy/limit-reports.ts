@@ -1,3 +1,4 @@
+import type { Leg } from '../dialog/record.ts';
 import type { Runtime } from './runtime.ts';
 import type { Flow } from './transport/flow.ts';
 
@@ -48,6 +49,16 @@ export class LimitReports {
     this.#logRarely(`relay ${relay}`, (count) => {
       const fields = { relay, command, result, count };
       this.#runtime.log.warn('media relay failed', { code: 'MEDIA_RELAY_FAILED', ...fields });
+    });
+  }
+
+  /** A working media relay has fallen silent when it got the session description of this endpoint. */
+  suspectDescription(relay: string, { callId, peer }: Pick<Leg, 'callId' | 'peer'>): void {
+    this.drop('suspect_sdp');
+    this.#logRarely(`suspect_sdp ${relay}`, (count) => {
+      const event = 'media relay fell silent on a session description; no other relay gets it';
+      const fields = { relay, callId, source: peer.address, count };
+      this.#runtime.log.warn(event, { code: 'MEDIA_SDP_SUSPECT', ...fields });
     });
   }
 

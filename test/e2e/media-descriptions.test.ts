@@ -76,7 +76,7 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
     client = new RelayClient(fakeRuntime(systemClock));
     commands = new SessionCommands({
       client,
-      limitReports: { relayFailed: () => undefined },
+      limitReports: { relayFailed: () => undefined, suspectDescription: () => undefined },
       listeners: {
         familyOf: () => 4,
         isExternal: () => false,
@@ -117,6 +117,16 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
     if (isOver) commands.end(record, relay.at);
     return sdps ?? [];
   }
+
+  test.each([
+    ['Latin-1', 'M\xfcller'],
+    ['UTF-8', 'M\xc3\xbcller'],
+    ['quotes and backslashes', '"\\u00 4:e'],
+  ])('keeps the bytes of a description with %s', async (_what, name) => {
+    const sdp = sdpOf('RTP').replace('s=-', `s=${name}`);
+    const [forCallee] = await describeAll(['RTP', 'RTP'], [{ from: 0, role: 'offer', sdp }]);
+    expect(forCallee).toContain(`\r\ns=${name}\r\n`);
+  });
 
   test.each([
     ['RTP', 'SRTP'],

@@ -7,7 +7,7 @@ export interface MediaQuality {
   readonly mos: number;
 }
 
-type Json = Readonly<Record<string, unknown>>;
+type Dictionary = Readonly<Record<string, unknown>>;
 
 /** Relays report ten times the value. */
 const MOS_SCALE = 10;
@@ -36,7 +36,7 @@ function packetsFrom(endpoint: unknown): number {
 }
 
 function fieldOf(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? (value as Json)[name] : undefined;
+  return typeof value === 'object' && value !== null ? (value as Dictionary)[name] : undefined;
 }
 
 function entriesOf(value: unknown): unknown[] {

@@ -1,6 +1,7 @@
 import type { EndpointMedia } from '../../api/proxy-config.ts';
+import type { Bencodable } from './bencode.ts';
 
-type Arguments = Readonly<Record<string, unknown>>;
+type Arguments = Readonly<Record<string, Bencodable>>;
 
 /** Arguments of the ng protocol for each kind of endpoint that gets a description: first those of an offer, then of all. */
 const OFFERS: Readonly<Record<EndpointMedia, Arguments>> = {

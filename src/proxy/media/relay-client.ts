@@ -1,41 +1,59 @@
 import { isIPv6 } from '../../common/ip-address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
+import { isPlainObject } from '../../common/plain-object.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../runtime.ts';
+import { decode, encode, type Bencodable } from './bencode.ts';
 import { qualityIn, type MediaQuality } from './media-quality.ts';
 import { UdpSocket } from '../transport/udp-socket.ts';
 
 /** A command of the ng protocol. */
 export interface RelayCommand {
   readonly command: 'ping' | 'offer' | 'answer' | 'query' | 'delete';
-  readonly [argument: string]: unknown;
+  readonly [argument: string]: Bencodable;
 }
 
 /** A relay's answer. */
 export interface RelayReply {
   /** `ok` or `pong`; otherwise why the relay did nothing. */
   readonly result: string;
+  /** The relay's own words for an error. */
+  readonly reason?: string;
   /** The session description for the other endpoint. */
   readonly sdp: string;
   /** What the relay has measured; in the reply to `delete`. */
   readonly quality: MediaQuality;
 }
 
+/**
+ * Gets the reply, or undefined if there is none within a second. `wasWorking` then says that the relay still answered when a session
+ * description reached it, so that this description may be the cause.
+ */
+export type RelaySettled = (reply: RelayReply | undefined, wasWorking?: boolean) => void;
+
 /** A relay executes a repeated command once, so a lost one is sent again. */
 const REPEAT_MS = 250;
 const MAX_SENT = 4;
 const COOKIE_DIGITS = 16;
+const MAX_REASON_LENGTH = 200;
+/** Ends the cookie of the ping that goes ahead of a session description. */
+const AHEAD = '-ping';
+const PING = encode({ command: 'ping' });
 
 interface Open {
   readonly relay: PeerAddress;
   readonly text: string;
-  readonly settled: (reply: RelayReply | undefined) => void;
+  readonly settled: RelaySettled;
+  wasWorking: boolean;
   sent: number;
   timer: TimerEntry | undefined;
 }
 
-/** Sends commands to media relays by the ng protocol of rtpengine: JSON over UDP, after a cookie. */
+/**
+ * Sends commands to media relays by the ng protocol of rtpengine: bencode over UDP, after a cookie. Its JSON form takes only UTF-8, which
+ * a session description need not be (RFC 8866 §6.10).
+ */
 export class RelayClient {
   readonly #runtime: Pick<Runtime, 'random' | 'wheel'>;
   readonly #open = new Map<string, Open>();
@@ -45,16 +63,13 @@ export class RelayClient {
     this.#runtime = runtime;
   }
 
-  /** Calls `settled` once, with undefined if the relay does not answer within a second. */
-  ask(
-    relay: PeerAddress,
-    command: RelayCommand,
-    settled: (reply: RelayReply | undefined) => void = () => undefined,
-  ): void {
+  /** Calls `settled` once. */
+  ask(relay: PeerAddress, command: RelayCommand, settled: RelaySettled = () => undefined): void {
     const cookie = this.#runtime.random.hex(COOKIE_DIGITS);
-    const text = `${cookie} ${JSON.stringify(command)}`;
-    const open: Open = { relay, text, settled, sent: 0, timer: undefined };
+    const text = `${cookie} ${encode(command)}`;
+    const open: Open = { relay, text, settled, wasWorking: false, sent: 0, timer: undefined };
     this.#open.set(cookie, open);
+    if ('sdp' in command) this.#transmit(`${cookie}${AHEAD} ${PING}`, relay);
     this.#send(cookie, open);
   }
 
@@ -75,9 +90,13 @@ export class RelayClient {
     open.timer = this.#runtime.wheel.set(REPEAT_MS, () => {
       this.#send(cookie, open);
     });
-    this.#socketFor(open.relay.address).then(
+    this.#transmit(open.text, open.relay);
+  }
+
+  #transmit(text: string, relay: PeerAddress): void {
+    this.#socketFor(relay.address).then(
       (socket) => {
-        socket.send(open.text, open.relay, undefined);
+        socket.send(text, relay, undefined);
       },
       // Like a lost datagram: the next one opens a socket again.
       () => undefined,
@@ -97,9 +116,7 @@ export class RelayClient {
   async #newSocket(family: 4 | 6): Promise<UdpSocket> {
     const socket = new UdpSocket(family, {
       message: (text) => {
-        const space = text.indexOf(' ');
-        const reply = parseReply(text.slice(space + 1));
-        if (reply) this.#settle(text.slice(0, space), reply);
+        this.#receive(text);
       },
       error: () => undefined,
     });
@@ -107,26 +124,40 @@ export class RelayClient {
     return socket;
   }
 
-  /** Nobody but the relay knows the cookie. */
+  /** Nobody but the relay knows the cookie, so nothing else is parsed. */
+  #receive(text: string): void {
+    const cookie = text.slice(0, COOKIE_DIGITS);
+    const open = this.#open.get(cookie);
+    if (!open) return;
+    if (text.startsWith(AHEAD, COOKIE_DIGITS)) {
+      open.wasWorking = true;
+      return;
+    }
+    const reply = parseReply(text.slice(COOKIE_DIGITS + 1));
+    if (reply) this.#settle(cookie, reply);
+  }
+
   #settle(cookie: string, reply: RelayReply | undefined): void {
     const open = this.#open.get(cookie);
     if (!open) return;
     this.#open.delete(cookie);
     if (open.timer) this.#runtime.wheel.clear(open.timer);
-    open.settled(reply);
+    open.settled(reply, open.wasWorking);
   }
 }
 
 /** Undefined if the text is not a reply. */
 function parseReply(text: string): RelayReply | undefined {
-  try {
-    const reply = JSON.parse(text) as Partial<Record<'result' | 'sdp', unknown>>;
-    const { result, sdp } = reply;
-    if (typeof result !== 'string') return undefined;
-    return { result, sdp: typeof sdp === 'string' ? sdp : '', quality: qualityIn(reply) };
-  } catch {
-    return undefined;
-  }
+  const reply: unknown = decode(text);
+  if (!isPlainObject(reply)) return undefined;
+  const { result, sdp, 'error-reason': reason } = reply;
+  if (typeof result !== 'string') return undefined;
+  return {
+    result: result.slice(0, MAX_REASON_LENGTH),
+    reason: typeof reason === 'string' ? reason.slice(0, MAX_REASON_LENGTH) : '',
+    sdp: typeof sdp === 'string' ? sdp : '',
+    quality: qualityIn(reply),
+  };
 }
 
 /** A relay as logs and metrics name it. */

@@ -7,11 +7,12 @@ import type { Listeners } from '../transport/listeners.ts';
 import { forRelay, profileFor } from './profile.ts';
 import { nameOfRelay, type RelayClient, type RelayCommand, type RelayReply } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
+import { SuspectDescriptions } from './suspect-descriptions.ts';
 
 /** Dependencies of `SessionCommands`. */
 export interface SessionCommandParts {
   readonly client: Pick<RelayClient, 'ask'>;
-  readonly limitReports: Pick<LimitReports, 'relayFailed'>;
+  readonly limitReports: Pick<LimitReports, 'relayFailed' | 'suspectDescription'>;
   readonly listeners: Pick<Listeners, 'familyOf' | 'isExternal' | 'mediaOf'>;
   readonly relays: Pick<MediaRelays, 'avoid' | 'externalOf' | 'settingsOf'>;
 }
@@ -32,18 +33,26 @@ const LEARNING = 'endpoint-learning-heuristic';
 /** Tells media relays about the sessions of calls. */
 export class SessionCommands {
   readonly #parts: SessionCommandParts;
+  readonly #suspects = new SuspectDescriptions();
 
   constructor(parts: SessionCommandParts) {
     this.#parts = parts;
   }
 
-  /** Gives a relay one description after the other; `use` gets what the other endpoints get, or undefined if the relay fails. */
+  /**
+   * Gives a relay one description after the other; `use` gets what the other endpoints get, or undefined if the relay fails. A description
+   * at which a relay has fallen silent is given to no other.
+   */
   describe(
     record: DialogRecord,
     relay: PeerAddress,
     descriptions: readonly Description[],
     use: (sdps: readonly string[] | undefined) => void,
   ): void {
+    if (descriptions.some(({ sdp }) => this.#suspects.has(record.id, sdp))) {
+      use(undefined);
+      return;
+    }
     const sdps: string[] = [];
     const giveNext = (): void => {
       const next = descriptions[sdps.length];
@@ -82,16 +91,34 @@ export class SessionCommands {
   #give(
     record: DialogRecord,
     relay: PeerAddress,
-    { from, role, sdp }: Description,
+    description: Description,
     use: (sdp: string | undefined) => void,
   ): void {
+    const { client, limitReports, relays } = this.#parts;
+    client.ask(relay, this.#commandFor(record, relay, description), (reply, wasWorking) => {
+      if (reply?.result === 'ok' && reply.sdp !== '') {
+        use(flat(reply.sdp));
+        return;
+      }
+      if (!reply && wasWorking) {
+        this.#suspects.add(record.id, description.sdp);
+        limitReports.suspectDescription(nameOfRelay(relay), record.legs[description.from]);
+      } else {
+        limitReports.relayFailed(nameOfRelay(relay), description.role, failureOf(reply));
+      }
+      if (reply?.result === 'load limit') relays.avoid(relay);
+      use(undefined);
+    });
+  }
+
+  #commandFor(record: DialogRecord, relay: PeerAddress, { from, role, sdp }: Description): RelayCommand {
     const { listeners, relays } = this.#parts;
     const to = otherLeg(from);
     const { listener, sdpOriginal } = record.legs[to];
     const target = record.media?.target ?? '';
     const { flags = [] } = relays.settingsOf(target) ?? {};
     const external = listeners.isExternal(listener) ? relays.externalOf(target, relay) : undefined;
-    const command: RelayCommand = {
+    return {
       command: role,
       ...idOf(record),
       'from-tag': TAGS[role === 'offer' ? from : to],
@@ -105,16 +132,14 @@ export class SessionCommands {
       flags: [LEARNING, ...flags],
       sdp: forRelay(listeners.mediaOf(record.legs[from].listener), sdp),
     };
-    this.#parts.client.ask(relay, command, (reply) => {
-      if (reply?.result === 'ok') {
-        use(flat(reply.sdp));
-        return;
-      }
-      this.#parts.limitReports.relayFailed(nameOfRelay(relay), role, reply?.result ?? 'no answer');
-      if (reply?.result === 'load limit') relays.avoid(relay);
-      use(undefined);
-    });
   }
+}
+
+/** Why a relay has not translated a description. */
+function failureOf(reply: RelayReply | undefined): string {
+  if (!reply) return 'no answer';
+  if (reply.result === 'ok') return 'ok, but no session description';
+  return reply.reason ? `${reply.result}: ${reply.reason}` : reply.result;
 }
 
 /** The address family of a session description. */

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RelayClient, type RelayReply } from '../../../../src/proxy/media/relay-client.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
+import { until } from '../transport/loopback.ts';
 
 const REPEAT_MS = 250;
 
@@ -40,8 +41,8 @@ test('a command without an answer is repeated, and the first answer counts', asy
   expect(second).toEqual(first);
   const cookie = first.toString().split(' ', 1);
   relay.send('no reply', port, address);
-  relay.send(`${String(cookie)} {"result":1}`, port, address);
-  relay.send(`${String(cookie)} {"result":"pong"}`, port, address);
+  relay.send(`${String(cookie)} d6:resulti1ee`, port, address);
+  relay.send(`${String(cookie)} d6:result4:ponge`, port, address);
   expect(await pong).toMatchObject({ result: 'pong', sdp: '' });
 });
 
@@ -49,4 +50,53 @@ test('a relay that stays silent is given up after a second', async () => {
   const pong = ping();
   clock.advance(4 * REPEAT_MS);
   expect(await pong).toBeUndefined();
+});
+
+/** Sends an offer. The relay gets the ping ahead of it and the offer, and `answer` gives its reply to each, if any. */
+async function offer(answer: (body: string) => string | undefined) {
+  const received: string[] = [];
+  relay.on('message', (bytes, { address, port }) => {
+    const [, cookie, body = ''] = /^(\S+) (.*)$/s.exec(bytes.toString('latin1')) ?? [];
+    received.push(body);
+    const reply = answer(body);
+    if (reply !== undefined) relay.send(Buffer.from(`${cookie} ${reply}`, 'latin1'), port, address);
+  });
+  const outcome = new Promise((resolve) => {
+    const at = { address: '127.0.0.1', port: relay.address().port };
+    client.ask(at, { sdp: 's=M\xfc', command: 'offer' }, (reply, wasWorking) => {
+      resolve({ reply, wasWorking });
+    });
+  });
+  await until(() => received.length === 2, 'the offer');
+  return { received, outcome };
+}
+
+const PING = 'd7:command4:pinge';
+const PONG = 'd6:result4:ponge';
+
+test('a description that is not UTF-8 goes to the relay and comes back byte for byte', async () => {
+  const { received, outcome } = await offer((body) =>
+    body === PING ? PONG : 'd6:result2:ok3:sdp2:\xff\x00e',
+  );
+  expect(received).toEqual([PING, 'd7:command5:offer3:sdp4:s=M\xfce']);
+  expect(await outcome).toMatchObject({ reply: { result: 'ok', sdp: '\xff\x00' } });
+});
+
+test('the reason of an error is kept, and cut short if it is long', async () => {
+  const { outcome } = await offer(() => `d12:error-reason900:${'x'.repeat(900)}6:result5:errore`);
+  expect(await outcome).toMatchObject({ reply: { result: 'error', reason: 'x'.repeat(200) } });
+});
+
+test('a relay that answers the ping ahead of a description, and not the description, was working until then', async () => {
+  const { outcome } = await offer((body) => (body === PING ? PONG : undefined));
+  // Replies arrive in order, so the first one has arrived after this.
+  await ping();
+  clock.advance(4 * REPEAT_MS);
+  expect(await outcome).toEqual({ reply: undefined, wasWorking: true });
+});
+
+test('a relay that answers neither had failed before it got the description', async () => {
+  const { outcome } = await offer(() => undefined);
+  clock.advance(4 * REPEAT_MS);
+  expect(await outcome).toEqual({ reply: undefined, wasWorking: false });
 });
