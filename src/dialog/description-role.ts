@@ -1,22 +1,45 @@
 import type { SipMessage } from '../sip/index.ts';
-import type { DialogRecord, LegIndex } from './record.ts';
+import type { DialogRecord, LegIndex, OpenRequest } from './record.ts';
 
 /** What a session description is in the exchange that it belongs to (RFC 3264). */
 export type DescriptionRole = 'offer' | 'answer';
 
-/** Whether the session description in a message from the endpoint of leg `from` is an offer or an answer. */
-export function descriptionRole(record: DialogRecord, from: LegIndex, message: SipMessage): DescriptionRole {
-  if (!message.isRequest) return offersLate(record, from, message) ? 'offer' : 'answer';
-  if (message.method === 'INVITE' || message.method === 'UPDATE') return 'offer';
-  const owesAnswer = record.open.some(
-    (open) => open.from === from && open.lateOffer && !open.settled && open.offer !== '',
-  );
-  return owesAnswer || message.method === 'ACK' ? 'answer' : 'offer';
+/**
+ * Whether a session description in this message can be an offer or an answer (RFC 6337 §2.2). In others, such as a 200 to OPTIONS or a 488,
+ * it lists capabilities (RFC 3264 §9).
+ */
+export function mayNegotiate({ isRequest, method, status }: SipMessage): boolean {
+  if (method === 'INVITE') return isRequest || status < 300;
+  if (method === 'UPDATE' || method === 'PRACK') return isRequest || (status >= 200 && status < 300);
+  return method === 'ACK';
 }
 
-/** The first description in the responses to an INVITE without one is an offer, and so are its repeats. */
-function offersLate({ open }: DialogRecord, from: LegIndex, { cseq, method }: SipMessage): boolean {
-  return (
-    method === 'INVITE' && open.some((each) => each.from !== from && each.cseqOut === cseq && each.lateOffer)
-  );
+/**
+ * Whether the session description in a message from the endpoint of leg `from`, which {@link mayNegotiate}, is an offer or an answer.
+ * Undefined if it stands where only an answer can, and nothing was offered. `offerer` is the leg whose offer is unanswered, if that is known.
+ */
+export function descriptionRole(
+  { open }: DialogRecord,
+  from: LegIndex,
+  message: SipMessage,
+  offerer: LegIndex | undefined,
+): DescriptionRole | undefined {
+  if (message.isRequest) return roleInRequest(open, from, message);
+  const { cseq, method } = message;
+  const request = open.find((each) => each.from !== from && each.cseqOut === cseq && each.method === method);
+  // The first description in the responses to an INVITE without one is an offer, and so are its repeats.
+  if (method === 'INVITE') return request?.lateOffer ? 'offer' : 'answer';
+  const wasOffered = request ? request.offer !== '' : offerer !== undefined && offerer !== from;
+  return wasOffered ? 'answer' : undefined;
+}
+
+function roleInRequest(
+  open: readonly OpenRequest[],
+  from: LegIndex,
+  { method }: SipMessage,
+): DescriptionRole | undefined {
+  if (method === 'INVITE' || method === 'UPDATE') return 'offer';
+  const unanswered = open.filter((each) => each.from === from && each.lateOffer && !each.settled);
+  if (method === 'ACK') return unanswered.length > 0 ? 'answer' : undefined;
+  return unanswered.some(({ offer }) => offer !== '') ? 'answer' : 'offer';
 }

@@ -1,4 +1,4 @@
-import { descriptionRole } from '../../dialog/description-role.ts';
+import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts';
 import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { asAnswer, flat, nextDescription, sdpOf, withDescription, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
@@ -102,11 +102,13 @@ export class MediaSessions {
       return;
     }
     const leg = record.legs[from];
-    if (original === leg.sdpOriginal && !this.#offers.has(call)) {
-      use(withDescription(message, leg.sdpReceived));
+    const offerer = this.#offers.get(call)?.from;
+    const role = descriptionRole(record, from, message, offerer);
+    if (role === undefined || (original === leg.sdpOriginal && offerer === undefined)) {
+      use(withDescription(message, leg.sdpReceived || original));
       return;
     }
-    const description = { from, role: descriptionRole(record, from, message), sdp: original };
+    const description = { from, role, sdp: original };
     this.#ask(call, this.#attemptsFor(call, description), (sdps, relay) => {
       const sdp = sdps.at(-1);
       this.#note(call, description, message.cseq);
@@ -305,9 +307,9 @@ export class MediaSessions {
   }
 }
 
-/** The session description in a message; '' if it has no stream, as in calls that a third party sets up (RFC 3725 §4.4). */
+/** The offer or answer in a message; '' if it has no stream, as in calls that a third party sets up (RFC 3725 §4.4). */
 function streamsIn(message: SipMessage): string {
-  const sdp = sdpOf(message);
+  const sdp = mayNegotiate(message) ? sdpOf(message) : '';
   return sdp.includes('\nm=') ? sdp : '';
 }
 

@@ -148,6 +148,48 @@ beforeEach(async () => {
   await startPod();
 });
 
+describe('a session description that is neither offer nor answer leaves the media as it is', () => {
+  const CAPABILITIES = sdp('bob', 'm=audio 0 RTP/AVP 0 8');
+  const UNCHANGED = {
+    known: { caller: sdp('alice'), callee: sdp('bob') },
+    offerer: undefined,
+    strayAnswers: 0,
+  };
+
+  test.each(['OPTIONS', 'INFO', 'MESSAGE'])('in %s and its 200, which pass unchanged', (method) => {
+    setUp();
+    const sent = request(0, method, CAPABILITIES);
+    respond(sent, 200, CAPABILITIES);
+    expect([sdpOf(sent), sdpOf(last(0, 'SIP/2.0 200'))]).toEqual([CAPABILITIES, CAPABILITIES]);
+    expect(relay).toMatchObject(UNCHANGED);
+  });
+
+  test.each(['INVITE', 'UPDATE'])('in a 488 to an %s', (method) => {
+    setUp();
+    respond(request(0, method, sdp('alice', T38)), 488, CAPABILITIES);
+    expect(sdpOf(last(0, 'SIP/2.0 488'))).toBe(CAPABILITIES);
+    expect(relay).toMatchObject(UNCHANGED);
+  });
+
+  test('in a 200 to an UPDATE without an offer', () => {
+    setUp();
+    respond(request(0, 'UPDATE'), 200, CAPABILITIES);
+    expect(session()).toEqual(agreed(sdp('alice'), sdp('bob')));
+  });
+
+  test('in a 200 to a PRACK without an offer', () => {
+    respond(invite(sdp('alice')), 183, sdp('bob'));
+    respond(request(0, 'PRACK', '', { headers: 'RAck: 1 1 INVITE\r\n' }), 200, CAPABILITIES);
+    expect(session()).toEqual(agreed(sdp('alice'), sdp('bob')));
+  });
+
+  test('in the ACK of an INVITE that had the offer', () => {
+    respond(invite(sdp('alice')), 200, sdp('bob'));
+    request(0, 'ACK', sdp('alice', 'm=audio 0 RTP/AVP 0'), { cseq: 1 });
+    expect(session()).toEqual(agreed(sdp('alice'), sdp('bob')));
+  });
+});
+
 const [ALICE, BOB] = [sdp('alice'), sdp('bob')];
 const RACK = { headers: 'RAck: 1 1 INVITE\r\n' };
 
