@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { StreamFraming } from '../../sip/stream-framing.ts';
 import type { StreamTransport } from './handshake-events.ts';
+import { KeepAliveAnswer } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
 
 const CRLF = '\r\n';
@@ -51,6 +52,7 @@ export class TcpConnection implements MessageConnection {
   readonly #limits: ConnectionLimits;
   readonly #framing = new StreamFraming();
   readonly #deadline: MessageDeadline;
+  readonly #pong = new KeepAliveAnswer();
   #isCorked = false;
 
   constructor(socket: Socket, events: ConnectionEvents, limits: ConnectionLimits) {
@@ -124,7 +126,7 @@ export class TcpConnection implements MessageConnection {
       else if (event.type === 'error') this.#giveUp(event.code);
     }
     // One for all: a peer that sends nothing but line ends must not cost a write for each.
-    if (events.some(({ type }) => type === 'ping')) this.send(CRLF);
+    if (events.some(({ type }) => type === 'ping')) this.#pong.send(this.send.bind(this, CRLF));
   }
 
   #giveUp(reason: string): void {

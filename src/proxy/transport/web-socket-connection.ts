@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { formatHostPort } from '../../common/host-port.ts';
+import { KeepAliveAnswer } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
 import type { ConnectionEvents, ConnectionLimits, MessageConnection, SendResult } from './tcp-connection.ts';
 import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
@@ -11,6 +12,8 @@ const PING = '\r\n\r\n';
 
 /** How often the peer is asked for a sign of life, in ms: browsers cannot ask, and proxies close what is silent for a minute. */
 const PING_MS = 25_000;
+/** Keep-alives, pings and pongs that a peer may send in that time. Each has a few bytes, and costs nearly as much as a message. */
+const MAX_KEEP_ALIVES = 1_000;
 
 /** One WebSocket that carries SIP messages, one in each WebSocket message (RFC 7118 §5). */
 export class WebSocketConnection implements MessageConnection {
@@ -21,6 +24,9 @@ export class WebSocketConnection implements MessageConnection {
   #waiting: (() => void)[] = [];
   #waitingBytes = 0;
   #hasAnswered = true;
+  #keepAlives = 0;
+  readonly #crlf = new KeepAliveAnswer();
+  readonly #pong = new KeepAliveAnswer();
   readonly #deadline: MessageDeadline;
 
   /** `stream` is what carries the WebSocket. */
@@ -37,7 +43,12 @@ export class WebSocketConnection implements MessageConnection {
       this.#deadline.stop();
       this.#read(data.toString('latin1'));
     });
+    socket.on('ping', (data) => {
+      this.#countKeepAlive();
+      this.#pong.send(socket.pong.bind(socket, data, undefined));
+    });
     socket.on('pong', () => {
+      this.#countKeepAlive();
       this.#hasAnswered = true;
     });
     socket.on('open', () => {
@@ -109,8 +120,16 @@ export class WebSocketConnection implements MessageConnection {
 
   /** Some phones send the keep-alives of RFC 5626 §3.5.1 here, too. */
   #read(text: string): void {
-    if (text === PING) this.send(CRLF);
-    else if (text !== CRLF) this.#events.message(text);
+    if (text !== PING && text !== CRLF && text !== '') {
+      this.#events.message(text);
+      return;
+    }
+    this.#countKeepAlive();
+    if (text === PING) this.#crlf.send(this.send.bind(this, CRLF));
+  }
+
+  #countKeepAlive(): void {
+    if (this.#keepAlives++ === MAX_KEEP_ALIVES) this.#giveUp('ws_keep_alive_limit');
   }
 
   readonly #ping = (): void => {
@@ -120,6 +139,7 @@ export class WebSocketConnection implements MessageConnection {
       return;
     }
     this.#hasAnswered = false;
+    this.#keepAlives = 0;
     this.#socket.ping();
   };
 

@@ -13,6 +13,8 @@ export const FRAME_OPTIONS = {
   maxPayload: MAX_MESSAGE_LENGTH,
   // A message in thousands of pieces would take far more memory than its length.
   ...{ maxBufferedChunks: 256, maxFragments: 64 },
+  // The package would queue a pong for each ping of a peer that reads nothing.
+  autoPong: false,
   perMessageDeflate: false,
   skipUTF8Validation: true,
 };

@@ -5,6 +5,7 @@ declare module 'ws' {
   import type { Duplex } from 'node:stream';
 
   interface FrameOptions {
+    autoPong?: boolean;
     maxBufferedChunks?: number;
     maxFragments?: number;
     maxPayload?: number;
@@ -29,6 +30,7 @@ declare module 'ws' {
     error: [Error];
     message: [data: Buffer, isBinary: boolean];
     open: [];
+    ping: [data: Buffer];
     pong: [];
   }> {
     static readonly CONNECTING: 0;
@@ -44,6 +46,7 @@ declare module 'ws' {
     /** Bytes that the peer has not read yet. */
     readonly bufferedAmount: number;
     ping(): void;
+    pong(data: Buffer, mask: undefined, done: () => void): void;
     send(data: Buffer, options: { binary: boolean }, done?: (error?: Error) => void): void;
     terminate(): void;
   }

@@ -50,6 +50,16 @@ it('any number of keep-alives in one read gets one answer', async () => {
   expect(writes).toEqual(['\r\n']);
 });
 
+it('a peer that reads nothing has at most one answer to its keep-alives waiting', async () => {
+  const { socket } = startEcho();
+  socket.cork();
+  for (let count = 0; count < 20; count++) {
+    socket.push(Buffer.from(PING));
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect(socket.writableLength).toBe(2);
+});
+
 it('a message that takes too long to arrive ends the connection, and a pause between messages does not', async () => {
   const { socket, writes } = startEcho(50);
   socket.push(Buffer.from(request('one')));

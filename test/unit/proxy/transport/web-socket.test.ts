@@ -125,6 +125,37 @@ describe.each(['WS', 'WSS'] as const)('a browser over %s', (transport) => {
     expect(browser.frames).toEqual([{ text: '\r\n', isBinary: false }]);
     expect(pod.received).toEqual([]);
   });
+
+  it('gets a pong for each ping', async () => {
+    const { socket } = await browse((await startPod()).port, transport);
+    for (let count = 0; count < 3; count++) {
+      socket.ping();
+      await new Promise<void>((resolve) => socket.once('pong', resolve));
+    }
+    expect(socket.readyState).toBe(WebSocket.OPEN);
+  });
+});
+
+describe('a client that floods its WebSocket', () => {
+  const MASK = [0, 0, 0, 0];
+
+  it.each([
+    ['keep-alives', [0x81, 0x84, ...MASK, 13, 10, 13, 10]],
+    ['empty messages', [0x81, 0x80, ...MASK]],
+    ['pings', [0x89, 0x80, ...MASK]],
+    ['pongs', [0x8a, 0x80, ...MASK]],
+  ])('with %s gets few answers, and is disconnected and counted', async (_what, frame) => {
+    const pod = await startPod();
+    const stream = connect({ host: POD, port: pod.port });
+    stream.on('error', () => undefined);
+    stream.write(UPGRADE);
+    await new Promise((resolve) => stream.once('data', resolve));
+    const before = stream.bytesRead;
+    stream.write(Buffer.alloc(5_000 * frame.length, Buffer.from(frame)));
+    await until(() => stream.destroyed, 'the end');
+    expect(pod.drops).toEqual(['ws_keep_alive_limit']);
+    expect(stream.bytesRead - before).toBeLessThan(100);
+  });
 });
 
 describe('a WebSocket listener', () => {
