@@ -6,7 +6,13 @@ import { EXIT_FAILED, EXIT_USAGE } from './console/output.ts';
 import { runCommand, type Command } from './console/run-command.ts';
 import { failureText } from './runtime/failure-text.ts';
 import { untilShutdownSignal } from './runtime/shutdown-signal.ts';
+import { StandardStreams } from './runtime/standard-streams.ts';
 import { VERSION } from './runtime/version.ts';
+
+/** How long a program that has stopped waits for the reader of its log, in ms. Other commands wait as long as their reader takes. */
+const LOG_FLUSH_MS = 5_000;
+
+const streams = new StandardStreams();
 
 /** What each command does. Its code is loaded when it runs. */
 const RUN: Readonly<Record<CommandName, Command>> = {
@@ -35,7 +41,9 @@ function program(load: () => Promise<Command>): Command {
   return async (line) => {
     void untilShutdownSignal();
     const run = await load();
-    return run(line);
+    const code = await run(line);
+    await streams.flush(LOG_FLUSH_MS);
+    return process.exit(code);
   };
 }
 
@@ -91,12 +99,10 @@ function print(text: string, stream: NodeJS.WriteStream = process.stdout, code =
   return code;
 }
 
-// The reader of the output may close the pipe, which must not end the calls of a proxy.
-for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
-
-try {
-  process.exit(await main(process.argv.slice(2)));
-} catch (error) {
-  process.stderr.write(`rehome: ${failureText(error)}\n`);
-  process.exit(EXIT_FAILED);
+function fail(error: unknown): number {
+  return print(`rehome: ${failureText(error)}\n`, process.stderr, EXIT_FAILED);
 }
+
+const code = await main(process.argv.slice(2)).catch(fail);
+await streams.flush();
+process.exit(streams.failure ? fail(streams.failure) : code);

@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -82,6 +82,27 @@ describe('rehome', () => {
     const ended = await rehome(argv);
     expect(ended).toMatchObject({ code: 0, stderr: '' });
     expect(ended.stdout).toContain('rehome');
+  });
+
+  function shell(script: string) {
+    return spawnSync('bash', ['-o', 'pipefail', '-c', script, REHOME], { encoding: 'utf8' });
+  }
+
+  test('output that is longer than a pipe holds reaches a slow reader whole', () => {
+    const whole = shell(`"$0" crds >${dir}/crds; cat ${dir}/crds`).stdout;
+    expect(whole.length).toBeGreaterThan(100_000);
+    // The reader takes one byte, and so knows that the command is writing.
+    const piped = shell('"$0" crds | { dd bs=1 count=1 status=none; sleep 1; cat; }');
+    expect([piped.status, piped.stdout.length]).toEqual([0, whole.length]);
+  });
+
+  test('a reader that wants only the beginning of the output causes no error', () => {
+    expect(shell('"$0" crds | head -1')).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  test('output that cannot be written is an error', () => {
+    const { status, stderr } = shell('"$0" crds >/dev/full');
+    expect([status, stderr]).toEqual([1, expect.stringContaining('no space left')]);
   });
 
   test('--version is that of the package', async () => {
