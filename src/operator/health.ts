@@ -1,7 +1,8 @@
 import type { Server, ServerResponse } from 'node:http';
 import type { HostPort } from '../api/address.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
-import { openHttpServer } from '../runtime/open-http-server.ts';
+import { METRICS_PAUSE_MS, openHttpServer } from '../runtime/open-http-server.ts';
+import { sharedWork } from '../runtime/shared-work.ts';
 
 const TEXT_TYPE = 'text/plain; charset=utf-8';
 /** Content type of the text format of Prometheus. */
@@ -19,8 +20,12 @@ export class HealthServer {
   readonly #server: Server;
 
   constructor(view: HealthView) {
+    const pages: HealthView = {
+      unreadyReason: () => view.unreadyReason(),
+      metrics: sharedWork(() => view.metrics(), METRICS_PAUSE_MS),
+    };
     this.#server = openHttpServer(({ url = '' }, response) => {
-      void answer(url.split('?')[0] ?? '', view, response);
+      void answer(url.split('?')[0] ?? '', pages, response);
     });
   }
 

@@ -1,4 +1,5 @@
 import type { RequestListener, Server } from 'node:http';
+import type { Socket } from 'node:net';
 import { Connections, type ConnectionBounds } from './connections.ts';
 import { createHttpServer } from './http-server.ts';
 
@@ -9,27 +10,71 @@ const CHECK_MS = 1000;
 
 const BOUNDS: ConnectionBounds = { perSource: 16, total: 1024 };
 
+/** Requests that a client may send ahead on a connection (RFC 9112 §9.3.2). */
+const MAX_PIPELINED = 16;
+
+/** Pause between two renderings of the metrics, in ms. */
+export const METRICS_PAUSE_MS = 50;
+
+export interface OpenHttpOptions {
+  readonly bounds?: ConnectionBounds;
+  /** A connection was closed because of too many pipelined requests. */
+  readonly flooded?: () => void;
+}
+
 /**
  * An HTTP server that anyone may reach and that still answers the probes of the kubelet: over a bound, an older connection
- * is closed, never the new one.
+ * is closed, never the new one. It serves one request of a connection at a time.
  */
-export function openHttpServer(listener: RequestListener, bounds: ConnectionBounds = BOUNDS): Server {
+export function openHttpServer(
+  listener: RequestListener,
+  { bounds = BOUNDS, flooded = () => undefined }: OpenHttpOptions = {},
+): Server {
   const options = {
     headersTimeout: REQUEST_MS,
     requestTimeout: REQUEST_MS,
     connectionsCheckingInterval: CHECK_MS,
   };
   const connections = new Connections(bounds);
-  const server = createHttpServer(options, (request, response) => {
+  const serve: RequestListener = (request, response) => {
     connections.markBusy(request.socket);
     response.on('close', () => {
       connections.markIdle(request.socket);
     });
     listener(request, response);
-  });
+  };
+  const server = createHttpServer(options, inTurns(serve, flooded));
   server.setTimeout(STALLED_MS);
   server.on('connection', (socket) => {
     connections.add(socket);
   });
   return server;
+}
+
+/** Node passes on all pipelined requests at once, but gives a response its socket only when those before it have been sent. */
+function inTurns(listener: RequestListener, flooded: () => void): RequestListener {
+  const waiting = new WeakMap<Socket, number>();
+  const count = (socket: Socket, change: number): number => {
+    const sum = (waiting.get(socket) ?? 0) + change;
+    waiting.set(socket, sum);
+    return sum;
+  };
+  return (request, response) => {
+    const { socket } = request;
+    if (socket.destroyed) return;
+    if (response.socket) {
+      listener(request, response);
+    } else if (count(socket, 1) > MAX_PIPELINED) {
+      flooded();
+      socket.destroy();
+    } else {
+      response.once('socket', () => {
+        count(socket, -1);
+        // Other connections and calls have their turn first.
+        setImmediate(() => {
+          if (!socket.destroyed) listener(request, response);
+        });
+      });
+    }
+  };
 }

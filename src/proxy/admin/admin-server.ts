@@ -1,10 +1,11 @@
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import type { DialogsReport, PodStatus } from '../../api/pod-report.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { hasAccess } from './access.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import { endServer, listenAt } from '../../runtime/listen.ts';
-import { openHttpServer } from '../../runtime/open-http-server.ts';
+import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
+import { sharedWork } from '../../runtime/shared-work.ts';
 
 const LOG_LEVELS: readonly string[] = ['error', 'warn', 'info', 'debug'];
 const MAX_BODY_BYTES = 1024;
@@ -20,6 +21,8 @@ export interface AdminSource {
   status(): PodStatus;
   dialogs(filter: DialogFilter): DialogsReport;
   metrics(): Promise<string>;
+  /** Counts a client that was disconnected for too many pipelined requests. */
+  countFlood(): void;
   /** One of error, warn, info, debug. */
   logLevel: string;
 }
@@ -49,7 +52,7 @@ export class AdminServer {
     this.#token = token;
     this.#log = log;
     this.#pages = pagesOf(source);
-    this.#server = openHttpServer((request, response) => {
+    const listener: RequestListener = (request, response) => {
       this.#serve(request, response).catch((error: unknown) => {
         // The client has closed the connection.
         if (request.socket.destroyed) return;
@@ -61,7 +64,11 @@ export class AdminServer {
         });
         if (!response.headersSent) send(response, text(500, 'internal error'), false);
       });
-    });
+    };
+    const flooded = (): void => {
+      source.countFlood();
+    };
+    this.#server = openHttpServer(listener, { flooded });
   }
 
   /** Listens. Rejects if the address is taken. */
@@ -97,6 +104,7 @@ export class AdminServer {
 }
 
 function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
+  const metrics = sharedWork(() => source.metrics(), METRICS_PAUSE_MS);
   return new Map<string, Page>([
     ['/livez', { method: 'GET', answer: () => text(200, 'ok') }],
     ['/readyz', { method: 'GET', answer: () => readiness(source) }],
@@ -104,7 +112,7 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
       '/metrics',
       {
         method: 'GET',
-        answer: async () => ({ status: 200, type: METRICS_TYPE, body: await source.metrics() }),
+        answer: async () => ({ status: 200, type: METRICS_TYPE, body: await metrics() }),
       },
     ],
     ['/debug/status', { method: 'GET', isPrivate: true, answer: () => json(200, source.status()) }],

@@ -159,6 +159,10 @@ export class PodReports {
     return this.#runtime.metrics.text();
   }
 
+  countFlood(): void {
+    this.#runtime.metrics.drops.inc({ reason: 'http_pipeline_limit' });
+  }
+
   get logLevel(): string {
     return this.#runtime.log.level;
   }

@@ -9,6 +9,8 @@ import { openHttpServer } from '../../../src/runtime/open-http-server.ts';
 describe('openHttpServer', () => {
   let server: Server;
   const clients: Socket[] = [];
+  let served: string[];
+  let floods: number;
 
   afterEach(async () => {
     for (const client of clients.splice(0)) client.destroy();
@@ -16,9 +18,15 @@ describe('openHttpServer', () => {
   });
 
   async function start(bounds?: ConnectionBounds): Promise<void> {
-    server = openHttpServer(({ url }, response) => {
-      if (url !== '/never') response.end('ok');
-    }, bounds);
+    served = [];
+    floods = 0;
+    server = openHttpServer(
+      ({ url = '' }, response) => {
+        served.push(url);
+        if (url !== '/never') response.end('ok');
+      },
+      { ...(bounds && { bounds }), flooded: () => floods++ },
+    );
     await listenAt(server, { address: '127.0.0.1', port: 0 });
   }
 
@@ -70,6 +78,35 @@ describe('openHttpServer', () => {
     const idle = await open();
     expect(await probe('127.0.0.1')).toBe('HTTP/1.1 200 OK');
     expect([busy.closed, idle.closed]).toEqual([false, true]);
+  });
+
+  function pipelined(paths: string[]): string {
+    return paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: pod\r\n\r\n`).join('');
+  }
+
+  test('answers a few pipelined requests in their order', async () => {
+    await start();
+    const client = await open();
+    let answers = '';
+    client.on('data', (bytes: Buffer) => (answers += bytes.toString()));
+    client.write(pipelined(['/1', '/2', '/3']));
+    while (answers.split('200 OK').length <= 3) await once(client, 'data');
+    expect([served, floods]).toEqual([['/1', '/2', '/3'], 0]);
+  });
+
+  test('serves no request while an earlier one of its connection is unanswered', async () => {
+    await start();
+    await open('127.0.0.1', pipelined(['/never', '/behind']));
+    await probe('127.0.0.1');
+    expect(served).toEqual(['/never', '/livez']);
+  });
+
+  test('disconnects and counts a client that pipelines a flood of requests', async () => {
+    await start();
+    const client = await open();
+    client.write(pipelined(Array.from({ length: 1_500 }, () => '/metrics')));
+    await new Promise((resolve) => client.once('close', resolve));
+    expect([served.length, floods]).toEqual([1, 1]);
   });
 
   test('ends a connection that sends no complete request, before it counts as stalled', async () => {

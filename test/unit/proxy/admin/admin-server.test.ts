@@ -20,6 +20,7 @@ describe('AdminServer', () => {
     asked = [];
     errors = [];
     source = {
+      countFlood: () => undefined,
       unreadyReason: () => reason,
       status: () => ({ pod: 'edge-0' }) as PodStatus,
       dialogs: (filter): DialogsReport => {
