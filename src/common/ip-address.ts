@@ -37,6 +37,22 @@ export function isLocalAddress(text: string): boolean {
 /** Groups of 16 bits in an IPv6 address. */
 const GROUPS = 8;
 
+/** An IPv6 address as eight groups in lower case without leading zeros, so that all its spellings are the same text. */
+export function expandedIPv6(address: string): string {
+  const [head = [], tail = []] = address
+    .split('::')
+    .map((half) => half.split(':').filter(Boolean).flatMap(groupValues));
+  const zeros = new Array<number>(Math.max(0, GROUPS - head.length - tail.length)).fill(0);
+  return [...head, ...zeros, ...tail].map((group) => group.toString(16)).join(':');
+}
+
+/** The value of a group, or the two values of an IPv4 address at the end. */
+function groupValues(text: string): number[] {
+  if (!text.includes('.')) return [parseInt(text, 16)];
+  const [a = 0, b = 0, c = 0, d = 0] = text.split('.').map(Number);
+  return [(a << 8) | b, (c << 8) | d];
+}
+
 /** What all addresses of one subscriber have in common: the first 64 bits of IPv6, all of IPv4. */
 export function subscriberOf(address: string): string {
   if (!address.includes(':')) return address;

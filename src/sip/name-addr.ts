@@ -23,10 +23,31 @@ export function parseNameAddr(value: string): NameAddr | undefined {
 
 /** The URI in an address as written, without validation; '' when there is none. */
 export function uriOf(value: string): string {
-  const open = bracketOf(value, value.charCodeAt(0) === QUOTE ? afterQuoted(value, 0) : 0);
+  const open = uriBracket(value);
+  const uri = value.slice(open + 1, uriEnd(value, open));
+  return open < 0 ? uri.trim() : uri;
+}
+
+/**
+ * The address with another URI; its display name and header parameters stay. The URI is put in brackets, or else its
+ * parameters would belong to the header.
+ */
+export function withUri(value: string, uri: string): string {
+  const open = uriBracket(value);
+  const rest = value.slice(uriEnd(value, open));
+  return open < 0 ? `<${uri}>${rest}` : value.slice(0, open + 1) + uri + rest;
+}
+
+/** Position of the bracket before the URI of an address, -1 for none. */
+export function uriBracket(value: string): number {
+  return bracketOf(value, value.charCodeAt(0) === QUOTE ? afterQuoted(value, 0) : 0);
+}
+
+/** Position after the URI. One whose bracket is not closed is empty. */
+function uriEnd(value: string, open: number): number {
   const end = value.indexOf(open < 0 ? ';' : '>', open);
-  if (open < 0) return value.slice(0, end < 0 ? value.length : end).trim();
-  return value.slice(open + 1, Math.max(open, end));
+  if (end >= 0) return end;
+  return open < 0 ? value.length : open + 1;
 }
 
 /** A From or To value with a tag; '' stands for no tag yet (RFC 3261 §8.1.1.2). Some phones write that as `;tag=`. */

@@ -1,6 +1,6 @@
 import { H, headerName, type HeaderId } from './header-names.ts';
 import type { SipMessage } from './message.ts';
-import { parseNameAddr, uriOf } from './name-addr.ts';
+import { parseNameAddr, uriBracket, uriOf, withUri } from './name-addr.ts';
 import { parseVia } from './via.ts';
 
 /** The fault of a message as a reason phrase; undefined for a correct message. */
@@ -120,7 +120,7 @@ function malformedRelayedParty({ from, to }: SipMessage): Fault {
 function isTagged(value: string): boolean {
   if (isAddress(value)) return true;
   const uri = uriOf(value);
-  return uri !== '' && uri === uri.trim() && isAddress(value.replace(`<${uri}>`, '<sip:any>'));
+  return uri !== '' && uri === uri.trim() && uriBracket(value) >= 0 && isAddress(withUri(value, 'sip:any'));
 }
 
 function withoutPlainName(value: string): string {

@@ -161,7 +161,7 @@ export function isAbsoluteUri(text: string): boolean {
 }
 
 /** Where the parameters of a URI start and end; equal when there are none. */
-function parametersIn(uri: string): [start: number, end: number] {
+export function parametersIn(uri: string): [start: number, end: number] {
   const host = uri.indexOf('@') + 1;
   const end = indexOrEnd(uri, '?', host);
   return [Math.min(indexOrEnd(uri, ';', host), end), end];

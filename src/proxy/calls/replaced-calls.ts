@@ -6,6 +6,7 @@ import {
   SipMessage,
   uriHeader,
   uriOf,
+  withUri,
   withUriHeader,
   type HeaderId,
 } from '../../sip/index.ts';
@@ -73,7 +74,5 @@ export function withHeader(request: string, header: HeaderId, value: string): st
 }
 
 function withReplaces(referTo: string, replaces: string): string {
-  const uri = uriOf(referTo);
-  const at = referTo.indexOf(uri);
-  return referTo.slice(0, at) + withUriHeader(uri, 'replaces', replaces) + referTo.slice(at + uri.length);
+  return withUri(referTo, withUriHeader(uriOf(referTo), 'replaces', replaces));
 }

@@ -1,14 +1,15 @@
 import type { ProxyConfig } from '../../api/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
-import { tokenOfUri } from '../../dialog/token.ts';
 import {
   flat,
   H,
   headerParam,
+  isSameUri,
   parseUri,
   uriOf,
   withParam,
+  withUri,
   type MessageEdit,
   type SipMessage,
 } from '../../sip/index.ts';
@@ -27,6 +28,7 @@ import {
   type AcceptedRegister,
   type Binding,
 } from './binding.ts';
+import { listedForPhone } from './listed-contact.ts';
 import { proofOf } from './refreshes.ts';
 import type { Reconnections } from './reconnections.ts';
 import type { Registrations } from './registrations.ts';
@@ -37,6 +39,8 @@ const DEFAULT_EXPIRES_SECONDS = 3600;
 const MAX_RESPONSE = 2_000;
 /** The Contact that stands for all phones of an address of record. */
 const ALL = '*';
+/** Stands for a Contact that a response lacks, for which its Expires header counts. */
+const NOT_LISTED = '';
 
 /** Dependencies of `RegisterTranslation`. */
 export interface RegisterParts {
@@ -106,11 +110,15 @@ export class RegisterTranslation implements Translation {
     edit.remove(H.Path);
     if (response.status >= 300 || this.#contact === undefined) return;
     const contacts = response.list(H.Contact);
-    const own = contacts.findIndex((contact) => this.#isOwn(contact));
-    const granted = this.#grantedSeconds(response, contacts[own]);
-    const seconds = this.#shortened(granted);
-    const shown = this.#shownContact(contacts[own], seconds < granted ? seconds : undefined);
-    if (shown !== contacts[own]) edit.setAll(H.Contact, contacts.with(own, shown ?? ''));
+    const own = listedForPhone(contacts, this.#contact, this.#id);
+    const granted = this.#grantedSeconds(response, own === undefined ? [NOT_LISTED, ...contacts] : [own]);
+    // The binding must last as long as the phone is told, and the phone may take any Contact for its own.
+    const canTell = own !== undefined || (contacts.length === 0 && response.has(H.Expires));
+    const seconds = canTell ? this.#shortened(granted) : granted;
+    if (own !== undefined) {
+      const shown = this.#shownContact(own, seconds < granted ? seconds : undefined);
+      if (shown !== own) edit.setAll(H.Contact, contacts.with(contacts.indexOf(own), shown));
+    }
     if (seconds < granted && response.get(H.Expires) !== undefined) edit.set(H.Expires, String(seconds));
     this.#apply(seconds, granted, edit);
   }
@@ -143,10 +151,9 @@ export class RegisterTranslation implements Translation {
   }
 
   /** The phone's Contact in the response, as the phone has to see it. */
-  #shownContact(granted: string | undefined, seconds: number | undefined): string | undefined {
-    if (granted === undefined) return undefined;
-    const { header } = this.#parts.config.registrations;
-    const contact = header === 'Contact' ? withUri(granted, uriOf(this.#contact ?? '')) : granted;
+  #shownContact(listed: string, seconds: number | undefined): string {
+    const uri = uriOf(this.#contact ?? '');
+    const contact = isSameUri(uriOf(listed), uri) ? listed : withUri(listed, uri);
     return seconds === undefined ? contact : withParam(contact, 'expires', String(seconds));
   }
 
@@ -154,11 +161,6 @@ export class RegisterTranslation implements Translation {
     return this.#contact === undefined
       ? undefined
       : this.#parts.registrations.find(this.#shard, this.#aor, phoneOf(this.#contact));
-  }
-
-  #isOwn(contact: string): boolean {
-    const uri = uriOf(contact);
-    return tokenOfUri(uri)?.id === this.#id || uri === uriOf(this.#contact ?? '');
   }
 
   /** The registrar has accepted, for `granted` seconds, of which the phone sees `seconds`. */
@@ -184,10 +186,11 @@ export class RegisterTranslation implements Translation {
     return expiresIn(this.#contact ?? '', this.#server.request) ?? DEFAULT_EXPIRES_SECONDS;
   }
 
-  /** RFC 3261 §10.2.4: what the registrar grants counts. */
-  #grantedSeconds(response: SipMessage, granted: string | undefined): number {
+  /** RFC 3261 §10.2.4: what the registrar grants counts. Of several Contacts that may be the phone's, the longest does. */
+  #grantedSeconds(response: SipMessage, contacts: readonly string[]): number {
     const asked = this.#askedSeconds();
-    return asked === 0 ? 0 : (expiresIn(granted ?? '', response) ?? asked);
+    if (asked === 0) return 0;
+    return contacts.reduce((most, each) => Math.max(most, expiresIn(each, response) ?? asked), 0);
   }
 
   #shortened(granted: number): number {
@@ -220,13 +223,4 @@ export class RegisterTranslation implements Translation {
       untilMs: this.#runtime.wallMs() + seconds * 1000 + GRACE_MS,
     };
   }
-}
-
-/** A Contact value with another URI; its name and header parameters stay. */
-function withUri(contact: string, uri: string): string {
-  const given = uriOf(contact);
-  const at = contact.indexOf(given);
-  const isBracketed = contact.charAt(at - 1) === '<';
-  const after = contact.slice(at + given.length);
-  return contact.slice(0, at) + (isBracketed ? uri : `<${uri}>`) + after;
 }

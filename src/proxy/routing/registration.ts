@@ -6,15 +6,18 @@ import { tokenOfUri } from '../../dialog/token.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import {
   H,
-  headerParam,
+  isSameDestination,
   parseDeltaSeconds,
   parseUri,
   reasonPhrase,
   uriOf,
+  uriPort,
   type SipMessage,
 } from '../../sip/index.ts';
 import type { Credentials } from '../calls/credentials.ts';
 import { LogIn } from '../calls/log-in.ts';
+import { expiresIn } from '../registrations/binding.ts';
+import { listedWithUri } from '../registrations/listed-contact.ts';
 import type { Runtime } from '../runtime.ts';
 import type { ClusterAddresses } from '../shards/cluster-addresses.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -33,7 +36,7 @@ export interface RegistrationParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
   readonly connections: Pick<Transports, 'connectionTo'>;
   readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'familyOf' | 'hop' | 'newHop'>;
+  readonly listeners: Pick<Listeners, 'addresses' | 'familyOf' | 'hop' | 'newHop'>;
   readonly targetHosts: Pick<TargetHosts, 'serversAt'>;
   readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
 }
@@ -93,6 +96,8 @@ export class Registration {
   #timer: TimerEntry | undefined;
   #client: ClientHandle | undefined;
   #isStopped = false;
+  /** False once the registrar has dropped this pod's Contact along with another one. */
+  #removesOthers = true;
 
   constructor(runtime: Runtime, parts: RegistrationParts, target: RegisteringTarget, user: RegistrationUser) {
     this.#runtime = runtime;
@@ -200,10 +205,18 @@ export class Registration {
   }
 
   #accepted(response: SipMessage, { attempt, contact, flow }: Sent): void {
-    const contacts = response.list(H.Contact);
-    const own = contacts.find((each) => uriOf(each) === contact);
-    const granted = (own && headerParam(own, 'expires')) ?? response.get(H.Expires) ?? '';
-    const seconds = parseDeltaSeconds(granted) ?? this.#expiresSeconds;
+    // A Contact with a token leads to a phone that has the same account.
+    const contacts = response.list(H.Contact).filter((each) => tokenOfUri(uriOf(each)) === undefined);
+    const listed = listedWithUri(contacts, contact);
+    // Some registrars list the address that the request came from.
+    const own = listed ?? contacts.find((each) => this.#isOfThisPod(uriOf(each)));
+    const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
+    if (attempt.removed.length > 0 && (own === undefined || seconds === 0)) {
+      this.#removesOthers = false;
+      this.#untilMs = -Infinity;
+      this.#fail('it lists no Contact of this pod after the removal of others');
+      return;
+    }
     const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
     const { log, monotonicMs, random } = this.#runtime;
     if (!this.isRegistered)
@@ -212,8 +225,9 @@ export class Registration {
     this.#failures = 0;
     this.#settle('');
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
-    const others = contacts.map(uriOf).filter((uri) => uri !== contact && this.#isOfPod(uri));
-    if (attempt.removed.length === 0 && others.length > 0) this.#begin(others.slice(0, MAX_REMOVED));
+    if (attempt.removed.length > 0 || !this.#removesOthers) return;
+    const stale = contacts.map(uriOf).filter((uri) => this.#isStale(uri, contact, listed !== undefined));
+    if (stale.length > 0) this.#begin(stale.slice(0, MAX_REMOVED));
   }
 
   /** Renews the registration in time, or when its connection has ended: some carriers send their calls only there. */
@@ -238,9 +252,18 @@ export class Registration {
     });
   }
 
-  /** Whether a Contact is that of a pod for the target. One with a token leads to a phone that has the same account. */
-  #isOfPod(contact: string): boolean {
-    return this.#parts.addresses.isNamedBy(parseUri(contact)) && tokenOfUri(contact) === undefined;
+  /**
+   * Whether a listed URI is left from an earlier registration of the cluster. One with an address of this pod may be another
+   * spelling of its `contact`, unless that `isListed` beside it.
+   */
+  #isStale(uri: string, contact: string, isListed: boolean): boolean {
+    if (isSameDestination(uri, contact)) return false;
+    return this.#isOfThisPod(uri) ? isListed : this.#parts.addresses.isNamedBy(parseUri(uri));
+  }
+
+  #isOfThisPod(text: string): boolean {
+    const uri = parseUri(text);
+    return uri !== undefined && this.#parts.listeners.addresses.has(formatHostPort(uri.host, uriPort(uri)));
   }
 
   /** Tries again, with the next address, after a delay that doubles with each failure. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseNameAddr, uriOf, withTag } from '../../../src/sip/index.ts';
+import { parseNameAddr, uriOf, withUri, withTag } from '../../../src/sip/index.ts';
 
 const VALID: readonly (readonly [value: string, uri: string])[] = [
   ['<sip:a@b>', 'sip:a@b'],
@@ -68,4 +68,14 @@ describe('withTag', () => {
     expect(withTag('<sip:a@x>', '')).toBe('<sip:a@x>');
     expect(withTag('<sip:a@x>;tag=', '1')).toBe('<sip:a@x>;tag=1');
   });
+});
+
+test.each([
+  ['"<sip:a@b>" <sip:a@b>;x="<sip:a@b>"', '"<sip:a@b>" <sip:c@d;lr>;x="<sip:a@b>"'],
+  ['"\\" <sip:a@b>" <sip:a@b>', '"\\" <sip:a@b>" <sip:c@d;lr>'],
+  ['sip:a@b <sip:a@b>', 'sip:a@b <sip:c@d;lr>'],
+  ['sip:a@b ;x="<sip:a@b>"', '<sip:c@d;lr>;x="<sip:a@b>"'],
+  ['sip:a@b', '<sip:c@d;lr>'],
+])('withUri replaces only the URI of %s', (value, expected) => {
+  expect(withUri(value, 'sip:c@d;lr')).toBe(expected);
 });

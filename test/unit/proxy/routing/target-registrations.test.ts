@@ -148,6 +148,47 @@ describe('the owner of the shard', () => {
     expect(registers()).toHaveLength(2);
   });
 
+  test.each([
+    '<SIP:%61ccount@203.0.113.1:5060>',
+    '<sip:account@203.0.113.1:5060;line=7>',
+    '<sip:account@203.0.113.1>',
+    '<sip:account@203.0.113.1:5060;transport=UDP>',
+    '<sip:ACCOUNT@203.0.113.1:5060;user=phone>',
+    '<sip:account@203.0.113.1:5060;transport=tcp>',
+    '<sip:4930123@10.0.0.1:5060>',
+    '"<sip:a@b>, c" <sip:account@203.0.113.1:5060>;q=1',
+    'sip:account@203.0.113.1:5060',
+    '<sip:account@192.0.2.99>;expires=9000, <sip:account@203.0.113.1:5060;ob>',
+    '<sip:account@203.0.113.1;x=1>;expires=60, <sip:account@203.0.113.1:5060>',
+  ])('keeps its Contact, and renews it in time, if the registrar lists it as %s', (listed) => {
+    accept([`${listed};expires=60`]);
+    expect(registers()).toHaveLength(1);
+    pod.clock.advance(0.91 * MINUTE_MS);
+    expect(registers()[1]?.list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`]);
+  });
+
+  test('removes its own Contact of another transport if the current one is listed beside it', () => {
+    const former = '<sip:account@203.0.113.1:5060;transport=tcp>';
+    accept([`${former};expires=500`, `${OWN_CONTACT};expires=60`]);
+    expect(last().list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`, `${former};expires=0`]);
+  });
+
+  test.each([[[]], [[`${OWN_CONTACT};expires=0`]]])(
+    'registers again, and removes nothing any more, if a removal leaves the Contacts %j',
+    async (left) => {
+      const both = [`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=60`];
+      pod.pod.transport.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+      accept(both);
+      accept(left);
+      expect(await gauge()).toBe(0);
+      expect(report()).toMatchObject([{ registered: false, why: expect.stringContaining('no Contact') }]);
+      pod.clock.advance(1_000);
+      answer(200, [[H.Contact, both.join(', ')]], SECOND);
+      expect(await gauge()).toBe(1);
+      expect([registers().length, registers(SECOND).length]).toEqual([2, 1]);
+    },
+  );
+
   test('leaves the Contact of a phone with the same account', () => {
     accept([`${OWN_CONTACT};expires=60`, `<sip:account@203.0.113.1:5060;rh=${pod.newToken()}c>;expires=60`]);
     expect(registers()).toHaveLength(1);
