@@ -1,25 +1,20 @@
 import {
   H,
   HeaderFilter,
-  isTelephoneNumber,
+  headerName,
   MessageEdit,
   parseMessage,
-  parseUri,
   SipMessage,
-  uriOf,
-  withDomain,
-  withUser,
+  withTag,
   type HeaderId,
 } from '../sip/index.ts';
-
-/** How one address is changed. */
-export interface AddressRewrite {
-  /** The first entry whose `strip` is the beginning of a telephone number applies. */
-  readonly prefixes: readonly { readonly strip: string; readonly add: string }[];
-  readonly user?: string | undefined;
-  /** Host name or address, an IPv6 address without brackets. */
-  readonly domain?: string | undefined;
-}
+import {
+  addressAfter,
+  ANONYMOUS_URI,
+  uriAfter,
+  type AddressRewrite,
+  type Rewritten,
+} from './address-rewrite.ts';
 
 /** How requests are changed on their way to a target. */
 export interface Rewrite {
@@ -33,35 +28,45 @@ export interface Rewrite {
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
 }
 
-/** The addresses that a rewrite names. */
-type Rewritten = Exclude<keyof Rewrite, 'removeHeaders' | 'setHeaders'>;
-
 /** Headers that a request may have several times, and that the record of a call does not have for its callee. */
 const IN_HEADERS: readonly (readonly [HeaderId, Rewritten])[] = [
   [H.PAssertedIdentity, 'assertedIdentity'],
   [H.Diversion, 'diversion'],
 ];
 
-/** RFC 3323 §4.1.1.3 */
-const ANONYMOUS = 'anonymous.invalid';
-
 /** The filters of the rules in use. */
 const filters = new WeakMap<readonly string[], HeaderFilter>();
 
-/** A URI after all rules for `which`, in order. */
-export function rewriteUri(uri: string, rewrites: readonly Rewrite[], which: Rewritten): string {
-  return rewrites.reduce((given, rewrite) => applyTo(given, rewrite[which]), uri);
+/** A URI after all rules for `which`, in order; undefined if one of them cannot be applied to it. */
+export function rewriteUri(uri: string, rewrites: readonly Rewrite[], which: Rewritten): string | undefined {
+  return uriAfter(uri, rulesFor(which, rewrites), which);
 }
 
-/** A header value with an address, such as that of From, after all rules for `which`. */
+/** The value of From or To after all rules for `which`. One that they cannot be applied to becomes anonymous. */
 export function rewriteAddress(value: string, rewrites: readonly Rewrite[], which: Rewritten): string {
-  const uri = uriOf(value);
-  const changed = rewriteUri(uri, rewrites, which);
-  if (changed === uri) return value;
-  const at = value.indexOf(uri);
-  // Without brackets, parameters of the new URI would belong to the header.
-  const isBracketed = value[at - 1] === '<';
-  return value.slice(0, at) + (isBracketed ? changed : `<${changed}>`) + value.slice(at + uri.length);
+  if (rewrites.length === 0) return value;
+  return addressAfter(value, rulesFor(which, rewrites), which) ?? `<${ANONYMOUS_URI}>`;
+}
+
+/** The name of the first part of a request that the rules cannot be applied to, such as `From`; undefined for none. */
+export function unrewritablePart(given: SipMessage, rewrites: readonly Rewrite[]): string | undefined {
+  if (rewrites.length === 0) return undefined;
+  const request = withoutRemoved(given, rewrites);
+  const fails = (which: Rewritten, values: readonly string[]): boolean => {
+    const rules = rulesFor(which, rewrites);
+    return values.some((value) => addressAfter(value, rules, which) === undefined);
+  };
+  if (rewriteUri(request.requestUri, rewrites, 'requestUri') === undefined) return 'Request-URI';
+  // The tag is written again without its quotes, and could then pass for a second address.
+  if (fails('from', [request.from, withTag('<sip:any>', request.fromTag)])) return 'From';
+  if (fails('to', [request.to])) return 'To';
+  const found = IN_HEADERS.find(([header, which]) => fails(which, request.list(header).filter(mayHaveUri)));
+  return found && headerName(found[0]);
+}
+
+/** An unquoted display name with a comma is split into a value without a URI and one with it. */
+function mayHaveUri(value: string): boolean {
+  return /[:<@]/.test(value);
 }
 
 /** A message for a target without the headers that its rules remove. */
@@ -72,15 +77,19 @@ export function withoutRemoved(message: SipMessage, rewrites: readonly Rewrite[]
   );
 }
 
-/** Changes the addresses in further headers of a message to a target, and sets headers if it is a request. */
+/**
+ * Changes the addresses in further headers of a message to a target, and sets headers if it is a request. Addresses that
+ * the rules cannot be applied to are left out, since a BYE or a response cannot be refused.
+ */
 export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites: readonly Rewrite[]): void {
   if (rewrites.length === 0) return;
   for (const [header, which] of IN_HEADERS) {
     const values = message.list(header);
-    if (values.length > 0 && rewrites.some((rewrite) => rewrite[which]))
+    const rules = rulesFor(which, rewrites);
+    if (values.length > 0 && rules.length > 0)
       edit.setAll(
         header,
-        values.map((value) => rewriteAddress(value, rewrites, which)),
+        values.flatMap((value) => addressAfter(value, rules, which) ?? []),
       );
   }
   if (!message.isRequest) return;
@@ -103,15 +112,6 @@ function filterOf(patterns: readonly string[]): HeaderFilter {
   return known;
 }
 
-function applyTo(uri: string, rewrite: AddressRewrite | undefined): string {
-  const parsed = rewrite && parseUri(uri);
-  if (!rewrite || !parsed || parsed.host === ANONYMOUS) return uri;
-  const { domain, prefixes, user = withPrefix(parsed.user, prefixes) } = rewrite;
-  const renamed = user === parsed.user ? uri : withUser(uri, user);
-  return domain === undefined ? renamed : withDomain(renamed, domain);
-}
-
-function withPrefix(user: string, prefixes: AddressRewrite['prefixes']): string {
-  const prefix = isTelephoneNumber(user) ? prefixes.find(({ strip }) => user.startsWith(strip)) : undefined;
-  return prefix ? prefix.add + user.slice(prefix.strip.length) : user;
+function rulesFor(which: Rewritten, rewrites: readonly Rewrite[]): AddressRewrite[] {
+  return rewrites.map((rewrite) => rewrite[which]).filter((rule) => rule !== undefined);
 }

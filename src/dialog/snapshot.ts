@@ -37,7 +37,8 @@ import type {
   RehomeResult,
   Subscription,
 } from './record.ts';
-import type { AddressRewrite, Rewrite } from './rewrite.ts';
+import type { Rewrite } from './rewrite.ts';
+import type { AddressRewrite } from './address-rewrite.ts';
 
 const peer: FieldType<PeerAddress> = struct<PeerAddress>({ address: [1, text], port: [2, uint] }, emptyPeer);
 

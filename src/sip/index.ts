@@ -17,7 +17,7 @@ export { identifyingPart } from './identifying-part.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
 export { MessageEdit } from './message-edit.ts';
 export type { MessageSource } from './message-source.ts';
-export { parseNameAddr, uriOf, withTag, withUri, type NameAddr } from './name-addr.ts';
+export { parseNameAddr, uriOf, withQuotedName, withTag, withUri, type NameAddr } from './name-addr.ts';
 export { headerParam, withoutParam, withParam } from './parameters.ts';
 export { parseDeltaSeconds } from './number.ts';
 export { isOutsideDialog } from './outside-dialog.ts';
@@ -47,6 +47,7 @@ export {
   userAtHost,
   withDomain,
   withHostPort,
+  withoutUriParam,
   withUriHeader,
   withUser,
   type SipUri,

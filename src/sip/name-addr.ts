@@ -1,5 +1,5 @@
 import { parseParameters } from './parameters.ts';
-import { afterQuoted } from './quoted-string.ts';
+import { afterQuoted, quote } from './quoted-string.ts';
 import { isAbsoluteUri, isSipScheme, parseUri, type SipUri } from './uri.ts';
 import { skipWhitespace } from './whitespace.ts';
 
@@ -36,6 +36,12 @@ export function withUri(value: string, uri: string): string {
   const open = uriBracket(value);
   const rest = value.slice(uriEnd(value, open));
   return open < 0 ? `<${uri}>${rest}` : value.slice(0, open + 1) + uri + rest;
+}
+
+/** The address with all that precedes the bracket of its URI as a quoted display name. */
+export function withQuotedName(value: string): string {
+  const open = uriBracket(value);
+  return open > 0 ? `${quote(value.slice(0, open).trim())} ${value.slice(open)}` : value;
 }
 
 /** Position of the bracket before the URI of an address, -1 for none. */

@@ -120,9 +120,16 @@ export function withUriHeader(uri: string, name: string, value: string): string 
 
 /** The URI as a Request-URI, which has neither header fields nor a method parameter (RFC 3261 §19.1.1). */
 export function asRequestUri(uri: string): string {
+  return withoutUriParam(uri.slice(0, parametersIn(uri)[1]), 'method');
+}
+
+/** The URI without a parameter, however often it occurs. `name` is in lower case. */
+export function withoutUriParam(uri: string, name: string): string {
   const [start, end] = parametersIn(uri);
   const parameters = uri.slice(start, end).split(';');
-  return uri.slice(0, start) + parameters.filter((text) => paramName(text) !== 'method').join(';');
+  return (
+    uri.slice(0, start) + parameters.filter((text) => paramName(text) !== name).join(';') + uri.slice(end)
+  );
 }
 
 /** A SIP or SIPS URI with another host and port, written `host:port`. */

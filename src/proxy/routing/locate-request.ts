@@ -23,6 +23,7 @@ import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './
 import type { HeldRequests } from './held-requests.ts';
 import type { NewCallPlacement, Placement, ShardTable } from './placement.ts';
 import type { Addressee, RouteTable } from './routes.ts';
+import { unlessUnrewritable } from './unrewritable.ts';
 
 /** Dependencies of `RequestLocator`. */
 export interface LocatorParts extends PhoneLocatorParts, TransferLocatorParts {
@@ -127,9 +128,8 @@ export class RequestLocator {
     }
     if (!this.#mayBegin(request, flow)) return FORBIDDEN;
     const phone = request.toTag === '' ? phoneToken(request) : undefined;
-    return phone
-      ? this.#phones.locate(request, flow, phone)
-      : this.#byDialog(request, flow, tokenOfUri(request.requestUri));
+    if (phone) return this.#phones.locate(request, flow, phone);
+    return unlessUnrewritable(this.#byDialog(request, flow, tokenOfUri(request.requestUri)), request);
   }
 
   /** Whether the source may begin calls. The pod that received the request has checked this already for a forwarded one. A token proves nothing: everyone who was ever called has one. */

@@ -45,7 +45,11 @@ export type Location =
   | { kind: 'offer'; isTransfer: true }
   | { kind: 'respond'; answer: Answer }
   /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
-  | { kind: 'refuse'; reason: 'forbidden_source' | 'invalid_request' | 'unknown_source'; answer: Answer }
+  | {
+      kind: 'refuse';
+      reason: 'forbidden_source' | 'invalid_request' | 'unknown_source' | 'unrewritable';
+      answer: Answer;
+    }
   | { kind: 'drop'; reason: 'stray_ack' | 'unknown_forwarded' };
 
 /** How requests of any kind are located. */

@@ -1,6 +1,7 @@
 import type { RouteConfig, TargetConfig } from '../../api/proxy-config.ts';
 import { startCall } from '../../dialog/call-start.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
+import { unrewritablePart } from '../../dialog/rewrite.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import { withoutServers } from '../dns/target-hosts.ts';
@@ -38,6 +39,8 @@ export function previewInvite(
   if (!invite.isRequest || invite.method !== 'INVITE') return 'this is not an INVITE';
   const route = new RouteTable(routing).find(invite, { ...from, transport: 'UDP', port: 5060 });
   if (!route) return `no route takes it from listener ${from.listener}`;
+  const part = unrewritablePart(invite, route.rewrites);
+  if (part !== undefined) return `it is refused, because "rewrite" cannot be applied to its ${part}`;
   const destinations = new Destinations({
     // A tel URI names no host.
     addresses: { isNamedBy: (uri) => uri?.scheme !== 'tel' },

@@ -16,6 +16,7 @@ import type { Destination, NextHops } from './next-hop.ts';
 import type { TargetServer } from '../dns/target-hosts.ts';
 import { CallMeter, type CallLimit, type MeterReason } from '../admission/call-limits.ts';
 import type { Targets } from './targets.ts';
+import { rewriteRefusal, rewritesFor } from './unrewritable.ts';
 
 /** Where a route leads. */
 export interface Route {
@@ -200,16 +201,21 @@ export class Destinations {
     // Those that are down come last.
     const isDown = inOrder[0] !== undefined && this.#parts.targets.isDown(target, inOrder[0]);
     const isInsecure = usable.length === 0 && inOrder.length > 0;
-    const requestUri = rewriteUri(this.#requestUri(request, inOrder[0]), rewrites, 'requestUri');
+    const given = this.#requestUri(request, inOrder[0]);
+    const requestUri = rewriteUri(given, rewrites, 'requestUri') ?? given;
     const destination = { requestUri, route: key, target, hasCredentials, rewrites, hops, media, isDown };
-    return isInsecure ? { ...destination, refusal: 480 } : destination;
+    // A further target of the route may have stricter rules than the first.
+    const refusal = isInsecure ? 480 : rewriteRefusal(request, rewrites)?.status;
+    return refusal === undefined ? destination : { ...destination, hops: [], refusal };
   }
 
   #findEndpoint(
-    { leg, record }: Addressee & { kind: 'endpoint' },
+    addressee: Addressee & { kind: 'endpoint' },
     request: SipMessage,
     use: (destination: Destination) => void,
   ): void {
+    const { leg, record } = addressee;
+    const rewrites = rewritesFor(addressee);
     const { remoteTarget } = record.legs[leg];
     const replaces = request.get(H.Replaces);
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
@@ -220,9 +226,9 @@ export class Destinations {
         ...(serverName !== undefined && { serverName }),
       }));
       use({
-        requestUri: withUserOf(request, remoteTarget),
+        requestUri: withCalledUser(remoteTarget, request, rewrites),
         target: '',
-        rewrites: [],
+        rewrites,
         media: '',
         hops,
         ...(replaced?.leg === leg && { replaces: replaced.value }),
@@ -239,7 +245,7 @@ export class Destinations {
 }
 
 /** A PBX whose Contact has no user, such as Asterisk, looks for the one that was called, as for any new call. */
-function withUserOf({ target }: SipMessage, remoteTarget: string): string {
-  const user = target?.user ?? '';
+function withCalledUser(remoteTarget: string, request: SipMessage, rewrites: readonly Rewrite[]): string {
+  const user = parseUri(rewriteUri(request.requestUri, rewrites, 'requestUri') ?? '')?.user ?? '';
   return user === '' || parseUri(remoteTarget)?.user !== '' ? remoteTarget : withUser(remoteTarget, user);
 }

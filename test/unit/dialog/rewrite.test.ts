@@ -1,13 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import type { AddressRewrite } from '../../../src/dialog/address-rewrite.ts';
 import { startCall } from '../../../src/dialog/call-start.ts';
 import { takeCSeq } from '../../../src/dialog/epoch-cseq.ts';
 import { buildLegRequest } from '../../../src/dialog/local-request.ts';
-import {
-  rewriteAddress,
-  rewriteUri,
-  type AddressRewrite,
-  type Rewrite,
-} from '../../../src/dialog/rewrite.ts';
+import { rewriteAddress, rewriteUri, type Rewrite } from '../../../src/dialog/rewrite.ts';
 import { decodeRecord, encodeRecord } from '../../../src/dialog/snapshot.ts';
 import { H } from '../../../src/sip/index.ts';
 import { callersInvite, callersRequest, callStart, parsed, TO_CALLEE } from './call-flow.ts';
@@ -20,7 +16,7 @@ const E164 = [
   { strip: '0', add: '+49' },
 ];
 
-function uriAfter(uri: string, requestUri: Partial<AddressRewrite>): string {
+function uriAfter(uri: string, requestUri: Partial<AddressRewrite>): string | undefined {
   return rewriteUri(uri, [{ ...NONE, requestUri: { prefixes: [], ...requestUri } }], 'requestUri');
 }
 
@@ -47,10 +43,24 @@ describe('rewriteUri', () => {
     ['tel:+4930123', { domain: 'carrier.example' }, 'sip:+4930123@carrier.example;user=phone'],
     ['sip:12@pod', { user: 'account' }, 'sip:account@pod'],
     ['sip:pod', { user: 'account' }, 'sip:account@pod'],
-    ['sip:anonymous@anonymous.invalid', { user: 'account', domain: 'c' }, 'sip:anonymous@anonymous.invalid'],
+    ['sip:anonymous@anonymous.invalid', { user: 'account', domain: 'c' }, 'sip:account@c'],
+    ['sip:account:110@pod', { user: 'account' }, 'sip:account@pod'],
+    ['sip:12@pod;MAddr=192.0.2.9;x', { domain: 'c' }, 'sip:12@c;x'],
+    ['tel:110;phone-context=+1', { user: '12', domain: 'c' }, 'sip:12@c;user=phone'],
+    ['urn:x:110', { user: '12', domain: 'c' }, 'sip:12@c'],
+    ['urn:x:110', { domain: 'c' }, undefined],
+    ['urn:x:110', { prefixes: E164 }, 'urn:x:110'],
     ['urn:service:sos', { domain: 'c' }, 'urn:service:sos'],
   ])('changes user and domain of %s', (uri, rules, expected) => {
     expect(uriAfter(uri, rules)).toBe(expected);
+  });
+
+  test('gives a tel URI the user of the route and the domain of the target', () => {
+    const rules = [{ user: 'trunk' }, { domain: 'c' }].map((rule): Rewrite => ({
+      ...NONE,
+      from: { prefixes: [], ...rule },
+    }));
+    expect(rewriteUri('tel:110', rules, 'from')).toBe('sip:trunk@c;user=phone');
   });
 
   test('applies the rules of the route before those of the target', () => {
@@ -65,8 +75,20 @@ describe('rewriteUri', () => {
 test.each([
   ['"Alice" <sip:12@pod>;x=1', '"Alice" <sip:12@c>;x=1'],
   ['sip:12@pod;x=1', '<sip:12@c>;x=1'],
+  ['"sip:12@pod" <sip:12@pod>', '"sip:12@pod" <sip:12@c>'],
+  ['"<sip:12@pod>" <sip:12@pod>', '"<sip:12@pod>" <sip:12@c>'],
+  ['sip:12@pod, <sip:12@pod>', '"sip:12@pod," <sip:12@c>'],
 ])('rewriteAddress changes only the URI of %s', (value, expected) => {
   const from = { prefixes: [], domain: 'c' };
+  expect(rewriteAddress(value, [{ ...NONE, from }], 'from')).toBe(expected);
+});
+
+test.each([
+  ['"Anonymous" <sip:Anonymous@anonymous.invalid>', '"Anonymous" <sip:Anonymous@anonymous.invalid>'],
+  ['<sip:110@Anonymous.Invalid>', '<sip:anonymous@anonymous.invalid>'],
+  ['<sip:a@b> <sip:110@b>', '<sip:anonymous@anonymous.invalid>'],
+])('with a rule for its user, the From %s becomes %s', (value, expected) => {
+  const from = { prefixes: [], user: 'account' };
   expect(rewriteAddress(value, [{ ...NONE, from }], 'from')).toBe(expected);
 });
 
@@ -98,6 +120,14 @@ describe('a call to a target with rules', () => {
     expect(invite.text).toContain('\r\nX-Account: 17\r\n');
     expect(invite.get(H.Privacy)).toBe('none');
     expect(invite.list(H.Via)).toHaveLength(1);
+  });
+
+  test('leaves out the asserted identities of a later request that cannot be rewritten', () => {
+    const call = newConversation();
+    call.record.legs[0].localTag = 'bob-tag';
+    const asserted = 'P-Asserted-Identity: <sip:a@b> <sip:110@b>, <tel:+4930>';
+    const text = callersRequest('BYE', 103).text.replace('\r\nCSeq', `\r\n${asserted}\r\nCSeq`);
+    expect(call.request(0, parsed(text)).list(H.PAssertedIdentity)).toEqual(['<tel:030>']);
   });
 
   test('goes on after a failover as it began', () => {

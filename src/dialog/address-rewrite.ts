@@ -1,0 +1,94 @@
+import { bracketed } from '../common/host-port.ts';
+import {
+  isTelephoneNumber,
+  parseNameAddr,
+  parseUri,
+  withDomain,
+  withoutUriParam,
+  withQuotedName,
+  withUri,
+  withUser,
+  type SipUri,
+} from '../sip/index.ts';
+
+/** How one address is changed. */
+export interface AddressRewrite {
+  /** The first entry whose `strip` is the beginning of a telephone number applies. */
+  readonly prefixes: readonly { readonly strip: string; readonly add: string }[];
+  readonly user?: string | undefined;
+  /** Host name or address, an IPv6 address without brackets. */
+  readonly domain?: string | undefined;
+}
+
+/** The addresses of a request that have rules. */
+export type Rewritten = 'assertedIdentity' | 'diversion' | 'from' | 'requestUri' | 'to';
+
+/** RFC 3323 §4.1.1.3 */
+const ANONYMOUS_HOST = 'anonymous.invalid';
+/** The URI of a caller who withholds its identity. */
+export const ANONYMOUS_URI = `sip:anonymous@${ANONYMOUS_HOST}`;
+
+const TEL = 'tel:';
+/** What emergency calls and other services are dialled by (RFC 5031). */
+const SERVICE_URN = /^urn:service:[-.a-z0-9]+$/i;
+
+/** A URI after these rules, in order; undefined if one of them cannot be applied to it. */
+export function uriAfter(
+  uri: string,
+  rules: readonly AddressRewrite[],
+  which: Rewritten,
+): string | undefined {
+  return rules.reduce<string | undefined>((given, rule) => {
+    if (given === undefined) return undefined;
+    const parsed = partsOf(given);
+    return parsed ? sipUriAfter(parsed, rule, which) : otherUriAfter(given, rule, which);
+  }, uri);
+}
+
+/** A header value with one address after these rules; undefined if it is malformed, or a rule cannot be applied to its URI. */
+export function addressAfter(
+  value: string,
+  rules: readonly AddressRewrite[],
+  which: Rewritten,
+): string | undefined {
+  if (rules.length === 0) return value;
+  // The target must find the same URI as the pod, whatever the display name contains.
+  const address = parseNameAddr(value) ? value : withQuotedName(value);
+  const uri = parseNameAddr(address)?.uri;
+  const changed = uri === undefined || uri === '*' ? undefined : uriAfter(uri, rules, which);
+  if (changed === undefined) return undefined;
+  return changed === uri ? address : withUri(address, changed);
+}
+
+type UriParts = Pick<SipUri, 'host' | 'scheme' | 'text' | 'user'>;
+
+/** An earlier rule may have put a name into a tel URI, which the parser does not accept. */
+function partsOf(text: string): UriParts | undefined {
+  const isTel = text.startsWith(TEL);
+  return (
+    parseUri(text) ?? (isTel ? { scheme: 'tel', user: text.slice(TEL.length), host: '', text } : undefined)
+  );
+}
+
+function sipUriAfter(uri: UriParts, rule: AddressRewrite, which: Rewritten): string {
+  if (which === 'from' && uri.host === ANONYMOUS_HOST)
+    return rule.user === undefined || uri.user.toLowerCase() === 'anonymous' ? uri.text : ANONYMOUS_URI;
+  const renamed = withUserOf(uri, rule);
+  // RFC 3261 §19.1.1: `maddr` overrides the host.
+  return rule.domain === undefined ? renamed : withoutUriParam(withDomain(renamed, rule.domain), 'maddr');
+}
+
+function withUserOf({ scheme, text, user: given }: UriParts, { prefixes, user }: AddressRewrite): string {
+  // The parameters of a tel URI belong to its number, and would become part of the user in a SIP URI.
+  if (user !== undefined) return scheme === 'tel' ? TEL + user : withUser(text, user);
+  const prefix = isTelephoneNumber(given) ? prefixes.find(({ strip }) => given.startsWith(strip)) : undefined;
+  if (prefix === undefined || prefix.strip === prefix.add) return text;
+  return withUser(text, prefix.add + given.slice(prefix.strip.length));
+}
+
+/** A URI of another scheme has neither user nor domain: it can only be replaced as a whole. */
+function otherUriAfter(uri: string, { domain, user }: AddressRewrite, which: Rewritten): string | undefined {
+  if (user !== undefined && domain !== undefined) return `sip:${user}@${bracketed(domain)}`;
+  const isService = (which === 'requestUri' || which === 'to') && SERVICE_URN.test(uri);
+  return isService || (user === undefined && domain === undefined) ? uri : undefined;
+}
