@@ -30,6 +30,8 @@ export interface RequestRules {
   /** Media types of possible responses; the sender must accept one of them. */
   answerTypes?: readonly string[];
   maxBytes?: number;
+  /** Longest Request-URI; a longer one gets 414 before it is parsed. */
+  maxUriBytes?: number;
   /**
    * Whether the request will be relayed; true by default. Then it needs a hop left, but what only its recipient uses may be
    * malformed or unsupported (RFC 3261 §16.3).
@@ -47,6 +49,7 @@ type Check = (request: SipMessage, rules: RequestRules) => Verdict;
 const CHECKS: readonly Check[] = [
   checkVersion,
   checkSize,
+  checkUriLength,
   checkStartLine,
   checkSyntax,
   checkScheme,
@@ -81,6 +84,10 @@ function checkVersion({ version }: SipMessage): Verdict {
 
 function checkSize(request: SipMessage, { maxBytes }: RequestRules): Verdict {
   return maxBytes === undefined || request.text.length <= maxBytes ? ACCEPTED : reject(513);
+}
+
+function checkUriLength({ requestUri }: SipMessage, { maxUriBytes }: RequestRules): Verdict {
+  return maxUriBytes === undefined || requestUri.length <= maxUriBytes ? ACCEPTED : reject(414);
 }
 
 /** RFC 3261 §19.1.1: a Request-URI has no header fields. */

@@ -44,6 +44,8 @@ export interface LocatorParts extends PhoneLocatorParts, TransferLocatorParts {
 
 /** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */
 const NEW_CALL_WAIT_MS = 2_000;
+/** Longest Request-URI outside dialogs. Each route may have to search it. */
+const MAX_URI_BYTES = 2_048;
 /** No subscription begins when this share of the room for calls is taken. */
 const SUBSCRIPTIONS_SHARE = 0.9;
 /**
@@ -141,7 +143,7 @@ export class RequestLocator {
   #rulesFor({ method, toTag }: SipMessage): RequestRules {
     if (toTag !== '') return { extensions: EXTENSIONS };
     const maxBytes = this.#parts.config.limits.messageBytes;
-    return { extensions: EXTENSIONS, maxBytes, isRelayed: method !== 'OPTIONS' };
+    return { extensions: EXTENSIONS, maxBytes, maxUriBytes: MAX_URI_BYTES, isRelayed: method !== 'OPTIONS' };
   }
 
   /** Whether the Contact names a pod of the cluster, but no other call there: requests to it would loop. */

@@ -6,13 +6,14 @@ import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
-import { H, isSips, parseUri, userAtHost, withUser, type SipMessage } from '../../sip/index.ts';
+import { H, isSips, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import type { Binding } from '../registrations/binding.ts';
 import type { ClusterAddresses } from '../shards/cluster-addresses.ts';
 import { routeKey } from '../shards/limited-calls.ts';
 import { legAt, type Flow } from '../transport/flow.ts';
 import type { Destination, NextHops } from './next-hop.ts';
+import { calledBy, RequestUriPattern, type Called } from './request-uri-pattern.ts';
 import type { TargetServer } from '../dns/target-hosts.ts';
 import { CallMeter, type CallLimit, type MeterReason } from '../admission/call-limits.ts';
 import type { Targets } from './targets.ts';
@@ -43,8 +44,7 @@ export interface Route {
 interface CompiledRoute {
   from: string;
   methods: readonly string[];
-  /** The parts between the asterisks of the pattern. */
-  requestUri: readonly string[] | undefined;
+  requestUri: RequestUriPattern | undefined;
   source: NetworkList | undefined;
   route: Route;
 }
@@ -98,7 +98,11 @@ export class RouteTable {
 
   /** Undefined if no route matches. */
   find(request: SipMessage, flow: Flow): Route | undefined {
-    return this.#routes.find((compiled) => matches(compiled, request, flow))?.route;
+    let called: Called | undefined;
+    return this.#routes.find(
+      (each) =>
+        takes(each, request, flow) && (each.requestUri?.matches((called ??= calledBy(request))) ?? true),
+    )?.route;
   }
 }
 
@@ -111,34 +115,14 @@ function compileRoute({ from, match }: RouteConfig, route: Route): CompiledRoute
   return {
     ...{ from, route },
     methods: match?.methods ?? DEFAULT_METHODS,
-    requestUri: match?.requestUri?.toLowerCase().split('*'),
+    requestUri: match?.requestUri === undefined ? undefined : new RequestUriPattern(match.requestUri),
     source: match?.source && new NetworkList(match.source),
   };
 }
 
-function matches(route: CompiledRoute, request: SipMessage, flow: Flow): boolean {
-  if (route.from !== flow.listener || !route.methods.includes(request.method)) return false;
-  if (route.source?.has(flow.address) === false) return false;
-  return !route.requestUri || hasPieces(userAtHost(request.requestUri).toLowerCase(), route.requestUri);
-}
-
-/**
- * Whether a string starts with the first piece, ends with the last one, and has the others in between, in order. Each piece
- * is matched where it first occurs, so that the time is linear.
- */
-function hasPieces(text: string, pieces: readonly string[]): boolean {
-  const [first = '', ...others] = pieces;
-  const last = others.pop();
-  if (last === undefined) return text === first;
-  const end = text.length - last.length;
-  if (!text.startsWith(first) || !text.endsWith(last)) return false;
-  let at = first.length;
-  for (const piece of others) {
-    const found = text.indexOf(piece, at);
-    if (found < 0) return false;
-    at = found + piece.length;
-  }
-  return at <= end;
+function takes(route: CompiledRoute, { method }: SipMessage, flow: Flow): boolean {
+  if (route.from !== flow.listener || !route.methods.includes(method)) return false;
+  return route.source?.has(flow.address) !== false;
 }
 
 /** Whom a new request is for. */

@@ -1,7 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import type { RouteConfig } from '../../../../src/api/proxy-config.ts';
 import { RouteTable } from '../../../../src/proxy/routing/routes.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
+import { SipUri } from '../../../../src/sip/uri.ts';
 
 function route(to: string, match?: RouteConfig['match']): RouteConfig {
   return { from: 'public', to, via: 'trunk', ...(match && { match }) };
@@ -65,4 +66,14 @@ describe('a route', () => {
     expect(targetOf(routes, 'sip:x@b')).toBe('one');
     expect(targetOf(routes, 'sip:x@b', '192.0.2.7', 'trunk')).toBe('');
   });
+});
+
+it('the Request-URI is read once, however many routes have a pattern', () => {
+  const routes = Array.from({ length: 256 }, (_, index) =>
+    route('t', { requestUri: `+49${String(index)}*` }),
+  );
+  const reads = jest.spyOn(SipUri.prototype, 'user', 'get');
+  expect(targetOf(routes, `sip:${'%41'.repeat(600)}@b`)).toBe('');
+  expect(reads).toHaveBeenCalledTimes(1);
+  reads.mockRestore();
 });
