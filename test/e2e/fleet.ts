@@ -42,6 +42,8 @@ export interface FleetOptions {
   pods?: number;
   /** host:port of the target's addresses; the callees by default. */
   targets?: string[];
+  /** The program that the pods run; `bin/rehome` by default. */
+  program?: string;
   configure?: (config: ConfigDocument, place: PodPlace) => void;
   caller?: Partial<PhoneOptions>;
   callee?: Partial<PhoneOptions>;
@@ -73,6 +75,7 @@ export class Fleet {
         callees: options.targets ?? [hostPort(callees.local)],
         network,
         pods: options.pods ?? 3,
+        ...(options.program !== undefined && { program: options.program }),
         configure: (config, place) => {
           config['sip'] = QUICK_TIMERS;
           options.configure?.(config, place);

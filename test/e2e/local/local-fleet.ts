@@ -18,6 +18,8 @@ export interface LocalFleetOptions {
   spec?: string;
   /** Additional YAML documents. */
   documents?: string;
+  /** Additional environment variables of `rehome local`. */
+  env?: Record<string, string>;
 }
 
 const LED_WITHIN_MS = 60_000;
@@ -35,12 +37,12 @@ export class LocalFleet extends TalkingFleet {
 
   /** Starts the cluster and waits until it has settled. */
   static async start(options: LocalFleetOptions = {}): Promise<LocalFleet> {
-    const { replicas = 3, nodes = 3 } = options;
+    const { replicas = 3, nodes = 3, env = {} } = options;
     const network = await testNetwork();
     const phones = await DemoCalls.open({ network, timing: PATIENT });
     try {
       const manifest = manifestOf(options, phones.target);
-      const fleet = new LocalFleet(await DemoCluster.start({ manifest, network, nodes }), phones);
+      const fleet = new LocalFleet(await DemoCluster.start({ manifest, network, nodes, env }), phones);
       try {
         await fleet.settled(replicas);
         return fleet;
@@ -78,6 +80,14 @@ export class LocalFleet extends TalkingFleet {
     if (operator === undefined) throw new Error('there is no operator');
     this.#led = await this.#leader();
     await this.rehome('kill', operator.metadata.name, '-n', OPERATOR_NAMESPACE);
+  }
+
+  /** Deletes the pod of the operator, and waits until its successor leads. */
+  async replaceOperator(): Promise<void> {
+    const names = (await this.cluster.operators()).map(({ metadata }) => metadata.name);
+    this.#led = await this.#leader();
+    await this.steps.deletePods(names, { namespace: OPERATOR_NAMESPACE });
+    await this.untilLed();
   }
 
   /** Waits until another operator leads; until then, the status of objects is outdated. */

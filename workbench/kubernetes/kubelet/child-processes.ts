@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, renameSync } from 'node:fs';
 import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { imagePrograms } from './image-programs.ts';
 import type { OrphanGuard } from './orphan-guard.ts';
 import {
   previousLog,
@@ -15,20 +16,27 @@ const REHOME = fileURLToPath(new URL('../../../bin/rehome', import.meta.url));
 const SIGNAL_EXIT = 128;
 const CANNOT_START = 127;
 
-/** Runs `bin/rehome` of this installation, each process in a session of its own, so that Ctrl-C reaches the kubelet alone. */
+/**
+ * Runs `bin/rehome` of this installation, unless another program stands in for the image. Each process has a session of its own, so that
+ * Ctrl-C reaches the kubelet alone.
+ */
 export class ChildProcesses implements ProcessRunner {
   readonly #guard: OrphanGuard;
+  readonly #programs = imagePrograms();
 
   constructor(guard: OrphanGuard) {
     this.#guard = guard;
   }
 
-  start({ argv, env, folder, logFile }: ProcessStart, onEnd: (end: ProcessEnd) => void): RunningProcess {
+  start(
+    { image, argv, env, folder, logFile }: ProcessStart,
+    onEnd: (end: ProcessEnd) => void,
+  ): RunningProcess {
     mkdirSync(folder, { recursive: true });
     if (existsSync(logFile)) renameSync(logFile, previousLog(logFile));
     const log = openSync(logFile, 'a');
     const { PATH = '' } = process.env;
-    const child = spawn(REHOME, argv, {
+    const child = spawn(this.#programs.get(image) ?? REHOME, argv, {
       stdio: ['ignore', log, log],
       // Pods do not inherit the environment of this process.
       env: { PATH, HOME: folder, ...env },

@@ -146,7 +146,7 @@ export class PodWorker {
     const argv = argumentsOf(container, env, mounts);
     const logFile = join(dir, LOG_FILE);
     const run: Run = {
-      process: runner.start({ argv, env, folder: dir, logFile }, (end) => {
+      process: runner.start({ image: container.image ?? '', argv, env, folder: dir, logFile }, (end) => {
         this.#ended(run, end);
       }),
       startedAt: this.#world.now(),

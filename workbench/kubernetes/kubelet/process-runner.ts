@@ -7,6 +7,7 @@ export interface ProcessEnd {
 
 /** A process to start. */
 export interface ProcessStart {
+  image: string;
   argv: readonly string[];
   env: Readonly<Record<string, string>>;
   folder: string;

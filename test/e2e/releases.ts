@@ -1,0 +1,47 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The release whose pods must be able to share a cluster with today's. */
+const LAST_RELEASE = '35dc2ae6';
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+
+export type Version = 'released' | 'current';
+
+/** The last release, unpacked from the history of the clone, beside the current code. Both run on the packages of the clone. */
+export class Releases {
+  readonly #folder = mkdtempSync(join(tmpdir(), 'rehome-release-'));
+  readonly #released = join(this.#folder, LAST_RELEASE);
+
+  constructor() {
+    const archive = join(this.#folder, 'release.tar');
+    const paths = ['bin', 'src', 'workbench', 'package.json'];
+    execFileSync('git', ['archive', '--output', archive, LAST_RELEASE, ...paths], { cwd: ROOT });
+    mkdirSync(this.#released);
+    execFileSync('tar', ['-xf', archive, '-C', this.#released]);
+    symlinkSync(join(ROOT, 'node_modules'), join(this.#released, 'node_modules'));
+  }
+
+  program(version: Version): string {
+    return join(version === 'released' ? this.#released : ROOT, 'bin/rehome');
+  }
+
+  /** Installs a version, as a package manager would: running processes stay as they are. Returns the path, which is always the same. */
+  install(version: Version): string {
+    const link = join(this.#folder, 'rehome');
+    rmSync(link, { force: true });
+    symlinkSync(this.program(version), link);
+    return link;
+  }
+
+  /** The version that a process runs. */
+  versionOf(pid: number | undefined): Version {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(this.#released) ? 'released' : 'current';
+  }
+
+  remove(): void {
+    rmSync(this.#folder, { recursive: true });
+  }
+}
