@@ -1,10 +1,16 @@
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathWithPrograms } from './programs/programs.ts';
+import { delimiter, join } from 'node:path';
+import { ROOT } from '../repo/repository.ts';
 
-/** Puts the required programs on PATH, builds missing ones, and creates a directory for the audit logs. */
-export default async function setUp(): Promise<void> {
-  process.env['PATH'] = await pathWithPrograms();
+const PROGRAMS = ['etcd', 'kube-apiserver', 'kubectl', 'helm'];
+
+/** Adds the programs of conda-forge to PATH if one is missing, and creates a directory for the audit logs. */
+export default function setUp(): void {
+  if (PROGRAMS.some((program) => spawnSync('which', [program]).status !== 0)) {
+    const folder = execFileSync(join(ROOT, '.ci/kubernetes'), { encoding: 'utf8' }).trim();
+    process.env['PATH'] = [process.env['PATH'], folder].join(delimiter);
+  }
   process.env['REHOME_AUDIT_FOLDER'] = mkdtempSync(join(tmpdir(), 'rehome-audit-'));
 }
