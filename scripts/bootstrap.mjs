@@ -15,17 +15,22 @@ const JEST = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/b
 const TWO_AT_A_TIME = ['--maxWorkers', '2'];
 const THREE_AT_A_TIME = ['--maxWorkers', '3'];
 
+/** Folders of test/ that need sipp, messages of RFCs, a registry of packages, an API server or a cluster. `npm test` leaves them out. */
+const APART = ['rfc', 'e2e', 'package', 'cluster', 'kubernetes'];
+
 /** Folders of test/ with tests. */
-const SUITES = ['unit', 'wire', 'sim', 'integration', 'repo', 'rfc', 'e2e', 'cluster', 'kubernetes'];
+const SUITES = ['unit', 'wire', 'sim', 'integration', 'repo', 'releases', ...APART];
 
 /** Tests with the endpoints, registrars and media relays of other projects. */
 const INTEROP = 'test/e2e/(baresip|chromium|media|registrar)';
 
-/** What each command runs. Tests that need sipp, messages of RFCs, a Kubernetes API server or a cluster are apart. */
+/** What each command runs. */
 const COMMANDS = {
+  node: [],
   demo: ['--no-warnings', 'src/main.ts', 'demo'],
   test: JEST,
   'test:rfc': JEST,
+  'test:package': [...JEST, ...TWO_AT_A_TIME],
   'test:sipp': [...JEST, ...THREE_AT_A_TIME],
   'test:interop': [...JEST, ...TWO_AT_A_TIME, INTEROP],
   'test:cluster': [
@@ -49,8 +54,9 @@ const COMMANDS = {
 
 /** Arguments that follow those of the user. */
 const LAST = {
-  test: ['--testPathIgnorePatterns', '/node_modules/', '/test/(rfc|e2e|cluster|kubernetes)/'],
+  test: without(APART),
   'test:rfc': allBut('rfc'),
+  'test:package': allBut('package'),
   'test:sipp': allBut('e2e'),
   'test:interop': allBut('e2e'),
   'test:cluster': allBut('cluster'),
@@ -59,8 +65,11 @@ const LAST = {
 
 /** Leaves out all suites but one. */
 function allBut(suite) {
-  const others = SUITES.filter((each) => each !== suite);
-  return ['--testPathIgnorePatterns', '/node_modules/', `/test/(${others.join('|')})/`];
+  return without(SUITES.filter((each) => each !== suite));
+}
+
+function without(suites) {
+  return ['--testPathIgnorePatterns', '/node_modules/', `/test/(${suites.join('|')})/`];
 }
 
 /** Why the dependencies must be installed; undefined if what is there is what the lock file names. */
