@@ -1,4 +1,4 @@
-# A tag vX.Y.Z publishes a release. A change of what a release is made of only builds one.
+# A tag vX.Y.Z publishes a release, if it passes CI. A change of what a release is made of only builds one.
 name: release
 on:
   push:
@@ -7,9 +7,10 @@ on:
     paths:
       - .github/workflows/release.yml
       - Dockerfile
+      - bin/rehome
       - 'helm/**'
       - package-lock.json
-      - scripts/bundle.mjs
+      - 'scripts/bundle*.mjs'
       - scripts/release
 
 permissions:
@@ -26,8 +27,12 @@ jobs:
       - uses: docker/setup-buildx-action@v4
       - run: scripts/release
 
-  publish:
+  ci:
     if: github.event_name == 'push'
+    uses: ./.github/workflows/ci.yml
+
+  publish:
+    needs: ci
     runs-on: ubuntu-latest
     permissions:
       contents: write
