@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
 import { seededRandom } from '../sim/random.ts';
+import { nightlyTest } from '../nightly.ts';
 import type { ApiFault } from './api-proxy.ts';
 import { SYSTEM } from './cluster-fleet.ts';
 import { openScene } from './fleet-scene.ts';
@@ -30,7 +31,7 @@ function troubles(): () => ApiFault | undefined {
 describe('no call is lost when the API server', () => {
   const scene = openScene();
 
-  test(
+  nightlyTest(
     'fails, delays or drops requests and closes watches while the cluster is scaled',
     async () => {
       const faults = await scene.fleet.faultsWhile(scene.calls, async () => {
@@ -77,7 +78,7 @@ describe('no call is lost when the API server', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'returns outdated lists to an operator that starts',
     async () => {
       await scene.fleet.replaceOperator();
@@ -102,7 +103,7 @@ describe('no call is lost when the API server', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'is down for a minute while a pod dies',
     async () => {
       const pod = await scene.anyPod();
@@ -139,7 +140,7 @@ describe('no call is lost when the API server', () => {
     });
   }
 
-  test(
+  nightlyTest(
     'has two Leases, so that two operators are leaders while every pod is replaced',
     async () => {
       await mayLeadIn('default');

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { DialogShard } from '../../src/api/dialog-shard.ts';
 import { TALK_ENDS } from '../../workbench/phones/talk.ts';
 import { pause, until } from '../../workbench/until.ts';
+import { nightlyTest } from '../nightly.ts';
 import { CALLS, openScene } from './fleet-scene.ts';
 
 const TIMEOUT_MS = 240_000;
@@ -35,7 +36,7 @@ describe('no call is lost when', () => {
     );
   }
 
-  test(
+  nightlyTest(
     'the operator is killed during a move, which the next one finishes',
     async () => {
       const pod = await scene.anyPod();
@@ -98,7 +99,7 @@ describe('no call is lost when', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'the definition of SipCluster is changed and restored',
     async () => {
       const before = await scene.fleet.kubectl('get', CRD, '-o', 'json');

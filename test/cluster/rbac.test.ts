@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { nightlyTest } from '../nightly.ts';
 import { askedRights, rightText, type AskedRights } from './asked-rights.ts';
 import { auditLogsComplete } from './api-server-process.ts';
 import { HELM, objectsIn, outputOf, runTool } from './chart-tools.ts';
@@ -72,7 +73,8 @@ describe('the permissions of the operator', () => {
     expect([...asked.used].filter((right) => !rights.has(right))).toEqual([]);
   });
 
-  test('have no unused rule, except for those that other suites need', () => {
+  // Only a run with the long tests makes every kind of request.
+  nightlyTest('have no unused rule, except for those that other suites need', () => {
     const unused = [...rights].filter((right) => !asked.used.has(right));
     expect(unused.filter((right) => !(right in NEEDED_ELSEWHERE))).toEqual([]);
     expect(Object.keys(NEEDED_ELSEWHERE).filter((right) => !rights.has(right))).toEqual([]);

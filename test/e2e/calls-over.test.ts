@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import type { AnswerRule } from '../../workbench/phones/phone-line.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { H, type HeaderLine } from '../../src/sip/index.ts';
+import { nightlyTest } from '../nightly.ts';
 import { ENDS, Fleet, type HeldCall } from './fleet.ts';
 import { metricOf } from './pod-metrics.ts';
 
@@ -39,7 +40,7 @@ async function ended(cause: string): Promise<number> {
 }
 
 describe('a call with a session timer', () => {
-  test(
+  nightlyTest(
     'outlives the death of its pod between two refreshes, and ends on both sides when the refreshes stop',
     async () => {
       fleet = await Fleet.start();

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { afterEach, expect, test } from '@jest/globals';
+import { afterEach, expect } from '@jest/globals';
 import { ADDRESSES } from '../../src/proxy/warm-up/simulated-endpoints.ts';
 import { WARM_UP_FINISHED } from '../../src/proxy/warm-up/warm-up.ts';
 import { until } from '../../workbench/until.ts';
+import { nightlyTest } from '../nightly.ts';
 import { Fleet, hangUp } from './fleet.ts';
 import { metricOf } from './pod-metrics.ts';
 
@@ -17,7 +18,7 @@ afterEach(async () => {
   await fleet.stop();
 });
 
-test(
+nightlyTest(
   'a pod of a busy cluster warms up without a trace in its log and metrics, and then takes over real calls',
   async () => {
     fleet = await Fleet.start();

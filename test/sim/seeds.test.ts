@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import { IS_NIGHTLY } from '../nightly.ts';
 import { runChaos } from './chaos.ts';
 
-const SEEDS = 200;
+const SEEDS = IS_NIGHTLY ? 200 : 60;
 const BLOCK = 20;
 
 describe('A cluster with random faults', () => {

@@ -3,6 +3,7 @@ import { hostPort } from '../../../workbench/phones/phone-address.ts';
 import { Phone } from '../../../workbench/phones/phone.ts';
 import { pause, until } from '../../../workbench/until.ts';
 import { podAt } from '../../../workbench/demo/demo-view.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { PUBLIC_PORT } from './local-fleet.ts';
 import { openScene } from './local-scene.ts';
 
@@ -80,7 +81,7 @@ describe('during live calls, a change of a SipCluster', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'from 3 to 5 and then to 2 replicas moves the calls without a loss',
     async () => {
       const faults = await scene.fleet.faultsWhile(scene.calls, async () => {
@@ -99,7 +100,7 @@ describe('during live calls, a change of a SipCluster', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'to its image replaces one pod after the other without a loss',
     async () => {
       const before = await scene.fleet.pods();

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { TALK_ENDS } from '../../../workbench/phones/talk.ts';
 import { pause, until } from '../../../workbench/until.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { LocalFleet } from './local-fleet.ts';
 import { openScene } from './local-scene.ts';
 
@@ -64,7 +65,7 @@ describe('on three pods with an operator,', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'calls survive the simultaneous kill of a pod and of the operator, which is replaced',
     async () => {
       const pod = await scene.busiest();
@@ -174,7 +175,7 @@ spec: { clusterRef: edge, group: gold }`,
   TIMEOUT_MS,
 );
 
-test(
+nightlyTest(
   'after a kill of all pods, their calls are lost and service returns with higher epochs',
   async () => {
     const fleet = await LocalFleet.start();

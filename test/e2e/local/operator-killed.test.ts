@@ -1,7 +1,8 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect } from '@jest/globals';
 import type { Pod } from '../../../src/kube/objects.ts';
 import type { TalkCall } from '../../../workbench/phones/talk.ts';
 import { until } from '../../../workbench/until.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { LocalFleet } from './local-fleet.ts';
 
 const START_MS = 120_000;
@@ -42,7 +43,7 @@ describe('a change during which the operator is killed three times is completed:
     return new Set((await fleet.pods()).map(({ metadata }) => metadata.uid));
   }
 
-  test(
+  nightlyTest(
     'a scale-out, with kills after the order, after the start of the pod and after its first shard',
     async () => {
       const before = await uidsNow();
@@ -62,7 +63,7 @@ describe('a change during which the operator is killed three times is completed:
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'a rollout, with kills after the order, after the start of the first new pod and before the end of the first old one',
     async () => {
       const before = await uidsNow();

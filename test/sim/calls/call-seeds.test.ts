@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import { IS_NIGHTLY } from '../../nightly.ts';
 import { runCallChaos } from './call-chaos.ts';
 
-const SEEDS = 12;
+const SEEDS = IS_NIGHTLY ? 12 : 4;
 const BLOCK = 4;
 
 describe('Calls that move between real pods with random faults', () => {

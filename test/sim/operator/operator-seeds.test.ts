@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
+import { IS_NIGHTLY } from '../../nightly.ts';
 import { runOperatorChaos } from './operator-chaos.ts';
 
-const SEEDS = 24;
+const SEEDS = IS_NIGHTLY ? 24 : 6;
 const BLOCK = 6;
 
 describe('A cluster with its operator and random faults', () => {

@@ -1,0 +1,8 @@
+import process from 'node:process';
+import { test } from '@jest/globals';
+
+/** Whether this run has time for the long tests. `.ci/nightly` sets the variable. */
+export const IS_NIGHTLY = process.env['REHOME_NIGHTLY'] === 'true';
+
+/** Declares a test that takes too long for each change. Other runs count it as skipped. */
+export const nightlyTest = IS_NIGHTLY ? test : test.skip;
