@@ -23,12 +23,7 @@ const quantity: Schema<string> = value(
     minimum: 0,
     maximum: Number.MAX_SAFE_INTEGER,
     maxLength: MAX_QUANTITY_LENGTH,
-    'x-kubernetes-validations': [
-      {
-        rule: "type(self) == int || (isQuantity(self) && !self.startsWith('-'))",
-        message: `must be ${QUANTITY_FORM}`,
-      },
-    ],
+    pattern: QUANTITY.source,
   },
   (given) => {
     if (typeof given === 'number' && Number.isSafeInteger(given) && given >= 0) return String(given);

@@ -116,16 +116,14 @@ const listener = object({
 
 const SERVICE_PORT_FORM = 'the number, without quotes, or the name of a port of the Service';
 
-/** For an IntOrString, the API server applies the bounds to numbers only. */
+/** For an IntOrString, the API server applies the bounds to numbers only, and the pattern to strings. */
 const servicePort: Schema<number | string> = value(
   {
     'x-kubernetes-int-or-string': true,
     minimum: 1,
     maximum: MAX_PORT,
     maxLength: MAX_PORT_NAME_LENGTH,
-    'x-kubernetes-validations': [
-      { rule: 'type(self) == int || !isQuantity(self)', message: `must be ${SERVICE_PORT_FORM}` },
-    ],
+    pattern: PORT_NAME.source,
   },
   (given) => {
     const isPort = typeof given === 'number' && Number.isInteger(given) && given > 0 && given <= MAX_PORT;

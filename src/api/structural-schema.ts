@@ -12,11 +12,11 @@ export interface StructuralSchema extends Omit<JsonSchema, Changed> {
 
 /**
  * Converts a schema for a CustomResourceDefinition: every value has a type, and Kubernetes prunes unknown fields itself. Rules replace the
- * patterns, because the API server would show a pattern instead of explaining it.
+ * patterns, because the API server would show a pattern instead of explaining it. An IntOrString keeps its pattern: no rule may read its text.
  */
 export function structural(json: JsonSchema): StructuralSchema {
   const { type, oneOf, items, properties, additionalProperties, ...plain } = json;
-  delete plain.pattern;
+  if (plain['x-kubernetes-int-or-string'] !== true) delete plain.pattern;
   if (oneOf !== undefined) throw new Error('a structural schema has one type');
   return {
     ...plain,

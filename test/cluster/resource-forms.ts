@@ -141,10 +141,8 @@ export const REFUSED: readonly RefusedForm[] = [
   {
     what: 'a port number in quotes',
     change: { targets: [{ name: 'media', service: { name: 'pbx', port: '5060' } }] },
-    ...{
-      says: 'must be the number, without quotes, or the name of a port',
-      at: 'spec.targets[0].service.port',
-    },
+    says: 'should match',
+    at: 'spec.targets[0].service.port',
   },
   {
     ...{
@@ -228,7 +226,7 @@ export const REFUSED: readonly RefusedForm[] = [
   },
   ...['1K', '256mi', '-1'].map((memory) => ({
     ...{ what: `${memory} of memory`, change: { podTemplate: { resources: { limits: { memory } } } } },
-    ...{ says: 'must be a quantity such as 2', at: 'spec.podTemplate.resources.limits.memory' },
+    ...{ says: 'should match', at: 'spec.podTemplate.resources.limits.memory' },
   })),
   {
     ...{

@@ -85,6 +85,16 @@ describe.each<[string, CustomResourceDefinition]>([
       expect([path, properties !== undefined && additionalProperties !== undefined]).toEqual([path, false]);
   });
 
+  test('has no rule that reads the text of an IntOrString, which Kubernetes up to 1.33 rejects as too costly', () => {
+    const mixed = schemas.filter(([, schema]) => schema['x-kubernetes-int-or-string'] === true);
+    const reading = mixed.flatMap(([path]) =>
+      rulesAt(definition, path)
+        .filter((rule) => rule.replaceAll('type(self)', '').includes('self'))
+        .map((rule) => `${path}: ${rule}`),
+    );
+    expect(reading).toEqual([]);
+  });
+
   test('has only keyed lists whose keys are always set', () => {
     for (const [path, schema] of schemas) {
       const keys = schema['x-kubernetes-list-map-keys'] ?? [];

@@ -107,9 +107,7 @@ spec:
                             minimum: 0
                             maximum: 9007199254740991
                             maxLength: 32
-                            x-kubernetes-validations:
-                              - rule: type(self) == int || (isQuantity(self) && !self.startsWith('-'))
-                                message: must be a quantity such as 2, "0.5", 500m or 256Mi
+                            pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
                         limits:
                           description: "Maximum resources of a pod. Avoid a CPU limit: throttling causes pauses that the others can mistake for its death."
                           maxProperties: 64
@@ -119,9 +117,7 @@ spec:
                             minimum: 0
                             maximum: 9007199254740991
                             maxLength: 32
-                            x-kubernetes-validations:
-                              - rule: type(self) == int || (isQuantity(self) && !self.startsWith('-'))
-                                message: must be a quantity such as 2, "0.5", 500m or 256Mi
+                            pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
                     affinity:
                       description: Scheduling constraints (core/v1 Affinity). By default the pods prefer different nodes.
                       type: object
@@ -1203,9 +1199,7 @@ spec:
                             minimum: 1
                             maximum: 65535
                             maxLength: 15
-                            x-kubernetes-validations:
-                              - rule: type(self) == int || !isQuantity(self)
-                                message: must be the number, without quotes, or the name of a port of the Service
+                            pattern: ^([0-9][0-9-]*)?[a-z]([a-z0-9-]*[a-z0-9])?$
                       tls:
                         description: How the pods connect to the target over TLS.
                         type: object
