@@ -12,7 +12,13 @@ import {
 import type { Schema } from './schema.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
 import { dialogShardStatusSchema, sipClusterStatusSchema } from './status-schema.ts';
-import { explained, structural, withoutDefaults, type StructuralSchema } from './structural-schema.ts';
+import {
+  caseless,
+  explained,
+  structural,
+  withoutDefaults,
+  type StructuralSchema,
+} from './structural-schema.ts';
 
 /** A column of `kubectl get`; with a priority above 0 it is shown only with `-o wide`. */
 export interface PrinterColumn {
@@ -175,7 +181,7 @@ function resource(
 }
 
 function specOf({ json }: Schema<unknown>, rules: readonly FieldRule[]): StructuralSchema {
-  return explained(withRules(structural(json), rules));
+  return explained(withRules(caseless(structural(json)), rules));
 }
 
 function statusOf({ json }: Schema<unknown>, rules: readonly FieldRule[] = []): StructuralSchema {

@@ -1,16 +1,35 @@
-const UNITS_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
-/** One or more numbers with a unit, as Kubernetes writes durations. */
-export const DURATION = '^(\\d+(\\.\\d+)?(ms|s|m|h))+$';
-const DURATION_PATTERN = new RegExp(DURATION);
-const PART = /(\d+(?:\.\d+)?)(ms|s|m|h)/gy;
+const SECOND_MS = 1000;
+/** The units in which durations are written, as Kubernetes writes them. */
+const UNITS_MS = { ms: 1, s: SECOND_MS, m: 60_000, h: 3_600_000 } as const;
 
-/** Milliseconds of a string such as `500ms`, `1.5s`, `2m` or `1h30m`; undefined if malformed. */
+/** The units that are read, with their spellings. */
+const SPELLINGS: readonly (readonly [RegExp, number])[] = [
+  [/^(?:ms|msecs?|milliseconds?)$/i, UNITS_MS.ms],
+  [/^(?:s|secs?|seconds?)$/i, UNITS_MS.s],
+  // `M` may as well mean months.
+  [/^m$/, UNITS_MS.m],
+  [/^(?:mins?|minutes?)$/i, UNITS_MS.m],
+  [/^(?:h|hrs?|hours?)$/i, UNITS_MS.h],
+  [/^(?:d|days?)$/i, 24 * UNITS_MS.h],
+  [/^(?:w|weeks?)$/i, 7 * 24 * UNITS_MS.h],
+];
+
+/** Regular expression (RE2) for the API server. It accepts everything that `parseDuration` does, and some unknown units. */
+export const DURATION = '^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$';
+const NUMBER = /^(?:\d+(?:\.\d+)?|\.\d+)$/;
+const PART = /([\d.]+) *([a-z]+) */giy;
+
+/** Milliseconds of a string such as `500ms`, `1.5s`, `1h30m` or `5 minutes`; a number alone is seconds. Undefined if malformed. */
 export function parseDuration(text: string): number | undefined {
-  if (!DURATION_PATTERN.test(text)) return undefined;
-  let ms = 0;
-  for (const [, digits, unit] of text.matchAll(PART))
-    ms += Number(digits) * UNITS_MS[unit as keyof typeof UNITS_MS];
-  return Math.round(ms);
+  if (NUMBER.test(text)) return Math.round(Number(text) * SECOND_MS);
+  let [ms, length] = [0, 0];
+  for (const [part, number = '', unit = ''] of text.matchAll(PART)) {
+    const size = SPELLINGS.find(([spelling]) => spelling.test(unit))?.[1];
+    if (size === undefined || !NUMBER.test(number)) return undefined;
+    ms += Number(number) * size;
+    length += part.length;
+  }
+  return length > 0 && length === text.length ? Math.round(ms) : undefined;
 }
 
 /** Writes milliseconds in the largest unit that gives a whole number. */

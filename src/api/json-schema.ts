@@ -14,6 +14,8 @@ export interface JsonSchema {
   minItems?: number;
   maxItems?: number;
   maxProperties?: number;
+  /** The API server keeps an empty value, which it would otherwise drop, so that the operator can report it. */
+  nullable?: true;
   items?: JsonSchema;
   oneOf?: JsonSchema[];
   properties?: Record<string, JsonSchema>;

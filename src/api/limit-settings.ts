@@ -1,5 +1,6 @@
+import { duration } from './duration-schema.ts';
 import { list, MAX_ENTRIES, object } from './schema.ts';
-import { duration, integer, line } from './schema-value.ts';
+import { integer, line } from './schema-value.ts';
 
 const DAY_MS = 24 * 3_600_000;
 

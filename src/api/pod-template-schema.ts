@@ -1,4 +1,5 @@
 import { isPlainObject } from '../common/plain-object.ts';
+import { seconds } from './duration-schema.ts';
 import { Invalid, list, MAX_ENTRIES, object, quoted, record, typeName, value } from './schema.ts';
 import type { Schema, ValueOf } from './schema.ts';
 import { anyText, choice, integer, labelValue, matching, metadataKey, objectName } from './schema-value.ts';
@@ -6,7 +7,7 @@ import { anyText, choice, integer, labelValue, matching, metadataKey, objectName
 const YEAR_SECONDS = 31_536_000;
 /** resource.Quantity of Kubernetes: a number with an optional exponent or suffix, such as 500m, 1.5 or 256Mi. */
 const QUANTITY = /^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$/;
-const QUANTITY_FORM = 'a quantity such as 2, "0.5", 500m or 256Mi';
+const QUANTITY_FORM = 'a quantity such as 2, 0.5, 500m or 256Mi';
 const MAX_QUANTITY_LENGTH = 32;
 
 /** Part of a Kubernetes object that is copied into another one; the API server checks it when that is created. */
@@ -16,17 +17,16 @@ export const kubernetesObject: Schema<Readonly<Record<string, unknown>>> = value
     isPlainObject(given) ? given : new Invalid('CONFIG_TYPE', `must be an object, is ${typeName(given)}`),
 );
 
-/** A whole number needs no quotes, as in a PodSpec. In an IntOrString the API server accepts no other number. */
+/** A number needs no quotes, as in a PodSpec. */
 const quantity: Schema<string> = value(
   {
-    'x-kubernetes-int-or-string': true,
-    minimum: 0,
-    maximum: Number.MAX_SAFE_INTEGER,
-    maxLength: MAX_QUANTITY_LENGTH,
-    pattern: QUANTITY.source,
+    oneOf: [
+      { type: 'number', minimum: 0, maximum: Number.MAX_SAFE_INTEGER },
+      { type: 'string', pattern: QUANTITY.source, maxLength: MAX_QUANTITY_LENGTH },
+    ],
   },
   (given) => {
-    if (typeof given === 'number' && Number.isSafeInteger(given) && given >= 0) return String(given);
+    if (typeof given === 'number' && given >= 0 && given <= Number.MAX_SAFE_INTEGER) return String(given);
     if (typeof given === 'string' && given.length <= MAX_QUANTITY_LENGTH && QUANTITY.test(given))
       return given;
     return new Invalid('CONFIG_VALUE', `must be ${QUANTITY_FORM}, is ${quoted(given)}`);
@@ -47,7 +47,7 @@ const toleration = object({
     optional: true,
   },
   tolerationSeconds: {
-    schema: integer(0, YEAR_SECONDS),
+    schema: seconds(0, YEAR_SECONDS),
     doc: 'Seconds that a pod stays on a node with a NoExecute taint; forever if left out.',
     optional: true,
   },

@@ -1,13 +1,13 @@
 import { MAX_RESETS } from '../common/epoch.ts';
 import { SIP_PORT } from '../common/transport.ts';
 import { parseAdvertised } from './address.ts';
+import { duration } from './duration-schema.ts';
 import { route } from './route-settings.ts';
 import { Invalid, list, object, record, value } from './schema.ts';
 import type { Draft, Schema, ValueOf } from './schema.ts';
 import {
   anyLine,
   choice,
-  duration,
   flag,
   hostPort,
   integer,
@@ -25,13 +25,13 @@ import {
   sharedSettings,
   origins,
   sources,
-  targetAddress,
-  targetAddressDoc,
   targetCredentials,
   targetFields,
   transports,
   trusted,
 } from './shared-settings.ts';
+import { withoutScheme } from './sip-address.ts';
+import { targetAddress, targetAddressDoc } from './target-address.ts';
 import { listenerTls, targetTls } from './tls-settings.ts';
 
 const MAX_SHARDS = 1024;
@@ -91,7 +91,10 @@ const shards: Schema<number | readonly string[]> = {
 
 const advertisedAddress: Schema<string> = text({
   expected: 'host or host:port',
-  parse: (given) => (parseAdvertised(given) === undefined ? undefined : given),
+  parse: (given) => {
+    const address = withoutScheme(given) ?? '';
+    return parseAdvertised(address) && address;
+  },
 });
 
 const listener = object({
@@ -125,6 +128,7 @@ const listener = object({
     }),
     doc: 'Address in Contact and Via, where it is not the bound one.',
     optional: true,
+    mayBeEmpty: true,
   },
 });
 

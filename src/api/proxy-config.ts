@@ -6,12 +6,13 @@ import type { Parsed } from './problem.ts';
 import { checkProxyDocument } from './proxy-config-checks.ts';
 import { proxySchema } from './proxy-config-schema.ts';
 import type { ListenerDocument, MeshKey, ProxyDocument } from './proxy-config-schema.ts';
+import { checkRecordTransports } from './register-checks.ts';
 import { numberedShards } from './shard-names.ts';
 
 export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.ts';
 export type { RouteConfig } from './route-settings.ts';
-export { formatTarget } from './shared-settings.ts';
-export type { EndpointMedia, Reach, TargetAddress, TargetBalance, TargetProbe } from './shared-settings.ts';
+export { formatTarget, type TargetAddress } from './target-address.ts';
+export type { EndpointMedia, Reach, TargetBalance, TargetProbe } from './shared-settings.ts';
 
 /** A listener with the address that it advertises. */
 export interface ListenerConfig extends Omit<ListenerDocument, 'advertise'> {
@@ -39,6 +40,7 @@ export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
   const root = new Location();
   const draft = proxySchema.read(document, root);
   if (draft !== undefined) checkProxyDocument(draft, root);
+  checkRecordTransports(document, draft?.targets, root);
   if (root.problems.length > 0) return { ok: false, problems: root.problems };
   // Without problems the draft is complete.
   return { ok: true, value: freeze(complete(draft as ProxyDocument)) };

@@ -1,26 +1,38 @@
-import { object } from './schema.ts';
-import { integer, matching, name } from './schema-value.ts';
+import { seconds } from './duration-schema.ts';
+import { Invalid, object, type Schema } from './schema.ts';
+import { name, text } from './schema-value.ts';
+import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from './sip-address.ts';
 
 const MINUTE_S = 60;
 const DAY_S = 86_400;
+
+const RECORD = "[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\\[\\]-]{1,255}";
+const RECORD_PATTERN = new RegExp(`^${RECORD}$`);
+
+/** user@domain, also as a SIP URI. `checkRecordTransports` sees to a transport in it. */
+const addressOfRecord: Schema<string> = text({
+  expected: 'an address of record such as account@carrier.example',
+  parse: (given) => {
+    const address = parseSipAddress(given);
+    if (address instanceof Invalid) return address;
+    return RECORD_PATTERN.test(address.where) ? address.where : undefined;
+  },
+  json: { pattern: `${BEFORE_ADDRESS}${RECORD}${AFTER_ADDRESS}`, maxLength: 420 },
+});
 
 /** How the pods register at a target. */
 export const register = {
   schema: object({
     address: {
-      schema: matching(
-        'an address of record such as account@carrier.example',
-        "^[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\\[\\]-]{1,255}$",
-        384,
-      ),
-      doc: 'Address of record, as user@domain. The REGISTER is for this domain, and calls come in for this user.',
+      schema: addressOfRecord,
+      doc: 'Address of record, as user@domain or a SIP URI. The REGISTER is for this domain, and calls come in for this user.',
     },
     via: {
       schema: name,
       doc: 'Name of the listener that sends the REGISTER, and that receives the calls of the target.',
     },
     expiresSeconds: {
-      schema: integer(MINUTE_S, DAY_S),
+      schema: seconds(MINUTE_S, DAY_S),
       doc: 'Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it.',
       default: 600,
     },

@@ -1,5 +1,6 @@
+import { duration } from './duration-schema.ts';
 import { object } from './schema.ts';
-import { choice, duration, hostPort } from './schema-value.ts';
+import { choice, hostPort } from './schema-value.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1_440 * MINUTE_MS;

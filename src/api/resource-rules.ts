@@ -18,9 +18,18 @@ const MAX_PORT = 65_535;
 const TCP_PORTS = [MESH_PORT, CONTROL_PORT, HTTP_PORT];
 const UDP_PORTS = [MESH_PORT];
 
+/** In CEL: whether a word is one of these, in any letter case. */
+const is = (word: string, ...words: readonly string[]): string =>
+  `${word}.upperAscii() in [${words.map((each) => `'${each.toUpperCase()}'`).join(', ')}]`;
+
+/** In CEL: whether a list has one of these words. */
+const lists = (list: string, ...words: readonly string[]): string =>
+  `${list}.exists(word, ${is('word', ...words)})`;
+
 /** In CEL: whether a listener has a UDP socket, or a TCP socket, which all other transports use. */
-const usesUdp = (listener: string): string => `('UDP' in ${listener}.transports)`;
-const usesTcp = (listener: string): string => `${listener}.transports.exists(transport, transport != 'UDP')`;
+const usesUdp = (listener: string): string => lists(`${listener}.transports`, 'UDP');
+const usesTcp = (listener: string): string =>
+  `${listener}.transports.exists(word, word.upperAscii() != 'UDP')`;
 
 /** In CEL: whether `portStep` moves `port` of a pod with an ordinal from 1 to `replicas` to `other`. */
 function reaches(port: number | string, other: number | string): string {
@@ -111,7 +120,7 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['listeners'],
-    rule: 'self.transports.all(one, self.transports.exists_one(each, each == one))',
+    rule: 'self.transports.all(one, self.transports.exists_one(each, each.upperAscii() == one.upperAscii()))',
     message: 'transports: a transport can be listed only once',
   },
   {
@@ -121,18 +130,18 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['listeners'],
-    rule: "self.transports.exists(each, each == 'TLS' || each == 'WSS') == has(self.tls)",
+    rule: `${lists('self.transports', 'TLS', 'WSS')} == has(self.tls)`,
     message: 'tls is required for TLS and WSS, and only for these',
   },
   {
     path: ['listeners', 'advertise'],
     // `from` may be missing: the API server checks the default of the object before it fills in those of its fields.
-    rule: "(has(self.from) && self.from == 'Map') == has(self.map)",
+    rule: `(has(self.from) && ${is('self.from', 'Map')}) == has(self.map)`,
     message: 'map is required for from: Map, and only for that',
   },
   {
     path: ['listeners', 'advertise'],
-    rule: "(has(self.from) && self.from == 'Annotation') == has(self.annotation)",
+    rule: `(has(self.from) && ${is('self.from', 'Annotation')}) == has(self.annotation)`,
     message: 'annotation is required for from: Annotation, and only for that',
   },
   {
@@ -168,7 +177,7 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
     path: ['routes'],
     rule:
       '!has(self.overflow) || size(self.overflow) == 0 || !has(self.match) || !has(self.match.methods) || ' +
-      "!('INVITE' in self.match.methods && 'REGISTER' in self.match.methods)",
+      `!(${lists('self.match.methods', 'INVITE')} && ${lists('self.match.methods', 'REGISTER')})`,
     message: OVERFLOW_METHODS,
   },
   {
@@ -178,17 +187,17 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['rehoming'],
-    rule: "!has(self.body) || self.body == 'Outbound' || !has(self.method) || self.method in ['Reinvite', 'Auto']",
+    rule: `!has(self.body) || ${is('self.body', 'Outbound')} || !has(self.method) || ${is('self.method', 'Reinvite', 'Auto')}`,
     message: 'body Inbound and None need method Reinvite or Auto',
   },
   {
     path: ['service'],
-    rule: "!has(self.loadBalancerClass) || self.type == 'LoadBalancer'",
+    rule: `!has(self.loadBalancerClass) || ${is('self.type', 'LoadBalancer')}`,
     message: 'loadBalancerClass is only for type: LoadBalancer',
   },
   {
     path: ['service'],
-    rule: "!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || self.type == 'LoadBalancer'",
+    rule: `!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || ${is('self.type', 'LoadBalancer')}`,
     message: 'loadBalancerSourceRanges is only for type: LoadBalancer',
   },
   ...[
@@ -209,17 +218,17 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['podTemplate', 'tolerations'],
-    rule: "has(self.key) || (has(self.operator) && self.operator == 'Exists')",
+    rule: `has(self.key) || (has(self.operator) && ${is('self.operator', 'Exists')})`,
     message: 'a toleration without key needs operator: Exists',
   },
   {
     path: ['podTemplate', 'tolerations'],
-    rule: "!(has(self.operator) && self.operator == 'Exists') || !has(self.value) || self.value == ''",
+    rule: `!(has(self.operator) && ${is('self.operator', 'Exists')}) || !has(self.value) || self.value == ''`,
     message: 'value is only for operator: Equal',
   },
   {
     path: ['podTemplate', 'tolerations'],
-    rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')",
+    rule: `!has(self.tolerationSeconds) || (has(self.effect) && ${is('self.effect', 'NoExecute')})`,
     message: 'tolerationSeconds is only for effect: NoExecute',
   },
 ];

@@ -1,11 +1,11 @@
 import { list, MAX_ENTRIES, object, type ValueOf } from './schema.ts';
-import { headerPattern, host, line, matching } from './schema-value.ts';
+import { headerPattern, host, line, matching, numberLike } from './schema-value.ts';
 
 /** Low enough for the API server to check every header in every route and target. */
 const MAX_HEADERS = 16;
 
 /** Digits and signs of a dialled number. */
-const digits = matching('the beginning of a telephone number, such as +49', '^[+*0-9]*$', 32);
+const digits = numberLike(matching('the beginning of a telephone number, such as +49', '^[+*0-9]*$', 32));
 
 const address = object({
   prefixes: {
@@ -24,7 +24,9 @@ const address = object({
     default: [],
   },
   user: {
-    schema: matching('the user part of a SIP URI, such as alice', "^[A-Za-z0-9_.!~*'()&=+$,/-]+$", 256),
+    schema: numberLike(
+      matching('the user part of a SIP URI, such as alice', "^[A-Za-z0-9_.!~*'()&=+$,/-]+$", 256),
+    ),
     doc: 'User part, instead of the given one, such as the name of an account.',
     optional: true,
   },
@@ -35,10 +37,13 @@ const address = object({
   },
 });
 
-const rewritten = (what: string): { schema: typeof address; doc: string; optional: true } => ({
+const rewritten = (
+  what: string,
+): { schema: typeof address; doc: string; optional: true; mayBeEmpty: true } => ({
   schema: address,
   doc: what,
   optional: true,
+  mayBeEmpty: true,
 });
 
 /** How requests are changed on their way to a target. */
@@ -61,7 +66,7 @@ export const rewrite = {
             schema: matching('the name of a header, such as X-Tenant', "^[A-Za-z0-9.!%_+`'~-]+$", 128),
             doc: 'Name of the header.',
           },
-          value: { schema: line, doc: 'Its value.' },
+          value: { schema: numberLike(line), doc: 'Its value.' },
         }),
         { maxItems: MAX_HEADERS, keys: ['name'] },
       ),
@@ -71,6 +76,7 @@ export const rewrite = {
   }),
   doc: 'Changes to what is sent to the target. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
   optional: true,
+  mayBeEmpty: true,
 } as const;
 
 /** How requests are changed on their way to a target. */

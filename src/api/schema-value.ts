@@ -2,10 +2,10 @@ import { formatHostPort } from '../common/host-port.ts';
 import { ipFamily, isHost, isNetwork, parseHostPort } from './address.ts';
 import type { HostPort } from './address.ts';
 import { didYouMean } from './did-you-mean.ts';
-import { DURATION, formatDuration, parseDuration } from './duration.ts';
-import { matchesInCel, type JsonSchema } from './json-schema.ts';
+import { matchesInCel, type JsonSchema, type ValidationRule } from './json-schema.ts';
 import { Invalid, quoted, typeName, value } from './schema.ts';
 import type { Schema } from './schema.ts';
+import { withoutScheme } from './sip-address.ts';
 
 /** How a string is parsed; `expected` completes the sentence "must be …". */
 export interface TextFormat<T> {
@@ -19,11 +19,10 @@ export interface TextFormat<T> {
 /** A string in some format. The pattern, if there is one, must accept every valid string. */
 export function text<T>({ expected, parse, write, json = {} }: TextFormat<T>): Schema<T> {
   const read = (given: unknown): T | Invalid => {
-    if (typeof given !== 'string') {
-      const isPlain = typeof given === 'number' || typeof given === 'boolean';
-      const needsQuotes = isPlain && isValid(parse(String(given)));
-      return wrongType(expected, given, needsQuotes ? ': put it in quotes' : '');
-    }
+    // The message must not show the number: YAML has dropped a sign or zeros, or read it as octal.
+    if (typeof given === 'number' || typeof given === 'boolean')
+      return new Invalid('CONFIG_TYPE', `must be ${expected}, is ${typeName(given)}: put it in quotes`);
+    if (typeof given !== 'string') return wrongType(expected, given);
     if (isTooLong(given, json))
       return new Invalid('CONFIG_VALUE', `must have at most ${json.maxLength} characters`);
     return parse(given) ?? new Invalid('CONFIG_VALUE', `must be ${expected}, is ${JSON.stringify(given)}`);
@@ -44,10 +43,6 @@ function isTooLong(text: string, { maxLength }: JsonSchema): boolean {
   return maxLength !== undefined && text.length > maxLength && Array.from(text).length > maxLength;
 }
 
-function isValid(parsed: unknown): boolean {
-  return parsed !== undefined && !(parsed instanceof Invalid);
-}
-
 function wrongType(expected: string, given: unknown, remedy = ''): Invalid {
   return new Invalid('CONFIG_TYPE', `must be ${expected}, is ${quoted(given)}${remedy}`);
 }
@@ -57,6 +52,21 @@ export function matching(expected: string, pattern: string, maxLength: number): 
   const expression = new RegExp(pattern);
   const parse = (given: string): string | undefined => (expression.test(given) ? given : undefined);
   return text({ expected, parse, json: { pattern, maxLength } });
+}
+
+/** The rule of a text that YAML may have taken for a number. */
+export const NEEDS_QUOTES: ValidationRule = {
+  // With `==`, Kubernetes up to 1.33 estimates the cost of comparing two strings of any length.
+  rule: 'type(self) in [string]',
+  message: 'must be in quotes: without them, YAML reads a number and drops a + or leading zeros',
+};
+
+/** Text that often looks like a number. The API server lets a number reach a rule, which says how to write it. */
+export function numberLike(schema: Schema<string>): Schema<string> {
+  return {
+    ...schema,
+    json: { ...schema.json, 'x-kubernetes-int-or-string': true, 'x-kubernetes-validations': [NEEDS_QUOTES] },
+  };
 }
 
 function accepting(expected: string, accepts: (text: string) => boolean, json?: JsonSchema): Schema<string> {
@@ -143,18 +153,22 @@ export const network: Schema<string> = accepting('an address or a network such a
 });
 
 /** Where a web page comes from, as browsers name it (RFC 6454 §6.2). */
-export const origin: Schema<string> = matching(
-  'an origin such as https://phone.example',
-  '^https?://[a-z0-9.:\\[\\]-]+$',
-  300,
-);
+export const origin: Schema<string> = text({
+  expected: 'an origin such as https://phone.example',
+  parse: (given) => /^(https?:\/\/[a-z0-9.:[\]-]+)\/?$/.exec(given.toLowerCase())?.[1],
+  json: { pattern: '^[Hh][Tt][Tt][Pp][Ss]?://[A-Za-z0-9.:\\[\\]-]+/?$', maxLength: 300 },
+});
 
 /** A network or an address, or `any`. */
-export const source: Schema<string> = accepting(
-  'an address, a network such as 10.0.0.0/8, or any',
-  (given) => given === 'any' || isNetwork(given),
-  { pattern: '^(any|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$', maxLength: 49 },
-);
+export const source: Schema<string> = text({
+  expected:
+    'an address, a network such as 10.0.0.0/8, or any (to accept a host by its name, make it an address of a target and leave sources out)',
+  parse: (given) => {
+    if (given.toLowerCase() === 'any') return 'any';
+    return isNetwork(given) ? given : undefined;
+  },
+  json: { pattern: '^([Aa][Nn][Yy]|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$', maxLength: 49 },
+});
 
 /** A network in CIDR notation. */
 export const cidr: Schema<string> = accepting(
@@ -163,40 +177,20 @@ export const cidr: Schema<string> = accepting(
   { pattern: '^[0-9A-Fa-f:.]+/[0-9]{1,3}$', maxLength: 49 },
 );
 
-/** `host:port`. */
+/** `host:port`, also as a SIP URI. */
 export const hostPort: Schema<HostPort> = text({
   expected: 'host:port such as 192.0.2.1:5060',
-  parse: (given) => parseHostPort(given),
+  parse: (given) => parseHostPort(withoutScheme(given) ?? ''),
   write: ({ address, port }) => formatHostPort(address, port),
 });
 
-/** A duration within bounds, both included, in milliseconds; written as `500ms` or `1s`. */
-export function duration(minimumMs: number, maximumMs: number): Schema<number> {
-  const [minimum, maximum] = [formatDuration(minimumMs), formatDuration(maximumMs)];
-  const message = `must be a duration from ${minimum} to ${maximum}`;
-  const isWithin = `duration(self) >= duration('${minimum}') && duration(self) <= duration('${maximum}')`;
-  // For a malformed string, `duration()` would add an error of its own.
-  const rule = `${matchesInCel(DURATION)} && ${isWithin}`;
-  const schema = text({
-    expected: 'a duration such as 500ms, 1s or 2m',
-    parse: (given) => {
-      const ms = parseDuration(given);
-      if (ms === undefined || (ms >= minimumMs && ms <= maximumMs)) return ms;
-      return new Invalid('CONFIG_VALUE', `${message}, is ${given}`);
-    },
-    write: formatDuration,
-    json: { pattern: DURATION, maxLength: 16, 'x-kubernetes-validations': [{ rule, message }] },
-  });
-  return { ...schema, unit: 'Ms' };
-}
-
-/** One of several words. */
+/** One of several words, in any letter case. */
 export function choice<const T extends string>(...words: readonly T[]): Schema<T> {
   const expected = `one of ${words.join(', ')}`;
   return value({ enum: words }, (given) => {
-    const word = words.find((each) => each === given);
-    if (word !== undefined) return word;
     if (typeof given !== 'string') return wrongType(expected, given);
+    const word = words.find((each) => each.toLowerCase() === given.toLowerCase());
+    if (word !== undefined) return word;
     const near = didYouMean(given, words);
     const advice = near === undefined ? '' : `; did you mean ${near}?`;
     return new Invalid('CONFIG_VALUE', `must be ${expected}, is ${JSON.stringify(given)}${advice}`);

@@ -44,6 +44,8 @@ export interface Field<T = unknown> {
   readonly default?: unknown;
   /** It may be left out, and has no default. */
   readonly optional?: true;
+  /** For an optional section that turns nothing on by being there: if it is empty, it counts as left out. Others must not be empty. */
+  readonly mayBeEmpty?: true;
 }
 
 /** A field inside an object. */
@@ -151,6 +153,11 @@ function documentName(name: string, { schema: { unit } }: Field): string {
 }
 
 function readField(field: Field, given: unknown, at: Location): unknown {
+  if (given === null && turnsOn(field)) {
+    const defaults = field.schema.json.required === undefined ? ', write {} for its defaults,' : '';
+    at.problem('CONFIG_REQUIRED', `is empty: add its settings${defaults} or remove it`);
+    return undefined;
+  }
   // An empty YAML value is null: the setting was left out.
   const written = given ?? field.default;
   if (written === undefined) {
@@ -158,6 +165,11 @@ function readField(field: Field, given: unknown, at: Location): unknown {
     return undefined;
   }
   return field.schema.read(written, at);
+}
+
+/** Whether this is a section that turns something on by being there. */
+function turnsOn({ optional, mayBeEmpty, schema }: Field): boolean {
+  return optional === true && mayBeEmpty !== true && schema.json.properties !== undefined;
 }
 
 function reportUnknownKeys(given: Record<string, unknown>, members: readonly Member[], at: Location): void {
@@ -177,6 +189,7 @@ function objectJson(members: readonly Member[]): JsonSchema {
   for (const { key, field } of members) {
     const fallback = field.default === undefined ? {} : { default: field.default };
     properties[key] = { description: field.doc, ...field.schema.json, ...fallback };
+    if (turnsOn(field)) properties[key].nullable = true;
     if (field.default === undefined && field.optional !== true) required.push(key);
   }
   return {

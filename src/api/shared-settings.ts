@@ -1,24 +1,12 @@
-import { formatHostPort } from '../common/host-port.ts';
-import { defaultPort, isWebSocket, TRANSPORTS, type Transport } from '../common/transport.ts';
-import { ipFamily, parsePeer, PEER } from './address.ts';
+import { TRANSPORTS } from '../common/transport.ts';
+import { duration, seconds } from './duration-schema.ts';
 import { bans, limits, targetLimits } from './limit-settings.ts';
 import { register } from './register-settings.ts';
 import { registrations } from './registration-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, object } from './schema.ts';
-import type { Schema, ValueOf } from './schema.ts';
-import {
-  choice,
-  duration,
-  flag,
-  headerPattern,
-  integer,
-  line,
-  name,
-  origin,
-  source,
-  text,
-} from './schema-value.ts';
+import type { ValueOf } from './schema.ts';
+import { choice, flag, headerPattern, integer, line, name, origin, source } from './schema-value.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
 
@@ -28,59 +16,8 @@ const MONTH_MS = 720 * HOUR_MS;
 const HOUR_SECONDS = 3600;
 /** A transaction gives up by itself after 64 x T1, 32 s (RFC 3261 §17.1.2.2). */
 const MAX_PROBE_TIMEOUT_SECONDS = 30;
-
-/** One address of a target. */
-export interface TargetAddress {
-  address: string;
-  port: number;
-  transport: Transport;
-  /** Set for a name without a port: DNS says where its servers are, for one of these transports (RFC 3263 §4). */
-  byDns?: readonly Transport[];
-  /** External address of the node of a media relay. */
-  external?: string;
-}
-
-/** The transports that DNS chooses from if a name comes without one. */
-const ANY_TRANSPORT: readonly Transport[] = ['UDP', 'TCP', 'TLS'];
-
-const TRANSPORT_NAMES = TRANSPORTS.map((transport) => transport.toLowerCase());
-
-/** Low enough for the API server to check every address of every target. */
-const MAX_ADDRESS_LENGTH = 120;
 /** Low enough for the API server to check every flag of every target. */
 const MAX_RELAY_FLAGS = 16;
-
-/** An address of a target, as `host:port;transport=tcp`. */
-export const targetAddress: Schema<TargetAddress> = text({
-  expected: `host:port such as 192.0.2.1:5060, optionally with ;transport= and one of ${TRANSPORT_NAMES.join(', ')}`,
-  parse: parseTarget,
-  write: formatTarget,
-  json: {
-    pattern: `^${PEER}(;transport=(${TRANSPORT_NAMES.join('|')}))?$`,
-    maxLength: MAX_ADDRESS_LENGTH,
-  },
-});
-
-/** What an address of a target can be. */
-export const targetAddressDoc =
-  'host:port, optionally with ;transport=tcp; tried in order. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others.';
-
-/** An address of a target as it is written in a config. */
-export function formatTarget({ address, byDns, port, transport }: TargetAddress): string {
-  const isImplied = byDns === undefined ? transport === 'UDP' : byDns.length > 1;
-  const where = byDns === undefined ? formatHostPort(address, port) : address;
-  return isImplied ? where : `${where};transport=${transport.toLowerCase()}`;
-}
-
-function parseTarget(given: string): TargetAddress | undefined {
-  const [where = '', parameter, ...rest] = given.split(';');
-  const named = TRANSPORTS.find((each) => parameter === `transport=${each.toLowerCase()}`);
-  if (rest.length > 0 || (parameter !== undefined && named === undefined)) return undefined;
-  const transport = named ?? 'UDP';
-  const peer = parsePeer(where, defaultPort(transport));
-  const isDomain = peer?.address === where && ipFamily(where) === 0 && !isWebSocket(transport);
-  return peer && { ...peer, transport, ...(isDomain && { byDns: named ? [named] : ANY_TRANSPORT }) };
-}
 
 /** Transports of a listener. */
 export const transports = {
@@ -317,12 +254,12 @@ export const targetFields = {
   probe: {
     schema: object({
       intervalSeconds: {
-        schema: integer(1, HOUR_SECONDS),
+        schema: seconds(1, HOUR_SECONDS),
         doc: 'Seconds from one OPTIONS to the next.',
         default: 5,
       },
       timeoutSeconds: {
-        schema: integer(1, MAX_PROBE_TIMEOUT_SECONDS),
+        schema: seconds(1, MAX_PROBE_TIMEOUT_SECONDS),
         doc: 'Seconds without an answer that count as a failure. 408 and 503 are failures, too.',
         default: 2,
       },

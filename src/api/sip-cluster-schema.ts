@@ -1,12 +1,12 @@
 import { SIP_PORT } from '../common/transport.ts';
 import { parsePeer, PEER } from './address.ts';
+import { duration } from './duration-schema.ts';
 import { kubernetesObject, podTemplate } from './pod-template-schema.ts';
 import { route } from './route-settings.ts';
 import { Invalid, list, MAX_ENTRIES, object, quoted, record, value } from './schema.ts';
 import type { Schema, ValueOf } from './schema.ts';
 import {
   choice,
-  duration,
   flag,
   integer,
   labelValue,
@@ -26,12 +26,12 @@ import {
   sharedSettings,
   origins,
   sources,
-  targetAddress,
-  targetAddressDoc,
   targetFields,
   transports,
   trusted,
 } from './shared-settings.ts';
+import { AFTER_ADDRESS, BEFORE_ADDRESS, withoutScheme } from './sip-address.ts';
+import { targetAddress, targetAddressDoc } from './target-address.ts';
 import { clusterListenerTls, clusterTargetTls } from './tls-settings.ts';
 
 /** Image of the proxies if the spec has none. */
@@ -44,7 +44,6 @@ const MAX_ROUTES = 256;
 const MAX_LISTENERS = 16;
 /** Low enough for the API server to check every address of every target. */
 const MAX_TARGET_ADDRESSES = 32;
-const MAX_PORT = 65_535;
 /** RFC 6335 §5.1: at least one letter, and no hyphen at either end. */
 const PORT_NAME = /^([0-9][0-9-]*)?[a-z]([a-z0-9-]*[a-z0-9])?$/;
 const MAX_PORT_NAME_LENGTH = 15;
@@ -61,8 +60,11 @@ const DRAIN_TAINTS: readonly string[] = [
 
 const advertisedAddress: Schema<string> = text({
   expected: 'host or host:port such as 192.0.2.1:5060, IPv6 in brackets',
-  parse: (given) => (parsePeer(given, SIP_PORT) === undefined ? undefined : given),
-  json: { pattern: `^${PEER}$`, maxLength: 261 },
+  parse: (given) => {
+    const address = withoutScheme(given) ?? '';
+    return parsePeer(address, SIP_PORT) && address;
+  },
+  json: { pattern: `${BEFORE_ADDRESS}${PEER}${AFTER_ADDRESS}`, maxLength: 261 },
 });
 
 const listener = object({
@@ -114,21 +116,15 @@ const listener = object({
   },
 });
 
-const SERVICE_PORT_FORM = 'the number, without quotes, or the name of a port of the Service';
-
-/** For an IntOrString, the API server applies the bounds to numbers only, and the pattern to strings. */
 const servicePort: Schema<number | string> = value(
   {
-    'x-kubernetes-int-or-string': true,
-    minimum: 1,
-    maximum: MAX_PORT,
-    maxLength: MAX_PORT_NAME_LENGTH,
-    pattern: PORT_NAME.source,
+    oneOf: [port.json, { type: 'string', pattern: '^[a-z0-9-]+$', maxLength: MAX_PORT_NAME_LENGTH }],
   },
   (given) => {
-    const isPort = typeof given === 'number' && Number.isInteger(given) && given > 0 && given <= MAX_PORT;
-    if (isPort || isPortName(given)) return given;
-    return new Invalid('CONFIG_VALUE', `must be ${SERVICE_PORT_FORM}, is ${quoted(given)}`);
+    if (isPortName(given)) return given;
+    const number = typeof given === 'string' && /^\d+$/.test(given) ? Number(given) : given;
+    const message = `must be the number or the name of a port of the Service, is ${quoted(given)}`;
+    return port.sanitise(number) ?? new Invalid('CONFIG_VALUE', message);
   },
 );
 

@@ -2,6 +2,7 @@ import { freeze } from './freeze.ts';
 import { Location } from './location.ts';
 import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from './problem.ts';
+import { checkRecordTransports } from './register-checks.ts';
 import { checkSipClusterSpec } from './sip-cluster-checks.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
 import type { SipClusterDocument } from './sip-cluster-schema.ts';
@@ -55,6 +56,7 @@ export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<Sip
   const draft = sipClusterSchema.read(spec, at);
   const before = former === undefined ? undefined : sipClusterSchema.read(former, new Location('spec'));
   if (draft !== undefined) checkSipClusterSpec(draft, at, before?.replication?.factor);
+  checkRecordTransports(spec, draft?.targets, at);
   if (at.problems.length > 0) return { ok: false, problems: at.problems };
   // Without problems the draft is complete.
   return { ok: true, value: freeze(complete(draft as SipClusterDocument)) };

@@ -1,6 +1,8 @@
+import { inAnyCase, wordsOf } from './any-case.ts';
+import { DURATION, formatDuration } from './duration.ts';
 import type { JsonSchema } from './json-schema.ts';
 
-type Changed = 'oneOf' | 'items' | 'properties' | 'additionalProperties' | 'pattern';
+type Changed = 'oneOf' | 'items' | 'properties' | 'additionalProperties';
 
 /** The subset of JSON Schema that a CustomResourceDefinition may contain ("structural schema"). */
 export interface StructuralSchema extends Omit<JsonSchema, Changed> {
@@ -16,8 +18,8 @@ export interface StructuralSchema extends Omit<JsonSchema, Changed> {
  */
 export function structural(json: JsonSchema): StructuralSchema {
   const { type, oneOf, items, properties, additionalProperties, ...plain } = json;
+  if (oneOf !== undefined) return { ...plain, ...numberOrText(oneOf) };
   if (plain['x-kubernetes-int-or-string'] !== true) delete plain.pattern;
-  if (oneOf !== undefined) throw new Error('a structural schema has one type');
   return {
     ...plain,
     // An IntOrString has no type.
@@ -28,6 +30,27 @@ export function structural(json: JsonSchema): StructuralSchema {
     ...(typeof additionalProperties === 'object' && {
       additionalProperties: structural(additionalProperties),
     }),
+  };
+}
+
+/** The API server applies the bounds to numbers, and the pattern to strings. An IntOrString has no fractions: they need a field without a type. */
+function numberOrText([number, text, ...others]: readonly Omit<JsonSchema, Changed>[]): StructuralSchema {
+  if (number === undefined || text?.type !== 'string' || others.length > 0)
+    throw new Error('a structural schema has one type, or is a number or a string');
+  const { type, ...bounds } = { ...text, ...number };
+  return type === 'integer'
+    ? { ...bounds, 'x-kubernetes-int-or-string': true }
+    : { ...bounds, 'x-kubernetes-preserve-unknown-fields': true };
+}
+
+/** Lets the words of each `enum` be written in any letter case. */
+export function caseless(schema: StructuralSchema): StructuralSchema {
+  const { enum: words, items, properties, ...rest } = schema;
+  return {
+    ...rest,
+    ...(words !== undefined && inAnyCase(words)),
+    ...(items !== undefined && { items: caseless(items) }),
+    ...(properties !== undefined && { properties: mapValues(properties, caseless) }),
   };
 }
 
@@ -42,10 +65,11 @@ export function explained(schema: StructuralSchema): StructuralSchema {
   };
 }
 
-/** Removes the defaults: the API server must not add fields to a status. */
+/** Removes the defaults, and drops empty values: the API server must not add fields to a status. */
 export function withoutDefaults(schema: StructuralSchema): StructuralSchema {
   const { items, properties, ...rest } = schema;
   delete rest.default;
+  delete rest.nullable;
   return {
     ...rest,
     ...(items !== undefined && { items: withoutDefaults(items) }),
@@ -53,24 +77,19 @@ export function withoutDefaults(schema: StructuralSchema): StructuralSchema {
   };
 }
 
-/** How the rule of a duration begins. */
-const DURATION_RULE = 'must be a duration ';
-
 /** Bounds and default of a field as sentences; empty for objects, and for lists and maps that are empty by default. */
 export function boundsText(field: StructuralSchema): string {
   return [rangeOf(field), defaultOf(field)].map((part) => (part === '' ? '' : ` ${part}.`)).join('');
 }
 
-function rangeOf({
-  type,
-  minimum,
-  maximum,
-  'x-kubernetes-validations': rules = [],
-}: StructuralSchema): string {
-  if (type === 'integer' && minimum !== undefined && maximum !== undefined)
-    return `From ${minimum} to ${maximum}`;
-  const message = rules.find((each) => each.message.startsWith(DURATION_RULE))?.message;
-  return message === undefined ? '' : `A duration ${message.slice(DURATION_RULE.length)}`;
+function rangeOf(field: StructuralSchema): string {
+  const { type, pattern, minimum, maximum, items = field } = field;
+  const words = wordsOf(items);
+  if (words !== undefined) return `Values: ${words.join(', ')}`;
+  if (minimum === undefined || maximum === undefined) return '';
+  if (pattern === DURATION)
+    return `A duration from ${formatDuration(minimum * 1000)} to ${formatDuration(maximum * 1000)}`;
+  return type === 'integer' ? `From ${minimum} to ${maximum}` : '';
 }
 
 function defaultOf({ type, default: fallback }: StructuralSchema): string {

@@ -139,12 +139,6 @@ export const REFUSED: readonly RefusedForm[] = [
     ...{ says: 'a target needs either addresses or a service', at: 'spec.targets[0].addresses' },
   },
   {
-    what: 'a port number in quotes',
-    change: { targets: [{ name: 'media', service: { name: 'pbx', port: '5060' } }] },
-    says: 'should match',
-    at: 'spec.targets[0].service.port',
-  },
-  {
     ...{
       what: 'a load balancer class without a load balancer',
       change: { service: { loadBalancerClass: 'x' } },
@@ -240,19 +234,29 @@ export const REFUSED: readonly RefusedForm[] = [
     ...{ says: 'unknown field "spec.replica"', at: 'spec.replica' },
   },
   {
-    ...{ what: 'a malformed duration', change: { deletionWait: '5 min' } },
-    ...{ says: 'must be a duration from 0s to 1h', at: 'spec.deletionWait' },
+    what: 'a malformed duration',
+    change: { deletionWait: 'soon' },
+    says: 'should match',
+    at: 'spec.deletionWait',
   },
-  ...[
-    ['failover', 'suspectAfter', '99ms', '61s'],
-    ['replication', 'protectTimeout', '0s', '2m'],
-    ['sip', 't1', '9ms', '2m'],
-  ].flatMap(([group = '', field = '', ...values]) =>
-    values.map((value) => ({
-      ...{ what: `${field} of ${value}`, change: { [group]: { [field]: value } } },
-      ...{ says: 'must be a duration from', at: `spec.${group}.${field}` },
-    })),
-  ),
+  {
+    what: 'a prefix that YAML has read as a number',
+    change: { routes: [{ ...ROUTE, rewrite: { to: { prefixes: [{ add: 49 }] } } }] },
+    says: 'must be in quotes',
+    at: 'spec.routes[0].rewrite.to.prefixes[0].add',
+  },
+  {
+    what: 'a transport that is listed twice, in two spellings',
+    change: internal({ transports: ['TCP', 'tcp'] }),
+    says: 'a transport can be listed only once',
+    at: 'spec.listeners[1].transports[1]',
+  },
+  {
+    what: 'udp on the port of the mesh',
+    change: { ...internal({ port: 7946, transports: ['udp'] }), portStep: 0 },
+    says: 'are reserved for the mesh',
+    at: 'spec.listeners[1].port',
+  },
 ];
 
 /** Changes that both accept. */
@@ -300,12 +304,48 @@ export const ACCEPTED: readonly { what: string; change: Record<string, unknown> 
     'registry.example:5000/voice/re_home:1.0-rc.1',
     `docker.io/library/rehome:1@sha256:${'0'.repeat(64)}`,
   ].map((image) => ({ what: `the image ${image}`, change: { image } })),
+  {
+    what: 'durations as people write them',
+    change: { deletionWait: '5 min', relayWait: 0, keys: { rotateEvery: '30d' }, sip: { t1: 0.5 } },
+  },
+  { what: 'a fraction of a CPU', change: { podTemplate: { resources: { requests: { cpu: 0.5 } } } } },
+  {
+    what: 'words in any letter case',
+    change: {
+      ...internal({ transports: ['udp', 'Tcp'], sources: ['ANY'] }),
+      rehoming: { method: 'auto', body: 'none' },
+      service: { type: 'loadbalancer', loadBalancerSourceRanges: ['192.0.2.0/24'] },
+    },
+  },
+  {
+    what: 'SIP URIs as addresses',
+    change: {
+      routes: [],
+      targets: [
+        {
+          name: 'media',
+          addresses: ['sip:pbx.example', '<SIP:[2001:db8::1]:5060; transport=TCP;lr>', 'sips:pbx.example'],
+          register: { address: '<sip:4930123@carrier.example>', via: 'public', expiresSeconds: '10 min' },
+        },
+      ],
+    },
+  },
+  {
+    what: 'a port of a Service in quotes',
+    change: { targets: [{ name: 'media', service: { name: 'pbx', port: '5060' } }], routes: [] },
+  },
   { what: 'neither targets nor routes', change: { targets: [], routes: [] } },
   { what: 'a toleration of all taints', change: toleration({ operator: 'Exists' }) },
 ];
 
 /** Changes that only the operator rejects, and why the API server cannot. */
 export const ONLY_PARSER: readonly { what: string; change: Record<string, unknown>; why: string }[] = [
+  {
+    what: 'a duration out of its range',
+    change: { failover: { suspectAfter: '99ms' } },
+    why: 'no rule can read a value that may be a number',
+  },
+  { what: 'an empty section', change: { calls: { keepAlive: null } }, why: 'no rule can see an empty value' },
   {
     ...{
       what: 'a malformed network',

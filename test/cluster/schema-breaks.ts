@@ -1,3 +1,4 @@
+import { wordsOf } from '../../src/api/any-case.ts';
 import type { StructuralSchema } from '../../src/api/structural-schema.ts';
 
 type Path = readonly (string | number)[];
@@ -49,24 +50,22 @@ function brokenValues({ schema, value }: Spot): Broken[] {
   return [...wrongType(schema), ...textBounds(schema), ...numberBounds(schema), ...sizeBounds(schema, value)];
 }
 
-function wrongType({ type, enum: words }: StructuralSchema): Broken[] {
+function wrongType({ type }: StructuralSchema): Broken[] {
   if (type === undefined) return [];
-  const value = type === 'string' ? 5 : 'text';
-  // A value that is not in an enum has its own message.
-  const says =
-    words === undefined || type !== 'string' ? `must be of type ${type}` : 'must be of type string';
-  return [{ bound: 'type', value, says }];
+  return [{ bound: 'type', value: type === 'string' ? 5 : 'text', says: `must be of type ${type}` }];
 }
 
 function textBounds(schema: StructuralSchema): Broken[] {
-  const { maxLength, minLength, enum: words, 'x-kubernetes-validations': rules = [] } = schema;
+  const { maxLength, minLength, pattern, 'x-kubernetes-validations': rules = [] } = schema;
   const broken: Broken[] = [];
   for (const { rule, message } of rules)
     if (rule.startsWith('self.matches')) broken.push({ bound: 'matches', value: ' \n!', says: message });
   if (maxLength !== undefined)
     broken.push({ bound: 'maxLength', value: 'a'.repeat(maxLength + 1), says: 'Too long' });
   if (minLength !== undefined) broken.push({ bound: 'minLength', value: '', says: 'at least' });
-  if (words !== undefined) broken.push({ bound: 'enum', value: 'Nope', says: 'Unsupported value' });
+  if (pattern !== undefined) broken.push({ bound: 'pattern', value: ' \n!', says: 'should match' });
+  const words = wordsOf(schema)?.join(', ');
+  if (words !== undefined) broken.push({ bound: 'words', value: 'Nope', says: `must be one of ${words}` });
   return broken;
 }
 

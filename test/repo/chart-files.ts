@@ -1,8 +1,10 @@
+import { wordsOf } from '../../src/api/any-case.ts';
 import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
 } from '../../src/api/crd.ts';
+import { NEEDS_QUOTES } from '../../src/api/schema-value.ts';
 import type { StructuralSchema } from '../../src/api/structural-schema.ts';
 import { chartReadme } from './chart-readme.ts';
 import { crdFilesIn } from './crd-files.ts';
@@ -106,9 +108,15 @@ function specOf({ spec }: CustomResourceDefinition): StructuralSchema {
   return schema;
 }
 
-function propertiesOf(schema: StructuralSchema): Record<string, ValuesSchema> {
+/** Fields that the chart copies into the Pod of `helm test`, where Kubernetes accepts one spelling only. */
+const COPIED = ['tolerations', 'imagePullPolicy'];
+
+function propertiesOf(schema: StructuralSchema, isCopied = false): Record<string, ValuesSchema> {
   return Object.fromEntries(
-    Object.entries(schema.properties ?? {}).map(([name, field]) => [name, valuesSchema(field)]),
+    Object.entries(schema.properties ?? {}).map(([name, field]) => [
+      name,
+      valuesSchema(field, isCopied || COPIED.includes(name)),
+    ]),
   );
 }
 
@@ -116,16 +124,41 @@ function propertiesOf(schema: StructuralSchema): Record<string, ValuesSchema> {
  * Converts the schema of a field into that of a value. Extensions of Kubernetes are removed, and unknown fields are rejected, which the
  * API server would silently drop.
  */
-function valuesSchema(field: StructuralSchema): ValuesSchema {
-  const { properties, items, additionalProperties, type, ...rest } = field;
-  const plain = Object.entries(rest).filter(([key]) => !key.startsWith('x-kubernetes-') && key !== 'default');
+function valuesSchema(field: StructuralSchema, isCopied = false): ValuesSchema {
+  const { properties, items, additionalProperties, ...rest } = field;
+  const plain = Object.entries(rest).filter(
+    ([key]) => !/^(x-kubernetes-.*|type|default|nullable)$/.test(key),
+  );
   const isOpen = field['x-kubernetes-preserve-unknown-fields'] === true;
-  const mixed = 'x-kubernetes-int-or-string' in field;
   return {
-    ...(mixed ? { type: ['integer', 'string'] } : { type }),
+    ...typeOf(field, isCopied),
     ...Object.fromEntries(plain),
-    ...(items !== undefined && { items: valuesSchema(items) }),
-    ...(properties !== undefined && { properties: propertiesOf(field), additionalProperties: isOpen }),
+    ...(items !== undefined && { items: valuesSchema(items, isCopied) }),
+    ...(properties !== undefined && {
+      properties: propertiesOf(field, isCopied),
+      additionalProperties: isOpen,
+    }),
     ...(additionalProperties !== undefined && { additionalProperties: valuesSchema(additionalProperties) }),
   };
+}
+
+function typeOf(field: StructuralSchema, isCopied: boolean): ValuesSchema {
+  const { type, 'x-kubernetes-validations': rules = [] } = field;
+  const words = wordsOf(field);
+  if (words !== undefined)
+    return isCopied ? { type, enum: words } : { type, anyOf: [{ enum: words }, { pattern: anyCase(words) }] };
+  // Helm shows the constant in its message.
+  if (rules.includes(NEEDS_QUOTES))
+    return { type: ['string', 'number'], if: { type: 'number' }, then: { const: QUOTES } };
+  if (field['x-kubernetes-int-or-string'] === true)
+    return { type: isCopied ? 'integer' : ['integer', 'string'] };
+  return { type: type ?? ['number', 'string'] };
+}
+
+const QUOTES = 'in quotes, or set with --set-string: YAML reads a number and drops a + or leading zeros';
+
+/** JSON Schema has no flag for letter case. */
+function anyCase(words: readonly string[]): string {
+  const both = (letter: string): string => `[${letter.toUpperCase()}${letter.toLowerCase()}]`;
+  return `^(${words.join('|').replaceAll(/[a-z]/gi, both)})$`;
 }

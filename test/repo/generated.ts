@@ -37,7 +37,9 @@ function schemaFile(): string {
   return `${JSON.stringify({ ...head, ...proxySchema.json }, withoutRules, 2)}\n`;
 }
 
-/** Removes CEL rules, which only the API server supports. */
+/** Removes what is meant for the API server only. */
 function withoutRules(key: string, value: unknown): unknown {
-  return key === 'x-kubernetes-validations' ? undefined : value;
+  return ['x-kubernetes-validations', 'x-kubernetes-int-or-string', 'nullable'].includes(key)
+    ? undefined
+    : value;
 }

@@ -1,13 +1,21 @@
-import type { JsonSchema, ValidationRule } from '../../src/api/json-schema.ts';
+import { wordsOf } from '../../src/api/any-case.ts';
+import { DURATION } from '../../src/api/duration.ts';
+import type { JsonSchema } from '../../src/api/json-schema.ts';
+import { NEEDS_QUOTES } from '../../src/api/schema-value.ts';
 
 /** Describes the type of a setting for the user. */
 export function typeText(json: JsonSchema): string {
-  if (json.enum) return json.enum.map((word) => `\`${word}\``).join(' or ');
+  const words = json.enum ?? wordsOf(json);
+  if (words) return words.map((word) => `\`${word}\``).join(' or ');
+  if ([json, ...(json.oneOf ?? [])].some(({ pattern }) => pattern === DURATION)) return durationText(json);
   if (json.oneOf) return json.oneOf.map(typeText).join(' or ');
-  if (json['x-kubernetes-int-or-string'] === true) return 'whole number or string';
+  if (json['x-kubernetes-validations']?.includes(NEEDS_QUOTES) === true) return 'string';
+  return json.type === undefined ? 'number or string' : singleTypeText(json);
+}
+
+function singleTypeText(json: JsonSchema): string {
   if (json.type === 'array') return `list of ${json.items === undefined ? 'values' : pluralText(json.items)}`;
   if (json.type === 'integer') return rangeText(json);
-  if (json['x-kubernetes-validations']?.some(isDurationRule) === true) return 'duration';
   if (typeof json.additionalProperties === 'object')
     return `map of names to ${pluralText(json.additionalProperties)}`;
   return { string: 'string', boolean: '`true` or `false`' }[String(json.type)] ?? 'object';
@@ -19,8 +27,10 @@ function pluralText(json: JsonSchema): string {
   return ['string', 'object', 'duration'].includes(text) ? `${text}s` : text;
 }
 
-function isDurationRule({ message }: ValidationRule): boolean {
-  return message.startsWith('must be a duration');
+function durationText(json: JsonSchema): string {
+  const [number = json] = json.oneOf ?? [];
+  const isWhole = number.type === 'integer' || number['x-kubernetes-int-or-string'] === true;
+  return isWhole ? `duration, ${rangeText(number)} s` : 'duration';
 }
 
 function rangeText({ minimum = 0, maximum }: JsonSchema): string {

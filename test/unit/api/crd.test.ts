@@ -69,8 +69,8 @@ describe.each<[string, CustomResourceDefinition]>([
   });
 
   test('has one type for every value and a description for every field', () => {
-    // An IntOrString is of either type.
-    const typed = schemas.filter(([, schema]) => schema['x-kubernetes-int-or-string'] !== true);
+    // Only a value that is a number or a string keeps its pattern.
+    const typed = schemas.filter(([, schema]) => schema.pattern === undefined);
     for (const [path, schema] of typed) expect([path, schema.type]).toEqual([path, expect.any(String)]);
     const fields = schemas.filter(([path]) => /\.(spec|status)\..*[a-zA-Z]$/.test(path));
     expect(fields.length).toBeGreaterThan(10);
@@ -89,7 +89,7 @@ describe.each<[string, CustomResourceDefinition]>([
     const mixed = schemas.filter(([, schema]) => schema['x-kubernetes-int-or-string'] === true);
     const reading = mixed.flatMap(([path]) =>
       rulesAt(definition, path)
-        .filter((rule) => rule.replaceAll('type(self)', '').includes('self'))
+        .filter((rule) => rule !== 'type(self) in [string]')
         .map((rule) => `${path}: ${rule}`),
     );
     expect(reading).toEqual([]);
@@ -130,7 +130,7 @@ describe('the defaults that the API server fills in', () => {
 test.each([
   ['.spec.replicas', 'before it is removed. From 1 to 50. Default: 3.'],
   ['.spec.failover.suspectAfter', 'for deaths. A duration from 100ms to 1m. Default: 1s.'],
-  ['.spec.listeners[].transports', 'all on its port. Default: UDP.'],
+  ['.spec.listeners[].transports', 'all on its port. Values: UDP, TCP, TLS, WS, WSS. Default: UDP.'],
   ['.spec.hostNetwork', 'has no effect. Default: false.'],
   ['.spec.targets', 'media servers, PBXs and trunks.'],
   ['.spec.keys', 'by which pods recognise their calls.'],
@@ -151,8 +151,8 @@ test('CEL rules are attached to the fields that they check', () => {
   expect(rulesAt(sipClusterDefinition, '.spec')).toHaveLength(11);
   expect(rulesAt(sipClusterDefinition, '.spec.shards')).toEqual(['self >= oldSelf']);
   expect(rulesAt(sipClusterDefinition, '.spec.listeners[].advertise')).toHaveLength(2);
-  expect(rulesAt(sipClusterDefinition, '.spec.failover.suspectAfter')).toEqual([
-    String.raw`self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('100ms') && duration(self) <= duration('1m')`,
+  expect(rulesAt(sipClusterDefinition, '.spec.rehoming.body')).toEqual([
+    "self.upperAscii() in ['OUTBOUND', 'INBOUND', 'NONE']",
   ]);
   expect(rulesAt(dialogShardDefinition, '')).toEqual(['size(self.metadata.name) <= 63']);
   expect(rulesAt(dialogShardDefinition, '.spec.clusterRef')).toContain('self == oldSelf');

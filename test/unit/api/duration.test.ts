@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { formatDuration, parseDuration } from '../../../src/api/duration.ts';
+import { DURATION, formatDuration, parseDuration } from '../../../src/api/duration.ts';
 
 test.each([
   ['0s', 0],
@@ -9,11 +9,23 @@ test.each([
   ['1h0m0s', 3_600_000],
   ['1m30s', 90_000],
   ['1s500ms', 1_500],
+  ['60', 60_000],
+  ['0', 0],
+  ['1.5', 1_500],
+  ['.5s', 500],
+  ['32S', 32_000],
+  ['30 s', 30_000],
+  ['1 min', 60_000],
+  ['5 Minutes', 300_000],
+  ['1 hour 30 min', 5_400_000],
+  ['1d', 86_400_000],
+  ['2 weeks', 1_209_600_000],
 ])('%s is read as %i ms', (text, ms) => {
   expect(parseDuration(text)).toBe(ms);
+  expect(text).toMatch(new RegExp(DURATION));
 });
 
-test.each(['', '1', 's', '1S', '1.s', '.5s', ' 1s', '1d', '1m30', '1m 30s', '-1s'])(
+test.each(['', 's', '1.s', '1.2.3s', '1,5s', '1:30', '1m30', '-1s', '1M', '1 month'])(
   '%j is not a duration',
   (text) => {
     expect(parseDuration(text)).toBeUndefined();

@@ -45,7 +45,7 @@ describe('podTemplate', () => {
     expect(problemsIn({ resources: { limits: { cpu } } })).toEqual([]);
   });
 
-  test.each(['', 'much', '-1', '1K', '1ki', '1mi', '500 m', '1.5.2', '1e', '0x10', 0.5, -1, true])(
+  test.each(['', 'much', '-1', '1K', '1ki', '1mi', '500 m', '1.5.2', '1e', '0x10', -0.5, -1, true])(
     'rejects %j as a quantity',
     (memory) => {
       expect(problemsIn({ resources: { requests: { memory } } })).toEqual([

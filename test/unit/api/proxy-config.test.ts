@@ -126,7 +126,7 @@ describe('a config file', () => {
     expect(configOf(sampleDocument({ failover: { suspectAfter } })).failover.suspectAfterMs).toBe(ms);
   });
 
-  test.each(['500', '1 s', '-1s', '1e3ms', '', '99ms', '2m'])(
+  test.each(['500', '1 sek', '-1s', '1e3ms', '', '99ms', '2m'])(
     'rejects %j for failover.suspectAfter',
     (suspectAfter) => {
       expect(problemsIn(sampleDocument({ failover: { suspectAfter } }))).toEqual([
@@ -304,7 +304,7 @@ describe('a config file is rejected', () => {
   });
 
   test('with a suggestion for a misspelt value', () => {
-    const [problem] = problemsOf(sampleDocument({ rehoming: { method: 'reinvite' } }));
+    const [problem] = problemsOf(sampleDocument({ rehoming: { method: 're-invite' } }));
     expect(problem?.message).toContain('did you mean Reinvite?');
   });
 });

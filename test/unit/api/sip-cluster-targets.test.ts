@@ -54,7 +54,7 @@ describe('a target of a SipCluster', () => {
     [{ addresses: ['192.0.2.1'], service: { name: 'pbx', port: 5060 } }, 'addresses CONFIG_CONFLICT'],
     [{ service: { name: 'pbx' } }, 'service.port CONFIG_REQUIRED'],
     [{ service: { name: 'pbx', port: 0 } }, 'service.port CONFIG_VALUE'],
-    [{ service: { name: 'pbx', port: '5060' } }, 'service.port CONFIG_VALUE'],
+    [{ service: { name: 'pbx', port: '70000' } }, 'service.port CONFIG_VALUE'],
     [{ service: { name: 'PBX', port: 5060 } }, 'service.name CONFIG_VALUE'],
   ])('cannot have %j', (target, problem) => {
     expect(withTarget(target)).toEqual([`spec.targets[0].${problem}`]);

@@ -162,7 +162,7 @@ test.each<[string, Record<string, unknown>]>([
   ['spec.failover.unreadyAfter', { failover: { unreadyAfter: 'soon' } }],
   ['spec.rollout.maxSurge', { rollout: { maxSurge: 2 } }],
   ['spec.rebalance.maxShardsInFlight', { rebalance: { maxShardsInFlight: 0 } }],
-  ['spec.rehoming.method', { rehoming: { method: 'reinvite' } }],
+  ['spec.rehoming.method', { rehoming: { method: 'Invite' } }],
   ['spec.podTemplate.labels.a', { podTemplate: { labels: { a: 'not a label' } } }],
   ['spec.podTemplate.labels.a b', { podTemplate: { labels: { 'a b': '1' } } }],
   [
@@ -239,12 +239,12 @@ describe('listeners[].advertise', () => {
     [{ from: 'Annotation' }, 'annotation CONFIG_REQUIRED'],
     [{ from: 'Map' }, 'map CONFIG_REQUIRED'],
     [{ from: 'Map', map: {} }, 'map CONFIG_CONFLICT'],
-    [{ from: 'Map', map: { 'edge-0': 'sip:192.0.2.1' } }, 'map.edge-0 CONFIG_VALUE'],
+    [{ from: 'Map', map: { 'edge-0': 'sips:192.0.2.1' } }, 'map.edge-0 CONFIG_VALUE'],
     [{ from: 'Map', map: { 'edge-0': '2001:db8::1' } }, 'map.edge-0 CONFIG_VALUE'],
     [{ from: 'Map', map: 1 }, 'map CONFIG_TYPE'],
     [{ map: { 'edge-0': '192.0.2.1' } }, 'map CONFIG_CONFLICT'],
     [{ from: 'HostIP', annotation: 'a' }, 'annotation CONFIG_CONFLICT'],
-    [{ from: 'PodIp' }, 'from CONFIG_VALUE'],
+    [{ from: 'Pod' }, 'from CONFIG_VALUE'],
   ])('rejects %j', (given, problem) => {
     expect(advertise(given)).toEqual([`spec.listeners[0].advertise.${problem}`]);
   });
@@ -355,8 +355,8 @@ test('the names of targets are unique', () => {
 
 test.each([
   [{ listeners: [{ name: 'a', port: '5060' }] }, 'must be a number, is "5060": remove the quotes'],
-  [{ podTemplate: { env: [{ name: 'A', value: 5 }] } }, 'must be a string, is 5: put it in quotes'],
-  [{ deletionWait: 30 }, 'must be a duration such as 500ms, 1s or 2m, is 30'],
+  [{ podTemplate: { env: [{ name: 'A', value: 5 }] } }, 'must be a string, is a number: put it in quotes'],
+  [{ sip: { t1: 500 } }, 'from 10ms to 1m, is 500 (a number without a unit is seconds)'],
   [{ routes: [{ from: 'public', to: '10.0.0.1:5060', via: 'public' }] }, 'must be the name of a target, is'],
   [{ service: 'NodePort' }, 'must be an object, is a string: known settings are enabled, type,'],
 ])('the message for %j says what to write instead', (change, message) => {

@@ -103,21 +103,21 @@ spec:
                           maxProperties: 64
                           type: object
                           additionalProperties:
-                            x-kubernetes-int-or-string: true
+                            pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
+                            maxLength: 32
                             minimum: 0
                             maximum: 9007199254740991
-                            maxLength: 32
-                            pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
+                            x-kubernetes-preserve-unknown-fields: true
                         limits:
                           description: "Maximum resources of a pod. Avoid a CPU limit: throttling causes pauses that the others can mistake for its death."
                           maxProperties: 64
                           type: object
                           additionalProperties:
-                            x-kubernetes-int-or-string: true
+                            pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
+                            maxLength: 32
                             minimum: 0
                             maximum: 9007199254740991
-                            maxLength: 32
-                            pattern: ^\+?([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][+-]?[0-9]+|[numkMGTPE]|[KMGTPE]i)?$
+                            x-kubernetes-preserve-unknown-fields: true
                     affinity:
                       description: Scheduling constraints (core/v1 Affinity). By default the pods prefer different nodes.
                       type: object
@@ -138,11 +138,12 @@ spec:
                             maxLength: 317
                             type: string
                           operator:
-                            description: "Exists ignores the value of the taint. Default: Equal."
-                            enum:
-                              - Exists
-                              - Equal
+                            description: "Exists ignores the value of the taint. Default: Equal. Values: Exists, Equal."
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['EXISTS', 'EQUAL']
+                                message: must be one of Exists, Equal
                           value:
                             description: Value of the taint; only for operator Equal.
                             x-kubernetes-validations:
@@ -151,23 +152,25 @@ spec:
                             maxLength: 63
                             type: string
                           effect:
-                            description: Effect of the taint; any effect if left out.
-                            enum:
-                              - NoSchedule
-                              - PreferNoSchedule
-                              - NoExecute
+                            description: "Effect of the taint; any effect if left out. Values: NoSchedule, PreferNoSchedule, NoExecute."
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['NOSCHEDULE', 'PREFERNOSCHEDULE', 'NOEXECUTE']
+                                message: must be one of NoSchedule, PreferNoSchedule, NoExecute
                           tolerationSeconds:
-                            description: Seconds that a pod stays on a node with a NoExecute taint; forever if left out. From 0 to 31536000.
+                            description: Seconds that a pod stays on a node with a NoExecute taint; forever if left out. A duration from 0s to 8760h.
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
                             minimum: 0
                             maximum: 31536000
-                            type: integer
+                            x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
-                          - rule: has(self.key) || (has(self.operator) && self.operator == 'Exists')
+                          - rule: has(self.key) || (has(self.operator) && self.operator.upperAscii() in ['EXISTS'])
                             message: "a toleration without key needs operator: Exists"
-                          - rule: "!(has(self.operator) && self.operator == 'Exists') || !has(self.value) || self.value == ''"
+                          - rule: "!(has(self.operator) && self.operator.upperAscii() in ['EXISTS']) || !has(self.value) || self.value == ''"
                             message: "value is only for operator: Equal"
-                          - rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')"
+                          - rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect.upperAscii() in ['NOEXECUTE'])"
                             message: "tolerationSeconds is only for effect: NoExecute"
                     topologySpreadConstraints:
                       description: How the pods of this cluster are spread over nodes and zones.
@@ -197,12 +200,13 @@ spec:
                             maxLength: 317
                             type: string
                           whenUnsatisfiable:
-                            description: "Whether a pod that would exceed maxSkew is scheduled. Default: ScheduleAnyway."
-                            enum:
-                              - DoNotSchedule
-                              - ScheduleAnyway
+                            description: "Whether a pod that would exceed maxSkew is scheduled. Values: DoNotSchedule, ScheduleAnyway. Default: ScheduleAnyway."
                             default: ScheduleAnyway
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['DONOTSCHEDULE', 'SCHEDULEANYWAY']
+                                message: must be one of DoNotSchedule, ScheduleAnyway
                     priorityClassName:
                       description: PriorityClass of the pods.
                       x-kubernetes-validations:
@@ -218,12 +222,12 @@ spec:
                       maxLength: 253
                       type: string
                     imagePullPolicy:
-                      description: "When the image is pulled. Default: as Kubernetes decides."
-                      enum:
-                        - Always
-                        - IfNotPresent
-                        - Never
+                      description: "When the image is pulled. Default: as Kubernetes decides. Values: Always, IfNotPresent, Never."
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['ALWAYS', 'IFNOTPRESENT', 'NEVER']
+                          message: must be one of Always, IfNotPresent, Never
                     imagePullSecrets:
                       description: Names of the Secrets with the credentials of the image registry.
                       maxItems: 64
@@ -318,20 +322,18 @@ spec:
                         maxLength: 63
                         type: string
                       transports:
-                        description: "Transports of the listener, all on its port. Default: UDP."
+                        description: "Transports of the listener, all on its port. Values: UDP, TCP, TLS, WS, WSS. Default: UDP."
                         minItems: 1
                         maxItems: 5
                         default:
                           - UDP
                         type: array
                         items:
-                          enum:
-                            - UDP
-                            - TCP
-                            - TLS
-                            - WS
-                            - WSS
                           type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS', 'WS', 'WSS']
+                              message: must be one of UDP, TCP, TLS, WS, WSS
                       sources:
                         description: "Networks and addresses that may send requests outside calls, such as an INVITE; others get 403. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
                         minItems: 1
@@ -339,8 +341,8 @@ spec:
                         type: array
                         items:
                           x-kubernetes-validations:
-                            - rule: self.matches(r"^(any|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$")
-                              message: must be an address, a network such as 10.0.0.0/8, or any
+                            - rule: self.matches(r"^([Aa][Nn][Yy]|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$")
+                              message: must be an address, a network such as 10.0.0.0/8, or any (to accept a host by its name, make it an address of a target and leave sources out)
                           maxLength: 49
                           type: string
                       trusted:
@@ -353,21 +355,21 @@ spec:
                         type: object
                         properties:
                           reach:
-                            description: "Where requests to an endpoint go if no proxy has put itself into the route. Contact: to the address in its Contact. Source: to the address that it last sent from. Auto: to the source if the Contact is not where the endpoint is, as behind NAT, otherwise to the Contact. Set Contact if endpoints send through a gateway that lets nothing back in. Default: Auto."
-                            enum:
-                              - Auto
-                              - Contact
-                              - Source
+                            description: "Where requests to an endpoint go if no proxy has put itself into the route. Contact: to the address in its Contact. Source: to the address that it last sent from. Auto: to the source if the Contact is not where the endpoint is, as behind NAT, otherwise to the Contact. Set Contact if endpoints send through a gateway that lets nothing back in. Values: Auto, Contact, Source. Default: Auto."
                             default: Auto
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['AUTO', 'CONTACT', 'SOURCE']
+                                message: must be one of Auto, Contact, Source
                           media:
-                            description: "What the endpoints send and receive in calls with a media relay. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do. Default: RTP."
-                            enum:
-                              - RTP
-                              - SRTP
-                              - WebRTC
+                            description: "What the endpoints send and receive in calls with a media relay. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do. Values: RTP, SRTP, WebRTC. Default: RTP."
                             default: RTP
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['RTP', 'SRTP', 'WEBRTC']
+                                message: must be one of RTP, SRTP, WebRTC
                       origins:
                         description: "Origins of the web pages that may open a WebSocket, such as https://phone.example; others get 403. Clients other than browsers send none and may connect. Default: any."
                         minItems: 1
@@ -375,7 +377,7 @@ spec:
                         type: array
                         items:
                           x-kubernetes-validations:
-                            - rule: self.matches(r"^https?://[a-z0-9.:\[\]-]+$")
+                            - rule: self.matches(r"^[Hh][Tt][Tt][Pp][Ss]?://[A-Za-z0-9.:\[\]-]+/?$")
                               message: must be an origin such as https://phone.example
                           maxLength: 300
                           type: string
@@ -383,6 +385,7 @@ spec:
                         description: Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart.
                         required:
                           - secretNames
+                        nullable: true
                         type: object
                         properties:
                           secretNames:
@@ -400,6 +403,7 @@ spec:
                             description: Makes clients show a certificate that one of these CAs has issued. Without it, clients need none.
                             required:
                               - secretName
+                            nullable: true
                             type: object
                             properties:
                               secretName:
@@ -432,15 +436,13 @@ spec:
                         type: object
                         properties:
                           from:
-                            description: "Source of the address. PodIP: the pod. HostIP: the internal address of its node. NodeExternalIP: the external address of its node. Annotation: an annotation of the pod. Map: a map by pod name. Default: PodIP."
-                            enum:
-                              - PodIP
-                              - HostIP
-                              - NodeExternalIP
-                              - Annotation
-                              - Map
+                            description: "Source of the address. PodIP: the pod. HostIP: the internal address of its node. NodeExternalIP: the external address of its node. Annotation: an annotation of the pod. Map: a map by pod name. Values: PodIP, HostIP, NodeExternalIP, Annotation, Map. Default: PodIP."
                             default: PodIP
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['PODIP', 'HOSTIP', 'NODEEXTERNALIP', 'ANNOTATION', 'MAP']
+                                message: must be one of PodIP, HostIP, NodeExternalIP, Annotation, Map
                           annotation:
                             description: "Name of the annotation with host or host:port; only for `from: Annotation`."
                             x-kubernetes-validations:
@@ -454,7 +456,7 @@ spec:
                             type: object
                             additionalProperties:
                               x-kubernetes-validations:
-                                - rule: self.matches(r"^(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9.-]+)(:[1-9][0-9]{0,4})?$")
+                                - rule: self.matches(r"^<?([A-Za-z]+:/*)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9.-]+)(:[1-9][0-9]{0,4})?( *;[\w =;]*)?>?$")
                                   message: must be host or host:port such as 192.0.2.1:5060, IPv6 in brackets
                               maxLength: 261
                               type: string
@@ -464,16 +466,16 @@ spec:
                             maximum: 65535
                             type: integer
                         x-kubernetes-validations:
-                          - rule: (has(self.from) && self.from == 'Map') == has(self.map)
+                          - rule: (has(self.from) && self.from.upperAscii() in ['MAP']) == has(self.map)
                             message: "map is required for from: Map, and only for that"
-                          - rule: (has(self.from) && self.from == 'Annotation') == has(self.annotation)
+                          - rule: (has(self.from) && self.from.upperAscii() in ['ANNOTATION']) == has(self.annotation)
                             message: "annotation is required for from: Annotation, and only for that"
                     x-kubernetes-validations:
-                      - rule: self.transports.all(one, self.transports.exists_one(each, each == one))
+                      - rule: self.transports.all(one, self.transports.exists_one(each, each.upperAscii() == one.upperAscii()))
                         message: "transports: a transport can be listed only once"
-                      - rule: "!(('UDP' in self.transports) && self.port in [7946]) && !(self.transports.exists(transport, transport != 'UDP') && self.port in [7946, 7947, 9090])"
+                      - rule: "!(self.transports.exists(word, word.upperAscii() in ['UDP']) && self.port in [7946]) && !(self.transports.exists(word, word.upperAscii() != 'UDP') && self.port in [7946, 7947, 9090])"
                         message: ports 7946 (UDP and TCP), 7947 and 9090 (TCP) are reserved for the mesh, the control API, and health and metrics
-                      - rule: self.transports.exists(each, each == 'TLS' || each == 'WSS') == has(self.tls)
+                      - rule: self.transports.exists(word, word.upperAscii() in ['TLS', 'WSS']) == has(self.tls)
                         message: tls is required for TLS and WSS, and only for these
                 routes:
                   description: Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. Requests inside a call need no route.
@@ -499,20 +501,16 @@ spec:
                         type: object
                         properties:
                           methods:
-                            description: "Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. A REFER makes phones call any number: name its sources."
+                            description: "Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. A REFER makes phones call any number: name its sources. Values: INVITE, MESSAGE, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE."
                             minItems: 1
                             maxItems: 64
                             type: array
                             items:
-                              enum:
-                                - INVITE
-                                - MESSAGE
-                                - OPTIONS
-                                - PUBLISH
-                                - REFER
-                                - REGISTER
-                                - SUBSCRIBE
                               type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: self.upperAscii() in ['INVITE', 'MESSAGE', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE']
+                                  message: must be one of INVITE, MESSAGE, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE
                           requestUri:
                             description: Pattern for user@host of the Request-URI, such as +49*@*; * matches any text.
                             x-kubernetes-validations:
@@ -588,26 +586,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -626,26 +627,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -664,26 +668,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -702,26 +709,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -740,26 +750,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -798,10 +811,11 @@ spec:
                                 value:
                                   description: Its value.
                                   x-kubernetes-validations:
-                                    - rule: self.matches(r"^[^\r\n]+$")
-                                      message: must be a single line of text
+                                    - rule: type(self) in [string]
+                                      message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                  pattern: ^[^\r\n]+$
                                   maxLength: 1024
-                                  type: string
+                                  x-kubernetes-int-or-string: true
                       maxCalls:
                         description: Maximum number of concurrent calls, on all pods together; further calls are rejected with 503. Pods tell each other their numbers every 100 ms, so calls that begin within this time at several pods may exceed it. Pods that cannot reach each other count separately. From 1 to 10000000.
                         minimum: 1
@@ -813,7 +827,7 @@ spec:
                         maximum: 1000000
                         type: integer
                     x-kubernetes-validations:
-                      - rule: "!has(self.overflow) || size(self.overflow) == 0 || !has(self.match) || !has(self.match.methods) || !('INVITE' in self.match.methods && 'REGISTER' in self.match.methods)"
+                      - rule: "!has(self.overflow) || size(self.overflow) == 0 || !has(self.match) || !has(self.match.methods) || !(self.match.methods.exists(word, word.upperAscii() in ['INVITE']) && self.match.methods.exists(word, word.upperAscii() in ['REGISTER']))"
                         message: a route with overflow takes either INVITE or REGISTER, so that no carrier gets the registrations of phones
                 targets:
                   description: Groups of addresses that new calls are sent to, such as media servers, PBXs and trunks.
@@ -837,6 +851,7 @@ spec:
                         type: string
                       mediaRelays:
                         description: "Makes the target a group of media relays: its addresses are the ng ports of rtpengine, over UDP. Routes name it in `media`, not in `to`."
+                        nullable: true
                         type: object
                         properties:
                           flags:
@@ -851,34 +866,41 @@ spec:
                               maxLength: 1024
                               type: string
                           whenUnavailable:
-                            description: "What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other. Default: Reject."
-                            enum:
-                              - Reject
-                              - Bypass
+                            description: "What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other. Values: Reject, Bypass. Default: Reject."
                             default: Reject
                             type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['REJECT', 'BYPASS']
+                                message: must be one of Reject, Bypass
                       balance:
-                        description: "Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a repeated INVITE to the same address. Default: Ordered with addresses, CallId with a service."
-                        enum:
-                          - Ordered
-                          - CallId
+                        description: "Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a repeated INVITE to the same address. Default: Ordered with addresses, CallId with a service. Values: Ordered, CallId."
                         type: string
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.upperAscii() in ['ORDERED', 'CALLID']
+                            message: must be one of Ordered, CallId
                       probe:
                         description: Checks each address with OPTIONS. Addresses that are down are tried last.
+                        nullable: true
                         type: object
                         properties:
                           intervalSeconds:
-                            description: "Seconds from one OPTIONS to the next. From 1 to 3600. Default: 5."
+                            description: "Seconds from one OPTIONS to the next. A duration from 1s to 1h. Default: 5."
+                            default: 5
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
                             minimum: 1
                             maximum: 3600
-                            default: 5
-                            type: integer
+                            x-kubernetes-int-or-string: true
                           timeoutSeconds:
-                            description: "Seconds without an answer that count as a failure. 408 and 503 are failures, too. From 1 to 30. Default: 2."
+                            description: "Seconds without an answer that count as a failure. 408 and 503 are failures, too. A duration from 1s to 30s. Default: 2."
+                            default: 2
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
                             minimum: 1
                             maximum: 30
-                            default: 2
-                            type: integer
+                            x-kubernetes-int-or-string: true
                           failureThreshold:
                             description: "Consecutive failures after which an address counts as down. From 1 to 100. Default: 3."
                             minimum: 1
@@ -896,14 +918,15 @@ spec:
                         required:
                           - address
                           - via
+                        nullable: true
                         type: object
                         properties:
                           address:
-                            description: Address of record, as user@domain. The REGISTER is for this domain, and calls come in for this user.
+                            description: Address of record, as user@domain or a SIP URI. The REGISTER is for this domain, and calls come in for this user.
                             x-kubernetes-validations:
-                              - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\[\]-]{1,255}$")
+                              - rule: self.matches(r"^<?([A-Za-z]+:/*)?[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\[\]-]{1,255}( *;[\w =;]*)?>?$")
                                 message: must be an address of record such as account@carrier.example
-                            maxLength: 384
+                            maxLength: 420
                             type: string
                           via:
                             description: Name of the listener that sends the REGISTER, and that receives the calls of the target.
@@ -913,11 +936,13 @@ spec:
                             maxLength: 63
                             type: string
                           expiresSeconds:
-                            description: "Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it. From 60 to 86400. Default: 600."
+                            description: "Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it. A duration from 1m to 24h. Default: 600."
+                            default: 600
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
                             minimum: 60
                             maximum: 86400
-                            default: 600
-                            type: integer
+                            x-kubernetes-int-or-string: true
                       rewrite:
                         description: "Changes to what is sent to the target. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after."
                         type: object
@@ -937,26 +962,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -975,26 +1003,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -1013,26 +1044,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -1051,26 +1085,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -1089,26 +1126,29 @@ spec:
                                     strip:
                                       description: Prefix to remove. Without it, all numbers match.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                                     add:
                                       description: Prefix to add instead.
                                       x-kubernetes-validations:
-                                        - rule: self.matches(r"^[+*0-9]*$")
-                                          message: must be the beginning of a telephone number, such as +49
+                                        - rule: type(self) in [string]
+                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
+                                      x-kubernetes-int-or-string: true
                                       default: ""
-                                      type: string
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
-                                  - rule: self.matches(r"^[A-Za-z0-9_.!~*'()&=+$,/-]+$")
-                                    message: must be the user part of a SIP URI, such as alice
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
                                 maxLength: 256
-                                type: string
+                                x-kubernetes-int-or-string: true
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
@@ -1147,10 +1187,11 @@ spec:
                                 value:
                                   description: Its value.
                                   x-kubernetes-validations:
-                                    - rule: self.matches(r"^[^\r\n]+$")
-                                      message: must be a single line of text
+                                    - rule: type(self) in [string]
+                                      message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                  pattern: ^[^\r\n]+$
                                   maxLength: 1024
-                                  type: string
+                                  x-kubernetes-int-or-string: true
                       maxCalls:
                         description: Maximum number of concurrent calls to the target, on all pods together; further calls go to the `overflow` targets of the route, or are rejected with 503. Pods tell each other their numbers every 100 ms, so calls that begin within this time at several pods may exceed it. Pods that cannot reach each other count separately. From 1 to 10000000.
                         minimum: 1
@@ -1162,14 +1203,14 @@ spec:
                         maximum: 1000000
                         type: integer
                       addresses:
-                        description: host:port, optionally with ;transport=tcp; tried in order. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses or a service.
+                        description: "host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others. A target has either addresses or a service."
                         maxItems: 32
                         default: []
                         type: array
                         items:
                           x-kubernetes-validations:
-                            - rule: self.matches(r"^(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9.-]+)(:[1-9][0-9]{0,4})?(;transport=(udp|tcp|tls|ws|wss))?$")
-                              message: must be host:port such as 192.0.2.1:5060, optionally with ;transport= and one of udp, tcp, tls, ws, wss
+                            - rule: self.matches(r"^<?([A-Za-z]+:/*)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9.-]+)(:[1-9][0-9]{0,4})?( *;[\w =;]*)?>?$")
+                              message: must be host:port such as 192.0.2.1:5060 or a SIP URI without a user, optionally with ;transport= and one of udp, tcp, tls, ws, wss
                           maxLength: 120
                           type: string
                       service:
@@ -1177,6 +1218,7 @@ spec:
                         required:
                           - name
                           - port
+                        nullable: true
                         type: object
                         properties:
                           name:
@@ -1195,13 +1237,14 @@ spec:
                             type: string
                           port:
                             description: Number or name of a port of the Service. The protocol of the port is the transport.
-                            x-kubernetes-int-or-string: true
+                            pattern: ^[a-z0-9-]+$
+                            maxLength: 15
                             minimum: 1
                             maximum: 65535
-                            maxLength: 15
-                            pattern: ^([0-9][0-9-]*)?[a-z]([a-z0-9-]*[a-z0-9])?$
+                            x-kubernetes-int-or-string: true
                       tls:
                         description: How the pods connect to the target over TLS.
+                        nullable: true
                         type: object
                         properties:
                           serverName:
@@ -1225,6 +1268,7 @@ spec:
                         description: "Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses."
                         required:
                           - secretName
+                        nullable: true
                         type: object
                         properties:
                           secretName:
@@ -1254,13 +1298,13 @@ spec:
                       default: true
                       type: boolean
                     type:
-                      description: "Type of the Service: reachable inside the Kubernetes cluster, on a port of every node, or through a load balancer. Default: ClusterIP."
-                      enum:
-                        - ClusterIP
-                        - NodePort
-                        - LoadBalancer
+                      description: "Type of the Service: reachable inside the Kubernetes cluster, on a port of every node, or through a load balancer. Values: ClusterIP, NodePort, LoadBalancer. Default: ClusterIP."
                       default: ClusterIP
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['CLUSTERIP', 'NODEPORT', 'LOADBALANCER']
+                          message: must be one of ClusterIP, NodePort, LoadBalancer
                     annotations:
                       description: Annotations of the Service. Cloud load balancers are configured with them.
                       maxProperties: 64
@@ -1286,12 +1330,13 @@ spec:
                         - rule: self.all(key, !key.startsWith('sip.rehome.dev/'))
                           message: keys that start with sip.rehome.dev/ are reserved for the operator
                     externalTrafficPolicy:
-                      description: "Local: only pods on the receiving node get traffic, and they see the source address. Cluster: any pod may get it, and the source address is lost. Ignored for type ClusterIP. Default: Local."
-                      enum:
-                        - Local
-                        - Cluster
+                      description: "Local: only pods on the receiving node get traffic, and they see the source address. Cluster: any pod may get it, and the source address is lost. Ignored for type ClusterIP. Values: Local, Cluster. Default: Local."
                       default: Local
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['LOCAL', 'CLUSTER']
+                          message: must be one of Local, Cluster
                     loadBalancerClass:
                       description: Load balancer implementation; only for type LoadBalancer.
                       x-kubernetes-validations:
@@ -1322,9 +1367,9 @@ spec:
                         maxLength: 63
                         type: string
                   x-kubernetes-validations:
-                    - rule: "!has(self.loadBalancerClass) || self.type == 'LoadBalancer'"
+                    - rule: "!has(self.loadBalancerClass) || self.type.upperAscii() in ['LOADBALANCER']"
                       message: "loadBalancerClass is only for type: LoadBalancer"
-                    - rule: "!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || self.type == 'LoadBalancer'"
+                    - rule: "!has(self.loadBalancerSourceRanges) || size(self.loadBalancerSourceRanges) == 0 || self.type.upperAscii() in ['LOADBALANCER']"
                       message: "loadBalancerSourceRanges is only for type: LoadBalancer"
                 networkPolicy:
                   description: The NetworkPolicy of the pods.
@@ -1350,28 +1395,28 @@ spec:
                   properties:
                     rotateEvery:
                       description: "Age at which the operator replaces a key that it created; 0s disables that. No pod restarts, and an old key is kept while a call uses it. A duration from 0s to 8760h. Default: 0s."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('8760h')
-                          message: must be a duration from 0s to 8760h
-                      maxLength: 16
                       default: 0s
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0
+                      maximum: 31536000
+                      x-kubernetes-preserve-unknown-fields: true
                 deletionWait:
                   description: "How long a pod that is shutting down keeps calls that no other pod can take. After that it ends them with BYE. A duration from 0s to 1h. Default: 30s."
-                  x-kubernetes-validations:
-                    - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('1h')
-                      message: must be a duration from 0s to 1h
-                  maxLength: 16
                   default: 30s
-                  type: string
+                  pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                  maxLength: 40
+                  minimum: 0
+                  maximum: 3600
+                  x-kubernetes-preserve-unknown-fields: true
                 relayWait:
                   description: "How long a drained pod relays what endpoints still send to it. They repeat a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover. A duration from 0s to 1m. Default: 32s."
-                  x-kubernetes-validations:
-                    - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('1m')
-                      message: must be a duration from 0s to 1m
-                  maxLength: 16
                   default: 32s
-                  type: string
+                  pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                  maxLength: 40
+                  minimum: 0
+                  maximum: 60
+                  x-kubernetes-preserve-unknown-fields: true
                 drain:
                   description: When the pods of a node are drained, apart from `kubectl cordon`.
                   default: {}
@@ -1403,20 +1448,21 @@ spec:
                       maximum: 16
                       type: integer
                     durability:
-                      description: "acknowledged: an answer is relayed only when a standby has a copy of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost. Default: acknowledged."
-                      enum:
-                        - acknowledged
-                        - async
+                      description: "acknowledged: an answer is relayed only when a standby has a copy of the dialog that it sets up. async: answers are relayed at once; a call that is answered just before its pod dies may be lost. Values: acknowledged, async. Default: acknowledged."
                       default: acknowledged
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['ACKNOWLEDGED', 'ASYNC']
+                          message: must be one of acknowledged, async
                     protectTimeout:
                       description: "Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time, and at most 70ms, on batching. Raising it up to 100ms saves CPU time, but delays answers longer. A duration from 1ms to 1m. Default: 50ms."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('1ms') && duration(self) <= duration('1m')
-                          message: must be a duration from 1ms to 1m
-                      maxLength: 16
                       default: 50ms
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0.001
+                      maximum: 60
+                      x-kubernetes-preserve-unknown-fields: true
                 failover:
                   description: When the calls of a dead or unready pod are taken over.
                   default: {}
@@ -1424,32 +1470,32 @@ spec:
                   properties:
                     suspectAfter:
                       description: "Silence after which a pod counts as dead. A process that dies closes its connections and is detected at once. Below 1s, pauses of a busy node are taken for deaths. A duration from 100ms to 1m. Default: 1s."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('100ms') && duration(self) <= duration('1m')
-                          message: must be a duration from 100ms to 1m
-                      maxLength: 16
                       default: 1s
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0.1
+                      maximum: 60
+                      x-kubernetes-preserve-unknown-fields: true
                     delay:
                       description: "Time between the detection of a death and the claim to the shards of the dead pod. A process that restarts within this time keeps them. A duration from 0s to 1h. Default: 0s."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('1h')
-                          message: must be a duration from 0s to 1h
-                      maxLength: 16
                       default: 0s
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0
+                      maximum: 3600
+                      x-kubernetes-preserve-unknown-fields: true
                     trustReset:
                       description: "Whether a pod counts as dead, without waiting for silence, when its connection closes and a new one is refused. Default: true."
                       default: true
                       type: boolean
                     unreadyAfter:
                       description: "How long a running pod may be unready before its calls are moved. A duration from 0s to 1h. Default: 5s."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('1h')
-                          message: must be a duration from 0s to 1h
-                      maxLength: 16
                       default: 5s
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0
+                      maximum: 3600
+                      x-kubernetes-preserve-unknown-fields: true
                 rollout:
                   description: How pods are replaced after a change of image or template. They are always drained first, one at a time.
                   default: {}
@@ -1482,22 +1528,21 @@ spec:
                   type: object
                   properties:
                     method:
-                      description: "The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. Calls with a media relay use Reinvite instead. Default: Reinvite."
-                      enum:
-                        - Reinvite
-                        - Update
-                        - Auto
-                        - Challenge
+                      description: "The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. Calls with a media relay use Reinvite instead. Values: Reinvite, Update, Auto, Challenge. Default: Reinvite."
                       default: Reinvite
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['REINVITE', 'UPDATE', 'AUTO', 'CHALLENGE']
+                          message: must be one of Reinvite, Update, Auto, Challenge
                     body:
-                      description: "The session description in a re-INVITE that re-homes a leg. Outbound: what this endpoint was last sent. Inbound: what the other endpoint sent last; the media relay translates it again, and a call without a relay gets one if its route names some by now. None: none; the endpoint makes an offer, and gets what it was last sent as the answer. Inbound and None need method Reinvite or Auto. Default: Outbound."
-                      enum:
-                        - Outbound
-                        - Inbound
-                        - None
+                      description: "The session description in a re-INVITE that re-homes a leg. Outbound: what this endpoint was last sent. Inbound: what the other endpoint sent last; the media relay translates it again, and a call without a relay gets one if its route names some by now. None: none; the endpoint makes an offer, and gets what it was last sent as the answer. Inbound and None need method Reinvite or Auto. Values: Outbound, Inbound, None. Default: Outbound."
                       default: Outbound
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['OUTBOUND', 'INBOUND', 'NONE']
+                          message: must be one of Outbound, Inbound, None
                     legsPerSecond:
                       description: "Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is. From 1 to 1000000. Default: 4000."
                       minimum: 1
@@ -1522,7 +1567,7 @@ spec:
                           default: 200
                           type: integer
                   x-kubernetes-validations:
-                    - rule: "!has(self.body) || self.body == 'Outbound' || !has(self.method) || self.method in ['Reinvite', 'Auto']"
+                    - rule: "!has(self.body) || self.body.upperAscii() in ['OUTBOUND'] || !has(self.method) || self.method.upperAscii() in ['REINVITE', 'AUTO']"
                       message: body Inbound and None need method Reinvite or Auto
                 calls:
                   description: When a pod ends a call by itself.
@@ -1531,24 +1576,25 @@ spec:
                   properties:
                     maxDuration:
                       description: "Maximum duration of an answered call. After that, both sides get a BYE. 0s: no limit. A duration from 0s to 720h. Default: 12h."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('720h')
-                          message: must be a duration from 0s to 720h
-                      maxLength: 16
                       default: 12h
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0
+                      maximum: 2592000
+                      x-kubernetes-preserve-unknown-fields: true
                     keepAlive:
                       description: Checks with OPTIONS whether the endpoints of each call are still there. Without it, only session timers and `maxDuration` end a call whose endpoints have vanished.
+                      nullable: true
                       type: object
                       properties:
                         every:
                           description: "Time without a message from an endpoint after which it gets an OPTIONS request. A duration from 1s to 1h. Default: 1m."
-                          x-kubernetes-validations:
-                            - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('1s') && duration(self) <= duration('1h')
-                              message: must be a duration from 1s to 1h
-                          maxLength: 16
                           default: 1m
-                          type: string
+                          pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                          maxLength: 40
+                          minimum: 1
+                          maximum: 3600
+                          x-kubernetes-preserve-unknown-fields: true
                         misses:
                           description: "Number of consecutive OPTIONS requests without an answer after which the call is ended. An endpoint that answers 481 ends it at once. From 1 to 100. Default: 3."
                           minimum: 1
@@ -1561,12 +1607,13 @@ spec:
                   type: object
                   properties:
                     callId:
-                      description: "pass: both legs have the same Call-ID and tags. mask: each leg has its own. Default: pass."
-                      enum:
-                        - pass
-                        - mask
+                      description: "pass: both legs have the same Call-ID and tags. mask: each leg has its own. Values: pass, mask. Default: pass."
                       default: pass
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['PASS', 'MASK']
+                          message: must be one of pass, mask
                     untrustedHeaders:
                       description: "Headers that are removed from the messages of endpoints at listeners with `trusted: false`. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed. Default: P-*, X-*, Remote-Party-ID, Diversion, History-Info."
                       maxItems: 64
@@ -1590,50 +1637,49 @@ spec:
                   properties:
                     t1:
                       description: "Timer T1: estimated round-trip time. A message over UDP is sent again after T1. A duration from 10ms to 1m. Default: 500ms."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('10ms') && duration(self) <= duration('1m')
-                          message: must be a duration from 10ms to 1m
-                      maxLength: 16
                       default: 500ms
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0.01
+                      maximum: 60
+                      x-kubernetes-preserve-unknown-fields: true
                     t2:
                       description: "Timer T2: longest interval between two retransmissions. A duration from 10ms to 1m. Default: 4s."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('10ms') && duration(self) <= duration('1m')
-                          message: must be a duration from 10ms to 1m
-                      maxLength: 16
                       default: 4s
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0.01
+                      maximum: 60
+                      x-kubernetes-preserve-unknown-fields: true
                     t4:
                       description: "Timer T4: longest time that a message stays in the network. A duration from 10ms to 1m. Default: 5s."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('10ms') && duration(self) <= duration('1m')
-                          message: must be a duration from 10ms to 1m
-                      maxLength: 16
                       default: 5s
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0.01
+                      maximum: 60
+                      x-kubernetes-preserve-unknown-fields: true
                     batchDelay:
                       description: "How long a pod that receives more than 500 messages a second collects them before it handles them. This saves up to a third of its CPU time, and delays each message by up to this time. 0s turns it off. A duration from 0s to 50ms. Default: 8ms."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('0s') && duration(self) <= duration('50ms')
-                          message: must be a duration from 0s to 50ms
-                      maxLength: 16
                       default: 8ms
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0
+                      maximum: 0.05
+                      x-kubernetes-preserve-unknown-fields: true
                 log:
                   description: Log lines on standard output.
                   default: {}
                   type: object
                   properties:
                     level:
-                      description: "Lowest level that is logged. Default: info."
-                      enum:
-                        - error
-                        - warn
-                        - info
-                        - debug
+                      description: "Lowest level that is logged. Values: error, warn, info, debug. Default: info."
                       default: info
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['ERROR', 'WARN', 'INFO', 'DEBUG']
+                          message: must be one of error, warn, info, debug
                 limits:
                   description: Limits that protect a pod from overload.
                   default: {}
@@ -1737,42 +1783,43 @@ spec:
                         type: string
                     duration:
                       description: "How long a source is banned. A duration from 1s to 24h. Default: 5m."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('1s') && duration(self) <= duration('24h')
-                          message: must be a duration from 1s to 24h
-                      maxLength: 16
                       default: 5m
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 1
+                      maximum: 86400
+                      x-kubernetes-preserve-unknown-fields: true
                 registrations:
                   description: Registrations that pass through the pods, where a route takes REGISTER.
                   default: {}
                   type: object
                   properties:
                     header:
-                      description: "How the registrar finds the way back to a phone. Path: by a Path header (RFC 3327), for Kamailio, OpenSIPS and Asterisk with `support_path`. Contact: the Contact names a pod instead of the phone, for registrars that ignore Path, and for FreeSWITCH. Default: Path."
-                      enum:
-                        - Path
-                        - Contact
+                      description: "How the registrar finds the way back to a phone. Path: by a Path header (RFC 3327), for Kamailio, OpenSIPS and Asterisk with `support_path`. Contact: the Contact names a pod instead of the phone, for registrars that ignore Path, and for FreeSWITCH. Values: Path, Contact. Default: Path."
                       default: Path
                       type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: self.upperAscii() in ['PATH', 'CONTACT']
+                          message: must be one of Path, Contact
                     address:
                       description: The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Without it, the header has the address of the pod that relayed the REGISTER.
                       type: string
                     expires:
                       description: How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that NATs stay open without load on the registrar. Without it, a phone gets what the registrar grants. A duration from 30s to 24h.
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('30s') && duration(self) <= duration('24h')
-                          message: must be a duration from 30s to 24h
-                      maxLength: 16
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 30
+                      maximum: 86400
+                      x-kubernetes-preserve-unknown-fields: true
                     registrarExpires:
                       description: "With `expires`, how long a registration shall last at the registrar. A duration from 1m to 24h. Default: 1h."
-                      x-kubernetes-validations:
-                        - rule: self.matches(r"^(\d+(\.\d+)?(ms|s|m|h))+$") && duration(self) >= duration('1m') && duration(self) <= duration('24h')
-                          message: must be a duration from 1m to 24h
-                      maxLength: 16
                       default: 1h
-                      type: string
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 60
+                      maximum: 86400
+                      x-kubernetes-preserve-unknown-fields: true
               x-kubernetes-validations:
                 - rule: self.replicas <= self.shards
                   message: "replicas must be at most shards: each pod needs a shard"
@@ -1793,7 +1840,7 @@ spec:
                 - rule: self.service.listeners.all(name, self.listeners.exists(each, each.name == name))
                   message: service.listeners must be names of listeners
                   fieldPath: .service.listeners
-                - rule: self.listeners.all(one, !('UDP' in one.transports) || self.listeners.exists_one(each, each.port == one.port && ('UDP' in each.transports))) && self.listeners.all(one, !one.transports.exists(transport, transport != 'UDP') || self.listeners.exists_one(each, each.port == one.port && each.transports.exists(transport, transport != 'UDP')))
+                - rule: self.listeners.all(one, !one.transports.exists(word, word.upperAscii() in ['UDP']) || self.listeners.exists_one(each, each.port == one.port && each.transports.exists(word, word.upperAscii() in ['UDP']))) && self.listeners.all(one, !one.transports.exists(word, word.upperAscii() != 'UDP') || self.listeners.exists_one(each, each.port == one.port && each.transports.exists(word, word.upperAscii() != 'UDP')))
                   message: "listeners: two listeners cannot use the same port and protocol"
                   fieldPath: .listeners
                 - rule: self.listeners.all(each, !has(each.advertise.map) || size(each.advertise.map) >= self.replicas)
@@ -1802,10 +1849,10 @@ spec:
                 - rule: self.portStep == 0 || self.listeners.all(each, each.port + self.portStep * self.replicas <= 65535)
                   message: portStep moves a listener of the last pod above port 65535
                   fieldPath: .portStep
-                - rule: self.portStep == 0 || self.listeners.all(one, self.listeners.all(each, !(('UDP' in one.transports) && ('UDP' in each.transports) || one.transports.exists(transport, transport != 'UDP') && each.transports.exists(transport, transport != 'UDP')) || !((each.port - one.port) > 0 && (each.port - one.port) % self.portStep == 0 && (each.port - one.port) / self.portStep <= self.replicas)))
+                - rule: self.portStep == 0 || self.listeners.all(one, self.listeners.all(each, !(one.transports.exists(word, word.upperAscii() in ['UDP']) && each.transports.exists(word, word.upperAscii() in ['UDP']) || one.transports.exists(word, word.upperAscii() != 'UDP') && each.transports.exists(word, word.upperAscii() != 'UDP')) || !((each.port - one.port) > 0 && (each.port - one.port) % self.portStep == 0 && (each.port - one.port) / self.portStep <= self.replicas)))
                   message: portStep moves a listener of one pod to the port of a listener of another pod
                   fieldPath: .portStep
-                - rule: self.portStep == 0 || (!(((7947 - 7946) > 0 && (7947 - 7946) % self.portStep == 0 && (7947 - 7946) / self.portStep <= self.replicas) || ((9090 - 7946) > 0 && (9090 - 7946) % self.portStep == 0 && (9090 - 7946) / self.portStep <= self.replicas) || ((9090 - 7947) > 0 && (9090 - 7947) % self.portStep == 0 && (9090 - 7947) / self.portStep <= self.replicas)) && self.listeners.all(each, !(('UDP' in each.transports) && (((7946 - each.port) > 0 && (7946 - each.port) % self.portStep == 0 && (7946 - each.port) / self.portStep <= self.replicas) || ((each.port - 7946) > 0 && (each.port - 7946) % self.portStep == 0 && (each.port - 7946) / self.portStep <= self.replicas))) && !(each.transports.exists(transport, transport != 'UDP') && (((7946 - each.port) > 0 && (7946 - each.port) % self.portStep == 0 && (7946 - each.port) / self.portStep <= self.replicas) || ((each.port - 7946) > 0 && (each.port - 7946) % self.portStep == 0 && (each.port - 7946) / self.portStep <= self.replicas) || ((7947 - each.port) > 0 && (7947 - each.port) % self.portStep == 0 && (7947 - each.port) / self.portStep <= self.replicas) || ((each.port - 7947) > 0 && (each.port - 7947) % self.portStep == 0 && (each.port - 7947) / self.portStep <= self.replicas) || ((9090 - each.port) > 0 && (9090 - each.port) % self.portStep == 0 && (9090 - each.port) / self.portStep <= self.replicas) || ((each.port - 9090) > 0 && (each.port - 9090) % self.portStep == 0 && (each.port - 9090) / self.portStep <= self.replicas)))))
+                - rule: self.portStep == 0 || (!(((7947 - 7946) > 0 && (7947 - 7946) % self.portStep == 0 && (7947 - 7946) / self.portStep <= self.replicas) || ((9090 - 7946) > 0 && (9090 - 7946) % self.portStep == 0 && (9090 - 7946) / self.portStep <= self.replicas) || ((9090 - 7947) > 0 && (9090 - 7947) % self.portStep == 0 && (9090 - 7947) / self.portStep <= self.replicas)) && self.listeners.all(each, !(each.transports.exists(word, word.upperAscii() in ['UDP']) && (((7946 - each.port) > 0 && (7946 - each.port) % self.portStep == 0 && (7946 - each.port) / self.portStep <= self.replicas) || ((each.port - 7946) > 0 && (each.port - 7946) % self.portStep == 0 && (each.port - 7946) / self.portStep <= self.replicas))) && !(each.transports.exists(word, word.upperAscii() != 'UDP') && (((7946 - each.port) > 0 && (7946 - each.port) % self.portStep == 0 && (7946 - each.port) / self.portStep <= self.replicas) || ((each.port - 7946) > 0 && (each.port - 7946) % self.portStep == 0 && (each.port - 7946) / self.portStep <= self.replicas) || ((7947 - each.port) > 0 && (7947 - each.port) % self.portStep == 0 && (7947 - each.port) / self.portStep <= self.replicas) || ((each.port - 7947) > 0 && (each.port - 7947) % self.portStep == 0 && (each.port - 7947) / self.portStep <= self.replicas) || ((9090 - each.port) > 0 && (9090 - each.port) % self.portStep == 0 && (9090 - each.port) / self.portStep <= self.replicas) || ((each.port - 9090) > 0 && (each.port - 9090) % self.portStep == 0 && (each.port - 9090) / self.portStep <= self.replicas)))))
                   message: portStep moves a port of one pod to 7946, 7947 or 9090 of another pod
                   fieldPath: .portStep
               description: "Desired state of the cluster; only listeners are required. An invalid spec changes nothing: the condition Accepted lists its problems, and the pods keep the last valid spec."

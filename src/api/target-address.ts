@@ -1,0 +1,63 @@
+import { formatHostPort } from '../common/host-port.ts';
+import { defaultPort, isWebSocket, TRANSPORTS, type Transport } from '../common/transport.ts';
+import { ipFamily, parsePeer, PEER } from './address.ts';
+import { Invalid, type Schema } from './schema.ts';
+import { text } from './schema-value.ts';
+import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from './sip-address.ts';
+
+/** One address of a target. */
+export interface TargetAddress {
+  address: string;
+  port: number;
+  transport: Transport;
+  /** Set for a name without a port: DNS says where its servers are, for one of these transports (RFC 3263 §4). */
+  byDns?: readonly Transport[];
+  /** External address of the node of a media relay. */
+  external?: string;
+}
+
+/** The transports that DNS chooses from if a name comes without one. */
+const ANY_TRANSPORT: readonly Transport[] = ['UDP', 'TCP', 'TLS'];
+
+const TRANSPORT_NAMES = TRANSPORTS.map((transport) => transport.toLowerCase());
+
+/** Low enough for the API server to check every address of every target. */
+const MAX_ADDRESS_LENGTH = 120;
+
+/** An address of a target, as `host:port;transport=tcp` or as a SIP URI. */
+export const targetAddress: Schema<TargetAddress> = text({
+  expected: `host:port such as 192.0.2.1:5060 or a SIP URI without a user, optionally with ;transport= and one of ${TRANSPORT_NAMES.join(', ')}`,
+  parse: parseTarget,
+  write: formatTarget,
+  json: {
+    // A longer pattern would exceed the cost limit of the API server.
+    pattern: `${BEFORE_ADDRESS}${PEER}${AFTER_ADDRESS}`,
+    maxLength: MAX_ADDRESS_LENGTH,
+  },
+});
+
+/** What an address of a target can be. */
+export const targetAddressDoc =
+  'host:port or a SIP URI, optionally with ;transport=tcp; sips: means TLS. They are tried in order. The servers of a name without a port are found by its NAPTR and SRV records (RFC 3263). If a name has several addresses, each call begins with one of them, and goes on to the others.';
+
+/** An address of a target as it is written in a config. */
+export function formatTarget({ address, byDns, port, transport }: TargetAddress): string {
+  const isImplied = byDns === undefined ? transport === 'UDP' : byDns.length > 1;
+  const where = byDns === undefined ? formatHostPort(address, port) : address;
+  return isImplied ? where : `${where};transport=${transport.toLowerCase()}`;
+}
+
+function parseTarget(given: string): TargetAddress | Invalid | undefined {
+  const address = parseSipAddress(given);
+  if (address instanceof Invalid) return address;
+  const { where, transport: named } = address;
+  if (where.includes('@'))
+    return new Invalid(
+      'CONFIG_VALUE',
+      'has a user before @, but must name only a host: set the user in register.address or rewrite.requestUri.user',
+    );
+  const transport = named ?? 'UDP';
+  const peer = parsePeer(where, defaultPort(transport));
+  const isDomain = peer?.address === where && ipFamily(where) === 0 && !isWebSocket(transport);
+  return peer && { ...peer, transport, ...(isDomain && { byDns: named ? [named] : ANY_TRANSPORT }) };
+}
