@@ -20,6 +20,8 @@ export interface Problem {
   path: string;
   code: ProblemCode;
   message: string;
+  /** Line in the file, for a problem that has no path. */
+  line?: number;
 }
 
 /** The value of a document, or all of its problems. */

@@ -26,7 +26,9 @@ export interface RecordedState {
 export function parseState(text: string, file: string): RecordedState {
   const documents = parseDocuments(text, file);
   return {
-    objects: documents.flatMap(({ value, where }) => (isOnlyReports(value) ? [] : objectsIn(value, where))),
+    objects: documents
+      .flatMap((document) => (isOnlyReports(document.value) ? [] : objectsIn(document, file)))
+      .map(({ object }) => object),
     reports: documents.flatMap(({ value }) => reportsIn(value)),
   };
 }

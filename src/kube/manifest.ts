@@ -1,73 +1,115 @@
 import { readFileSync } from 'node:fs';
-import { parseAllDocuments, type Document, type Tags } from 'yaml';
+import { cleanSpelling } from '../api/clean-spelling.ts';
+import { dialogShardSchema } from '../api/dialog-shard.ts';
+import { didYouMean } from '../api/did-you-mean.ts';
+import type { JsonSchema } from '../api/json-schema.ts';
 import type { KubeObject } from '../api/object-type.ts';
+import { sipClusterSchema } from '../api/sip-cluster-schema.ts';
+import { isPlainObject } from '../common/plain-object.ts';
+import { printable } from '../common/printable.ts';
+import { decodeUnicode } from '../runtime/load-config.ts';
+import { parseYaml, type YamlDocument } from '../runtime/yaml-documents.ts';
 
 const STANDARD_INPUT = '-';
+const GROUP = 'sip.rehome.dev/';
+
+/** The schemas of `spec` by kind. */
+const SPECS: ReadonlyMap<string, JsonSchema> = new Map([
+  ['SipCluster', sipClusterSchema.json],
+  ['DialogShard', dialogShardSchema.json],
+]);
 
 /** A file does not contain valid Kubernetes objects. The message is one line for the user. */
 export class ManifestError extends Error {
   override readonly name = 'ManifestError';
 }
 
-/** Reads Kubernetes objects from a YAML or JSON file, or from standard input if it is `-`. Throws ManifestError. */
-export function readManifest(file: string): KubeObject[] {
-  let text: string;
+/** An object of a file, and where its fields are written. */
+export interface WrittenObject {
+  object: KubeObject;
+  file: string;
+  /** The line of a path such as `spec.replicas`. */
+  lineOf: YamlDocument['lineOf'];
+}
+
+/** Reads a text file, or standard input if it is `-`. Throws ManifestError. */
+export function readManifestText(file: string): string {
   try {
-    text = readFileSync(file === STANDARD_INPUT ? 0 : file, 'utf8');
+    return decodeUnicode(readFileSync(file === STANDARD_INPUT ? 0 : file));
   } catch (error) {
     throw new ManifestError(`cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
   }
-  return parseManifest(text, file);
+}
+
+/** Reads Kubernetes objects from a YAML or JSON file, or from standard input if it is `-`. Throws ManifestError. */
+export function readManifest(file: string): KubeObject[] {
+  return parseManifest(readManifestText(file), file);
 }
 
 /** Reads the Kubernetes objects of all documents in a string, and the items of Lists. Throws ManifestError, which names `file`. */
 export function parseManifest(text: string, file: string): KubeObject[] {
-  return parseDocuments(text, file).flatMap(({ value, where }) => objectsIn(value, where));
-}
-
-/** A document that is not empty, and where it is, for messages. */
-export interface ManifestDocument {
-  value: unknown;
-  where: string;
-}
-
-/** Reads YAML or JSON as kubectl and Helm do: YAML 1.1, in which `no` is false and `<<` merges. Throws ManifestError, which names `file`. */
-export function parseDocuments(text: string, file: string): ManifestDocument[] {
-  const documents = parseAllDocuments(text, { version: '1.1', customTags: withoutTimes });
-  if (!Array.isArray(documents)) return [];
-  return documents.flatMap((document, index) => {
-    const where = documents.length === 1 ? file : `${file}, document ${index + 1}`;
-    const [problem] = document.errors;
-    if (problem !== undefined) throw new ManifestError(`${where}: ${problem.message.split('\n')[0] ?? ''}`);
-    const value = valueOf(document, where);
-    return value === null ? [] : [{ value, where }];
-  });
-}
-
-/** For kubectl, dates and times such as 2026-12-24 and 1:30 are strings. */
-function withoutTimes(tags: Tags): Tags {
-  return tags.filter(
-    (each) => typeof each === 'string' || (each.format !== 'TIME' && !each.tag.endsWith(':timestamp')),
+  return parseDocuments(text, file).flatMap((document) =>
+    objectsIn(document, file).map(({ object }) => object),
   );
 }
 
-/** Throws ManifestError if an alias is undefined or expands to too much data. */
-function valueOf(document: Document.Parsed, where: string): unknown {
-  try {
-    return document.toJS();
-  } catch (error) {
-    throw new ManifestError(`${where}: ${error instanceof Error ? error.message : String(error)}`);
-  }
+/** Reads YAML or JSON as kubectl and Helm do. Throws ManifestError, which names `file`. */
+export function parseDocuments(text: string, file: string): YamlDocument[] {
+  const {
+    documents,
+    errors: [error],
+  } = parseYaml(text, '1.1');
+  if (error !== undefined) throw errorAt(file, error.line, error.message);
+  return documents;
 }
 
-/** The Kubernetes object in a document, or the items of a List. Throws ManifestError. */
-export function objectsIn(value: unknown, where: string): KubeObject[] {
-  const { apiVersion, kind, metadata, items } = (value ?? {}) as Record<string, unknown>;
-  if (kind === 'List' && Array.isArray(items)) return items.flatMap((item) => objectsIn(item, where));
-  const { name } = (metadata ?? {}) as { name?: unknown };
-  for (const [field, given] of Object.entries({ apiVersion, kind, 'metadata.name': name })) {
-    if (typeof given !== 'string' || given === '')
-      throw new ManifestError(`${where}: ${field} is missing: this is not a Kubernetes object`);
+/** The Kubernetes object in a document, or the items of a List; Rehome's in their clean spelling. Throws ManifestError. */
+export function objectsIn(document: YamlDocument, file: string): WrittenObject[] {
+  const { value, typed, lineOf } = document;
+  const fields = isPlainObject(value) ? value : {};
+  const { kind, items } = fields;
+  if (kind === 'List' && Array.isArray(items))
+    return items.flatMap((_item, index) => objectsIn(itemOf(document, index), file));
+  const problem = missingField(fields) ?? unknownKind(fields);
+  if (problem !== undefined) throw errorAt(file, lineOf(problem.path), `${problem.path} ${problem.message}`);
+  const spec = SPECS.get(String(kind));
+  const object =
+    spec === undefined ? value : cleanSpelling(value, typed, { type: 'object', properties: { spec } });
+  return [{ object: object as KubeObject, file, lineOf }];
+}
+
+function itemOf({ value, typed, lineOf }: YamlDocument, index: number): YamlDocument {
+  const item = (list: unknown): unknown => (list as { items: unknown[] }).items[index];
+  return { value: item(value), typed: item(typed), lineOf: (path) => lineOf(`items[${index}].${path}`) };
+}
+
+interface FieldProblem {
+  path: string;
+  message: string;
+}
+
+function missingField(fields: Record<string, unknown>): FieldProblem | undefined {
+  const { apiVersion, kind, metadata, roster } = fields;
+  const name = isPlainObject(metadata) ? metadata['name'] : undefined;
+  for (const [path, given] of Object.entries({ apiVersion, kind, 'metadata.name': name })) {
+    if (typeof given === 'number' || typeof given === 'boolean')
+      return { path, message: `must be text, is a ${typeof given}: put it in quotes` };
+    if (typeof given === 'string' && given !== '') continue;
+    const what = roster === undefined ? 'not a Kubernetes object' : 'a config file for "rehome proxy"';
+    return { path, message: `is missing: this is ${what}` };
   }
-  return [value as KubeObject];
+  return undefined;
+}
+
+function unknownKind({ apiVersion, kind }: Record<string, unknown>): FieldProblem | undefined {
+  const found = String(kind);
+  if (!String(apiVersion).startsWith(GROUP) || SPECS.has(found)) return undefined;
+  const kinds = [...SPECS.keys()];
+  const near = didYouMean(found, kinds);
+  const advice = near === undefined ? '' : `; did you mean ${near}?`;
+  return { path: 'kind', message: `must be ${kinds.join(' or ')}, is ${found}${advice}` };
+}
+
+function errorAt(file: string, line: number, message: string): ManifestError {
+  return new ManifestError(printable(`${file}:${line}: ${message}`));
 }

@@ -1,56 +1,44 @@
 import { readFileSync } from 'node:fs';
-import { parseDocument } from 'yaml';
+import { parseYaml, type YamlDocument } from './yaml-documents.ts';
 
 /** An error about a file as a whole, so `path` is empty. */
 export interface FileProblem {
   path: '';
   code: 'CONFIG_UNREADABLE' | 'CONFIG_SYNTAX';
   message: string;
+  line?: number;
 }
 
 /** The content of a file, or its errors. */
 export type Loaded<T> = { ok: true; value: T } | { ok: false; problems: FileProblem[] };
-export type LoadedDocument = Loaded<unknown>;
 
-/** Reads a text file. Never throws. */
+/** Reads a text file in UTF-8. Never throws. */
 export function loadText(file: string): Loaded<string> {
-  try {
-    return { ok: true, value: readFileSync(file, 'utf8') };
-  } catch (error) {
-    return { ok: false, problems: [{ path: '', code: 'CONFIG_UNREADABLE', message: messageOf(error) }] };
-  }
+  return load(file, (bytes) => bytes.toString('utf8'));
 }
 
-/** Reads a YAML or JSON file; JSON is a subset of YAML (YAML 1.2 §1.3). Never throws. */
-export function loadDocument(file: string): LoadedDocument {
-  const text = loadText(file);
+/** Reads the documents of a YAML or JSON file that are not empty. Never throws. */
+export function loadDocuments(file: string): Loaded<YamlDocument[]> {
+  const text = load(file, decodeUnicode);
   if (!text.ok) return text;
-  const document = parseDocument(text.value);
-  if (document.errors.length > 0) return syntaxProblems(document.errors);
+  const { documents, errors } = parseYaml(text.value, '1.2');
+  if (errors.length === 0) return { ok: true, value: documents };
+  return { ok: false, problems: errors.map((error) => ({ path: '', code: 'CONFIG_SYNTAX', ...error })) };
+}
+
+/** Decodes UTF-8 or UTF-16, and drops a byte order mark. Without one, the first character must be ASCII (YAML 1.2 §5.2). */
+export function decodeUnicode(bytes: Uint8Array): string {
+  const [first, second] = bytes;
+  if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder('utf-16le').decode(bytes);
+  if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder('utf-16be').decode(bytes);
+  return new TextDecoder().decode(bytes);
+}
+
+function load(file: string, decode: (bytes: Buffer) => string): Loaded<string> {
   try {
-    return { ok: true, value: document.toJS() };
+    return { ok: true, value: decode(readFileSync(file)) };
   } catch (error) {
-    // An alias is undefined or expands to too much data.
-    return syntaxProblems([error]);
+    const message = error instanceof Error ? error.message : String(error);
+    return { ok: false, problems: [{ path: '', code: 'CONFIG_UNREADABLE', message }] };
   }
-}
-
-function syntaxProblems(errors: readonly unknown[]): LoadedDocument {
-  return {
-    ok: false,
-    problems: errors.map((error) => ({
-      path: '',
-      code: 'CONFIG_SYNTAX',
-      message: firstLine(messageOf(error)),
-    })),
-  };
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
-// The next lines of a parser message quote the file, which may contain a key.
-function firstLine(text: string): string {
-  return text.split('\n', 1)[0]?.replace(/:$/, '') ?? '';
 }

@@ -14,7 +14,10 @@ The fields of all kinds in the API group \`sip.rehome.dev/v1alpha1\`. The [examp
 If a spec is invalid, the condition \`Accepted\` of the SipCluster, or the Event \`ShardRejected\` of the DialogShard, lists all problems. [Errors](errors.md) explains their codes.
 [Reasons](reasons.md) explains conditions, Events and annotations.
 
-- A duration consists of one or more numbers with the unit \`ms\`, \`s\`, \`m\` or \`h\`, for example \`500ms\` or \`1m30s\`.
+- Durations, SIP addresses and words such as \`UDP\` have the same [spellings](settings.md#spellings) as in a config file. The operator, not the API server, checks the
+  range of a duration with a unit, and reports an empty section such as \`probe:\`.
+- For kubectl and Helm, write lists as lists, numbers and \`true\` without quotes, and text that looks like a number, such as \`'+49'\`, in quotes. \`rehome plan\` and
+  \`rehome local\` accept the other forms, too.
 - In the column "default", \`–\` marks an optional field without a default.
 - Only the operator writes \`status\`.
 `;

@@ -8,13 +8,13 @@ import { checkSipClusterName, parseSipClusterSpec } from '../../src/api/sip-clus
 import { API_VERSION } from '../../src/api/sip-cluster.ts';
 import type { KubeObject } from '../../src/api/object-type.ts';
 import type { Problem } from '../../src/api/problem.ts';
-import { loadDocument } from '../../src/runtime/load-config.ts';
+import { loadDocuments } from '../../src/runtime/load-config.ts';
 import { parseAllDocuments } from 'yaml';
 import { ROOT, readFile } from './repository.ts';
 
 function configOf(file: string): ProxyConfig {
-  const document = loadDocument(`${ROOT}examples/${file}`);
-  const parsed = document.ok ? parseProxyConfig(document.value) : document;
+  const loaded = loadDocuments(`${ROOT}examples/${file}`);
+  const parsed = loaded.ok ? parseProxyConfig(loaded.value[0]?.value) : loaded;
   if (!parsed.ok) throw new Error(`${file}: ${JSON.stringify(parsed.problems)}`);
   return parsed.value;
 }

@@ -5,14 +5,30 @@ import { typeText } from './type-text.ts';
 
 const INTRO = `# Settings
 
-The settings in the config file of \`rehome proxy --config FILE\`, in YAML or JSON. Unknown settings are errors. \`--check\` reports all problems of a file. There is also
-a [JSON Schema](proxy-config.schema.json). [Errors](errors.md) explains the codes of problems, and [examples](../../examples) has complete files.
+The settings in the config file of \`rehome proxy --config FILE\`, in YAML or JSON. Unknown settings are errors. \`--check\` reports all problems of a file with their lines. There is also
+a [JSON Schema](proxy-config.schema.json) of the usual spelling. [Errors](errors.md) explains the codes of problems, and [examples](../../examples) has complete files.
 
-- A duration consists of one or more numbers with the unit \`ms\`, \`s\`, \`m\` or \`h\`, for example \`500ms\` or \`1m30s\`.
 - Relative paths are relative to the working directory of the process.
 - \`$(NAME)\` in a string is replaced by an environment variable: \`POD_NAME\`, \`POD_UID\`, \`POD_IP\`, \`HOST_IP\`, \`NODE_NAME\`, \`ZONE\`, \`PORT_OFFSET\`, or any that starts
   with \`ADVERTISE_\`. Write \`$$(NAME)\` to keep the text.
 - In the column "default", \`–\` marks an optional setting without a default.
+
+## Spellings
+
+A file may be UTF-8 or UTF-16, with any line ends, anchors and merge keys (\`<<\`).
+
+| kind of value | spellings |
+|---|---|
+| duration | \`500ms\`, \`1.5s\`, \`1h30m\`, \`30 s\`, \`5 minutes\`, \`1d\`, \`2 weeks\`. A number alone is seconds. Settings that end in \`Seconds\` take these, too. |
+| SIP address | \`host:5060\`, \`host;transport=TCP\`, \`sip:host\`, \`<sip:host;lr>\`. \`sips:\` means TLS. Only \`register.address\` has a user part. |
+| one of several words | Any letter case: \`udp\`, \`reinvite\`. |
+| list | A single value or object needs no brackets: \`sources: any\`. Words, names and networks may be separated by commas. |
+| string | As typed, also without quotes: \`0049\`, \`+49\`. |
+| number | With or without quotes. |
+| \`true\` or \`false\` | Also \`yes\`, \`no\`, \`on\` and \`off\`, with or without quotes. |
+| empty | The setting counts as left out. A section that turns something on, such as \`probe:\`, must not be empty: write \`probe: {}\` for its defaults. |
+
+## All settings
 `;
 
 /** Returns the reference of all settings, generated from the schema. */

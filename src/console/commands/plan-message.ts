@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import type { SipClusterSpec } from '../../api/sip-cluster.ts';
 import { ManifestError } from '../../kube/manifest.ts';
 import { previewInvite } from '../../proxy/routing/preview.ts';
+import { decodeUnicode } from '../../runtime/load-config.ts';
 import type { CommandLine } from '../command-line.ts';
+
+const LAST_ASCII = 0x7f;
 
 /** An INVITE before and after the rules of its route and target. Throws ManifestError if no route takes it. */
 export function showMessage(line: CommandLine, cluster: string, spec: SipClusterSpec): string {
@@ -17,7 +20,9 @@ export function showMessage(line: CommandLine, cluster: string, spec: SipCluster
 
 function read(file: string): string {
   try {
-    return readFileSync(file, 'latin1');
+    const bytes = readFileSync(file);
+    // A message starts with a letter, so that anything else is a byte order mark. Its other bytes stay as they are.
+    return ((bytes[0] ?? 0) > LAST_ASCII ? Buffer.from(decodeUnicode(bytes)) : bytes).toString('latin1');
   } catch (error) {
     throw new ManifestError(error instanceof Error ? error.message : String(error));
   }

@@ -29,10 +29,12 @@ describe('readManifest', () => {
   });
 
   test.each([
-    ['{ apiVersion: v1, kind: Pod }', 'f: metadata.name is missing'],
+    ['{ apiVersion: v1, kind: Pod }', 'f:1: metadata.name is missing'],
     ['{ apiVersion: v1, kind: List, items: [null] }', 'apiVersion is missing'],
     ['[]', 'apiVersion is missing'],
-    ['a: [', 'f: '],
+    ['a: [', 'f:1: '],
+    ['roster: {}', 'this is a config file for "rehome proxy"'],
+    ['{ apiVersion: v1, kind: Pod, metadata: { name: 49 } }', 'metadata.name must be text'],
     ['a: *nowhere', 'nowhere'],
     [`a: &a [x, x]\n${lists('b', 'a')}${lists('c', 'b')}${lists('d', 'c')}`, 'alias'],
   ])('rejects %j with a message of one line', (text, message) => {

@@ -1,0 +1,63 @@
+import { isAlias, isMap, isNode, isScalar, isSeq, type Document, type Pair, type YAMLMap } from 'yaml';
+
+const MERGE_KEY = '<<';
+const INDEX = /^\[(\d+)\]/;
+
+/** A step along a path: the node that names the next value, that value, and the rest of the path. */
+interface Step {
+  name: unknown;
+  value: unknown;
+  rest: string;
+}
+
+/**
+ * Where the value at a path such as `listeners[0].port` begins in the text of a document. If there is no such value, where the nearest
+ * one around it begins. Aliases and merge keys lead to where the value is written.
+ */
+export function offsetOf(document: Document, path: string): number {
+  let offset = 0;
+  let step: Step | undefined = { name: document.contents, value: document.contents, rest: path };
+  while (step !== undefined) {
+    if (isNode(step.name)) offset = step.name.range?.[0] ?? offset;
+    step = stepInto(document, resolved(document, step.value), step.rest.replace(/^\./, ''));
+  }
+  return offset;
+}
+
+function stepInto(document: Document, node: unknown, path: string): Step | undefined {
+  const [index, position] = INDEX.exec(path) ?? [];
+  if (index !== undefined) {
+    // A single value may stand for a list.
+    const [name, value] = isSeq(node)
+      ? [node.items[Number(position)], node.items[Number(position)]]
+      : [undefined, node];
+    return { name, value, rest: path.slice(index.length) };
+  }
+  if (!isMap(node) || path === '') return undefined;
+  // Keys may contain dots, as those of labels do.
+  const [pair] = pairsOf(document, node, new Set())
+    .filter((each) => path.startsWith(keyOf(each)) && /^(?:[.[ ]|$)/.test(path.slice(keyOf(each).length)))
+    .sort((one, other) => keyOf(other).length - keyOf(one).length);
+  return pair && { name: pair.key, value: pair.value, rest: path.slice(keyOf(pair).length) };
+}
+
+/** The pairs of a map, followed by those that it merges. */
+function pairsOf(document: Document, map: YAMLMap, seen: Set<YAMLMap>): Pair[] {
+  if (seen.has(map)) return [];
+  seen.add(map);
+  const merged = map.items
+    .filter((pair) => keyOf(pair) === MERGE_KEY)
+    .map(({ value }) => resolved(document, value))
+    .flatMap((value) => (isSeq(value) ? value.items : [value]))
+    .map((each) => resolved(document, each))
+    .flatMap((each) => (isMap(each) ? pairsOf(document, each, seen) : []));
+  return [...map.items, ...merged];
+}
+
+function keyOf({ key }: Pair): string {
+  return isScalar(key) ? (key.source ?? '') : '';
+}
+
+function resolved(document: Document, node: unknown): unknown {
+  return isAlias(node) ? node.resolve(document) : node;
+}
