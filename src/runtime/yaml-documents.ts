@@ -35,6 +35,13 @@ const ADVICE: Partial<Record<ErrorCode, string>> = {
   BAD_ALIAS: 'put a value that starts with * or & in quotes',
 };
 
+/** What pasting leaves in a line, and what the parser does not name as the cause of its error. */
+const PASTED: readonly (readonly [RegExp, string])[] = [
+  [/^ *\t/, 'the line is indented with a tab: use spaces'],
+  [/\u00a0/, 'the line has a no-break space (U+00A0): use an ordinary one'],
+  [/^```/, 'the line is a code fence of Markdown: remove it'],
+];
+
 /** Reads the documents of a text, with merge keys; none if it has errors. */
 export function parseYaml(
   text: string,
@@ -42,7 +49,8 @@ export function parseYaml(
 ): { documents: YamlDocument[]; errors: YamlError[] } {
   const lines = new LineCounter();
   const lineAt = (offset: number): number => lines.linePos(offset).line;
-  const parsed = parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), {
+  const rows = text.split(/\r\n?|\n/);
+  const parsed = parseAllDocuments(rows.join('\n'), {
     version,
     merge: true,
     customTags: withoutTimes,
@@ -50,7 +58,12 @@ export function parseYaml(
     prettyErrors: false,
     logLevel: 'error',
   });
-  const errors = parsed.flatMap((document) => errorsOf(document, lineAt));
+  const errors = parsed
+    .flatMap((document) => errorsOf(document, lineAt))
+    .map(({ line, message }) => ({
+      line,
+      message: PASTED.find(([pattern]) => pattern.test(rows[line - 1] ?? ''))?.[1] ?? message,
+    }));
   if (errors.length > 0) return { documents: [], errors };
   const documents: YamlDocument[] = [];
   for (const document of parsed) {

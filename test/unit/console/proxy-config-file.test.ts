@@ -140,6 +140,8 @@ describe('a config file has one problem, with its line,', () => {
     ['4930123@', 'sips:4930123@', 23, 'asks for TLS'],
     ['dataDir: data', 'dataDir: $(HOME)', 3, 'is not in the environment'],
     ["strip: '011'", 'strip: *67', 25, 'if it is text, put it in quotes'],
+    ['pod: edge-0', 'pod:\u00a0edge-0', 2, 'no-break space'],
+    ['  members:', '\tmembers:', 5, 'indented with a tab'],
     ['log:', '---\nlog:', 30, 'a second document begins here'],
   ])('if %j is written as %j', (clean, other, line, cause) => {
     const problems = problemsOf(changed(clean, other));
