@@ -1,26 +1,36 @@
+import { basename } from 'node:path';
+
 /** The files that take longest, longest first: started last, one would run alone at the end. */
 const LONG = [
   'cluster/faults-api',
   'cluster/operator-narrow',
   'e2e/local/operator-killed',
   'e2e/local/failures',
+  'cluster/operator',
   'cluster/faults-objects',
   'e2e/local/changes',
   'e2e/local/moves',
+  'e2e/upgrade',
+  'e2e/warm-up',
   'sim/operator/operator-seeds',
   'integration/operator/operator',
   'integration/operator/chaos',
   'integration/workbench/local',
+  'integration/operator/two-operators',
+  'integration/operator/stop',
+  'integration/operator/orphans',
+  'integration/operator/pod-link',
   'sim/seeds',
 ];
 /** Checks the requests that all others have made. */
 const LAST = 'cluster/rbac';
 
-/** Orders test files for several workers. */
+/** Orders test files for several workers. The others follow by name, not by folder, so that files that wait run beside files that compute. */
 export default class LongFirst {
   sort(tests) {
     return [...tests].sort(
-      (one, other) => place(one.path) - place(other.path) || (one.path < other.path ? -1 : 1),
+      (one, other) =>
+        place(one.path) - place(other.path) || basename(one.path).localeCompare(basename(other.path), 'en'),
     );
   }
 

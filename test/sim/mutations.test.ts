@@ -12,6 +12,7 @@ import { Roster } from '../../src/gossip/roster.ts';
 import type { Attempt, ShardState } from '../../src/gossip/shard-state.ts';
 import { VoterMemory } from '../../src/gossip/voter-memory.ts';
 import { Voter } from '../../src/gossip/voter.ts';
+import { nightlyTest } from '../nightly.ts';
 import { runChaos } from './chaos.ts';
 import { runResetChaos } from './reset-chaos.ts';
 import { cutBoth, settled, standbys } from './settled-world.ts';
@@ -166,7 +167,7 @@ describe('The simulation detects', () => {
     expect(violationIn(ownerIsRemovedWithoutNotice)).toMatch(/may act/);
   });
 
-  it('a pod that goes on after it has heard of a reset of the roster', () => {
+  nightlyTest('a pod that goes on after it has heard of a reset of the roster', () => {
     const resets = (): void => {
       for (let seed = 1; seed <= 30; seed++) runResetChaos(seed);
     };

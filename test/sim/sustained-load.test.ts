@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { nightlyTest } from '../nightly.ts';
 import { RELIABLE } from './network.ts';
 import { cutBoth, expectSettled, settled, standbys } from './settled-world.ts';
 import type { World } from './world.ts';
@@ -36,7 +37,7 @@ describe('a shard that has been busy for longer than ends are remembered', () =>
     },
   );
 
-  it('compares 500,000 ends with a standby that missed some, without filling the stream', () => {
+  nightlyTest('compares 500,000 ends with a standby that missed some, without filling the stream', () => {
     const world = settled();
     const [standby = ''] = standbys(world);
     endCalls(world, 5000, 80);

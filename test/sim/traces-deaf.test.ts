@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { nightlyTest } from '../nightly.ts';
 import { FIVE, THREE, expectSettled, settled } from './settled-world.ts';
 import { World } from './world.ts';
 
@@ -88,7 +89,7 @@ describe('Trace 17: an owner whose probes arrive, but who receives no responses'
     expect(world.epoch()).toBe(1);
   });
 
-  it('owners that are short of CPU time are not deaf, and nearly always keep their epochs', () => {
+  nightlyTest('owners that are short of CPU time are not deaf, and nearly always keep their epochs', () => {
     const changedSeeds: number[] = [];
     for (let seed = 1; seed <= 100; seed++) {
       const shards = ['T', 'U', 'V'];

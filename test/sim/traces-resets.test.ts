@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { resetsOf } from '../../src/common/epoch.ts';
+import { IS_NIGHTLY } from '../nightly.ts';
 import { runResetChaos } from './reset-chaos.ts';
 import { addNewPod, cutOff, giveUp, harmful } from './roster-reset.ts';
 import { cutBoth, settled } from './settled-world.ts';
@@ -117,7 +118,7 @@ describe('Trace 24: a majority is given up while it is cut off, and comes back',
 describe('A reset of the roster without any subset of pods', () => {
   test('no pod that was given up acts once it has heard of the reset, and the new roster settles', () => {
     const failures: string[] = [];
-    for (let seed = 1; seed <= 60; seed++)
+    for (let seed = 1; seed <= (IS_NIGHTLY ? 60 : 15); seed++)
       try {
         runResetChaos(seed);
       } catch (error) {

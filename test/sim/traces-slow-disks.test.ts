@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { IS_NIGHTLY } from '../nightly.ts';
 import { RELIABLE } from './network.ts';
 import { cutBoth, FIVE, granted, settled, standbys, THREE } from './settled-world.ts';
 import { World } from './world.ts';
@@ -6,7 +7,7 @@ import { World } from './world.ts';
 /* Protocol §9 lists the traces and their tests. */
 
 const SHARDS = ['T', 'U', 'V', 'W'];
-const SEEDS = 10;
+const SEEDS = IS_NIGHTLY ? 10 : 3;
 /** The simulated disks write each version of the voter file, one after the other. */
 const DECIDED_WITHIN_MS = 30_000;
 /** The epoch after that of A. */

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { PODS } from '../../../src/kube/kinds.ts';
 import { FaultyApi } from '../../sim/faulty-api.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { CrashingApi } from './crashing-api.ts';
 import { World } from './world.ts';
 
@@ -71,7 +72,7 @@ describe('an operator', () => {
     LIMIT_MS,
   );
 
-  test.each([2])(
+  nightlyTest.each([2])(
     'reaches the desired state despite conflicts, lost responses, stale reads and closed watches (seed %i)',
     async (seed) => {
       const world = new World();

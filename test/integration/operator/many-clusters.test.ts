@@ -1,6 +1,7 @@
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { PODS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { sipCluster } from '../../unit/operator/memory.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { World } from './world.ts';
 
 const LIMIT_MS = 300_000;
@@ -12,7 +13,7 @@ function sockets(): number {
   return process.getActiveResourcesInfo().filter((type) => /TCP|TLS|UDP|UDPWRAP/i.test(type)).length;
 }
 
-test(
+nightlyTest(
   'the operator releases everything for twelve deleted clusters',
   async () => {
     const world = new World();

@@ -1,12 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { PODS } from '../../../src/kube/kinds.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { World } from './world.ts';
 
 const LIMIT_MS = 300_000;
 const WATCHED_MS = 3000;
 
 describe('two leaders at the same time', () => {
-  test(
+  nightlyTest(
     'reach the desired state without taking a shard from a living pod',
     async () => {
       const world = new World();
