@@ -3,6 +3,7 @@ import { parseControlState } from '../../api/control.ts';
 import type { ControlReport } from '../../api/control.ts';
 import type { ProxyConfig } from '../../api/proxy-config.ts';
 import type { MeshReport } from '../../gossip/index.ts';
+import { MountPaths } from '../../runtime/mount-paths.ts';
 import type { PlannedMove } from '../handover/handovers.ts';
 import type { Runtime } from '../runtime.ts';
 import { ControlReports, type ControlReportParts, type ReportFeed } from './control-reports.ts';
@@ -26,6 +27,7 @@ export class Control {
   readonly #runtime: Runtime;
   readonly #pod: ControlledPod;
   readonly #desired = new DesiredState();
+  readonly #paths = new MountPaths(process.env);
   readonly #applier: StateApplier;
   readonly #reports: ControlReports;
   readonly #server: ControlServer;
@@ -80,7 +82,7 @@ export class Control {
       const problems = parsed.problems.map(({ path, message }) => `${path}: ${message}`);
       return new Refused(400, 'CONTROL_BODY', problems.join('; '));
     }
-    const state = parsed.value;
+    const state = this.#paths.toMachine(parsed.value);
     const outcome = this.#desired.accept(state);
     if (outcome !== 'accepted') {
       const { term, revision } = this.#desired;
@@ -93,12 +95,15 @@ export class Control {
     const { conflict, number } = this.#pod.node.report().roster;
     if (conflict && number === state.roster.number)
       return new Refused(409, 'CONTROL_ROSTER', `another roster has number ${String(number)}`);
-    return this.#reports.report(this.#pod.feed.version);
+    return this.#currentReport();
   }
 
   async #report(since: string, waitMs: number): Promise<ControlReport> {
-    const { feed } = this.#pod;
-    await feed.next(since, waitMs);
-    return this.#reports.report(feed.version);
+    await this.#pod.feed.next(since, waitMs);
+    return this.#currentReport();
+  }
+
+  #currentReport(): ControlReport {
+    return this.#paths.toContainer(this.#reports.report(this.#pod.feed.version));
   }
 }

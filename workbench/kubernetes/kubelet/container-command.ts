@@ -1,6 +1,6 @@
 import type { Container, Pod } from '../../../src/kube/objects.ts';
 import { expand } from './environment.ts';
-import { rewriteMountPaths, type Mount } from './mount-paths.ts';
+import { rewriteMountPaths, type Mount } from '../../../src/runtime/mount-paths.ts';
 
 const PROGRAM = 'rehome';
 

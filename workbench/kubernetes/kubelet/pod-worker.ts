@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { PODS } from '../../../src/kube/kinds.ts';
 import type { Container, Pod } from '../../../src/kube/objects.ts';
 import { failureText } from '../../../src/runtime/failure-text.ts';
+import { MOUNTS_VARIABLE } from '../../../src/runtime/mount-paths.ts';
 import { argumentsOf, refusalOf } from './container-command.ts';
 import { ContainerProbes } from './container-probes.ts';
 import { environmentOf } from './environment.ts';
@@ -144,6 +145,7 @@ export class PodWorker {
     if (this.#isEnding) return;
     const env = environmentOf({ ...this.#pod, status: this.#status() }, container);
     const argv = argumentsOf(container, env, mounts);
+    env[MOUNTS_VARIABLE] = JSON.stringify(mounts);
     const logFile = join(dir, LOG_FILE);
     const run: Run = {
       process: runner.start({ image: container.image ?? '', argv, env, folder: dir, logFile }, (end) => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CONFIG_MAPS, SECRETS } from '../../../src/kube/kinds.ts';
 import { KubeError, type KubeApi } from '../../../src/kube/api.ts';
 import type { Container, Pod, Volume } from '../../../src/kube/objects.ts';
-import { rewriteMountPaths, type Mount } from './mount-paths.ts';
+import { rewriteMountPaths, type Mount } from '../../../src/runtime/mount-paths.ts';
 
 const FILE_MODE = 0o600;
 
