@@ -22,6 +22,11 @@ const TRUE = Buffer.from('0101ff', 'hex');
 /** Tags of a GeneralName (RFC 5280 §4.2.1.6). */
 const NAME_TAGS: Readonly<Record<string, number>> = { DNS: 0x82, URI: 0x86, IP: 0x87 };
 
+/** From and until when a certificate is valid, in days from now. */
+type Validity = readonly [from: number, until: number];
+
+const VALID: Validity = [-1, 20];
+
 /** A certificate authority in a folder of its own, with `ca.crt`. */
 export class TestAuthority {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'authority-'));
@@ -29,21 +34,26 @@ export class TestAuthority {
   readonly #name: string;
   readonly #key: KeyObject;
 
-  constructor(name = 'Test Authority') {
+  constructor(name = 'Test Authority', validity: Validity = VALID) {
     const { privateKey, publicKey } = newKeys();
     this.#name = name;
     this.#key = privateKey;
-    this.certificate = this.#certify(name, publicKey, extension(BASIC_CONSTRAINTS, der(SEQUENCE, TRUE)));
+    this.certificate = this.#certify(
+      name,
+      publicKey,
+      extension(BASIC_CONSTRAINTS, der(SEQUENCE, TRUE)),
+      validity,
+    );
     writeFileSync(join(this.directory, 'ca.crt'), this.certificate);
   }
 
   /** Writes `tls.crt` and `tls.key` for these names, such as `DNS:a.example`, and returns their folder. */
-  issue(folder: string, names: string): string {
+  issue(folder: string, names: string, validity: Validity = VALID): string {
     const directory = join(this.directory, folder);
     const { privateKey, publicKey } = newKeys();
     const altNames = extension(SUBJECT_ALT_NAME, der(SEQUENCE, ...names.split(',').map(generalName)));
     mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, 'tls.crt'), this.#certify(folder, publicKey, altNames));
+    writeFileSync(join(directory, 'tls.crt'), this.#certify(folder, publicKey, altNames, validity));
     writeFileSync(join(directory, 'tls.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }));
     return directory;
   }
@@ -52,8 +62,8 @@ export class TestAuthority {
     rmSync(this.directory, { recursive: true });
   }
 
-  /** A certificate (RFC 5280 §4.1) that is valid for some days, as PEM. */
-  #certify(subject: string, key: KeyObject, extensions: Buffer): string {
+  /** A certificate (RFC 5280 §4.1) as PEM. */
+  #certify(subject: string, key: KeyObject, extensions: Buffer, [from, until]: Validity): string {
     const algorithm = der(SEQUENCE, ECDSA_WITH_SHA256);
     const nowMs = Date.now();
     const content = der(
@@ -62,7 +72,7 @@ export class TestAuthority {
       der(INTEGER, Buffer.from([1]), randomBytes(8)),
       algorithm,
       distinguishedName(this.#name),
-      der(SEQUENCE, utcTime(nowMs - DAY_MS), utcTime(nowMs + 20 * DAY_MS)),
+      der(SEQUENCE, utcTime(nowMs + from * DAY_MS), utcTime(nowMs + until * DAY_MS)),
       distinguishedName(subject),
       key.export({ type: 'spki', format: 'der' }),
       der(0xa3, der(SEQUENCE, extensions)),

@@ -248,6 +248,7 @@ export const controlReportSchema = object({
       object({
         target: { schema: anyText, doc: 'Name of the target.', default: '' },
         files: { schema: list(anyText), doc: '`username`, `password`, or both.', default: [] },
+        why: { schema: anyText, doc: 'What is wrong with them.', optional: true },
       }),
     ),
     doc: 'Credentials of targets that the pod cannot read; absent if there are none.',
@@ -256,6 +257,16 @@ export const controlReportSchema = object({
   missingCertificates: {
     schema: list(anyText),
     doc: 'Directories without a valid certificate for a listener or target; absent if there are none.',
+    optional: true,
+  },
+  certificateProblems: {
+    schema: list(
+      object({
+        directory: { schema: anyText, doc: 'An entry of `missingCertificates`.', default: '' },
+        why: { schema: anyText, doc: 'What is wrong with its files.', default: '' },
+      }),
+    ),
+    doc: 'The causes of `missingCertificates`; absent if there are none.',
     optional: true,
   },
 });

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { hash } from 'node:crypto';
 import { parseKeyFile, type KeySection } from '../api/proxy-config-keys.ts';
 import type { MeshKey, ProxyConfig } from '../api/proxy-config.ts';
@@ -20,7 +21,7 @@ export class PodKeys {
   readonly #config: KeyConfig;
   readonly #log: Logger;
   readonly #metrics: ProxyMetrics;
-  readonly #files: WatchedFiles[] = [];
+  readonly #files: WatchedFiles<string>[] = [];
 
   constructor(config: KeyConfig, log: Logger, metrics: ProxyMetrics) {
     this.mesh = KeyRing.of(config.mesh.keys);
@@ -55,8 +56,8 @@ export class PodKeys {
   #follow(section: KeySection, path: string | undefined, take: (keys: readonly MeshKey[]) => void): void {
     if (path === undefined) return;
     let known = this.#config[section]?.keys ?? [];
-    const file = new WatchedFiles([path], {
-      changed: (text = '') => {
+    const file = new WatchedFiles(() => readFile(path, 'utf8'), {
+      changed: (text) => {
         const parsed = parseKeyFile(text, section);
         if (!parsed.ok) {
           this.#reject(section, parsed.problems.map((each) => `${each.path}: ${each.message}`).join('; '));

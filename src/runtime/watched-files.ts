@@ -1,68 +1,62 @@
-import { readFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { systemClock, type Clock } from './clock.ts';
 
 /** The files are polled, because the kubelet updates a volume by replacing a folder behind the same path. */
 const POLL_INTERVAL_MS = 2_000;
 
-export interface WatchedFilesEvents {
-  /** Called with the first contents and after each change, in the order of the paths. */
-  changed(...texts: string[]): void;
-  /** Called once when a file becomes unreadable. */
+export interface WatchedFilesEvents<Content> {
+  /** Called with the first content, after each change, and when the files can be read again. */
+  changed(content: Content): void;
+  /** Called when the files become unreadable, and when the cause changes. */
   failed(error: unknown): void;
 }
 
-/** Reports changes of small text files that belong together, however they are replaced. */
-export class WatchedFiles {
-  readonly #paths: readonly string[];
-  readonly #events: WatchedFilesEvents;
+/** Reports changes of small files that belong together, however they are replaced. */
+export class WatchedFiles<Content> {
+  readonly #read: () => Promise<Content>;
+  readonly #events: WatchedFilesEvents<Content>;
   readonly #clock: Pick<Clock, 'after'>;
-  #texts: readonly string[] | undefined;
-  #readable = true;
+  #content: Content | undefined;
+  #failure: string | undefined;
   #stopped = false;
 
   constructor(
-    paths: readonly string[],
-    events: WatchedFilesEvents,
+    read: () => Promise<Content>,
+    events: WatchedFilesEvents<Content>,
     clock: Pick<Clock, 'after'> = systemClock,
   ) {
-    this.#paths = paths;
+    this.#read = read;
     this.#events = events;
     this.#clock = clock;
   }
 
   /** Resolves after the first attempt to read the files. */
   start(): Promise<void> {
-    return this.#read();
+    return this.#poll();
   }
 
   stop(): void {
     this.#stopped = true;
   }
 
-  async #read(): Promise<void> {
+  async #poll(): Promise<void> {
     try {
-      const texts = await this.#readAll();
-      this.#readable = true;
+      const content = await this.#read();
+      this.#failure = undefined;
+      const isNew = !isDeepStrictEqual(content, this.#content);
       // They may have been replaced between two reads: a new certificate does not match an old key.
-      if (!areEqual(texts, this.#texts) && areEqual(texts, await this.#readAll())) this.#update(texts);
+      if (isNew && isDeepStrictEqual(content, await this.#read())) this.#update(content);
     } catch (error) {
-      if (this.#readable && !this.#stopped) this.#events.failed(error);
-      this.#readable = false;
+      if (this.#failure !== String(error) && !this.#stopped) this.#events.failed(error);
+      this.#failure = String(error);
+      this.#content = undefined;
     }
-    if (!this.#stopped) this.#clock.after(POLL_INTERVAL_MS, () => void this.#read());
+    if (!this.#stopped) this.#clock.after(POLL_INTERVAL_MS, () => void this.#poll());
   }
 
-  #readAll(): Promise<string[]> {
-    return Promise.all(this.#paths.map((path) => readFile(path, 'utf8')));
-  }
-
-  #update(texts: readonly string[]): void {
+  #update(content: Content): void {
     if (this.#stopped) return;
-    this.#texts = texts;
-    this.#events.changed(...texts);
+    this.#content = content;
+    this.#events.changed(content);
   }
-}
-
-function areEqual(some: readonly string[], others: readonly string[] | undefined): boolean {
-  return some.every((text, index) => text === others?.[index]);
 }

@@ -14,7 +14,7 @@ import {
 import type { Runtime } from '../runtime.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { TargetHosts } from '../dns/target-hosts.ts';
-import { CredentialFiles, type Identity } from './credential-files.ts';
+import { CredentialFiles, problemsOf, type Identity } from './credential-files.ts';
 
 /** Servers choose the nonces, so the number of those that are counted is bounded. */
 const MAX_NONCES = 1_000;
@@ -88,10 +88,10 @@ export class Credentials {
 
   /** Credentials that cannot be read; undefined if there are none. */
   get missing(): ControlReport['missingCredentials'] {
-    const found = this.#targets.map(({ name: target, credentials }) => ({
-      target,
-      files: this.#files.missing(credentials.directory),
-    }));
+    const found = this.#targets.map(({ name: target, credentials }) => {
+      const files = this.#files.missing(credentials.directory);
+      return { target, files: files.map(({ name }) => name), why: problemsOf(files).join('; ') };
+    });
     const missing = found.filter(({ files }) => files.length > 0);
     return missing.length === 0 ? undefined : missing;
   }

@@ -51,14 +51,14 @@ export class ControlReports {
     // The numbers are left out, so cached ones will do.
     const { status, takeovers, ...report } = this.#write('', Infinity);
     const { term, revision, voterId, settling, granted, refusedHandOvers, keys } = report;
-    const { callMove, missingCertificates, missingCredentials } = report;
+    const { callMove, certificateProblems, missingCredentials } = report;
     const shards = status.shards.map((shard) => ({ ...shard, copies: 0 }));
     const done = takeovers.map(({ shard, epoch, durationMs }) => [shard, epoch, durationMs !== undefined]);
     const counts = { dialogs: 0, legs: 0, transactions: 0, timers: 0, heldMessages: 0 };
     return JSON.stringify([
       { ...status, ...counts, shards },
       { term, revision, voterId, settling, granted, done, refusedHandOvers, keys },
-      { callMove, missingCertificates, missingCredentials },
+      { callMove, certificateProblems, missingCredentials },
     ]);
   }
 
@@ -67,7 +67,8 @@ export class ControlReports {
     const { targetTls, transports } = this.#parts;
     const callMove = requestedMoves.report(countsMaxAgeMs !== Infinity);
     const { missing: missingCredentials } = credentials;
-    const missingCertificates = [transports, targetTls].flatMap((each) => each.missingCertificates);
+    const certificateProblems = [transports, targetTls].flatMap((each) => each.missingCertificates);
+    const missingCertificates = certificateProblems.map(({ directory }) => directory);
     const { voterId, settled, granted } = node.report();
     const { byShard, relayed, ringing, tokensInUse } = reports.counts(countsMaxAgeMs);
     return {
@@ -86,7 +87,7 @@ export class ControlReports {
       keys: { mesh: keys.mesh.ids, tokens: keys.tokens.ids, tokensInUse },
       ...(callMove && { callMove }),
       ...(missingCredentials && { missingCredentials }),
-      ...(missingCertificates.length > 0 && { missingCertificates }),
+      ...(missingCertificates.length > 0 && { missingCertificates, certificateProblems }),
     };
   }
 }

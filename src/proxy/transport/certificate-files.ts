@@ -1,41 +1,45 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { join } from 'node:path';
+import type { ControlReport } from '../../api/control.ts';
+import { failureText } from '../../runtime/failure-text.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
 import type { Runtime } from '../runtime.ts';
+import {
+  AUTHORITY_DIRECTORY,
+  IDENTITY_DIRECTORY,
+  type DirectoryKind,
+  type Identity,
+} from './certificate-directory.ts';
 
-/** A certificate with its chain, and its key, as PEM. */
-export interface Identity {
-  readonly cert: string;
-  readonly key: string;
-  /** The certificate itself, which comes first in the chain. */
-  readonly certificate: X509Certificate;
-}
+/** What certificate files need of the pod. */
+export type CertificateRuntime = Pick<Runtime, 'log' | 'metrics' | 'wallMs'>;
 
-type Reports = Pick<Runtime, 'log' | 'metrics'>;
+/** A directory whose files were never valid, and why. */
+export type MissingCertificate = NonNullable<ControlReport['certificateProblems']>[number];
 
 /** What was read from the files of a directory. It follows them; the last valid version stays in force. */
 export class CertificateFiles<Value> {
   #value: Value | undefined;
-  readonly directory: string;
-  readonly #reports: Reports;
-  readonly #files: WatchedFiles;
+  #problem = 'the files have not been read yet';
+  readonly #directory: string;
+  readonly #runtime: CertificateRuntime;
+  readonly #files: WatchedFiles<unknown>;
 
-  /** `read` throws if the files are invalid; `changed` is called after each valid change. */
+  /** `changed` is called after each valid change. */
   constructor(
-    { directory, names }: { directory: string; names: readonly string[] },
-    read: (...texts: string[]) => Value,
-    changed: () => void,
-    reports: Reports,
+    directory: string,
+    kind: DirectoryKind<unknown, Value>,
+    changed: (value: Value) => void,
+    runtime: CertificateRuntime,
   ) {
-    this.directory = directory;
-    this.#reports = reports;
-    const paths = names.map((name) => join(directory, name));
-    this.#files = new WatchedFiles(paths, {
-      changed: (...texts) => {
+    this.#directory = directory;
+    this.#runtime = runtime;
+    this.#files = new WatchedFiles(() => kind.read(directory), {
+      changed: (files) => {
         try {
-          this.#value = read(...texts);
-          changed();
-          reports.metrics.keyReloads.inc({ ring: 'tls', outcome: 'taken' });
+          const { flaw, value } = kind.parse(files, runtime.wallMs());
+          this.#value = value;
+          changed(value);
+          runtime.metrics.keyReloads.inc({ ring: 'tls', outcome: 'taken' });
+          if (flaw !== undefined) this.#log('certificate files in use, but handshakes may fail', flaw);
         } catch (error) {
           this.#reject(error);
         }
@@ -51,6 +55,11 @@ export class CertificateFiles<Value> {
     return this.#value;
   }
 
+  /** Undefined if the files were valid once. */
+  get missing(): MissingCertificate | undefined {
+    return this.#value === undefined ? { directory: this.#directory, why: this.#problem } : undefined;
+  }
+
   /** Resolves when the files were read for the first time, valid or not. */
   start(): Promise<void> {
     return this.#files.start();
@@ -61,49 +70,42 @@ export class CertificateFiles<Value> {
   }
 
   #reject(error: unknown): void {
-    const event = 'invalid certificate files; keeping the previous ones';
-    this.#reports.metrics.keyReloads.inc({ ring: 'tls', outcome: 'refused' });
-    this.#reports.log.error(event, {
-      code: 'CERTIFICATE',
-      directory: this.directory,
-      error: String(error),
-    });
+    const then = this.#value === undefined ? 'waiting for valid ones' : 'keeping the previous ones';
+    this.#problem = failureText(error);
+    this.#runtime.metrics.keyReloads.inc({ ring: 'tls', outcome: 'refused' });
+    this.#log(`invalid certificate files; ${then}`, this.#problem);
+  }
+
+  #log(event: string, error: string): void {
+    this.#runtime.log.error(event, { code: 'CERTIFICATE', directory: this.#directory, error });
   }
 }
 
-/** Follows `tls.crt` and `tls.key`. */
+/** Follows a certificate and its key. */
 export function identityFiles(
   directory: string,
   changed: () => void,
-  reports: Reports,
+  runtime: CertificateRuntime,
 ): CertificateFiles<Identity> {
-  const read = (cert = '', key = ''): Identity => {
-    const certificate = new X509Certificate(cert);
-    if (!certificate.checkPrivateKey(createPrivateKey(key)))
-      throw new Error('tls.key is not the key of tls.crt');
-    const { subjectAltName: names, validToDate } = certificate;
-    reports.metrics.certificateExpiry.set({ directory }, validToDate.getTime() / 1000);
-    reports.log.info('certificate read', { directory, names, expires: validToDate.toISOString() });
-    return { cert, key, certificate };
+  const taken = ({ certificate: { subjectAltName: names, validTo } }: Identity): void => {
+    const expires = new Date(validTo);
+    runtime.metrics.certificateExpiry.set({ directory }, expires.getTime() / 1000);
+    runtime.log.info('certificate read', { directory, names, expires: expires.toISOString() });
+    changed();
   };
-  return new CertificateFiles({ directory, names: ['tls.crt', 'tls.key'] }, read, changed, reports);
+  return new CertificateFiles(directory, IDENTITY_DIRECTORY, taken, runtime);
 }
 
-/** Follows `ca.crt`. */
+/** Follows CA certificates. */
 export function authorityFiles(
   directory: string,
   changed: () => void,
-  reports: Reports,
+  runtime: CertificateRuntime,
 ): CertificateFiles<string> {
-  const read = (ca = ''): string => {
-    // Throws if there is none.
-    new X509Certificate(ca);
-    return ca;
-  };
-  return new CertificateFiles({ directory, names: ['ca.crt'] }, read, changed, reports);
+  return new CertificateFiles(directory, AUTHORITY_DIRECTORY, changed, runtime);
 }
 
 /** The directories whose files were never valid. */
-export function missingIn(all: readonly (CertificateFiles<unknown> | undefined)[]): string[] {
-  return all.flatMap((files) => (files === undefined || files.value !== undefined ? [] : [files.directory]));
+export function missingIn(all: readonly (CertificateFiles<unknown> | undefined)[]): MissingCertificate[] {
+  return all.flatMap((files) => files?.missing ?? []);
 }

@@ -1,13 +1,14 @@
 import type { Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type Server, type TLSSocket } from 'node:tls';
 import type { ListenerConfig } from '../../api/proxy-config.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Identity } from './certificate-directory.ts';
 import {
   authorityFiles,
   identityFiles,
   missingIn,
   type CertificateFiles,
-  type Identity,
+  type CertificateRuntime,
+  type MissingCertificate,
 } from './certificate-files.ts';
 import type { HandshakeEvents } from './handshake-events.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
@@ -27,12 +28,12 @@ export class ListenerTls {
   #contexts: readonly { identity: Identity; context: SecureContext }[] = [];
   #server: Server | undefined;
 
-  constructor({ directories, clients }: TlsConfig, reports: Pick<Runtime, 'log' | 'metrics'>) {
+  constructor({ directories, clients }: TlsConfig, runtime: CertificateRuntime) {
     const changed = (): void => {
       this.#renew();
     };
-    this.#identities = directories.map((directory) => identityFiles(directory, changed, reports));
-    this.#authorities = clients && authorityFiles(clients.directory, changed, reports);
+    this.#identities = directories.map((directory) => identityFiles(directory, changed, runtime));
+    this.#authorities = clients && authorityFiles(clients.directory, changed, runtime);
     this.#names = clients?.names;
   }
 
@@ -42,7 +43,7 @@ export class ListenerTls {
   }
 
   /** Directories without a valid certificate. */
-  get missing(): readonly string[] {
+  get missing(): readonly MissingCertificate[] {
     return missingIn(this.#files);
   }
 

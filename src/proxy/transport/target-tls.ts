@@ -3,17 +3,18 @@ import { isIP } from 'node:net';
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
 import type { TargetConfig } from '../../api/proxy-config.ts';
 import type { Runtime } from '../runtime.ts';
+import type { Identity } from './certificate-directory.ts';
 import {
   authorityFiles,
   identityFiles,
   missingIn,
   type CertificateFiles,
-  type Identity,
+  type MissingCertificate,
 } from './certificate-files.ts';
 import type { TargetHosts } from '../dns/target-hosts.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 
-type Reports = Pick<Runtime, 'log' | 'metrics'>;
+type Reports = Pick<Runtime, 'log' | 'metrics' | 'wallMs'>;
 
 /** The `tls` of a target, with the files that it names. */
 class TargetCertificates {
@@ -28,7 +29,7 @@ class TargetCertificates {
     this.#identity = directory === undefined ? undefined : identityFiles(directory, changed, reports);
   }
 
-  get missing(): readonly string[] {
+  get missing(): readonly MissingCertificate[] {
     return missingIn([this.#authorities, this.#identity]);
   }
 
@@ -65,7 +66,7 @@ export class TargetTls {
   }
 
   /** Directories of the targets without a valid certificate. */
-  get missingCertificates(): readonly string[] {
+  get missingCertificates(): readonly MissingCertificate[] {
     return [...this.#bySettings.values()].flatMap(({ missing }) => missing);
   }
 

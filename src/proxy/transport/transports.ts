@@ -3,6 +3,7 @@ import type { ListenerConfig } from '../../api/proxy-config.ts';
 import { defaultPort, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
+import type { MissingCertificate } from './certificate-files.ts';
 import { CongestionDetector } from './congestion-detector.ts';
 import { MessageBatches } from './message-batches.ts';
 import type { Flow } from './flow.ts';
@@ -54,7 +55,7 @@ export class Transports {
   }
 
   /** Directories of the listeners without a valid certificate. */
-  get missingCertificates(): readonly string[] {
+  get missingCertificates(): readonly MissingCertificate[] {
     return this.#bindings.flatMap(({ tls }) => tls?.missing ?? []);
   }
 

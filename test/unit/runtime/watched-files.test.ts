@@ -1,11 +1,12 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { WatchedFiles } from '../../../src/runtime/watched-files.ts';
 
 let folder: string;
-let files: WatchedFiles;
+let files: WatchedFiles<string[]>;
 let events: string[];
 let nextPoll: () => void;
 let polled: () => void;
@@ -32,8 +33,8 @@ beforeEach(async () => {
   polled = () => undefined;
   mount('1', { crt: 'crt 1', key: 'key 1' });
   files = new WatchedFiles(
-    ['crt', 'key'].map((name) => join(folder, 'data', name)),
-    { changed: (...texts) => events.push(texts.join(', ')), failed: () => events.push('failed') },
+    () => Promise.all(['crt', 'key'].map((name) => readFile(join(folder, 'data', name), 'utf8'))),
+    { changed: (texts) => events.push(texts.join(', ')), failed: () => events.push('failed') },
     {
       after: (_delayMs, callback) => {
         nextPoll = callback;

@@ -11,10 +11,11 @@ test('credentials are found as soon as they are complete, and each missing file 
   const logged = jest.spyOn(runtime.log, 'error');
   const files = new CredentialFiles(runtime);
   const folder = mkdtempSync(join(tmpdir(), 'credentials-'));
-  expect(files.missing(folder)).toEqual(['username', 'password']);
+  const missing = (): string[] => files.missing(folder).map(({ name }) => name);
+  expect(missing()).toEqual(['username', 'password']);
   writeFileSync(join(folder, 'username'), 'user\n');
   clock.advance(5_000);
-  expect(files.missing(folder)).toEqual(['password']);
+  expect(missing()).toEqual(['password']);
   expect(files.read(folder)).toBeUndefined();
   expect(logged).toHaveBeenCalledTimes(2);
   writeFileSync(join(folder, 'password'), 'secret\n');
