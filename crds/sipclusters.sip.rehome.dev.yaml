@@ -382,7 +382,7 @@ spec:
                           maxLength: 300
                           type: string
                       tls:
-                        description: Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart.
+                        description: Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart. Without them, TLS only connects to targets.
                         required:
                           - secretNames
                         nullable: true
@@ -1244,7 +1244,7 @@ spec:
                             maximum: 65535
                             x-kubernetes-int-or-string: true
                       tls:
-                        description: How the pods connect to the target over TLS.
+                        description: How the pods connect to the target over TLS. Its addresses need `;transport=tls`, except for names without a port, which are then reached only by TLS.
                         nullable: true
                         type: object
                         properties:

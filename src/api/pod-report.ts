@@ -32,6 +32,12 @@ const targetRegistration = object({
   why: { schema: anyText, doc: 'Why the last REGISTER failed; empty if it did not.', default: '' },
 });
 
+const tlsFailure = object({
+  target: { schema: anyText, doc: 'Name of the target.' },
+  address: { schema: anyText, doc: 'host:port of its server.', default: '' },
+  why: { schema: anyText, doc: 'Why the handshake failed.', default: '' },
+});
+
 const memberStatus = object({
   pod: { schema: anyText, doc: 'Member id.' },
   role,
@@ -67,6 +73,11 @@ export const podStatusSchema = object({
   targetRegistrations: {
     schema: list(targetRegistration),
     doc: 'The targets at which this pod has to register; absent if there are none.',
+    optional: true,
+  },
+  tlsFailures: {
+    schema: list(tlsFailure),
+    doc: 'Servers of targets with which the last TLS handshake failed, at most five minutes ago; absent if there are none.',
     optional: true,
   },
   unavailableMediaRelays: {
@@ -105,6 +116,8 @@ export type PodStatus = ValueOf<typeof podStatusSchema>;
 export type ShardStatus = ValueOf<typeof shardStatus>;
 /** The registration of a pod at a target. */
 export type TargetRegistrationStatus = ValueOf<typeof targetRegistration>;
+/** A failed TLS handshake with a target. */
+export type TlsFailure = ValueOf<typeof tlsFailure>;
 /** A member of the mesh as one pod knows it. */
 export type MemberStatus = ValueOf<typeof memberStatus>;
 

@@ -15,7 +15,9 @@ const clientNames = {
 
 const CLIENTS =
   'Makes clients show a certificate that one of these CAs has issued. Without it, clients need none.';
-const LISTENER = 'Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart.';
+const LISTENER =
+  'Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart. Without them, TLS only connects to targets.';
+const FILES = '`tls.crt` and `tls.key`, or as `fullchain.pem` and `privkey.pem` of certbot';
 const CHOICE = 'A client gets the one for the server name that it asks for, or else the first.';
 
 /** `tls` of a listener in a config file. */
@@ -23,7 +25,7 @@ export const listenerTls = {
   schema: object({
     directories: {
       schema: list(line, { minItems: 1, maxItems: MAX_CERTIFICATES }),
-      doc: `Directories with a certificate, as \`tls.crt\` and \`tls.key\`. ${CHOICE}`,
+      doc: `Directories with a certificate, as ${FILES}. ${CHOICE}`,
     },
     clients: {
       schema: object({
@@ -67,7 +69,8 @@ const serverName = {
   optional: true,
 } as const;
 
-const TARGET = 'How the pods connect to the target over TLS.';
+const TARGET =
+  'How the pods connect to the target over TLS. Its addresses need `;transport=tls`, except for names without a port, which are then reached only by TLS.';
 const AUTHORITIES = 'Default: the public CAs that Node.js trusts.';
 
 /** `tls` of a target in a config file. */
@@ -81,7 +84,7 @@ export const targetTls = {
     },
     directory: {
       schema: line,
-      doc: 'Directory with a certificate that the pods show to the target, as `tls.crt` and `tls.key`.',
+      doc: `Directory with a certificate that the pods show to the target, as ${FILES}.`,
       optional: true,
     },
   }),

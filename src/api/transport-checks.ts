@@ -3,13 +3,31 @@ import type { Location } from './location.ts';
 
 type Entries<T> = readonly (T | undefined)[] | undefined;
 
+interface Listener {
+  readonly name?: string | undefined;
+  readonly transports?: Entries<Transport>;
+  readonly tls?: object | undefined;
+}
+
+interface Address {
+  readonly transport?: Transport | undefined;
+  readonly byDns?: Entries<Transport>;
+}
+
+/** What is known of a target. */
+export interface Target {
+  readonly name?: string | undefined;
+  readonly addresses?: Entries<Address>;
+  readonly service?: object | undefined;
+  readonly mediaRelays?: object | undefined;
+  readonly register?: { readonly via?: string | undefined } | undefined;
+  readonly tls?: object | undefined;
+}
+
 /** What is known of a document with routes; fields that could not be read are undefined. */
-interface Transported {
-  readonly listeners?: Entries<{ name?: string | undefined; transports?: Entries<Transport> }>;
-  readonly targets?: Entries<{
-    name?: string | undefined;
-    addresses?: Entries<{ transport?: Transport | undefined; byDns?: Entries<Transport> }>;
-  }>;
+export interface Transported {
+  readonly listeners?: Entries<Listener>;
+  readonly targets?: Entries<Target>;
   readonly routes?: Entries<{
     to?: string | undefined;
     overflow?: Entries<string>;
@@ -17,40 +35,74 @@ interface Transported {
   }>;
 }
 
+/** Checks the transports of listeners against those of the targets that they send to. */
+export function checkTransports(document: Transported, root: Location): void {
+  checkRoutes(document, root.key('routes'));
+  for (const [index, listener] of (document.listeners ?? []).entries())
+    if (listener) checkCertificate(listener, document, root.key('listeners').index(index).key('tls'));
+}
+
 /** Reports routes whose listener lacks a transport that an address of the target needs: calls to it would be rejected. */
-export function checkTransports({ listeners, routes, targets }: Transported, document: Location): void {
+function checkRoutes({ listeners, routes, targets }: Transported, list: Location): void {
   for (const [index, { to, overflow = [], via } = {}] of (routes ?? []).entries()) {
     const transports = listeners?.find((each) => each?.name === via)?.transports;
     if (via === undefined || transports === undefined) continue;
     for (const name of [to, ...overflow]) {
-      const missing = transportsTo(targets, name).find((transport) => !transports.includes(transport));
+      const needed = transportsTo(targets, name);
+      // Every listener can open TLS connections.
+      const missing = needed.find((transport) => transport !== 'TLS' && !transports.includes(transport));
       if (missing === undefined || name === undefined) continue;
       const message = `is ${via}, which has no ${missing}, but target ${name} has an address with ${missing}`;
-      document.key('routes').index(index).key('via').problem('CONFIG_CONFLICT', message);
+      list.index(index).key('via').problem('CONFIG_CONFLICT', message);
     }
   }
 }
 
 /** The transports that a target needs, except where DNS chooses them. */
 function transportsTo(targets: Transported['targets'], name: string | undefined): Transport[] {
-  const addresses = targets?.find((each) => each?.name === name)?.addresses ?? [];
-  return addresses.flatMap((address) => {
-    const { byDns = [], transport = [] } = address ?? {};
-    return byDns.length > 1 ? [] : transport;
-  });
+  const target = targets?.find((each) => each?.name === name);
+  return (target?.addresses ?? []).flatMap((address) =>
+    isChosenByDns(address) ? [] : (address?.transport ?? []),
+  );
 }
 
-/** Reports a listener that lacks the certificate that it needs, or has one that none of its transports uses. */
-export function checkTls(
-  { tls, transports = [] }: { tls?: object | undefined; transports?: Entries<Transport> },
-  listener: Location,
+/** Whether DNS chooses the transport to an address. */
+export function isChosenByDns(address: Address | undefined): boolean {
+  return (address?.byDns?.length ?? 0) > 1;
+}
+
+/** Names of the listeners that send requests to a target. */
+export function sendersTo({ name, register }: Target, { routes = [] }: Transported): (string | undefined)[] {
+  const leading = routes.filter((route) => [route?.to, ...(route?.overflow ?? [])].includes(name));
+  return [...leading.map((route) => route?.via), ...(register ? [register.via] : [])];
+}
+
+/** TLS without a certificate only connects out, which is a mistake unless there is a target to connect to. */
+function checkCertificate(
+  { name, tls, transports = [] }: Listener,
+  document: Transported,
+  at: Location,
 ): void {
+  if (tls !== undefined || at.hasProblem() || !transports.includes('TLS')) return;
+  const hasOnlyTls = !transports.includes('UDP') && !transports.includes('TCP');
+  const usesTls = (target: Target): boolean =>
+    target.tls !== undefined ||
+    (target.addresses ?? []).some((each) => (isChosenByDns(each) ? hasOnlyTls : each?.transport === 'TLS'));
+  if (document.targets?.some((each) => each && usesTls(each) && sendersTo(each, document).includes(name)))
+    return;
+  at.problem(
+    'CONFIG_REQUIRED',
+    'is missing: TLS needs a certificate, unless the listener only connects to targets',
+  );
+}
+
+/** Reports a listener that lacks the certificate for WSS, or has one that none of its transports uses. */
+export function checkTls({ tls, transports = [] }: Listener, listener: Location): void {
   const at = listener.key('tls');
-  const secure = transports.find((each) => each !== undefined && isSecure(each));
   if (at.hasProblem() || listener.key('transports').hasProblem()) return;
-  if (secure !== undefined && tls === undefined)
-    at.problem('CONFIG_REQUIRED', `is missing: ${secure} needs a certificate`);
-  else if (secure === undefined && tls !== undefined)
+  if (tls === undefined && transports.includes('WSS'))
+    at.problem('CONFIG_REQUIRED', 'is missing: WSS needs a certificate');
+  else if (tls !== undefined && !transports.some((each) => each !== undefined && isSecure(each)))
     at.problem('CONFIG_CONFLICT', 'is only for listeners with TLS or WSS in their transports');
 }
 

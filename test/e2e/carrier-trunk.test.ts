@@ -4,16 +4,30 @@ import { afterEach, expect, test } from '@jest/globals';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { openTls } from '../../workbench/phones/phone-socket.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { until } from '../../workbench/until.ts';
+import { pause, until } from '../../workbench/until.ts';
 import { pemIn, TestAuthority } from '../test-authority.ts';
 import { Carrier } from './carrier.ts';
-import { Fleet, hangUp } from './fleet.ts';
+import { ENDS, Fleet, hangUp, holdAndResume } from './fleet.ts';
 import { testNetwork } from './network.ts';
 import { targetOfRecipe } from './recipe.ts';
 
 const TIMEOUT_MS = 180_000;
 const REGISTERED_WITHIN_MS = 60_000;
+const PROTECTED_AFTER_MS = 300;
 const ACCOUNT = { user: '4930123', password: 'of the trunk', realm: 'carrier.example' };
+
+/** The settings of the listener towards the carrier, given a directory with a certificate. */
+type ListenerForm = (certificates: string) => object;
+
+const withCertificate: ListenerForm = (directory) => ({
+  transports: ['TLS'],
+  tls: { directories: [directory] },
+});
+const FORMS: [string, ListenerForm][] = [
+  ['TLS and a certificate', withCertificate],
+  ['TLS and no certificate', () => ({ transports: ['TLS'] })],
+  ['only UDP', () => ({ transports: ['UDP'] })],
+];
 
 let fleet: Fleet | undefined;
 let authority: TestAuthority | undefined;
@@ -24,7 +38,7 @@ afterEach(async () => {
 });
 
 /** Pods with a trunk over TLS to a carrier that has a name, and that sends its calls to whoever has registered. */
-async function startTrunk(carrier: Carrier): Promise<Fleet> {
+async function startTrunk(carrier: Carrier, listener: ListenerForm = withCertificate): Promise<Fleet> {
   const network = await testNetwork();
   const port = 20_000 + network;
   authority = new TestAuthority();
@@ -41,10 +55,7 @@ async function startTrunk(carrier: Carrier): Promise<Fleet> {
       writeFileSync(join(directory, 'username'), ACCOUNT.user);
       writeFileSync(join(directory, 'password'), ACCOUNT.password);
       const [outside, inside] = config['listeners'] as object[];
-      config['listeners'] = [
-        { ...outside, transports: ['TLS'], tls: { directories: [certificates] } },
-        inside,
-      ];
+      config['listeners'] = [{ ...outside, ...listener(certificates) }, inside];
       const target = {
         ...targetOfRecipe('carrier-trunk', 'carrier'),
         addresses: [`localhost:${String(port)};transport=tls`],
@@ -71,20 +82,27 @@ async function registered(carrier: Carrier, pods: readonly StaticPod[]): Promise
   return pod;
 }
 
-test(
-  'one pod registers at the carrier, and after its death another one that takes the calls',
-  async () => {
+test.each(FORMS)(
+  'through a listener with %s, one pod registers at the carrier, and after its death another one that takes the calls of both directions',
+  async (_what, listener) => {
     const carrier = new Carrier(ACCOUNT);
-    const running = await startTrunk(carrier);
+    const running = await startTrunk(carrier, listener);
     fleet = running;
     const first = await registered(carrier, running.pods);
     const calls = await running.hold(2, first);
+    const outgoing = running.callees.place(first.place.internal, '4930987654');
+    expect(await outgoing.established).toBe(200);
+    const contactAtPbx = outgoing.farContact;
+    await pause(PROTECTED_AFTER_MS);
     await first.kill();
     const next = await registered(
       carrier,
       running.pods.filter((pod) => pod !== first),
     );
     await running.allRehomed(calls);
+    await until(() => outgoing.farContact !== contactAtPbx, REGISTERED_WITHIN_MS, 'a re-INVITE to the PBX');
+    for (const each of calls) for (const end of ENDS) await holdAndResume(each, end);
+    expect((await outgoing.bye()).status).toBe(200);
     const [call] = await running.hold(1, next);
     for (const each of [...calls, ...(call ? [call] : [])]) await hangUp(each, 'caller');
     expect(carrier.refused).toBeGreaterThan(0);

@@ -8,6 +8,7 @@ import type { TargetRegistrations } from '../routing/target-registrations.ts';
 import type { Runtime } from '../runtime.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import type { TargetTls } from '../transport/target-tls.ts';
 import type { Transports } from '../transport/transports.ts';
 import {
   CallCounter,
@@ -93,6 +94,7 @@ export interface ReportedPod {
   readonly rehoming: Pick<Rehoming, 'isAwaiting' | 'isRehoming' | 'waiting'>;
   readonly relays: Pick<MediaRelays, 'unavailable'>;
   readonly targetRegistrations: Pick<TargetRegistrations, 'reports'>;
+  readonly targetTls: Pick<TargetTls, 'failures'>;
   readonly tokens: CountedCalls['tokens'];
   readonly transactions: Pick<Transactions, 'count'>;
 }
@@ -129,6 +131,7 @@ export class PodReports {
     const { dialogs, legs } = this.counts(maxAgeMs);
     const reason = readiness.unreadyReason(report);
     const registrations = targetRegistrations.reports;
+    const tlsFailures = this.#pod.targetTls.failures.reports;
     const { unavailable } = relays;
     return {
       pod: config.pod,
@@ -142,6 +145,7 @@ export class PodReports {
       members: members.map(({ pod, role, alive, linked, voter }) => ({ pod, role, alive, linked, voter })),
       shards: report.shards.map(shardStatus),
       ...(registrations.length > 0 && { targetRegistrations: registrations }),
+      ...(tlsFailures.length > 0 && { tlsFailures }),
       ...(unavailable.length > 0 && { unavailableMediaRelays: unavailable }),
       dialogs,
       legs,

@@ -111,7 +111,8 @@ export class TargetHosts {
     const known = this.#names.get(name);
     if (known === undefined) return [target];
     const isUsable = ({ address }: { address: string }): boolean => isIP(address) === family;
-    const transports = byDns.filter((transport) => choice.allows(transport));
+    // A target that names TLS is reached from any listener.
+    const transports = byDns.filter((each) => choice.allows(each) || (each === 'TLS' && byDns.length === 1));
     for (const [transport, ranked] of known.servers) {
       const servers = transports.includes(transport) ? addressesInOrder(ranked, callId).filter(isUsable) : [];
       if (servers.length > 0)

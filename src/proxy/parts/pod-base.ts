@@ -16,7 +16,14 @@ export interface PodBase {
   readonly tokens: TokenKeys;
   readonly transports: Pick<
     Transports,
-    'close' | 'connectionTo' | 'hasConnection' | 'isCongested' | 'isConnected' | 'send' | 'start'
+    | 'close'
+    | 'connectionTo'
+    | 'hasConnection'
+    | 'isCongested'
+    | 'isConnected'
+    | 'send'
+    | 'start'
+    | 'tlsFailureOf'
   >;
   /** Called when the pod's report may have changed. */
   readonly touchReport: () => void;

@@ -34,9 +34,9 @@ export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'regi
 /** Dependencies of `Registration`. */
 export interface RegistrationParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
-  readonly connections: Pick<Transports, 'connectionTo'>;
+  readonly connections: Pick<Transports, 'connectionTo' | 'tlsFailureOf'>;
   readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'addresses' | 'familyOf' | 'hop' | 'newHop'>;
+  readonly listeners: Pick<Listeners, 'addresses' | 'familyOf' | 'has' | 'newHop'>;
   readonly targetHosts: Pick<TargetHosts, 'serversAt'>;
   readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
 }
@@ -155,17 +155,22 @@ export class Registration {
           if (response.status >= 200 && !this.#isStopped) this.#receive(response, sent);
         },
         failed: () => {
-          const where = formatHostPort(address.address, address.port);
-          if (!this.#isStopped) this.#fail(`it does not answer at ${where}`);
+          if (!this.#isStopped) this.#fail(this.#whyUnanswered(flow));
         },
       },
     );
   }
 
+  #whyUnanswered(flow: Flow): string {
+    const where = formatHostPort(flow.address, flow.port);
+    const failure = this.#parts.connections.tlsFailureOf(flow);
+    return failure === undefined ? `it does not answer at ${where}` : `TLS to ${where} fails: ${failure}`;
+  }
+
   #servers(): readonly TargetServer[] {
     const { listeners, targetHosts } = this.#parts;
     const { addresses, register } = this.#target;
-    const allows = (transport: Transport): boolean => listeners.hop(register.via, transport) !== undefined;
+    const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
     const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
     return addresses.flatMap((each) => targetHosts.serversAt(each, choice));
   }

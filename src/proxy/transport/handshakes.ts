@@ -110,6 +110,8 @@ export class Handshakes {
       socket.unshift(bytes);
       const [first] = bytes;
       if (first === TLS_HANDSHAKE && stream === 'TCP' && this.#tls) this.#secure(socket, this.#tls);
+      else if (first === TLS_HANDSHAKE && stream === 'TCP' && this.#transports.includes('TLS'))
+        this.#refuse('tls_handshake', socket, new Error('the listener has no certificate: set its tls'));
       else if (first === LETTER_G && this.#transports.includes(stream === 'TLS' ? 'WSS' : 'WS'))
         this.#upgrades.accept(socket);
       else if (this.#transports.includes(stream)) this.#finish({ transport: stream, socket });
@@ -137,8 +139,8 @@ export class Handshakes {
     this.#events.ready(stream);
   }
 
-  #refuse(reason: string, socket: Socket): void {
-    this.#events.refused(reason, socket.remoteAddress ?? '');
+  #refuse(reason: string, socket: Socket, error?: Error): void {
+    this.#events.refused(reason, socket.remoteAddress ?? '', error);
     socket.destroy();
   }
 }

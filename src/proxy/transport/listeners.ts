@@ -13,6 +13,7 @@ const BRANCH_DIGITS = 20;
 export class Listeners {
   readonly #random: Pick<RandomSource, 'hex'>;
   readonly #hops = new Map<string, ReadonlyMap<Transport, LegHop>>();
+  readonly #transports = new Map<string, readonly Transport[]>();
   readonly #endpoints = new Map<string, ListenerConfig['endpoints']>();
   /** Names of the listeners that advertise the external address of the node. */
   readonly #external = new Set<string>();
@@ -37,6 +38,7 @@ export class Listeners {
     for (const listener of listeners) {
       const { advertise, bind, endpoints, fromOperator, name, port, transports, trusted } = listener;
       for (const former of listener.formerNames ?? []) this.#renamed.set(former, name);
+      this.#transports.set(name, transports);
       this.#endpoints.set(name, endpoints);
       if (fromOperator) this.#external.add(name);
       if (isIPv6(bind)) this.#ipv6.add(name);
@@ -44,7 +46,7 @@ export class Listeners {
       this.#own.add(hostPort.toLowerCase());
       this.#addresses.add(hostPort.toLowerCase()).add(formatHostPort(bind, port));
       const hops = new Map<Transport, LegHop>();
-      for (const transport of transports)
+      for (const transport of [...transports, 'TLS'] as const)
         hops.set(transport, { transport, sentBy: hostPort, contact: hostPort, isUntrusted: !trusted });
       this.#hops.set(name, hops);
     }
@@ -63,7 +65,12 @@ export class Listeners {
     return this.#hops.has(listener) ? listener : (this.#renamed.get(listener) ?? listener);
   }
 
-  /** Undefined if this pod has no such listener, or not on that transport. */
+  /** Whether a transport is among those of a listener. Only these are used where DNS or an endpoint has the choice. */
+  has(listener: string, transport: Transport): boolean {
+    return this.#transports.get(listener)?.includes(transport) === true;
+  }
+
+  /** Undefined if this pod has no such listener, or not on that transport. Every listener can open TLS connections. */
   hop(listener: string, transport: Transport): LegHop | undefined {
     return this.#hops.get(listener)?.get(transport);
   }

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
+import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
 import type { TargetConfig } from '../../api/proxy-config.ts';
 import type { Runtime } from '../runtime.ts';
 import type { Identity } from './certificate-directory.ts';
@@ -9,24 +10,26 @@ import {
   identityFiles,
   missingIn,
   type CertificateFiles,
+  type CertificateRuntime,
   type MissingCertificate,
 } from './certificate-files.ts';
 import type { TargetHosts } from '../dns/target-hosts.ts';
+import { HandshakeFailures } from './handshake-failures.ts';
+import type { FarEnd } from './tcp-connection.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
-
-type Reports = Pick<Runtime, 'log' | 'metrics' | 'wallMs'>;
 
 /** The `tls` of a target, with the files that it names. */
 class TargetCertificates {
-  readonly serverName: string | undefined;
   readonly #authorities: CertificateFiles<string> | undefined;
   readonly #identity: CertificateFiles<Identity> | undefined;
 
-  constructor({ caDirectory, directory, serverName }: NonNullable<TargetConfig['tls']>, reports: Reports) {
-    const changed = (): void => undefined;
-    this.serverName = serverName;
-    this.#authorities = caDirectory === undefined ? undefined : authorityFiles(caDirectory, changed, reports);
-    this.#identity = directory === undefined ? undefined : identityFiles(directory, changed, reports);
+  constructor(
+    { caDirectory, directory }: NonNullable<TargetConfig['tls']>,
+    changed: () => void,
+    runtime: CertificateRuntime,
+  ) {
+    this.#authorities = caDirectory === undefined ? undefined : authorityFiles(caDirectory, changed, runtime);
+    this.#identity = directory === undefined ? undefined : identityFiles(directory, changed, runtime);
   }
 
   get missing(): readonly MissingCertificate[] {
@@ -53,16 +56,27 @@ class TargetCertificates {
   }
 }
 
+/** A target, as far as TLS is concerned. */
+type TlsTarget = Pick<TargetConfig, 'addresses' | 'name' | 'tls'>;
+
+/** Where a connection goes. `serverName` is the host in the URI that led there, if it was a name. */
+type Server = Omit<FarEnd, 'transport'>;
+
 /** The client side of TLS: whom the pod trusts at the other end, and as whom it connects (RFC 5922). */
 export class TargetTls {
-  readonly #reports: Reports;
+  readonly #runtime: CertificateRuntime;
   readonly #hosts: Pick<TargetHosts, 'hostsAt' | 'nameAt'>;
-  #byHost: ReadonlyMap<string, TargetCertificates> = new Map();
+  readonly #failures: HandshakeFailures;
+  #targets: readonly TlsTarget[] = [];
   #bySettings: ReadonlyMap<string, TargetCertificates> = new Map();
 
-  constructor(reports: Reports, hosts: Pick<TargetHosts, 'hostsAt' | 'nameAt'>) {
-    this.#reports = reports;
+  constructor(
+    runtime: CertificateRuntime & Pick<Runtime, 'monotonicMs'>,
+    hosts: Pick<TargetHosts, 'hostsAt' | 'nameAt'>,
+  ) {
+    this.#runtime = runtime;
     this.#hosts = hosts;
+    this.#failures = new HandshakeFailures(runtime.monotonicMs);
   }
 
   /** Directories of the targets without a valid certificate. */
@@ -70,49 +84,89 @@ export class TargetTls {
     return [...this.#bySettings.values()].flatMap(({ missing }) => missing);
   }
 
+  /** Why handshakes with targets have failed. */
+  get failures(): Pick<HandshakeFailures, 'failureAt' | 'reports'> {
+    return this.#failures;
+  }
+
   /** Replaces the targets and their settings. Resolves when the certificates have been read. */
-  async replace(targets: readonly Pick<TargetConfig, 'addresses' | 'tls'>[]): Promise<void> {
+  async replace(targets: readonly TlsTarget[]): Promise<void> {
+    const former = this.#bySettings;
     const bySettings = new Map<string, TargetCertificates>();
-    const byHost = new Map<string, TargetCertificates>();
-    for (const { addresses, tls } of targets) {
+    for (const { tls } of targets) {
       if (tls === undefined) continue;
       const key = JSON.stringify(tls);
-      const certificates =
-        bySettings.get(key) ?? this.#bySettings.get(key) ?? new TargetCertificates(tls, this.#reports);
-      bySettings.set(key, certificates);
-      for (const { address } of addresses) byHost.set(address, certificates);
+      bySettings.set(key, bySettings.get(key) ?? former.get(key) ?? this.#newCertificates(tls));
     }
-    const former = this.#bySettings;
+    this.#failures.forget((name) => !isDeepStrictEqual(named(targets, name), named(this.#targets, name)));
+    this.#targets = targets;
     this.#bySettings = bySettings;
-    this.#byHost = byHost;
     for (const [key, certificates] of former) if (!bySettings.has(key)) certificates.stop();
     const added = [...bySettings].filter(([key]) => !former.has(key));
     await Promise.all(added.map(([, certificates]) => certificates.start()));
   }
 
-  /** The domain that the certificate of a server must have; `name` is the host in the URI that led there, if it was a name. */
-  domainOf(address: string, name: string = this.#hosts.nameAt(address) ?? address): string {
-    const host = this.#hostAt(address);
-    return (host === undefined ? undefined : this.#byHost.get(host)?.serverName) ?? host ?? name;
+  /** The domain that the certificate of a server must have. */
+  domainOf(server: Server): string {
+    const { address, serverName = this.#hosts.nameAt(address) ?? address } = server;
+    const { host, target } = this.#targetAt(server) ?? {};
+    return target?.tls?.serverName ?? host ?? serverName;
   }
 
-  /** How to connect to an address. */
-  optionsFor(address: string, name?: string): ConnectionOptions {
-    const domain = this.domainOf(address, name);
-    return {
+  /** Opens a connection from a local address. */
+  connect(server: Server, localAddress: string): TLSSocket {
+    const { target } = this.#targetAt(server) ?? {};
+    const domain = this.domainOf(server);
+    const where = { host: server.address, port: server.port, localAddress };
+    const socket = connect({
+      ...where,
       ...TLS_SETTINGS,
-      ...this.#byHost.get(this.#hostAt(address) ?? '')?.options,
+      ...(target?.tls && this.#bySettings.get(JSON.stringify(target.tls))?.options),
       // RFC 6066 §3: an address is not a server name.
       servername: isIP(domain) === 0 ? domain : '',
       checkServerIdentity: (_host, certificate) => {
         const isNamed = isIP(domain) === 0 && isForDomain(new X509Certificate(certificate.raw), domain);
         return isNamed ? undefined : checkServerIdentity(domain, certificate);
       },
-    };
+    });
+    const reported = this.#targetsAt(server).find(({ isListed }) => isListed)?.target;
+    if (reported) this.#failures.watch(socket, server, reported.name);
+    return socket;
   }
 
-  /** The host by which the config names the target at an address. */
-  #hostAt(address: string): string | undefined {
-    return this.#hosts.hostsAt(address).find((host) => this.#byHost.has(host));
+  #newCertificates(tls: NonNullable<TlsTarget['tls']>): TargetCertificates {
+    const changed = (): void => {
+      this.#failures.forget((name) => isDeepStrictEqual(named(this.#targets, name)?.tls, tls));
+    };
+    return new TargetCertificates(tls, changed, this.#runtime);
   }
+
+  /** The target whose `tls` counts for a server: the one that lists its port, or else any on its host. */
+  #targetAt(server: Server): TargetAtHost | undefined {
+    const secured = this.#targetsAt(server).filter(({ target }) => target.tls !== undefined);
+    return secured.find(({ isListed }) => isListed) ?? secured[0];
+  }
+
+  #targetsAt({ address, port }: Server): TargetAtHost[] {
+    return this.#hosts.hostsAt(address).flatMap((host) =>
+      this.#targets.flatMap((target) => {
+        const there = target.addresses.filter((each) => each.address === host);
+        const isListed = there.some((each) => each.port === port || each.byDns !== undefined);
+        return there.length === 0 ? [] : [{ target, host, isListed }];
+      }),
+    );
+  }
+}
+
+/** A target with an address on the host of a server. */
+interface TargetAtHost {
+  readonly target: TlsTarget;
+  /** The host as the config names it. */
+  readonly host: string;
+  /** Whether the target has the port of the server, too, or leaves it to DNS. */
+  readonly isListed: boolean;
+}
+
+function named(targets: readonly TlsTarget[], name: string): TlsTarget | undefined {
+  return targets.find((each) => each.name === name);
 }

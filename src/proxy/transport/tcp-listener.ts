@@ -1,11 +1,12 @@
 import type { X509Certificate } from 'node:crypto';
-import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
-import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { connect, createServer, isIPv6, type Server, type Socket, type TcpNetConnectOpts } from 'node:net';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { Tally } from '../../common/tally.ts';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
 import { BufferLimit } from './buffer-limit.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
 import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
+import { handshakeErrorText } from './handshake-errors.ts';
 import { Handshakes, type HandshakeBinding, type HandshakeLimits } from './handshakes.ts';
 import type { TargetTls } from './target-tls.ts';
 import {
@@ -74,7 +75,7 @@ export interface TcpEvents extends TransportEvents {
 /** Where a TCP listener is bound, and what its connections carry. */
 export interface TcpBinding extends HandshakeBinding {
   readonly address: string;
-  readonly targetTls?: Pick<TargetTls, 'domainOf' | 'optionsFor'> | undefined;
+  readonly targetTls?: Pick<TargetTls, 'connect' | 'domainOf'> | undefined;
 }
 
 /** Who has caused a connection. */
@@ -84,7 +85,7 @@ interface Peer {
   readonly isAccepted: boolean;
 }
 
-/** One bound TCP port and all connections made to it or from its address; a connection is known by its far end. */
+/** The connections from one address, and to its TCP port if that is bound; a connection is known by its far end. */
 export class TcpListener {
   readonly #address: string;
   readonly #targetTls: TcpBinding['targetTls'];
@@ -105,6 +106,7 @@ export class TcpListener {
   /** The unanswered requests on each connection that the pod has made. */
   readonly #unanswered = new Map<MessageConnection, UnansweredRequests>();
   readonly #aliases = new ConnectionAliases();
+  #isClosed = false;
 
   constructor(binding: TcpBinding, events: TcpEvents, limits: TcpLimits) {
     this.#address = binding.address;
@@ -162,6 +164,7 @@ export class TcpListener {
   }
 
   close(): Promise<void> {
+    this.#isClosed = true;
     this.#handshakes.stop();
     for (const connection of this.#all) connection.close();
     for (const socket of this.#peerSockets) socket.destroy();
@@ -196,7 +199,7 @@ export class TcpListener {
   #repeatUnanswered(connection: MessageConnection): void {
     const requests = this.#unanswered.get(connection)?.take() ?? [];
     this.#unanswered.delete(connection);
-    if (!this.#server.listening) return;
+    if (this.#isClosed) return;
     for (const request of requests) {
       if (request.isSettled) continue;
       request.isSettled = true;
@@ -216,9 +219,9 @@ export class TcpListener {
   }
 
   /** A connection that the far end has opened and wants to be used (RFC 5923). */
-  #aliasOf({ transport, address, port, serverName }: FarEnd): MessageConnection | undefined {
-    if (transport !== 'TLS' || this.#targetTls === undefined) return undefined;
-    return this.#aliases.find(port, this.#targetTls.domainOf(address, serverName));
+  #aliasOf(to: FarEnd): MessageConnection | undefined {
+    if (to.transport !== 'TLS' || this.#targetTls === undefined) return undefined;
+    return this.#aliases.find(to.port, this.#targetTls.domainOf(to));
   }
 
   #accept(socket: Socket): void {
@@ -321,10 +324,10 @@ export class TcpListener {
     return { connection, socket };
   }
 
-  #openTls({ address, serverName }: FarEnd, where: ConnectionOptions): TLSSocket {
-    const socket = connectTls({ ...where, ...this.#targetTls?.optionsFor(address, serverName) });
+  #openTls(to: FarEnd, where: TcpNetConnectOpts): TLSSocket {
+    const socket = this.#targetTls?.connect(to, this.#address) ?? connectTls(where);
     const report = (error: Error): void => {
-      this.#events.unconnected(address, error);
+      this.#events.unconnected(to.address, new Error(handshakeErrorText(error)));
     };
     socket.once('error', report);
     socket.once('secureConnect', () => socket.off('error', report));

@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
 import type { ListenerConfig } from '../../api/proxy-config.ts';
-import { defaultPort, isWebSocket } from '../../common/transport.ts';
+import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MissingCertificate } from './certificate-files.ts';
@@ -33,6 +33,8 @@ export class Transports {
   readonly #batchDelayMs: number;
   readonly #udp = new Map<string, UdpSocket>();
   readonly #tcp = new Map<string, TcpListener>();
+  /** Names of the listeners without a TCP port. They still open TLS connections. */
+  readonly #unbound = new Set<string>();
   readonly #detectors: CongestionDetector[] = [];
   #batches: MessageBatches | undefined;
 
@@ -67,7 +69,7 @@ export class Transports {
     try {
       for (const binding of this.#bindings) {
         if (binding.transports.includes('UDP')) await this.#openUdp(binding, batches);
-        if (binding.transports.some((each) => each !== 'UDP')) await this.#openTcp(binding, batches);
+        await this.#openTcp(binding, batches);
       }
     } catch (error) {
       await this.close();
@@ -104,6 +106,12 @@ export class Transports {
     return isStream(flow) ? this.#tcp.get(flow.listener)?.connectionTo(flow) : undefined;
   }
 
+  /** Why a request along a flow to a target has got no answer, if TLS is the cause. */
+  tlsFailureOf(flow: Flow): string | undefined {
+    if (!isSecure(flow.transport)) return undefined;
+    return this.#bindings.find(({ name }) => name === flow.listener)?.targetTls?.failures.failureAt(flow);
+  }
+
   /**
    * Sends from a flow's listener; over TCP on the open connection, or on a new one. `failed` is called at most once, and
    * never before this returns.
@@ -125,7 +133,7 @@ export class Transports {
 
   #sendTcp(flow: Flow & FarEnd, text: string, failed: (() => void) | undefined): boolean {
     const listener = this.#tcp.get(flow.listener);
-    if (!listener) return false;
+    if (!listener || (flow.transport !== 'TLS' && this.#unbound.has(flow.listener))) return false;
     const port = listener.connectionTo(flow) ? undefined : responsePort(text);
     // A WebSocket client accepts no connections (RFC 7118 §5).
     if (port !== undefined && isWebSocket(flow.transport)) return false;
@@ -169,7 +177,8 @@ export class Transports {
       },
       this.#limits,
     );
-    await listener.listen(port);
+    if (binding.transports.some((each) => each !== 'UDP')) await listener.listen(port);
+    else this.#unbound.add(name);
     this.#tcp.set(name, listener);
   }
 }

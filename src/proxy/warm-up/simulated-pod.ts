@@ -152,5 +152,6 @@ function transportsWithoutSockets(send: Send): PodBase['transports'] {
     hasConnection: () => false,
     isCongested: () => false,
     isConnected: () => false,
+    tlsFailureOf: () => undefined,
   };
 }

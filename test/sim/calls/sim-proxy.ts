@@ -49,6 +49,7 @@ export class SimProxy implements Program {
         connectionTo: () => undefined,
         hasConnection: () => false,
         isConnected: () => false,
+        tlsFailureOf: () => undefined,
         send,
       },
     });

@@ -85,6 +85,7 @@ export class TestPod {
         hasConnection: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
         isCongested: () => this.isCongested,
         isConnected: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
+        tlsFailureOf: () => undefined,
         send: (flow, text, failed) => {
           const isRefused = flow.transport !== 'UDP' && this.refusing.has(flow.address);
           if (isRefused && failed) this.runtime.wheel.set(0, failed);

@@ -21,6 +21,7 @@ describe('PodReports', () => {
       ...{ calls: calls.table, config: proxyConfig(), held: routing.held, mesh: pod.mesh.view },
       ...{ node: { report: () => report }, readiness, rehoming: calls.rehoming, tokens: pod.tokens },
       relays: calls.relays,
+      targetTls: { failures: { reports: [], failureAt: () => undefined } },
       ...{ targetRegistrations: routing.targetRegistrations, transactions: transport.transactions },
     });
     const { table } = calls;

@@ -268,7 +268,11 @@ describe('a TLS connection to a target', () => {
     const runtime = fakeRuntime(new ManualClock());
     const targetTls = new TargetTls(runtime, new TargetHosts(runtime));
     await targetTls.replace([
-      { addresses: [{ address: POD, port: server.port, transport: 'TLS' }], ...(tls && { tls }) },
+      {
+        name: 'trunk',
+        addresses: [{ address: POD, port: server.port, transport: 'TLS' }],
+        ...(tls && { tls }),
+      },
     ]);
     closers.push(() => targetTls.replace([]));
     const binding = {
