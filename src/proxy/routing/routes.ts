@@ -13,7 +13,7 @@ import type { ClusterAddresses } from '../shards/cluster-addresses.ts';
 import { routeKey } from '../shards/limited-calls.ts';
 import { legAt, type Flow } from '../transport/flow.ts';
 import type { Destination, NextHops } from './next-hop.ts';
-import { calledBy, RequestUriPattern, type Called } from './request-uri-pattern.ts';
+import { calledBy, RequestUriMatch, type Called } from './request-uri-match.ts';
 import type { TargetServer } from '../dns/target-hosts.ts';
 import { CallMeter, type CallLimit, type MeterReason } from '../admission/call-limits.ts';
 import type { Targets } from './targets.ts';
@@ -44,7 +44,7 @@ export interface Route {
 interface CompiledRoute {
   from: string;
   methods: readonly string[];
-  requestUri: RequestUriPattern | undefined;
+  requestUri: RequestUriMatch | undefined;
   source: NetworkList | undefined;
   route: Route;
 }
@@ -115,7 +115,7 @@ function compileRoute({ from, match }: RouteConfig, route: Route): CompiledRoute
   return {
     ...{ from, route },
     methods: match?.methods ?? DEFAULT_METHODS,
-    requestUri: match?.requestUri === undefined ? undefined : new RequestUriPattern(match.requestUri),
+    requestUri: match?.requestUri === undefined ? undefined : new RequestUriMatch(match.requestUri),
     source: match?.source && new NetworkList(match.source),
   };
 }

@@ -513,7 +513,7 @@ spec:
                                 - rule: self.upperAscii() in ['INVITE', 'MESSAGE', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE']
                                   message: must be one of INVITE, MESSAGE, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE
                           requestUri:
-                            description: Pattern for user@host of the Request-URI, such as +49*@*; * matches any text.
+                            description: "Pattern for the Request-URI, in any letter case: `user`, `user@host` or `user@host:port`, such as `+49*` or `*@example.com`. The only wildcard is `*`, for any text; `%2A` is the star key. The number of a tel URI counts as its user. A pattern without `@` is also compared with all of user@host, or with the host if there is no user. `sips:`, `tel:` or `urn:` before a pattern limits it to that scheme. URI parameters are not compared."
                             x-kubernetes-validations:
                               - rule: self.matches(r"^[^\r\n]+$")
                                 message: must be a single line of text

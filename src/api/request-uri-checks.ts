@@ -1,0 +1,118 @@
+import { MAX_PORT } from '../common/host-port.ts';
+import type { Location } from './location.ts';
+import {
+  parseRequestUriPattern,
+  withoutSeparators,
+  type RequestUriPattern,
+} from '../common/request-uri-pattern.ts';
+import type { RouteConfig } from './route-settings.ts';
+import type { Draft } from './schema.ts';
+
+type Routes = readonly (Draft<RouteConfig> | undefined)[] | undefined;
+
+/** A way to write a pattern that no Request-URI fits. */
+interface Mistake {
+  isIn(pattern: RequestUriPattern): boolean;
+  /** Its cause, and what to write instead. */
+  readonly advice: string;
+}
+
+/** What gives a regular expression away in a user part. */
+const EXPRESSION_USER: readonly RegExp[] = [
+  /^~?\^|[\d*+)\]]\$$/, // ^49, 110$
+  /^\/.*\/$/, // /49/
+  /\\[\W\dwd]/, // \+, \d
+  /[{}]|\(\?|\d\+$/, // 0{2}, (?:, 0+
+  /^\(?(?:[+0]\d*)?\(?\.[*+]/, // +49.*, but not john.* or 10.*
+];
+const EXPRESSION_HOST = /^\.[*+]|[\\^$(){}]/;
+/** A number, with the placeholders that dial plans have. */
+const DIALLED = /^_?[-+\dxzn*#.!?%[\] ]+$/;
+/** What gives a dial plan away in such a number. */
+const PLACEHOLDERS: readonly RegExp[] = [
+  /^_[+\dxzn]/, // _100
+  /\dx(?!\d)|[xzn]x/, // 10X, NXX, but not x100
+  /[\dxzn](?:\.+|[!%])$/, // 49., 49!, 49%
+  /[\d?]\?/, // 1??
+];
+const URI_PARAMETER = /;(?:lr|maddr|method|transport|ttl|user)(?:[=;*]|$)/;
+const HOST = /^(?:[-\w.*]+|[[*][\da-f:.*]*(?:\]\**)?)$/;
+
+/** A pattern without `@` is also compared with the host, which may be an IPv6 address. */
+function isHostOnly({ host, user }: RequestUriPattern): boolean {
+  return host === undefined && user.includes(':') && HOST.test(user);
+}
+
+/** In this order, so that the most telling cause is reported. */
+const MISTAKES: readonly Mistake[] = [
+  {
+    isIn: ({ host, user }) => user === '' && host === undefined,
+    advice: 'it is empty; write * for all requests, or leave it out',
+  },
+  {
+    isIn: ({ host = '', user }) =>
+      EXPRESSION_USER.some((sign) => sign.test(user)) || EXPRESSION_HOST.test(host),
+    advice: 'it is a regular expression, but the only wildcard is *; write a prefix as +4930*',
+  },
+  {
+    isIn: ({ host = '', user }) => /\||,[\s+\d]/.test(user) || /[|,@]/.test(host),
+    advice: 'it is a list, but a route has one pattern; write a route for each',
+  },
+  {
+    isIn: (pattern) =>
+      (DIALLED.test(pattern.user) && PLACEHOLDERS.some((sign) => sign.test(pattern.user))) ||
+      (pattern.user.includes(']') && !isHostOnly(pattern)),
+    advice: 'it has placeholders of a dial plan, but the only wildcard is *; write a prefix as +4930*',
+  },
+  {
+    isIn: ({ user }) => user.startsWith('!'),
+    advice: 'a pattern cannot be negated; give the exceptions a route before this one',
+  },
+  {
+    isIn: ({ host, scheme, user }) =>
+      host === undefined
+        ? URI_PARAMETER.test(user) || (scheme === 'tel' && user.includes(';'))
+        : /[;?]/.test(host),
+    advice: 'the parameters of a URI are not compared; remove them',
+  },
+  {
+    isIn: ({ host = '*', port, scheme }) => scheme === 'tel' && (host !== '*' || port !== undefined),
+    advice: 'a tel URI has no host; remove either tel: or the host',
+  },
+  {
+    isIn: ({ host = '', user }) => /[\0- "<>\x7f]/.test(withoutSeparators(user) + host),
+    advice: 'a URI has no spaces, quotes or angle brackets; remove them',
+  },
+  {
+    isIn: ({ user }) => /%(?![\da-f]{2}|[\da-f]?\*)/.test(user),
+    advice: '% begins an escape such as %23; write * for any text',
+  },
+  {
+    isIn: (pattern) => pattern.scheme !== 'urn' && pattern.user.includes(':') && !isHostOnly(pattern),
+    advice: 'only sip:, sips:, tel: and urn: can precede it, and passwords are not compared; write user@host',
+  },
+  {
+    isIn: ({ host = '' }) => host.includes('/'),
+    advice: 'a host cannot be a network; write 10.0.0.*, or use match.source for the address of the sender',
+  },
+  {
+    isIn: ({ host = '*', port = '*' }) => !HOST.test(host) || Number(port) > MAX_PORT,
+    advice: 'after the @ must come a host and maybe a port, such as example.com:5060 or [2001:db8::1]',
+  },
+];
+
+/**
+ * Reports each `match.requestUri` that can never match. Those of the `former` routes stay valid: an upgrade of the operator
+ * must not reject a cluster whose other routes work.
+ */
+export function checkRequestUriPatterns(routes: Routes, document: Location, former?: Routes): void {
+  const inForce = new Set(former?.map((route) => route?.match?.requestUri));
+  for (const [index, route] of (routes ?? []).entries()) {
+    const text = route?.match?.requestUri;
+    if (text === undefined || inForce.has(text)) continue;
+    const pattern = parseRequestUriPattern(text);
+    const mistake = MISTAKES.find((each) => each.isIn(pattern));
+    const at = document.key('routes').index(index).key('match').key('requestUri');
+    if (mistake) at.problem('CONFIG_VALUE', `${JSON.stringify(text)} can never match: ${mistake.advice}`);
+  }
+}
