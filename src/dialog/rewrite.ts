@@ -66,7 +66,7 @@ export function unrewritablePart(given: SipMessage, rewrites: readonly Rewrite[]
 
 /** An unquoted display name with a comma is split into a value without a URI and one with it. */
 function mayHaveUri(value: string): boolean {
-  return /[:<@]/.test(value);
+  return [':', '<', '@'].some((sign) => value.includes(sign));
 }
 
 /** A message for a target without the headers that its rules remove. */

@@ -3,7 +3,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
+import { rewriteUri, unrewritablePart, type Rewrite } from '../../dialog/rewrite.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { H, isSips, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
@@ -17,7 +17,6 @@ import { calledBy, RequestUriMatch, type Called } from './request-uri-match.ts';
 import type { TargetServer } from '../dns/target-hosts.ts';
 import { CallMeter, type CallLimit, type MeterReason } from '../admission/call-limits.ts';
 import type { Targets } from './targets.ts';
-import { rewriteRefusal, rewritesFor } from './unrewritable.ts';
 
 /** Where a route leads. */
 export interface Route {
@@ -133,6 +132,12 @@ export type Addressee =
   /** A registered phone whose flow this pod has. */
   | { kind: 'phone'; binding: Binding };
 
+/** The rules for a new request. One that names the callee of a call by its token follows the rules of that call. */
+export function rewritesFor(addressee: Addressee): readonly Rewrite[] {
+  if (addressee.kind === 'route') return addressee.route.rewrites;
+  return addressee.kind === 'endpoint' && addressee.leg === 1 ? addressee.record.rewrites : [];
+}
+
 /** The registrar names the phone's Contact, or the pod in its place. */
 function atPhone({ aor, contact, flow, id, media, pod }: Binding, { requestUri }: SipMessage): Destination {
   return {
@@ -189,8 +194,8 @@ export class Destinations {
     const requestUri = rewriteUri(given, rewrites, 'requestUri') ?? given;
     const destination = { requestUri, route: key, target, hasCredentials, rewrites, hops, media, isDown };
     // A further target of the route may have stricter rules than the first.
-    const refusal = isInsecure ? 480 : rewriteRefusal(request, rewrites)?.status;
-    return refusal === undefined ? destination : { ...destination, hops: [], refusal };
+    if (unrewritablePart(request, rewrites) !== undefined) return { ...destination, hops: [], refusal: 400 };
+    return isInsecure ? { ...destination, refusal: 480 } : destination;
   }
 
   #findEndpoint(

@@ -85,17 +85,6 @@ describe('a request outside any dialog', () => {
     expect(locate(long('2')).kind).toBe('offer');
   });
 
-  test('gets 414 if its Request-URI has more than 2,048 bytes', () => {
-    const withLength = (bytes: number): Location =>
-      locate(requestText('INVITE', `${OWN_URI};`.padEnd(bytes, 'x')));
-    expect(withLength(2_048).kind).toBe('newCall');
-    expect(withLength(2_049)).toMatchObject({
-      kind: 'refuse',
-      reason: 'invalid_request',
-      answer: { status: 414 },
-    });
-  });
-
   test('follows its route if it is an INVITE or a MESSAGE', () => {
     const addressee = { kind: 'route', route: { target: 'pbx', via: 'trunk' } };
     expect(locate(requestText('INVITE', OWN_URI))).toMatchObject({

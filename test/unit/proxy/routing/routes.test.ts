@@ -3,6 +3,7 @@ import type { RouteConfig } from '../../../../src/api/proxy-config.ts';
 import { RouteTable } from '../../../../src/proxy/routing/routes.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { SipUri } from '../../../../src/sip/uri.ts';
+import { requestText, TestPod } from '../test-pod.ts';
 
 function route(to: string, match?: RouteConfig['match']): RouteConfig {
   return { from: 'public', to, via: 'trunk', ...(match && { match }) };
@@ -125,4 +126,14 @@ it('the Request-URI is read once, however many routes have a pattern', () => {
   expect(targetOf(routes, `sip:${'%41'.repeat(600)}@b`)).toBe('');
   expect(reads).toHaveBeenCalledTimes(1);
   reads.mockRestore();
+});
+
+it.each([
+  [2_048, 'SIP/2.0 100 Trying', 0],
+  [2_049, 'SIP/2.0 414 Request-URI Too Long', 1],
+])('a new call with a Request-URI of %i bytes gets %s', async (bytes, line, drops) => {
+  const pod = new TestPod();
+  pod.receive(requestText('INVITE', 'sip:c@d;'.padEnd(bytes, 'x')));
+  expect(pod.lines[0]).toBe(line);
+  expect(await pod.metric('rehome_drops_total{reason="invalid_request"}')).toBe(drops);
 });
