@@ -2,7 +2,7 @@ import { callLimits } from './limit-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
-import { choice, line, listenerName, name, network, targetName } from './schema-value.ts';
+import { choice, line, listenerName, name, network, numberLike, targetName } from './schema-value.ts';
 
 /** A route for requests outside dialogs. */
 export const route = object({
@@ -18,7 +18,7 @@ export const route = object({
         optional: true,
       },
       requestUri: {
-        schema: line,
+        schema: numberLike(line),
         doc: 'Pattern for the Request-URI, in any letter case: `user`, `user@host` or `user@host:port`, such as `+49*` or `*@example.com`. The only wildcard is `*`, for any text; `%2A` is the star key. The number of a tel URI counts as its user. A pattern without `@` is also compared with all of user@host, or with the host if there is no user. `sips:`, `tel:` or `urn:` before a pattern limits it to that scheme. URI parameters are not compared.',
         optional: true,
       },

@@ -515,10 +515,11 @@ spec:
                           requestUri:
                             description: "Pattern for the Request-URI, in any letter case: `user`, `user@host` or `user@host:port`, such as `+49*` or `*@example.com`. The only wildcard is `*`, for any text; `%2A` is the star key. The number of a tel URI counts as its user. A pattern without `@` is also compared with all of user@host, or with the host if there is no user. `sips:`, `tel:` or `urn:` before a pattern limits it to that scheme. URI parameters are not compared."
                             x-kubernetes-validations:
-                              - rule: self.matches(r"^[^\r\n]+$")
-                                message: must be a single line of text
+                              - rule: type(self) in [string]
+                                message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                            pattern: ^[^\r\n]+$
                             maxLength: 1024
-                            type: string
+                            x-kubernetes-int-or-string: true
                           source:
                             description: Networks, one of which contains the source address.
                             minItems: 1
