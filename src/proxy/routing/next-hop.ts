@@ -43,7 +43,7 @@ export interface Connections {
 export interface NextHopParts {
   readonly addresses: Pick<ClusterAddresses, 'has' | 'isOtherCall'>;
   readonly connections: Connections;
-  readonly listeners: Pick<Listeners, 'hop' | 'reachOf'>;
+  readonly listeners: Pick<Listeners, 'has' | 'reachOf'>;
   readonly mesh: Pick<MeshView, 'isAlive' | 'pod'>;
   readonly names: Pick<EndpointNames, 'find'>;
   readonly reconnections: Pick<Reconnections, 'follow'>;
@@ -136,7 +136,7 @@ export class NextHops {
     // RFC 7118 §5.2: WS stands for both.
     const isWss = named === 'WS' && isSecure(transport);
     const toTransport = isWss ? 'WSS' : (TRANSPORTS.find((each) => each === named) ?? transport);
-    return this.#parts.listeners.hop(listener, toTransport) ? toTransport : transport;
+    return this.#parts.listeners.has(listener, toTransport) ? toTransport : transport;
   }
 
   #flow(
@@ -146,7 +146,7 @@ export class NextHops {
     serverName: string | undefined,
   ): Flow {
     const flow: Flow = { listener, transport, address, port };
-    if (transport === 'TCP' && this.#parts.listeners.hop(listener, 'UDP')) flow.orUdp = true;
+    if (transport === 'TCP' && this.#parts.listeners.has(listener, 'UDP')) flow.orUdp = true;
     if (isSecure(transport) && serverName !== undefined) flow.serverName = serverName;
     return flow;
   }

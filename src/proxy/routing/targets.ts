@@ -38,7 +38,7 @@ export interface ListenerTarget {
 
 /** Dependencies of `Targets`. */
 export interface TargetParts {
-  readonly listeners: Pick<Listeners, 'familyOf' | 'hop' | 'newHop'>;
+  readonly listeners: Pick<Listeners, 'familyOf' | 'has' | 'hop' | 'newHop'>;
   readonly targetHosts: Pick<TargetHosts, 'follow' | 'serversAt'>;
   readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
 }
@@ -86,7 +86,7 @@ export class Targets {
   ): readonly TargetServer[] {
     const { listeners, targetHosts } = this.#parts;
     const allows = (transport: Transport): boolean =>
-      listeners.hop(via, transport) !== undefined && (!isSecured || isSecure(transport));
+      listeners.has(via, transport) && (!isSecured || isSecure(transport));
     const choice = { callId, allows, family: listeners.familyOf(via) };
     const servers: TargetServer[] = [];
     for (const address of addresses) servers.push(...targetHosts.serversAt(address, choice));

@@ -2,8 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import type { Reach } from '../../../../src/api/proxy-config.ts';
 import { NextHops, type NextHopParts } from '../../../../src/proxy/routing/next-hop.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import type { LegHop } from '../../../../src/dialog/hop.ts';
-import type { Transport } from '../../../../src/common/transport.ts';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 
 const CONTACT = { address: '192.0.2.7', port: 5070 };
@@ -41,11 +39,10 @@ function callTo(leg: Leg): DialogRecord {
 }
 
 function newHops(live = false, reach: Reach = 'Auto'): NextHops {
-  const hop = (_listener: string, transport: Transport): LegHop => ({ transport, sentBy: '', contact: '' });
   return new NextHops({
     addresses: PODS,
     connections: { hasConnection: () => live },
-    listeners: { hop, reachOf: () => reach },
+    listeners: { has: () => true, reachOf: () => reach },
     mesh: MESH,
     names: NAMES,
     reconnections,
@@ -188,7 +185,7 @@ describe('the transport of a request', () => {
   });
 
   it('is that of the leg if its listener has no other', () => {
-    const listeners = { hop: () => undefined, reachOf: () => 'Auto' as const };
+    const listeners = { has: () => false, reachOf: () => 'Auto' as const };
     const connections = { hasConnection: (): boolean => false };
     const hops = new NextHops({
       addresses: PODS,
