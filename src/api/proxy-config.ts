@@ -7,6 +7,7 @@ import { checkProxyDocument } from './proxy-config-checks.ts';
 import { proxySchema } from './proxy-config-schema.ts';
 import type { ListenerDocument, MeshKey, ProxyDocument } from './proxy-config-schema.ts';
 import { checkRecordTransports } from './register-checks.ts';
+import { checkSecuredTargets, securedTarget } from './secured-target.ts';
 import { numberedShards } from './shard-names.ts';
 
 export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.ts';
@@ -41,6 +42,8 @@ export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
   const draft = proxySchema.read(document, root);
   if (draft !== undefined) checkProxyDocument(draft, root);
   checkRecordTransports(document, draft?.targets, root);
+  // The operator has checked the targets of its pods.
+  if (draft !== undefined && draft.managed !== true) checkSecuredTargets(draft, root);
   if (root.problems.length > 0) return { ok: false, problems: root.problems };
   // Without problems the draft is complete.
   return { ok: true, value: freeze(complete(draft as ProxyDocument)) };
@@ -69,6 +72,7 @@ function complete({ portOffset, control, ...given }: ProxyDocument): ProxyConfig
       },
       ...(advertise?.fromOperator === true && { fromOperator: true as const }),
     })),
+    targets: given.targets.map(securedTarget),
     http: { ...given.http, bind: shifted(given.http.bind) },
     ...(control && { control: { ...control, bind: shifted(control.bind), keys: [] } }),
   };

@@ -130,8 +130,8 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['listeners'],
-    rule: `${lists('self.transports', 'TLS', 'WSS')} == has(self.tls)`,
-    message: 'tls is required for TLS and WSS, and only for these',
+    rule: `has(self.tls) ? ${lists('self.transports', 'TLS', 'WSS')} : !(${lists('self.transports', 'WSS')})`,
+    message: 'tls is required for WSS, and is only for TLS and WSS',
   },
   {
     path: ['listeners', 'advertise'],

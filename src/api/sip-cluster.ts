@@ -3,6 +3,7 @@ import { Location } from './location.ts';
 import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from './problem.ts';
 import { checkRecordTransports } from './register-checks.ts';
+import { checkSecuredTargets, securedTarget } from './secured-target.ts';
 import { checkSipClusterSpec } from './sip-cluster-checks.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
 import type { SipClusterDocument } from './sip-cluster-schema.ts';
@@ -57,6 +58,7 @@ export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<Sip
   const before = former === undefined ? undefined : sipClusterSchema.read(former, new Location('spec'));
   if (draft !== undefined) checkSipClusterSpec(draft, at, before?.replication?.factor);
   checkRecordTransports(spec, draft?.targets, at);
+  if (draft !== undefined) checkSecuredTargets(draft, at, before);
   if (at.problems.length > 0) return { ok: false, problems: at.problems };
   // Without problems the draft is complete.
   return { ok: true, value: freeze(complete(draft as SipClusterDocument)) };
@@ -66,7 +68,8 @@ export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<Sip
 function complete(given: SipClusterDocument): SipClusterSpec {
   const factor = given.replication.factor ?? Math.min(DEFAULT_FACTOR, given.replicas - 1);
   const maxSurge = hasSpareAddress(given) ? given.rollout.maxSurge : 0;
-  return { ...given, replication: { ...given.replication, factor }, rollout: { maxSurge } };
+  const targets = given.targets.map(securedTarget);
+  return { ...given, targets, replication: { ...given.replication, factor }, rollout: { maxSurge } };
 }
 
 /** Whether there is an address for one more pod; where addresses are listed by pod name, every pod needs an entry. */

@@ -94,7 +94,11 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       {
         name: 'media',
         balance: 'CallId',
-        addresses: ['10.0.3.10:5060', 'media.example;transport=tcp', '[2001:db8::2]:5060'],
+        addresses: [
+          '10.0.3.10:5061;transport=tls',
+          'media.example;transport=tls',
+          '[2001:db8::2]:5061;transport=tls',
+        ],
         probe: { intervalSeconds: 5, timeoutSeconds: 2, failureThreshold: 3, successThreshold: 1 },
         credentials: { secretName: 'trunk', realm: 'carrier.example' },
         register: { address: 'account@carrier.example', via: 'public', expiresSeconds: 600 },

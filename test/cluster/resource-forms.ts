@@ -70,8 +70,8 @@ export const REFUSED: readonly RefusedForm[] = [
     ...{ says: 'are reserved for the mesh', at: 'spec.listeners[1].port' },
   })),
   {
-    ...{ what: 'TLS without a certificate', change: internal({ transports: ['TLS'] }) },
-    ...{ says: 'tls is required for TLS and WSS, and only for these', at: 'spec.listeners[1].tls' },
+    ...{ what: 'WSS without a certificate', change: internal({ transports: ['WSS'] }) },
+    ...{ says: 'tls is required for WSS, and is only for TLS and WSS', at: 'spec.listeners[1].tls' },
   },
   {
     ...{ what: 'a map without from: Map', change: internal({ advertise: { map: { a: 'b' } } }) },

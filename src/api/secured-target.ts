@@ -1,0 +1,52 @@
+import { defaultPort, isSecure } from '../common/transport.ts';
+import type { Location } from './location.ts';
+import type { TargetAddress } from './shared-settings.ts';
+import { isChosenByDns, sendersTo, type Target, type Transported } from './transport-checks.ts';
+
+/** A target with `tls` is reached only by TLS, also where DNS would choose the transport. Other targets stay as they are. */
+export function securedTarget<Given extends { addresses: readonly TargetAddress[]; tls?: object }>(
+  target: Given,
+): Given {
+  return target.tls === undefined ? target : { ...target, addresses: target.addresses.map(securedAddress) };
+}
+
+function securedAddress(address: TargetAddress): TargetAddress {
+  if (address.byDns?.includes('TLS') !== true) return address;
+  return { ...address, port: defaultPort('TLS'), transport: 'TLS', byDns: ['TLS'] };
+}
+
+/**
+ * Reports targets with `tls` that would get requests in plain text. One that does so in `former`, the spec in force, is tolerated: an
+ * upgrade of the operator must not stop a cluster.
+ */
+export function checkSecuredTargets(document: Transported, root: Location, former: Transported = {}): void {
+  for (const [index, target] of (document.targets ?? []).entries()) {
+    const before = former.targets?.find((each) => each?.name === target?.name);
+    const tolerated = before === undefined ? [] : plainTextCauses(before, former);
+    for (const cause of target === undefined ? [] : plainTextCauses(target, document))
+      if (!tolerated.includes(cause))
+        root
+          .key('targets')
+          .index(index)
+          .key('tls')
+          .problem('CONFIG_CONFLICT', `has no effect, because ${cause}`);
+  }
+}
+
+/** Why a target gets requests in plain text in spite of its `tls`, each with the remedy. */
+export function plainTextCauses(target: Target, document: Transported): string[] {
+  if (target.tls === undefined) return [];
+  if (target.mediaRelays !== undefined) return ['media relays are reached in plain text: remove tls'];
+  // A trunk that only calls in has `tls` for the connections back to its Contact.
+  if (sendersTo(target, document).length === 0) return [];
+  if (target.service !== undefined)
+    return [
+      'a Service is reached in plain text: put its DNS name with ;transport=tls into addresses instead, or remove tls',
+    ];
+  return (target.addresses ?? []).flatMap((address, index) => {
+    const transport = isChosenByDns(address) ? undefined : address?.transport;
+    if (transport === undefined || isSecure(transport)) return [];
+    const remedy = `write it with ;transport=${transport === 'WS' ? 'wss' : 'tls'}, or remove tls`;
+    return [`addresses[${index}] is reached in plain text over ${transport}: ${remedy}`];
+  });
+}
