@@ -69,8 +69,11 @@ async function runProxy(line: CommandLine): Promise<number> {
   const { problemsText, readProxyConfig } = await import('./console/proxy-config-file.ts');
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
-  if (line.has('check')) return print(`${file}: no problems\n`);
-  return (await import('./proxy/main.ts')).runProxy(config.value);
+  if (!line.has('check')) return (await import('./proxy/main.ts')).runProxy(config.value);
+  const { checkNamedFiles } = await import('./console/named-files-check.ts');
+  const problems = await checkNamedFiles(config.value, Date.now());
+  if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
+  return print(`${file}: no problems\n`);
 }
 
 async function runOperator(line: CommandLine): Promise<number> {

@@ -81,7 +81,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
         isRequired: true,
         help: 'settings as YAML or JSON (docs/reference/settings.md)',
       },
-      check: { help: 'only check the settings' },
+      check: { help: 'only check the settings, and the certificates and credentials that they name' },
     },
     notes: [
       'The exit code is 0 after SIGTERM or SIGINT, 2 if the settings have problems, 3 if the cluster has given the proxy up, and 1 if it cannot run.',
