@@ -47,6 +47,11 @@ export const CLUSTER_CONDITIONS = {
     meaning: 'A pod is registered at each target with `register`, so that calls come in from there.',
     action: 'If False: the message has the answer of the target. Check `register` and `credentials`.',
   },
+  TlsReady: {
+    meaning:
+      'The targets with TLS are reached by it: no pod has failed its last handshake with one in the last five minutes. Only if the spec has such targets.',
+    action: 'If False: the message has the cause. Check the address and `tls` of the target.',
+  },
   MediaReady: {
     meaning:
       'There are media relays, and all of them answer all pods. Only if the spec has targets with `mediaRelays`.',
@@ -162,6 +167,15 @@ export const CONDITION_REASONS = {
   RegistrationMissing: {
     meaning: 'No pod is registered at a target with `register`.',
     action: 'Wait some seconds after a failover. If it lasts, see the condition TargetsRegistered.',
+  },
+  TlsHandshakeFailed: {
+    meaning: 'A pod cannot complete the TLS handshake with a target.',
+    action:
+      'Fix the cause in the message: the port, `tls.caSecretName`, `tls.serverName` or `tls.secretName` of the target.',
+  },
+  TlsUnused: {
+    meaning: 'A target has `tls`, but is reached in plain text. A new spec with this problem is refused.',
+    action: 'Write its addresses with `;transport=tls`, or remove `tls`.',
   },
   MediaRelayUnavailable: {
     meaning: 'A media relay does not answer every pod.',

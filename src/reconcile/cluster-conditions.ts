@@ -14,6 +14,7 @@ import type { Finding } from './status.ts';
 import { objectProblems } from './object-problems.ts';
 import { areTargetsPending, targetsOfPods, unreadyRelays } from './target-addresses.ts';
 import { registeredFinding } from './target-registrations.ts';
+import { tlsFindings } from './target-tls.ts';
 import type { World } from './world.ts';
 
 /** Number of names in a message; the rest is counted. */
@@ -46,6 +47,7 @@ export function clusterFindings(view: ConditionView): Finding[] {
     rolloutFinding(view.world),
     spreadFinding(view.world, view.roster),
     registeredFinding(view.world),
+    ...tlsFindings(view.world),
     ...mediaFindings(view.world),
   ];
 }

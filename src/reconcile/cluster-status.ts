@@ -118,7 +118,7 @@ function emptyStatus(cluster: string): SipClusterStatus {
 /** Conditions that need attention if they are False, the most urgent one first. */
 const URGENT: readonly Finding['type'][] = [
   ...(['Accepted', 'Quorum', 'Ready', 'ReferencesFound', 'EvidenceAgrees'] as const),
-  ...(['TargetsRegistered', 'MediaReady', 'UpToDate', 'Protected', 'Spread'] as const),
+  ...(['TargetsRegistered', 'TlsReady', 'MediaReady', 'UpToDate', 'Protected', 'Spread'] as const),
 ];
 
 /** What the most urgent condition says. A missing object can be the reason why pods are not ready. */

@@ -55,9 +55,18 @@ function mountingPods({ pods, templateHash }: World): World['pods'] {
 
 function certificateProblems(world: World): string[] {
   const missing = new Set(mountingPods(world).flatMap(({ report }) => report?.missingCertificates ?? []));
+  const causes = mountingPods(world).flatMap(({ report }) => report?.certificateProblems ?? []);
   return tlsSecrets(world.spec)
     .filter((secretName) => missing.has(tlsDirectory(secretName)))
-    .map((secretName) => `Secret ${secretName} does not exist, or has no valid certificate`);
+    .map((secretName) => {
+      const { why } = causes.find(({ directory }) => directory === tlsDirectory(secretName)) ?? {};
+      return withCause(`Secret ${secretName} does not exist, or has no valid certificate`, why);
+    });
+}
+
+/** Pods of older versions report no cause. */
+function withCause(problem: string, why: string | undefined): string {
+  return why === undefined ? problem : `${problem}: ${why}`;
 }
 
 function credentialProblems(
@@ -69,5 +78,6 @@ function credentialProblems(
   const missing = new Set(reported.flatMap(({ target, files }) => (target === name ? files : [])));
   if (missing.size === 0) return [];
   const what = `Secret ${credentials.secretName} with the credentials of target ${name}`;
-  return [`${what} does not exist, or has no ${[...missing].join(' and no ')}`];
+  const { why } = reported.find(({ target }) => target === name) ?? {};
+  return [withCause(`${what} does not exist, or has no ${[...missing].join(' and no ')}`, why)];
 }
