@@ -475,8 +475,8 @@ spec:
                         message: "transports: a transport can be listed only once"
                       - rule: "!(self.transports.exists(word, word.upperAscii() in ['UDP']) && self.port in [7946]) && !(self.transports.exists(word, word.upperAscii() != 'UDP') && self.port in [7946, 7947, 9090])"
                         message: ports 7946 (UDP and TCP), 7947 and 9090 (TCP) are reserved for the mesh, the control API, and health and metrics
-                      - rule: self.transports.exists(word, word.upperAscii() in ['TLS', 'WSS']) == has(self.tls)
-                        message: tls is required for TLS and WSS, and only for these
+                      - rule: "has(self.tls) ? self.transports.exists(word, word.upperAscii() in ['TLS', 'WSS']) : !(self.transports.exists(word, word.upperAscii() in ['WSS']))"
+                        message: tls is required for WSS, and is only for TLS and WSS
                 routes:
                   description: Where new requests are sent. The first matching route wins; a request without a matching route is rejected with 404. Requests inside a call need no route.
                   maxItems: 256
