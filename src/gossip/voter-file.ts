@@ -1,4 +1,5 @@
 import { decode, encode, list, record, struct, text, uint, type MessageType } from '../common/codec.ts';
+import { decodeFirstLayout, isFirstLayout } from '../compat/stored/first-voter-file.ts';
 import type { LostMember, RosterMember, ShardEpoch } from './message.ts';
 import { lostMember, rosterMember, shardEpoch } from './message-codec.ts';
 import type { Owner } from './owner.ts';
@@ -67,15 +68,16 @@ export function encodeVoterFile(state: VoterState): Uint8Array {
   return file;
 }
 
-/** Decodes a voter file; undefined if it is damaged or of another version. */
+/** Decodes a voter file; undefined if it is damaged or of a later version. */
 export function decodeVoterFile(file: Uint8Array): VoterState | undefined {
   const end = file.length - CHECKSUM_LENGTH;
   if (end < MAGIC_LENGTH) return undefined;
   const view = new DataView(file.buffer, file.byteOffset, file.byteLength);
   if (view.getUint32(0) !== MAGIC || view.getUint32(end) !== checksum(file.subarray(0, end)))
     return undefined;
-  const state = decode(voterState, file.subarray(MAGIC_LENGTH, end));
-  return typeof state === 'string' || state.voterId === '' ? undefined : state;
+  const content = file.subarray(MAGIC_LENGTH, end);
+  const state = isFirstLayout(content) ? decodeFirstLayout(content) : decode(voterState, content);
+  return typeof state === 'object' && state.voterId !== '' ? state : undefined;
 }
 
 /** CRC-32 as in gzip (RFC 1952 §8). */

@@ -8,6 +8,7 @@ import { ROOT } from './repository.ts';
 /** ARCHITECTURE.md: the folders that each may import, apart from itself and `common`. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   common: [],
+  compat: ['sip'],
   sip: [],
   dialog: ['sip'],
   gossip: [],
@@ -17,12 +18,13 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   mesh: ['gossip', 'api', 'runtime'],
   reconcile: ['api'],
   kube: ['api', 'runtime'],
-  operator: ['api', 'gossip', 'mesh', 'reconcile', 'kube', 'runtime'],
-  proxy: ['sip', 'dialog', 'gossip', 'rehome', 'api', 'runtime', 'mesh'],
-  console: ['api', 'reconcile', 'kube', 'operator', 'proxy', 'runtime'],
+  operator: ['api', 'gossip', 'mesh', 'reconcile', 'kube', 'runtime', 'compat'],
+  proxy: ['sip', 'dialog', 'gossip', 'rehome', 'api', 'runtime', 'mesh', 'compat'],
+  console: ['api', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
 const PURE = ['common', 'sip', 'dialog', 'gossip', 'rehome', 'api', 'reconcile'];
+const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only these two of `api`. */
 const TARGETS: Readonly<Record<string, string>> = { api: 'pod-report' };
 
@@ -58,6 +60,10 @@ beforeAll(() => {
     join(dir, 'src/sip/there.ts'),
     "export { here } from './here.ts';\nexport const there = 1;\n",
   );
+  for (const part of PURE_COMPAT) {
+    mkdirSync(join(dir, 'src/compat', part));
+    writeFileSync(join(dir, 'src/compat', part, 'of-node.ts'), "export { readFileSync } from 'node:fs';\n");
+  }
   const { summary } = JSON.parse(depcruise(['src', '-T', 'json'], dir)) as {
     summary: { violations: Violation[] };
   };
@@ -82,6 +88,10 @@ describe.each(FOLDERS)('src/%s', (from) => {
   test(`${PURE.includes(from) ? 'may not' : 'may'} import Node’s own modules`, () => {
     expect(isRefused(`${from}/of-node`)).toBe(PURE.includes(from));
   });
+});
+
+test.each(PURE_COMPAT)('src/compat/%s may not import Node’s own modules', (part) => {
+  expect(isRefused(`compat/${part}/of-node`)).toBe(true);
 });
 
 test('the proxy sees no custom resources', () => {
