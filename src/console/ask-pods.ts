@@ -1,5 +1,6 @@
 import { LABELS } from '../api/annotations.ts';
 import { HTTP_PORT, PORT_NAMES } from '../api/pod-ports.ts';
+import { readOfAnyRelease, upgradedReport } from '../compat/reports.ts';
 import { KubeError } from '../kube/api.ts';
 import { PODS } from '../kube/kinds.ts';
 import { containerPort } from '../kube/objects.ts';
@@ -58,13 +59,15 @@ export async function proxiesIn(
       const ref = { namespace: pod.metadata.namespace ?? '', name: pod.metadata.name };
       const port = containerPort(pod, PORT_NAMES.http, HTTP_PORT);
       const token = pod.metadata.uid ?? '';
-      return { name: ref.name, read: (path) => readPod(ref, port, withToken(path, token)) };
+      return sourceOf(ref.name, token, (path) => readPod(ref, port, path));
     });
 }
 
 /** Asks all pods for a page at once; the reports are in the order of the pods. */
 export async function askPods<T>(pods: readonly PodSource[], page: string): Promise<Answers<T>> {
-  const results = await Promise.allSettled(pods.map(async ({ read }) => parsed(await read(page)) as T));
+  const results = await Promise.allSettled(
+    pods.map(async ({ read }) => upgradedReport(parsed(await read(page))) as T),
+  );
   const answers: Answers<T> = { reports: [], failures: [] };
   for (const [index, result] of results.entries()) {
     if (result.status === 'fulfilled') answers.reports.push(result.value);
@@ -83,17 +86,16 @@ function podAt(base: string): PodSource {
   const url = URL.parse(base);
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(`not a URL: ${base}; write it as http://HOST:PORT`);
-  return {
-    name: base,
-    read: async (path) => {
-      const token = url.searchParams.get('token');
-      const page = new URL(token === null ? path : withToken(path, token), base);
-      const response = await fetch(page, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
-      const body = await response.text();
-      if (!response.ok) throw new Error(`HTTP ${response.status} ${body.trim()}`);
-      return body;
-    },
-  };
+  return sourceOf(base, url.searchParams.get('token'), async (path) => {
+    const response = await fetch(new URL(path, base), { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
+    const body = await response.text();
+    if (!response.ok) throw new Error(`HTTP ${response.status} ${body.trim()}`);
+    return body;
+  });
+}
+
+function sourceOf(name: string, token: string | null, read: PodSource['read']): PodSource {
+  return { name, read: (path) => readOfAnyRelease(read, token === null ? path : withToken(path, token)) };
 }
 
 function parsed(body: string): unknown {

@@ -1,4 +1,5 @@
 import type { Counter, Gauge, Histogram } from 'prom-client';
+import { registerDeprecatedMetrics } from '../compat/metrics.ts';
 import { MetricSet } from '../runtime/metric-set.ts';
 
 const MOS_BUCKETS = [2, 2.5, 3, 3.5, 4, 4.25, 4.5];
@@ -11,6 +12,7 @@ export class ProxyMetrics extends MetricSet {
     super();
     for (const stage of ['noticed', 'taken_over', 'first_request', 'last_answer'])
       this.failoverSeconds.zero({ stage });
+    registerDeprecatedMetrics(this.registry);
   }
 
   readonly callsStarted: Counter = this.counter('rehome_calls_started_total', 'Calls started by an INVITE.');

@@ -1,5 +1,6 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import type { DialogsReport, PodStatus } from '../../api/pod-report.ts';
+import { dialogsWithFormerNames, statusWithFormerNames, upgradedQuery } from '../../compat/reports.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { hasAccess } from './access.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
@@ -115,7 +116,10 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
         answer: async () => ({ status: 200, type: METRICS_TYPE, body: await metrics() }),
       },
     ],
-    ['/debug/status', { method: 'GET', isPrivate: true, answer: () => json(200, source.status()) }],
+    [
+      '/debug/status',
+      { method: 'GET', isPrivate: true, answer: () => json(200, statusWithFormerNames(source.status())) },
+    ],
     ['/debug/dialogs', { method: 'GET', isPrivate: true, answer: (query) => dialogs(source, query) }],
     ['/log/level', { method: 'PUT', isPrivate: true, answer: (_query, body) => setLevel(source, body) }],
   ]);
@@ -127,8 +131,9 @@ function readiness(source: AdminSource): Answer {
 }
 
 function dialogs(source: AdminSource, query: URLSearchParams): Answer {
-  const filter = readDialogFilter(query);
-  return typeof filter === 'string' ? text(400, filter) : json(200, source.dialogs(filter));
+  const filter = readDialogFilter(upgradedQuery(query));
+  if (typeof filter === 'string') return text(400, filter);
+  return json(200, dialogsWithFormerNames(source.dialogs(filter)));
 }
 
 function setLevel(source: AdminSource, body: string): Answer {

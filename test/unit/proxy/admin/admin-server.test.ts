@@ -22,7 +22,7 @@ describe('AdminServer', () => {
     source = {
       countFlood: () => undefined,
       unreadyReason: () => reason,
-      status: () => ({ pod: 'edge-0' }) as PodStatus,
+      status: () => ({ pod: 'edge-0', shards: [] }) as unknown as PodStatus,
       dialogs: (filter): DialogsReport => {
         if (filter.shard === 'boom') throw new Error('boom');
         asked.push(filter);
