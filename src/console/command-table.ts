@@ -184,7 +184,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
     },
     notes: [
       '"kubectl cordon" and "kubectl drain" do the same for the pods of a node.',
-      'POD can also be the pod of a media relay.',
+      'POD can also be the pod of a media relay, or a node.',
     ],
   },
   uncordon: {

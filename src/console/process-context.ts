@@ -5,22 +5,24 @@ import { RestClient } from '../kube/rest-client.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
 
-/** The context of a command that a user runs in a terminal. */
-export function processContext(): ConsoleContext {
+/** The context of a command that a user runs in a terminal. `local`: the kubeconfig to use if there is no other one. */
+export function processContext(local?: string): ConsoleContext {
   const interrupted = interruption();
   return {
     stdout: process.stdout,
     stderr: process.stderr,
-    connect,
+    connect: (line) => connect(line, local),
     pause: (ms) => setTimeout(ms, undefined, { signal: interrupted }).catch(() => undefined),
     interrupted,
   };
 }
 
-async function connect(line: CommandLine): Promise<Session> {
+async function connect(line: CommandLine, local: string | undefined): Promise<Session> {
   const [kubeconfig, context] = [line.text('kubeconfig'), line.text('context')];
   const named = { kubeconfig: kubeconfig || undefined, context: context || undefined };
-  const access = await findAccess(named, process.env);
+  const access =
+    (await findAccess(named, process.env)) ??
+    (await findAccess({ ...named, kubeconfig: local }, process.env));
   if (access === undefined)
     throw new KubeconfigError('there is no kubeconfig; "rehome local" starts a cluster on this machine');
   const api = new RestClient({ ...access, random: Math.random });

@@ -1,3 +1,4 @@
+import { upgradedArguments } from '../compat/commands.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { CommandLine } from './command-line.ts';
 import { COMMANDS, type CommandName } from './command-table.ts';
@@ -16,7 +17,7 @@ export async function runCommand(
   { stdout, stderr }: ConsoleOutput,
 ): Promise<number> {
   try {
-    const line = new CommandLine(COMMANDS[name], argv);
+    const line = new CommandLine(COMMANDS[name], upgradedArguments(name, argv, stderr));
     if (!line.wantsHelp) return await run(line);
     stdout.write(commandHelp(name, COMMANDS[name]));
     return 0;

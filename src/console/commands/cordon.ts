@@ -1,7 +1,7 @@
 import { ANNOTATIONS } from '../../api/annotations.ts';
-import { KubeError, type KubeApi } from '../../kube/api.ts';
-import { PODS } from '../../kube/kinds.ts';
-import type { Pod } from '../../kube/objects.ts';
+import { namesNode } from '../../compat/commands.ts';
+import type { KubeApi, ObjectRef } from '../../kube/api.ts';
+import { NODES, PODS } from '../../kube/kinds.ts';
 import { annotationPatch } from '../annotation-patch.ts';
 import { bareName } from '../bare-name.ts';
 import type { CommandLine } from '../command-line.ts';
@@ -17,7 +17,7 @@ export function runUncordon(line: CommandLine, context: ConsoleContext): Promise
   return setCordon(line, context, undefined);
 }
 
-/** Cordons the pods with a reason, or uncordons them without one. */
+/** Cordons pods or nodes with a reason, or uncordons them without one. */
 async function setCordon(
   line: CommandLine,
   context: ConsoleContext,
@@ -25,21 +25,38 @@ async function setCordon(
 ): Promise<number> {
   const { api, namespace } = await context.connect(line);
   const word = reason === undefined ? 'uncordoned' : 'cordoned';
-  const { key } = ANNOTATIONS.cordon;
-  for (const name of line.operands.map(bareName)) {
-    const pod = await podNamed(api, namespace, name);
-    const isDone = (pod.metadata.annotations?.[key] === undefined) === (reason === undefined);
-    if (!isDone) await api.patch(PODS, { namespace, name }, annotationPatch(pod, key, reason));
-    context.stdout.write(`pod/${name} ${isDone ? 'already ' : ''}${word}\n`);
+  for (const operand of line.operands) {
+    const name = bareName(operand);
+    const isNode = namesNode(operand) || (name === operand && (await isOnlyNode(api, namespace, name)));
+    const isChanged = isNode
+      ? await cordonNode(api, name, reason !== undefined)
+      : await cordonPod(api, { namespace, name }, reason);
+    context.stdout.write(`${isNode ? 'node' : 'pod'}/${name} ${isChanged ? '' : 'already '}${word}\n`);
   }
   return 0;
 }
 
-async function podNamed(api: KubeApi, namespace: string, name: string): Promise<Pod> {
-  try {
-    return await api.get(PODS, { namespace, name });
-  } catch (error) {
-    if (!(error instanceof KubeError) || error.reason !== 'NotFound') throw error;
-    throw new KubeError(error.code, error.reason, `${error.message}; for a node use "kubectl cordon"`);
-  }
+/** Whether a node has this name, and no pod. Not every user may read nodes. */
+async function isOnlyNode(api: KubeApi, namespace: string, name: string): Promise<boolean> {
+  const isThere = (object: Promise<unknown>): Promise<boolean> => object.then(Boolean, () => false);
+  if (await isThere(api.get(PODS, { namespace, name }))) return false;
+  return isThere(api.get(NODES, { namespace: '', name }));
+}
+
+/** Resolves to whether the pod has changed. */
+async function cordonPod(api: KubeApi, ref: ObjectRef, reason: string | undefined): Promise<boolean> {
+  const { key } = ANNOTATIONS.cordon;
+  const pod = await api.get(PODS, ref);
+  if ((pod.metadata.annotations?.[key] === undefined) === (reason === undefined)) return false;
+  await api.patch(PODS, ref, annotationPatch(pod, key, reason));
+  return true;
+}
+
+/** Resolves to whether the node has changed. */
+async function cordonNode(api: KubeApi, name: string, value: boolean): Promise<boolean> {
+  const ref = { namespace: '', name };
+  const { spec } = await api.get(NODES, ref);
+  if ((spec.unschedulable ?? false) === value) return false;
+  await api.patch(NODES, ref, [{ op: 'add', path: '/spec/unschedulable', value }]);
+  return true;
 }

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { runCordon, runUncordon } from '../../../src/console/commands/cordon.ts';
 import { runMove } from '../../../src/console/commands/move.ts';
-import { DIALOG_SHARDS, PODS } from '../../../src/kube/kinds.ts';
+import { DIALOG_SHARDS, NODES, PODS } from '../../../src/kube/kinds.ts';
 import { TestCluster } from './cluster.ts';
 
 const OBJECTS = `
@@ -40,11 +40,27 @@ describe('rehome cordon', () => {
     expect(again.stdout).toBe('pod/edge-0 already uncordoned\n');
   });
 
-  test('points to kubectl for a node', async () => {
-    expect(await cluster.run('cordon', runCordon, ['node-0'])).toEqual({
+  test.each(['node-0', 'node/node-0', 'no node-0'])(
+    'cordons and uncordons the node in "%s"',
+    async (words) => {
+      const isCordoned = async (): Promise<unknown> =>
+        (await cluster.api.get(NODES, { namespace: '', name: 'node-0' })).spec.unschedulable;
+      const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'node-0' }, spec: {} } as const;
+      await cluster.api.create(NODES, node);
+      expect((await cluster.run('cordon', runCordon, words.split(' '))).stdout).toBe(
+        'node/node-0 cordoned\n',
+      );
+      expect(await isCordoned()).toBe(true);
+      await cluster.run('uncordon', runUncordon, words.split(' '));
+      expect(await isCordoned()).toBe(false);
+    },
+  );
+
+  test('fails for a name that is neither a pod nor a node', async () => {
+    expect(await cluster.run('cordon', runCordon, ['edge-9'])).toEqual({
       code: 1,
       stdout: '',
-      stderr: 'Error from server (NotFound): pods "node-0" not found; for a node use "kubectl cordon"\n',
+      stderr: 'Error from server (NotFound): pods "edge-9" not found\n',
     });
   });
 });

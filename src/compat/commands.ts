@@ -1,0 +1,64 @@
+/** Where a warning goes. */
+export interface Warnings {
+  write(text: string): unknown;
+}
+
+/** The output format that could be named although it is the default. */
+const DEFAULT_OUTPUT: Readonly<Record<string, string>> = {
+  status: 'table',
+  calls: 'table',
+  get: 'table',
+  plan: 'text',
+};
+
+const NODE = /^(?:no|nodes?)$/i;
+const POD = /^(?:po|pods?)$/i;
+
+/** The words after the name of a command, with those of earlier releases replaced. */
+export function upgradedArguments(command: string, argv: readonly string[], stderr: Warnings): string[] {
+  const words = withoutDefaultOutput(argv, DEFAULT_OUTPUT[command]);
+  if (command === 'cordon' || command === 'uncordon') return withJoinedKind(words);
+  const tag = command === 'calls' ? words.findIndex((word) => /^--tag(?:=|$)/.test(word)) : -1;
+  if (tag < 0) return words;
+  stderr.write('warning: --tag is deprecated: use --shard\n');
+  return words.map((word) => word.replace(/^--tag(?==|$)/, '--shard'));
+}
+
+/** Whether an operand of `cordon` says that it is a node: `node/NAME`. */
+export function namesNode(operand: string): boolean {
+  return operand.includes('/') && NODE.test(operand.slice(0, operand.indexOf('/')));
+}
+
+/** The words with `OPTION VALUE` written as `OPTION=VALUE`. */
+export function withJoinedValues(argv: readonly string[], options: readonly string[]): string[] {
+  return joined(argv, '=', (word) => options.includes(word));
+}
+
+function withoutDefaultOutput(argv: readonly string[], format: string | undefined): string[] {
+  if (format === undefined) return [...argv];
+  const isPair = (at: number): boolean =>
+    ['-o', '--output'].includes(argv[at] ?? '') && argv[at + 1] === format;
+  const single = [`-o${format}`, `--output=${format}`];
+  return argv.filter((word, at) => !single.includes(word) && !isPair(at) && !isPair(at - 1));
+}
+
+/** `node NAME` is `node/NAME`. */
+function withJoinedKind(argv: readonly string[]): string[] {
+  return joined(argv, '/', (word, at) => {
+    const isValue = /^(?:-n|--[a-z]+)$/.test(argv[at - 1] ?? '');
+    return (NODE.test(word) || POD.test(word)) && !isValue && argv[at + 1]?.startsWith('-') === false;
+  });
+}
+
+function joined(
+  argv: readonly string[],
+  separator: string,
+  isFirst: (word: string, at: number) => boolean,
+): string[] {
+  const words: string[] = [];
+  for (let at = 0; at < argv.length; at++) {
+    const word = argv[at] ?? '';
+    words.push(at + 1 < argv.length && isFirst(word, at) ? `${word}${separator}${argv[++at] ?? ''}` : word);
+  }
+  return words;
+}
