@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { ProxyConfig } from '../api/proxy-config.ts';
+import { configWarnings } from '../compat/stored/warnings.ts';
 import { MeshNode } from '../mesh/mesh-node.ts';
 import { serverSettings } from '../mesh/tls-settings.ts';
 import { VoterFile } from '../mesh/voter-file.ts';
@@ -46,6 +47,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
   const state = written.managed ? await saved.read() : undefined;
   const config = withState(written, state);
+  for (const warning of configWarnings(config)) log.warn(warning, { code: 'CONFIG_WARNING' });
   const keys = new PodKeys(config, log, runtime.metrics);
   const events = new MeshEvents(runtime);
   const node = await openMesh(config, runtime, keys, events);

@@ -1,0 +1,55 @@
+import type { DeprecatedField } from './field-upgrade.ts';
+
+const NAME = { type: 'string', maxLength: 253 };
+
+/** Deprecated settings of a config file. */
+export const DEPRECATED_SETTINGS: readonly DeprecatedField[] = [
+  { path: 'listeners[].advertise.told', json: { type: 'boolean' }, renamed: { to: 'fromOperator' } },
+  {
+    path: 'mesh.probeInterval',
+    json: { type: 'string' },
+    advice: 'it is ignored; members are probed at 0.3 x mesh.isolationAfter',
+  },
+];
+
+/** Deprecated fields of a SipCluster. */
+export const DEPRECATED_CLUSTER_FIELDS: readonly DeprecatedField[] = [
+  {
+    path: 'spec.rebalance.maxTagsInFlight',
+    json: { type: 'integer', minimum: 1, maximum: 1024 },
+    renamed: { to: 'maxShardsInFlight', default: 2 },
+  },
+  { path: 'spec.keys.meshSecret', json: NAME, advice: ownKeys('mesh') },
+  { path: 'spec.keys.tokenSecret', json: NAME, advice: ownKeys('tokens') },
+  {
+    path: 'status.accepted',
+    json: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+    renamed: {
+      to: 'specInForce',
+      convert: (accepted) => {
+        const { generation, spec } = accepted as { generation?: unknown; spec?: unknown };
+        return { generation, json: JSON.stringify(spec) };
+      },
+    },
+  },
+  {
+    path: 'status.roster.generation',
+    json: { type: 'integer', format: 'int64' },
+    advice: 'it is ignored; resets counts the resets of the roster',
+  },
+];
+
+/** Deprecated fields of a DialogShard. */
+export const DEPRECATED_SHARD_FIELDS: readonly DeprecatedField[] = [
+  { path: 'spec.tag', json: NAME, advice: 'it is ignored; a shard is known by its metadata.name' },
+  {
+    path: 'status.pendingMove.askedAt',
+    json: { type: 'string', format: 'date-time' },
+    renamed: { to: 'requestedAt' },
+  },
+];
+
+/** The operator has no permission to read any other Secret. */
+function ownKeys(ring: string): string {
+  return `it is ignored, and the operator creates keys; to use your own, copy them to the entry CLUSTER.${ring} of the Secret rehome-keys`;
+}

@@ -1,0 +1,89 @@
+import { isPlainObject } from '../../common/plain-object.ts';
+
+/** A field that a release has accepted, and that the schemas no longer have. */
+export interface DeprecatedField {
+  /** From the root of the document; `[]` stands for each item of a list. */
+  readonly path: string;
+  /** Its JSON Schema. */
+  readonly json: object;
+  /** The field beside it that takes its value. The API server fills in its `default`, which therefore does not count as set. */
+  readonly renamed?: {
+    readonly to: string;
+    readonly default?: unknown;
+    readonly convert?: (value: unknown) => unknown;
+  };
+  /** What to know of a field that is not renamed. */
+  readonly advice?: string;
+}
+
+/** The part of a JSON Schema that has the fields. */
+interface ObjectSchema {
+  properties?: Record<string, ObjectSchema>;
+  items?: ObjectSchema;
+}
+
+type Holder = Record<string, unknown>;
+
+/** The document with today's fields in the place of deprecated ones. The given one is not changed. */
+export function upgraded<T>(document: T, fields: readonly DeprecatedField[]): T {
+  const used = fields.filter((field) => usesOf(document, field).length > 0);
+  if (used.length === 0) return document;
+  const copy = structuredClone(document);
+  for (const field of used) for (const { holder } of usesOf(copy, field)) replace(holder, field);
+  return copy;
+}
+
+/** One line for each use of a deprecated field. */
+export function deprecations(document: unknown, fields: readonly DeprecatedField[]): string[] {
+  return fields.flatMap((field) =>
+    usesOf(document, field).map(({ path }) => `${path}${nameOf(field)} is deprecated: ${adviceOn(field)}`),
+  );
+}
+
+/** The schema of a document with the deprecated fields added. */
+export function withDeprecated<T extends ObjectSchema>(schema: T, fields: readonly DeprecatedField[]): T {
+  const copy = structuredClone(schema);
+  for (const field of fields) {
+    let parent: ObjectSchema | undefined = copy;
+    for (const step of parentsOf(field)) parent = step === '[]' ? parent?.items : parent?.properties?.[step];
+    if (parent?.properties === undefined) throw new Error(`there is no place for ${field.path}`);
+    const described: object = { description: `Deprecated: ${adviceOn(field)}.`, ...field.json };
+    parent.properties[nameOf(field)] = described;
+  }
+  return copy;
+}
+
+function replace(holder: Holder, field: DeprecatedField): void {
+  const { renamed } = field;
+  const value = holder[nameOf(field)];
+  Reflect.deleteProperty(holder, nameOf(field));
+  if (renamed === undefined || value === null) return;
+  const isSet = (holder[renamed.to] ?? renamed.default) !== renamed.default;
+  if (!isSet) holder[renamed.to] = renamed.convert?.(value) ?? value;
+}
+
+/** The objects that have the field, each with the path that leads to it. */
+function usesOf(document: unknown, field: DeprecatedField): { holder: Holder; path: string }[] {
+  let places = [{ value: document, path: '' }];
+  for (const step of parentsOf(field))
+    places = places.flatMap(({ value, path }) => {
+      if (step !== '[]') return isPlainObject(value) ? [{ value: value[step], path: `${path}${step}.` }] : [];
+      const items: unknown[] = Array.isArray(value) ? value : [value];
+      return items.map((item, index) => ({ value: item, path: `${path.slice(0, -1)}[${index}].` }));
+    });
+  return places.flatMap(({ value, path }) =>
+    isPlainObject(value) && Object.hasOwn(value, nameOf(field)) ? [{ holder: value, path }] : [],
+  );
+}
+
+function parentsOf({ path }: DeprecatedField): string[] {
+  return path.replaceAll('[]', '.[]').split('.').slice(0, -1);
+}
+
+function nameOf({ path }: DeprecatedField): string {
+  return path.slice(path.lastIndexOf('.') + 1);
+}
+
+function adviceOn({ advice = '', renamed }: DeprecatedField): string {
+  return renamed === undefined ? advice : `use ${renamed.to}`;
+}
