@@ -16,7 +16,7 @@ const POD = /^(?:po|pods?)$/i;
 
 /** The words after the name of a command, with those of earlier releases replaced. */
 export function upgradedArguments(command: string, argv: readonly string[], stderr: Warnings): string[] {
-  const words = withoutDefaultOutput(argv, DEFAULT_OUTPUT[command]);
+  const words = withoutDefaultOutput(command, argv);
   if (command === 'cordon' || command === 'uncordon') return withJoinedKind(words);
   const tag = command === 'calls' ? words.findIndex((word) => /^--tag(?:=|$)/.test(word)) : -1;
   if (tag < 0) return words;
@@ -34,7 +34,9 @@ export function withJoinedValues(argv: readonly string[], options: readonly stri
   return joined(argv, '=', (word) => options.includes(word));
 }
 
-function withoutDefaultOutput(argv: readonly string[], format: string | undefined): string[] {
+/** The words without an `-o` that names the default. */
+export function withoutDefaultOutput(command: string, argv: readonly string[]): string[] {
+  const format = DEFAULT_OUTPUT[command];
   if (format === undefined) return [...argv];
   const isPair = (at: number): boolean =>
     ['-o', '--output'].includes(argv[at] ?? '') && argv[at + 1] === format;

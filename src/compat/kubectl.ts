@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
-import { upgradedArguments, withJoinedValues, type Warnings } from './commands.ts';
+import { withJoinedValues, withoutDefaultOutput, type Warnings } from './commands.ts';
 
 /** The commands of release bf64d3f that kubectl performs, with the options that make it do as they did. */
 const IMPLIED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -24,26 +24,33 @@ export function isKubectlCommand(command: string): boolean {
 }
 
 /**
- * Runs a command with kubectl, and returns its exit code. As in bf64d3f, a running `rehome local`, whose kubeconfig is `local`, comes
- * before any cluster that the command line does not name.
+ * The arguments for kubectl. As in bf64d3f, a running `rehome local`, whose kubeconfig is `local`, comes before any cluster that the
+ * command line does not name.
  */
+export function kubectlArguments(
+  command: string,
+  argv: readonly string[],
+  local: string | undefined,
+): string[] {
+  const isNamed = argv.some((word) => /^--(?:kubeconfig|context)(?:=|$)/.test(word));
+  const cluster = local === undefined || isNamed ? [] : [`--kubeconfig=${local}`];
+  const given = withJoinedValues(withoutDefaultOutput(command, argv), [
+    '--grace-period',
+    '--timeout',
+    '--wait',
+  ]);
+  return [command, ...cluster, ...(IMPLIED_OPTIONS[command] ?? []), ...given.map(withUnitOfKubectl)];
+}
+
+/** Runs a command with kubectl, and returns its exit code. */
 export function runKubectl(
   command: string,
   argv: readonly string[],
   stderr: Warnings,
   local: string | undefined,
 ): number {
-  const isLocal = local !== undefined && !argv.some((word) => /^--(?:kubeconfig|context)(?:=|$)/.test(word));
-  const cluster = isLocal ? [`--kubeconfig=${local}`] : [];
-  const given = withJoinedValues(upgradedArguments(command, argv, stderr), [
-    '--grace-period',
-    '--timeout',
-    '--wait',
-  ]);
-  const words = [command, ...cluster, ...(IMPLIED_OPTIONS[command] ?? []), ...given.map(withUnitOfKubectl)];
-  stderr.write(
-    `warning: "rehome ${command}" is deprecated: use "${['kubectl', command, ...cluster].join(' ')}"\n`,
-  );
+  const words = kubectlArguments(command, argv, local);
+  stderr.write(`warning: "rehome ${command}" is deprecated: use "kubectl ${command}"\n`);
   const { error, signal, status } = spawnSync('kubectl', words, { stdio: 'inherit' });
   if (error === undefined)
     return signal === null ? (status ?? 0) : EXIT_BY_SIGNAL + constants.signals[signal];
