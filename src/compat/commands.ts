@@ -17,7 +17,12 @@ const POD = /^(?:po|pods?)$/i;
 /** The words after the name of a command, with those of earlier releases replaced. */
 export function upgradedArguments(command: string, argv: readonly string[], stderr: Warnings): string[] {
   const words = withoutDefaultOutput(command, argv);
-  if (command === 'cordon' || command === 'uncordon') return withJoinedKind(words);
+  if (command === 'cordon') return withJoinedKind(words);
+  // `uncordon` took a reason, and ignored it.
+  if (command === 'uncordon')
+    return withJoinedKind(
+      withJoinedValues(words, ['--reason']).filter((word) => !word.startsWith('--reason=')),
+    );
   const tag = command === 'calls' ? words.findIndex((word) => /^--tag(?:=|$)/.test(word)) : -1;
   if (tag < 0) return words;
   stderr.write('warning: --tag is deprecated: use --shard\n');

@@ -1,3 +1,4 @@
+import { isSameUri } from '../../sip/uri-equality.ts';
 import * as current from '../../sip/uri.ts';
 
 type Entry = [name: string, value: string];
@@ -58,23 +59,14 @@ export function parseUri(text: string): SipUri | undefined {
   return uri && new SipUri(uri.text, uri.scheme, uri);
 }
 
-/** @deprecated Use `asRequestUri` for what a Request-URI must not have. */
+/** @deprecated Use `withoutUriParam`. */
 export function removeUriParam(uri: string, name: string): string {
-  const { address, headers, params } = partsOf(uri);
-  return address + new UriFields(params, ';').without(name) + headers;
+  return current.withoutUriParam(uri, name.toLowerCase());
 }
 
-/** Parameters whose absence differs from any value (RFC 3261 §19.1.4). */
-const IN_BOTH = ['user', 'ttl', 'method', 'maddr', 'transport'];
-
-/** @deprecated Compare the parts that matter, such as `userAtHost`. */
-export function areUrisEqual(one: SipUri, other: SipUri): boolean {
-  const [ones, others] = [new Map(one.params.entries()), new Map(other.params.entries())];
-  return (
-    comparable(one) === comparable(other) &&
-    IN_BOTH.every((name) => ones.has(name) === others.has(name)) &&
-    [...ones].every(([name, value]) => (others.get(name) ?? value).toLowerCase() === value.toLowerCase())
-  );
+/** @deprecated Use `isSameUri`. */
+export function areUrisEqual(one: current.SipUri, other: current.SipUri): boolean {
+  return isSameUri(one.text, other.text);
 }
 
 /** @deprecated `uriParam` and `uriHeader` resolve escapes. */
@@ -90,15 +82,9 @@ export function escapeHeaderValue(text: string): string {
   );
 }
 
-function comparable({ headers, host, password, port, scheme, user }: SipUri): string {
-  return JSON.stringify([scheme, unescape(user), unescape(password), host, port, headers.entries().sort()]);
-}
-
-function partsOf(uri: string): { address: string; params: string; headers: string } {
-  const host = uri.indexOf('@') + 1;
-  const end = `${uri}?`.indexOf('?', host);
-  const start = Math.min(`${uri};`.indexOf(';', host), end);
-  return { address: uri.slice(0, start), params: uri.slice(start, end), headers: uri.slice(end) };
+function partsOf(uri: string): { params: string; headers: string } {
+  const [start, end] = current.parametersIn(uri);
+  return { params: uri.slice(start, end), headers: uri.slice(end) };
 }
 
 function entryOf(piece: string): Entry {

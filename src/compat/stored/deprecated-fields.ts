@@ -23,7 +23,17 @@ export const DEPRECATED_CLUSTER_FIELDS: readonly DeprecatedField[] = [
   { path: 'spec.keys.tokenSecret', json: NAME, advice: ownKeys('tokens') },
   {
     path: 'status.accepted',
-    json: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
+    json: {
+      type: 'object',
+      properties: {
+        generation: { type: 'integer', format: 'int64', description: 'metadata.generation of this spec.' },
+        spec: {
+          type: 'object',
+          description: 'The spec as it was written.',
+          'x-kubernetes-preserve-unknown-fields': true,
+        },
+      },
+    },
     renamed: {
       to: 'specInForce',
       convert: (accepted) => {

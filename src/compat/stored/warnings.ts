@@ -15,12 +15,12 @@ export function specDeprecations({ kind, spec }: { kind: string; spec?: unknown 
 
 /** What the author of these objects should change, one line each. A cluster without a `spec` is invalid. */
 export function planWarnings(
-  objects: readonly { kind: string; metadata: { name: string } }[],
+  written: readonly { object: { kind: string; metadata: { name: string } } }[],
   observed: readonly { cluster: { metadata: { name: string }; spec: Routing | undefined } }[],
 ): string[] {
   const named = (name: string, lines: string[]): string[] => lines.map((line) => `${name}: ${line}`);
   return [
-    ...objects.flatMap((object) => named(object.metadata.name, specDeprecations(object))),
+    ...written.flatMap(({ object }) => named(object.metadata.name, specDeprecations(object))),
     ...observed.flatMap(({ cluster: { metadata, spec } }) =>
       named(metadata.name, spec ? closedListeners(spec) : []),
     ),
