@@ -30,8 +30,9 @@ export function usageOf(name: string, { operands, options }: CommandSpec): strin
 
 /** All commands in their groups. */
 export function overview(commands: Readonly<Record<string, CommandSpec>>): string {
-  const groups = Map.groupBy(Object.entries(commands), ([, { group }]) => group);
-  const texts = [...groups].map(([group, members]) => {
+  const groups = new Set(Object.values(commands).map(({ group }) => group));
+  const texts = [...groups].map((group) => {
+    const members = Object.entries(commands).filter(([, command]) => command.group === group);
     const rows = members.map(([name, { operands, summary }]): [string, string] => [
       [name, ...operands].join(' '),
       summary,
