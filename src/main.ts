@@ -1,3 +1,5 @@
+import { isKubectlCommand, runKubectl } from './compat/kubectl.ts';
+import { configWarnings } from './compat/stored/warnings.ts';
 import { hint, type CommandLine } from './console/command-line.ts';
 import { COMMANDS, type CommandName } from './console/command-table.ts';
 import type { ConsoleContext } from './console/console-context.ts';
@@ -53,8 +55,12 @@ function onCluster(
 ): Command {
   return async (line) => {
     const [run, { processContext }] = await Promise.all([load(), import('./console/process-context.ts')]);
-    return run(line, processContext());
+    return run(line, processContext(await localKubeconfig()));
   };
+}
+
+async function localKubeconfig(): Promise<string | undefined> {
+  return (await import('../workbench/kubernetes/machine/running-kubeconfig.ts')).runningKubeconfig();
 }
 
 function signalling(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Command {
@@ -70,6 +76,7 @@ async function runProxy(line: CommandLine): Promise<number> {
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
   if (!line.has('check')) return (await import('./proxy/main.ts')).runProxy(config.value);
+  for (const warning of configWarnings(config.value)) process.stderr.write(`${file}: warning: ${warning}\n`);
   const { checkNamedFiles } = await import('./console/named-files-check.ts');
   const problems = await checkNamedFiles(config.value, Date.now());
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
@@ -89,6 +96,7 @@ async function main([first = '', ...rest]: readonly string[]): Promise<number> {
   if (first === '__complete') return (await import('./console/process-completion.ts')).printCompletion(rest);
   if (first === '') return print(overview(COMMANDS), process.stderr, EXIT_USAGE);
   if (isCommand(first)) return runCommand(first, RUN[first], rest, process);
+  if (isKubectlCommand(first)) return runKubectl(first, rest, process.stderr, await localKubeconfig());
   const problem = `no such command: ${first}${hint(first, Object.keys(COMMANDS))}`;
   return print(`rehome: ${problem}; see "rehome --help"\n`, process.stderr, EXIT_USAGE);
 }

@@ -1,3 +1,5 @@
+import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
+import { withDeprecated, type DeprecatedField } from '../compat/stored/field-upgrade.ts';
 import { dialogShardSchema } from './dialog-shard.ts';
 import type { ValidationRule } from './json-schema.ts';
 import type { KubeObject } from './object-type.ts';
@@ -60,6 +62,7 @@ const AGE: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.cre
 export const sipClusterDefinition: CustomResourceDefinition = definition({
   kind: 'SipCluster',
   shortName: 'sipc',
+  deprecated: DEPRECATED_CLUSTER_FIELDS,
   schema: resource(
     {
       whole:
@@ -94,6 +97,7 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
 export const dialogShardDefinition: CustomResourceDefinition = definition({
   kind: 'DialogShard',
   shortName: 'dsh',
+  deprecated: DEPRECATED_SHARD_FIELDS,
   schema: resource(
     {
       whole:
@@ -121,12 +125,20 @@ export const dialogShardDefinition: CustomResourceDefinition = definition({
 interface Described {
   kind: string;
   shortName: string;
+  deprecated: readonly DeprecatedField[];
   schema: StructuralSchema;
   scale?: object;
   columns: PrinterColumn[];
 }
 
-function definition({ kind, shortName, schema, scale, columns }: Described): CustomResourceDefinition {
+function definition({
+  kind,
+  shortName,
+  deprecated,
+  schema,
+  scale,
+  columns,
+}: Described): CustomResourceDefinition {
   const singular = kind.toLowerCase();
   const plural = `${singular}s`;
   return {
@@ -149,7 +161,7 @@ function definition({ kind, shortName, schema, scale, columns }: Described): Cus
           name: 'v1alpha1',
           served: true,
           storage: true,
-          schema: { openAPIV3Schema: schema },
+          schema: { openAPIV3Schema: withDeprecated(schema, deprecated) },
           subresources: { status: {}, ...(scale !== undefined && { scale }) },
           additionalPrinterColumns: columns,
         },

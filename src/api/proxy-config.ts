@@ -1,3 +1,5 @@
+import { DEPRECATED_SETTINGS } from '../compat/stored/deprecated-fields.ts';
+import { deprecations, upgraded } from '../compat/stored/field-upgrade.ts';
 import { parseAdvertised, type HostPort } from './address.ts';
 import { freeze } from './freeze.ts';
 import { Location } from './location.ts';
@@ -30,6 +32,8 @@ export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
   /** Member id: the name of the pod, or `memberId(name, podUid)` where the document has a uid. */
   pod: string;
   shards: readonly string[];
+  /** One line for each deprecated setting of the document. */
+  deprecations?: readonly string[];
   mesh: Omit<ProxyDocument['mesh'], 'bind' | 'keys'> & { bind: HostPort; keys: readonly MeshKey[] };
   listeners: readonly ListenerConfig[];
   /** `keys` has the public keys of the operator. */
@@ -39,14 +43,16 @@ export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
 /** Reads a config document: all its problems, or the config. */
 export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
   const root = new Location();
-  const draft = proxySchema.read(document, root);
+  const draft = proxySchema.read(upgraded(document, DEPRECATED_SETTINGS), root);
   if (draft !== undefined) checkProxyDocument(draft, root);
   checkRecordTransports(document, draft?.targets, root);
   // The operator has checked the targets of its pods.
   if (draft !== undefined && draft.managed !== true) checkSecuredTargets(draft, root);
   if (root.problems.length > 0) return { ok: false, problems: root.problems };
   // Without problems the draft is complete.
-  return { ok: true, value: freeze(complete(draft as ProxyDocument)) };
+  const config = complete(draft as ProxyDocument);
+  const used = deprecations(document, DEPRECATED_SETTINGS);
+  return { ok: true, value: freeze(used.length === 0 ? config : { ...config, deprecations: used }) };
 }
 
 /** Fills in the defaults that depend on other settings. */

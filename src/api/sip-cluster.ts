@@ -1,3 +1,5 @@
+import { DEPRECATED_CLUSTER_FIELDS } from '../compat/stored/deprecated-fields.ts';
+import { upgraded } from '../compat/stored/field-upgrade.ts';
 import { freeze } from './freeze.ts';
 import { Location } from './location.ts';
 import type { KubeObject } from './object-type.ts';
@@ -54,7 +56,7 @@ export const MAX_CLUSTER_NAME_LENGTH = 48;
  */
 export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<SipClusterSpec> {
   const at = new Location('spec');
-  const draft = sipClusterSchema.read(spec, at);
+  const draft = sipClusterSchema.read(upgraded({ spec }, DEPRECATED_CLUSTER_FIELDS).spec, at);
   const before = former === undefined ? undefined : sipClusterSchema.read(former, new Location('spec'));
   if (draft !== undefined) checkSipClusterSpec(draft, at, before?.replication?.factor);
   checkRecordTransports(spec, draft?.targets, at);

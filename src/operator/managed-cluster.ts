@@ -2,6 +2,7 @@ import { memberId } from '../api/member-id.ts';
 import type { ObjectMeta } from '../api/object-type.ts';
 import { CONTROL_PORT, PORT_NAMES } from '../api/pod-ports.ts';
 import type { MeshKey } from '../api/proxy-config.ts';
+import { specDeprecations } from '../compat/stored/warnings.ts';
 import { KubeError } from '../kube/api.ts';
 import { containerPort, type Pod } from '../kube/objects.ts';
 import { KEY_RINGS, KEY_SECRET } from '../reconcile/key-secret.ts';
@@ -46,6 +47,8 @@ export class ManagedCluster {
   readonly #contested = new ContestedObjects();
   #rejectedObjects: NonNullable<Observed['rejectedObjects']> = [];
   #hasPlanned = false;
+  /** Uid and generation of the specs that were examined for deprecated fields. */
+  #examined = new Set<string>();
   #keys: Partial<Record<KeyRingName, readonly MeshKey[]>> = {};
   /** The namespace is being deleted, which cannot be undone. */
   #isEnding = false;
@@ -65,6 +68,7 @@ export class ManagedCluster {
     if (this.#isEnding) return Infinity;
     if (!this.#isUpToDate(hasSeen)) return this.#parts.wallMs() + CACHE_PAUSE_MS;
     this.#hasPlanned = true;
+    this.#reportDeprecated(objects);
     const observed = this.#observe(objects);
     this.#parts.witness.setState(witnessState(observed, keys));
     const nowMs = this.#parts.wallMs();
@@ -139,6 +143,20 @@ export class ManagedCluster {
         event(step, namespace);
       },
     };
+  }
+
+  /** Writes an Event for each deprecated field of a new spec. */
+  #reportDeprecated({ cluster, shards }: ClusterObjects): void {
+    const before = this.#examined;
+    this.#examined = new Set();
+    for (const object of [cluster, ...shards]) {
+      const { generation = 0, name, namespace = '', uid = '' } = object.metadata;
+      const key = `${uid} ${generation}`;
+      this.#examined.add(key);
+      if (before.has(key)) continue;
+      for (const note of specDeprecations(object))
+        this.#parts.event(eventStep({ kind: object.kind, name, uid }, 'SpecDeprecated', note), namespace);
+    }
   }
 
   /** Writes an Event for each rejected pod. */

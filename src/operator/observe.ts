@@ -14,6 +14,8 @@ import {
   type SipCluster,
   type SipClusterSpec,
 } from '../api/sip-cluster.ts';
+import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
+import { upgraded } from '../compat/stored/field-upgrade.ts';
 import {
   containerPort,
   type ConfigMap,
@@ -80,8 +82,8 @@ export function observe(
   operator: ObservedOperator,
 ): Observed {
   return sanitise({
-    cluster: observeCluster(objects),
-    shards: objects.shards.map(observeShard),
+    cluster: observeCluster({ ...objects, cluster: upgraded(objects.cluster, DEPRECATED_CLUSTER_FIELDS) }),
+    shards: objects.shards.map((shard) => observeShard(upgraded(shard, DEPRECATED_SHARD_FIELDS))),
     pods: objects.pods.map((pod) => observePod(pod, linkOf(pod.metadata.uid ?? '') ?? NO_LINK)),
     services: observeServices(objects),
     takenNames: [...(objects.takenNames ?? [])],

@@ -1,4 +1,6 @@
 import { proxySchema } from '../../src/api/proxy-config-schema.ts';
+import { DEPRECATED_SETTINGS } from '../../src/compat/stored/deprecated-fields.ts';
+import { withDeprecated } from '../../src/compat/stored/field-upgrade.ts';
 import { CHART_FILES } from './chart-files.ts';
 import { cdrPage } from './cdr-page.ts';
 import { CRD_FILES } from './crd-files.ts';
@@ -34,7 +36,7 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
 
 function schemaFile(): string {
   const head = { $schema: 'https://json-schema.org/draft/2020-12/schema', title: 'rehome proxy' };
-  return `${JSON.stringify({ ...head, ...proxySchema.json }, withoutRules, 2)}\n`;
+  return `${JSON.stringify({ ...head, ...withDeprecated(proxySchema.json, DEPRECATED_SETTINGS) }, withoutRules, 2)}\n`;
 }
 
 /** Removes what is meant for the API server only. */

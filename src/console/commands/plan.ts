@@ -1,5 +1,6 @@
 import type { Problem } from '../../api/problem.ts';
 import { printable } from '../../common/printable.ts';
+import { planWarnings } from '../../compat/stored/warnings.ts';
 import {
   ManifestError,
   objectsIn,
@@ -40,6 +41,7 @@ export function runPlan(line: CommandLine, { stdout, stderr }: ConsoleOutput, no
   );
   if (desired.length === 0)
     throw new ManifestError(`${files.join(', ')}: there is no SipCluster${onlyKinds(written)}`);
+  for (const warning of planWarnings(written, desired)) stderr.write(`warning: ${printable(warning)}\n`);
   if (line.has('message')) {
     for (const { cluster } of desired)
       if (cluster.spec) stdout.write(showMessage(line, cluster.metadata.name, cluster.spec));

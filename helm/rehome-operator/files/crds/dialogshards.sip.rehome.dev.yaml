@@ -69,6 +69,10 @@ spec:
                         message: must be a name of letters, digits, ".", "-" and "_"
                     maxLength: 63
                     type: string
+                tag:
+                  description: "Deprecated: it is ignored; a shard is known by its metadata.name."
+                  type: string
+                  maxLength: 253
               x-kubernetes-validations:
                 - rule: self.preferredPods.all(one, self.preferredPods.exists_one(each, each == one))
                   message: "preferredPods: a pod can be listed only once"
@@ -195,6 +199,10 @@ spec:
                       description: When the operator requested the move.
                       format: date-time
                       type: string
+                    askedAt:
+                      description: "Deprecated: use requestedAt."
+                      type: string
+                      format: date-time
                 vote:
                   description: The vote of the operator, which is the third voter in clusters of two pods.
                   type: object

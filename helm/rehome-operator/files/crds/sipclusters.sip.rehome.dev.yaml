@@ -1403,6 +1403,14 @@ spec:
                       minimum: 0
                       maximum: 31536000
                       x-kubernetes-preserve-unknown-fields: true
+                    meshSecret:
+                      description: "Deprecated: it is ignored, and the operator creates keys; to use your own, copy them to the entry CLUSTER.mesh of the Secret rehome-keys."
+                      type: string
+                      maxLength: 253
+                    tokenSecret:
+                      description: "Deprecated: it is ignored, and the operator creates keys; to use your own, copy them to the entry CLUSTER.tokens of the Secret rehome-keys."
+                      type: string
+                      maxLength: 253
                 deletionWait:
                   description: "How long a pod that is shutting down keeps calls that no other pod can take. After that it ends them with BYE. A duration from 0s to 1h. Default: 30s."
                   default: 30s
@@ -1524,6 +1532,11 @@ spec:
                       maximum: 1024
                       default: 2
                       type: integer
+                    maxTagsInFlight:
+                      description: "Deprecated: use maxShardsInFlight."
+                      type: integer
+                      minimum: 1
+                      maximum: 1024
                 rehoming:
                   description: "How endpoints learn their new address when a call moves to another pod: by which request, and how fast."
                   default: {}
@@ -2016,6 +2029,10 @@ spec:
                       description: When a majority of the members was known to have adopted the roster.
                       format: date-time
                       type: string
+                    generation:
+                      description: "Deprecated: it is ignored; resets counts the resets of the roster."
+                      type: integer
+                      format: int64
                 targetRegistrations:
                   description: The targets with `register`; absent if there are none.
                   x-kubernetes-list-type: map
@@ -2197,6 +2214,18 @@ spec:
                   description: When the dialogs were counted. A change of the counts alone is written at most once in ten seconds.
                   format: date-time
                   type: string
+                accepted:
+                  description: "Deprecated: use specInForce."
+                  type: object
+                  properties:
+                    generation:
+                      type: integer
+                      format: int64
+                      description: metadata.generation of this spec.
+                    spec:
+                      type: object
+                      description: The spec as it was written.
+                      x-kubernetes-preserve-unknown-fields: true
               description: Observed state, written by the operator.
           x-kubernetes-validations:
             - rule: self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$') && size(self.metadata.name) <= 48
