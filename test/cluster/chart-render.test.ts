@@ -242,6 +242,7 @@ test('helm test uses a listener that anyone can ask', async () => {
     );
   };
   expect(await asked(['TLS'], ['WS', 'UDP'])).toEqual(['5061', 'UDP']);
+  expect(await asked(['ws', 'tcp'])).toEqual(['5060', 'TCP']);
   expect(await asked(['WS'], ['TLS'])).toEqual(['5061', 'TLS']);
   // Without a certificate of its own, the pod could not connect.
   expect(await asked(['TLS', 'WSS'])).toEqual([]);

@@ -35,12 +35,12 @@ spec:
         variables.template.imagePullSecrets +
         variables.template.env.filter(each, has(each.valueFrom) && has(each.valueFrom.secretKeyRef) && has(each.valueFrom.secretKeyRef.name))
           .map(each, each.valueFrom.secretKeyRef.name) +
-        object.spec.listeners.filter(each, has(each.tls) && has(each.tls.clients)).map(each, each.tls.clients.secretName) +
+        object.spec.listeners.filter(each, has(each.tls) && has(each.tls.clients) && has(each.tls.clients.secretName)).map(each, each.tls.clients.secretName) +
         object.spec.targets.filter(each, has(each.tls) && has(each.tls.caSecretName)).map(each, each.tls.caSecretName) +
         object.spec.targets.filter(each, has(each.tls) && has(each.tls.secretName)).map(each, each.tls.secretName) +
-        object.spec.targets.filter(each, has(each.credentials)).map(each, each.credentials.secretName)
+        object.spec.targets.filter(each, has(each.credentials) && has(each.credentials.secretName)).map(each, each.credentials.secretName)
     - name: certificates
-      expression: object.spec.listeners.filter(each, has(each.tls)).map(each, each.tls.secretNames)
+      expression: object.spec.listeners.filter(each, has(each.tls) && has(each.tls.secretNames)).map(each, each.tls.secretNames)
     {{- if not $policy.privileged }}
     - name: privileges
       expression: >-

@@ -4,7 +4,7 @@
 {{- range $transport := list "UDP" "TCP" "TLS" }}
 {{- range $.Values.spec.listeners }}
 {{- $isOpen := or (ne $transport "TLS") (not (dig "tls" "clients" nil .)) }}
-{{- if and (not $listener) $isOpen (has $transport (default (list "UDP") .transports)) (or (not $shown) (has .name $shown)) }}
+{{- if and (not $listener) $isOpen (has $transport (default (list "UDP") .transports | join " " | upper | splitList " ")) (or (not $shown) (has .name $shown)) }}
 {{- $listener = dict "port" (default 5060 .port) "transport" $transport }}
 {{- end }}
 {{- end }}
