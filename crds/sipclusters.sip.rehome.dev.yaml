@@ -498,7 +498,6 @@ spec:
                         type: string
                       match:
                         description: Further conditions. All of them must hold.
-                        nullable: true
                         type: object
                         properties:
                           methods:

@@ -30,6 +30,7 @@ export const route = object({
     }),
     doc: 'Further conditions. All of them must hold.',
     optional: true,
+    mayBeEmpty: true,
   },
   to: { schema: targetName, doc: 'Name of the target that the request is sent to.' },
   overflow: {

@@ -93,6 +93,7 @@ describe('a config file has the same meaning', () => {
       '<<: *public, port: 5070',
     ],
     ['log: { level: info }', 'log:\nlimits:'],
+    ['via: internal }', 'via: internal, match: null }'],
     ['    trusted: false\n', '    trusted: false\n    advertise:\n'],
   ])('if %j is written as %j', (clean, other) => {
     expect(configOf(changed(clean, other))).toEqual(configOf(CLEAN));
