@@ -5,12 +5,10 @@ ARG BASE=node:24-slim
 FROM --platform=$BUILDPLATFORM ${BASE} AS program
 WORKDIR /build
 COPY package.json package-lock.json .npmrc ./
-# Of the development tools only the bundler, in the version of the lock file. Without scripts: the package `node` would fetch a
-# second Node, and the base image has one.
-RUN npm pkg set "dependencies.esbuild=$(npm pkg get devDependencies.esbuild | tr -d '"')" \
- && npm pkg delete devDependencies \
- && npm install --ignore-scripts --no-audit --no-fund
-COPY scripts/bundle.mjs scripts/
+# Without scripts: the package `node` would fetch a second Node, and the base image has one.
+RUN npm ci --include=dev --ignore-scripts
+COPY bin/rehome bin/
+COPY scripts/bundle.mjs scripts/bundle-program.mjs scripts/
 COPY src src
 COPY workbench workbench
 RUN node scripts/bundle.mjs /app

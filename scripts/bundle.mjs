@@ -1,9 +1,9 @@
 // bundle FOLDER: writes what the image needs of the program to FOLDER. `bin/rehome` starts it. `dist` has the code with that of its
 // packages, and source maps. `node_modules` has only the manifest and the licence of each package, so that scanners of images find them.
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { bundleProgram, licenceFiles } from './bundle-program.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const [folder] = process.argv.slice(2);
@@ -12,48 +12,27 @@ if (folder === undefined) {
   process.exit(1);
 }
 
-/** The options of Node are those of the repository's bin/rehome, which is a shell script. */
-const START = `#!/usr/bin/env -S node --min-semi-space-size=4 --max-semi-space-size=32 --no-parallel-scavenge --no-allocation-site-pretenuring --heap-growing-percent=200 --enable-source-maps --no-warnings
-import '../dist/main.js';
-`;
+/** The image has no shell, so it cannot run the repository's bin/rehome. It gives Node the same options. */
+function startScript() {
+  const [, options] = /^options='(.*)'$/m.exec(readFileSync(join(ROOT, 'bin/rehome'), 'utf8'));
+  return `#!/usr/bin/env -S node ${options} --enable-source-maps\nimport '../dist/main.js';\n`;
+}
 
-/** Sources find files of the repository relative to themselves, and still do in the bundle. */
-const keepPlaces = {
-  name: 'keep-places',
-  setup({ onLoad }) {
-    onLoad({ filter: /\/(src|workbench)\/.*\.ts$/ }, ({ path }) => {
-      const place = `new URL('../${relative(ROOT, path)}', import.meta.url).href`;
-      return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', place), loader: 'ts' };
-    });
-  },
-};
+/** A package.json whose dependencies are those that the bundle contains. */
+function manifest(packages) {
+  const { name, version, description, license, type, devDependencies } = JSON.parse(
+    readFileSync(join(ROOT, 'package.json'), 'utf8'),
+  );
+  const dependencies = Object.fromEntries(
+    Object.entries(devDependencies).filter(([each]) => packages.includes(`node_modules/${each}`)),
+  );
+  return `${JSON.stringify({ name, version, description, license, type, dependencies }, null, 2)}\n`;
+}
 
-const { metafile } = await build({
-  absWorkingDir: ROOT,
-  entryPoints: ['src/main.ts'],
-  outdir: join(folder, 'dist'),
-  bundle: true,
-  splitting: true,
-  format: 'esm',
-  platform: 'node',
-  target: 'node24',
-  // Packages that are CommonJS call `require` for modules of Node.
-  banner: {
-    js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
-  },
-  sourcemap: true,
-  sourcesContent: false,
-  metafile: true,
-  plugins: [keepPlaces],
-});
-
-const packages = new Set(
-  Object.keys(metafile.inputs).flatMap((file) => file.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? []),
-);
+const packages = await bundleProgram(resolve(folder, 'dist'));
 for (const path of packages)
-  for (const file of readdirSync(join(ROOT, path)))
-    if (file === 'package.json' || /^(licen[cs]e|notice)/i.test(file))
-      cpSync(join(ROOT, path, file), join(folder, path, file));
-cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
+  for (const file of [join(path, 'package.json'), ...licenceFiles(path)])
+    cpSync(join(ROOT, file), join(folder, file));
+writeFileSync(join(folder, 'package.json'), manifest(packages));
 mkdirSync(join(folder, 'bin'), { recursive: true });
-writeFileSync(join(folder, 'bin/rehome'), START, { mode: 0o755 });
+writeFileSync(join(folder, 'bin/rehome'), startScript(), { mode: 0o755 });

@@ -54,7 +54,7 @@ export class WatchStream {
   /** Resolves when the stream ends, rejects when its receiver throws or with `Expired`. */
   readonly ended: Promise<void>;
   private readonly onEvent: (event: WatchEvent<KubeObject>) => void;
-  private readonly finish: PromiseWithResolvers<void> = Promise.withResolvers();
+  private finish!: { resolve: () => void; reject: (error: unknown) => void };
   private readonly queue: WatchEvent<KubeObject>[] = [];
   private delivering = false;
   private open = true;
@@ -67,7 +67,9 @@ export class WatchStream {
     this.collection = collection;
     this.selection = selection;
     this.onEvent = onEvent;
-    this.ended = this.finish.promise;
+    this.ended = new Promise((resolve, reject) => {
+      this.finish = { resolve, reject };
+    });
   }
 
   push(event: WatchEvent<KubeObject>): void {

@@ -1,0 +1,61 @@
+// Makes one bundle of the program and its packages, for the image and for the npm package.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+
+const ROOT = fileURLToPath(new URL('..', import.meta.url));
+
+/** Sources find files of the repository relative to themselves, and still do in the bundle. */
+const keepPlaces = {
+  name: 'keep-places',
+  setup({ onLoad }) {
+    onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      const place = `new URL('../${relative(ROOT, path)}', import.meta.url).href`;
+      return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', place), loader: 'ts' };
+    });
+  },
+};
+
+/** The Kubernetes library imports undici for its API clients, which Rehome does not use. It does not load on Node 20. */
+const withoutUndici = {
+  name: 'without-undici',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^undici$/ }, ({ path }) => ({ path, namespace: 'empty' }));
+    onLoad({ filter: /^/, namespace: 'empty' }, () => ({ contents: 'module.exports = {};' }));
+  },
+};
+
+/**
+ * Writes main.js, its parts and their source maps to `folder`, whose parent must have package.json and bin/rehome.
+ * Returns the packages that went into it, as paths such as node_modules/yaml.
+ */
+export async function bundleProgram(folder) {
+  const { metafile } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: ['src/main.ts'],
+    outdir: folder,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    // Packages that are CommonJS call `require` for modules of Node.
+    banner: {
+      js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
+    },
+    sourcemap: true,
+    sourcesContent: false,
+    metafile: true,
+    plugins: [keepPlaces, withoutUndici],
+  });
+  const packageOf = (file) => file.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? [];
+  return [...new Set(Object.keys(metafile.inputs).flatMap(packageOf))].sort();
+}
+
+/** The paths of the files that have the licence of a package. */
+export function licenceFiles(path) {
+  return readdirSync(join(ROOT, path))
+    .filter((file) => /^(licen[cs]e|notice)/i.test(file))
+    .map((file) => join(path, file));
+}
