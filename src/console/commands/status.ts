@@ -17,6 +17,7 @@ function statusText(pods: readonly PodStatus[]): string {
       pods.map(podRow),
     ),
     table(['SHARD', 'OWNER', 'EPOCH', 'ACTING', 'STANDBYS IN SYNC'], newestShards(pods).map(shardRow)),
+    table(['TARGET', 'POD', 'PROBLEM'], pods.flatMap(targetRows)),
   ];
   return tables.filter((each) => each !== '').join('\n');
 }
@@ -34,6 +35,19 @@ function podRow(pod: PodStatus): string[] {
     `${members.filter(isAlive).length} of ${members.length}`,
     pod.reason,
   ];
+}
+
+/** What fails between a pod and its targets. A registration that fails because of TLS is listed once. */
+function targetRows({ pod, targetRegistrations = [], tlsFailures = [] }: PodStatus): string[][] {
+  const unregistered = targetRegistrations
+    .filter(({ registered }) => !registered)
+    .map(({ target, why }) => ({ target, why: `not registered: ${why}` }));
+  const unconnected = tlsFailures
+    .map(({ address, target, why }) => ({ target, why: `TLS to ${address} fails: ${why}` }))
+    .filter(
+      ({ target, why }) => !unregistered.some((each) => each.target === target && each.why.endsWith(why)),
+    );
+  return [...unregistered, ...unconnected].map(({ target, why }) => [target, podNameOf(pod), why]);
 }
 
 function isAlive(member: MemberStatus): boolean {

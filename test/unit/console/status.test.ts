@@ -179,3 +179,24 @@ describe('rehome status', () => {
     });
   });
 });
+
+test('rehome status lists failed registrations and TLS handshakes, each cause once', async () => {
+  const why = 'its certificate has expired';
+  const status = report('edge-0', {
+    targetRegistrations: [
+      { target: 'carrier', registered: false, why: `TLS to 192.0.2.1:5061 fails: ${why}` },
+      { target: 'second', registered: true, why: '' },
+    ],
+    tlsFailures: [
+      { target: 'carrier', address: '192.0.2.1:5061', why },
+      { target: 'pbx', address: '192.0.2.2:5061', why },
+    ],
+  });
+  const { stdout } = await run(['--url', await serve(200, JSON.stringify(status))]);
+  const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split('\n');
+  expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
+    ['TARGET', 'POD', 'PROBLEM'],
+    ['carrier', 'edge-0', `not registered: TLS to 192.0.2.1:5061 fails: ${why}`],
+    ['pbx', 'edge-0', `TLS to 192.0.2.2:5061 fails: ${why}`],
+  ]);
+});
