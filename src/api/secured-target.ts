@@ -1,6 +1,6 @@
 import { defaultPort, isSecure } from '../common/transport.ts';
 import type { Location } from './location.ts';
-import type { TargetAddress } from './shared-settings.ts';
+import type { TargetAddress } from './target-address.ts';
 import { isChosenByDns, sendersTo, type Target, type Transported } from './transport-checks.ts';
 
 /** A target with `tls` is reached only by TLS, also where DNS would choose the transport. Other targets stay as they are. */
