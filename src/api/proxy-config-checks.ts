@@ -2,6 +2,7 @@ import { ipFamily, isWildcard, parseAdvertised } from './address.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from './checks.ts';
 import type { Location } from './location.ts';
 import type { ListenerDocument, MemberConfig, ProxyDocument, TargetConfig } from './proxy-config-schema.ts';
+import { checkRequestUriPatterns } from './request-uri-checks.ts';
 import type { Draft } from './schema.ts';
 import { numberedShards } from './shard-names.ts';
 import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
@@ -24,6 +25,8 @@ export function checkProxyDocument(document: DraftDocument, root: Location): voi
   checkListeners(document, root);
   checkOffset(document, root.key('portOffset'));
   checkRouting(document, root);
+  // The operator keeps patterns that were in force before they were checked.
+  if (document.managed !== true) checkRequestUriPatterns(document.routes, root);
   checkRehoming(document.rehoming, root.key('rehoming'));
   // The operator reports this itself: the endpoints of a Service must not keep a pod from starting.
   if (document.managed !== true) checkTransports(document, root);

@@ -5,6 +5,7 @@ import { Location } from './location.ts';
 import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from './problem.ts';
 import { checkRecordTransports } from './register-checks.ts';
+import { checkRequestUriPatterns } from './request-uri-checks.ts';
 import { checkSecuredTargets, securedTarget } from './secured-target.ts';
 import { checkSipClusterSpec } from './sip-cluster-checks.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
@@ -61,6 +62,7 @@ export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<Sip
   if (draft !== undefined) checkSipClusterSpec(draft, at, before?.replication?.factor);
   checkRecordTransports(spec, draft?.targets, at);
   if (draft !== undefined) checkSecuredTargets(draft, at, before);
+  checkRequestUriPatterns(draft?.routes, at, before?.routes);
   if (at.problems.length > 0) return { ok: false, problems: at.problems };
   // Without problems the draft is complete.
   return { ok: true, value: freeze(complete(draft as SipClusterDocument)) };
