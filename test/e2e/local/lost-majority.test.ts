@@ -3,6 +3,7 @@ import type { SipClusterStatus } from '../../../src/api/sip-cluster.ts';
 import { SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { pause, until } from '../../../workbench/until.ts';
+import { nightlyTest } from '../../nightly.ts';
 import { openScene } from './local-scene.ts';
 
 const TIMEOUT_MS = 300_000;
@@ -71,7 +72,7 @@ describe('after the permanent loss of two of three pods', () => {
     TIMEOUT_MS,
   );
 
-  test(
+  nightlyTest(
     'that the annotation confirms, the third one serves all calls until they are replaced',
     async () => {
       const { kept, lost } = await choose();
