@@ -327,8 +327,18 @@ const WRONG: Wrong[] = [
   },
   {
     chart: 'rehome-cluster',
-    values: { spec: { failover: { suspectAfter: 5 } } },
-    message: "at '/spec/failover/suspectAfter': got number, want string",
+    values: { spec: { failover: { suspectAfter: 500 } } },
+    message: "at '/spec/failover/suspectAfter': maximum: got 500, want 60",
+  },
+  {
+    chart: 'rehome-cluster',
+    values: { spec: { targets: [{ name: 'a', rewrite: { to: { prefixes: [{ add: 49 }] } } }] } },
+    message: "at '/spec/targets/0/rewrite/to/prefixes/0/add': value must be 'in quotes",
+  },
+  {
+    chart: 'rehome-cluster',
+    values: { spec: { rehoming: { method: 'Invite' } } },
+    message: "value must be one of 'Reinvite'",
   },
 ];
 

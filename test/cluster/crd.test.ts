@@ -229,7 +229,7 @@ test(
     const text = (await kubectl('explain', 'sipcluster.spec.rehoming')).replaceAll(/\s+/g, ' ');
     expect(text).toContain('How endpoints learn their new address');
     expect(text).toContain('a re-INVITE with the last SDP, which every phone supports');
-    expect(text).toContain('enum: Reinvite, Update, Auto');
+    expect(text).toContain('Values: Reinvite, Update, Auto');
     const all = await kubectl('explain', 'sipcluster', '--recursive');
     expect(all).toContain('suspectAfter\t<string>');
     expect((await kubectl('explain', 'dialogshard.status.epoch')).replaceAll(/\s+/g, ' ')).toContain(
