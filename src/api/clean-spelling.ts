@@ -14,8 +14,8 @@ const WHOLE_NUMBER = /^\+?\d+(?:_\d+)*$/;
  */
 export function cleanSpelling(given: unknown, typed: unknown, json: JsonSchema): unknown {
   if (given === null || given === undefined) return given;
-  const schema = json.oneOf?.find(({ type }) => hasType(given, type)) ?? json.oneOf?.[0] ?? json;
-  switch (schema.enum === undefined ? schema.type : 'string') {
+  const schema = alternativeFor(given, json);
+  switch (schema.type) {
     case 'object':
       return isPlainObject(given) && isPlainObject(typed) ? cleanObject(given, typed, schema) : given;
     case 'array':
@@ -23,6 +23,11 @@ export function cleanSpelling(given: unknown, typed: unknown, json: JsonSchema):
     default:
       return typeof typed === 'string' ? cleanScalar(given, typed, schema) : given;
   }
+}
+
+/** Of several types, the one that a value has, or else the first. */
+function alternativeFor(given: unknown, json: JsonSchema): JsonSchema {
+  return json.oneOf?.find(({ type }) => hasType(given, type)) ?? json.oneOf?.[0] ?? json;
 }
 
 function hasType(given: unknown, type: string | undefined): boolean {
