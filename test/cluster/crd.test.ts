@@ -231,7 +231,7 @@ test(
     expect(text).toContain('a re-INVITE with the last SDP, which every phone supports');
     expect(text).toContain('Values: Reinvite, Update, Auto');
     const all = await kubectl('explain', 'sipcluster', '--recursive');
-    expect(all).toContain('suspectAfter\t<string>');
+    expect(all).toContain('trustReset\t<boolean>');
     expect((await kubectl('explain', 'dialogshard.status.epoch')).replaceAll(/\s+/g, ' ')).toContain(
       'Each new owner has a higher epoch',
     );
