@@ -1,0 +1,35 @@
+import { readdirSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import type { ClusterRecording } from '../releases/local-cluster.ts';
+import { pathOf, recorded, RELEASES } from '../releases/recordings.ts';
+import { ChartApi } from './chart-api.ts';
+import { outputOf } from './chart-tools.ts';
+
+const api = new ChartApi();
+beforeAll(async () => {
+  await api.start();
+  await outputOf(api.kubectl(['apply', '--server-side', '-f', 'crds']));
+  await outputOf(api.kubectl(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']));
+});
+afterAll(async () => {
+  await api.stop();
+});
+
+describe.each(RELEASES)('the definitions accept of release %s', (release) => {
+  test('all manifests', async () => {
+    const files = readdirSync(pathOf(release, 'examples')).filter((file) => file.endsWith('.yaml'));
+    const options = files.flatMap((file) => ['-f', pathOf(release, `examples/${file}`)]);
+    const { code, stderr } = await api.kubectl(['create', '--dry-run=server', ...options]);
+    expect([code, stderr]).toEqual([0, '']);
+  });
+
+  test.each(['SipCluster', 'DialogShard'])('a stored %s, and keep all its fields', async (kind) => {
+    const { objects } = recorded<ClusterRecording>(release, 'cluster.json');
+    const { status, ...rest } = objects.find((each) => each.kind === kind) as never as Record<string, object>;
+    const name = `of-${release.replaceAll('.', '-')}`;
+    await outputOf(api.kubectl(['create', '-f', '-'], JSON.stringify({ ...rest, metadata: { name } })));
+    const patch = ['patch', kind, name, '--subresource=status', '--type=merge', '-o=json'];
+    const stored = JSON.parse(await outputOf(api.kubectl([...patch, '-p', JSON.stringify({ status })])));
+    expect(stored).toMatchObject({ spec: rest.spec, status });
+  });
+});

@@ -1,0 +1,50 @@
+import { join } from 'node:path';
+import type * as Codec from '../../src/common/codec.ts';
+import type * as Snapshot from '../../src/dialog/snapshot.ts';
+import type * as MessageCodec from '../../src/gossip/message-codec.ts';
+import type * as RingingCall from '../../src/proxy/calls/ringing-call.ts';
+import type * as Binding from '../../src/proxy/registrations/binding.ts';
+import type * as PodMessage from '../../src/proxy/shards/pod-message.ts';
+import { writeWire, type Field } from './wire.ts';
+
+/** Messages that pods send to each other. */
+export interface Format {
+  /** Undefined if the bytes are refused. */
+  decode(bytes: Uint8Array): object | undefined;
+  encode(value: object): Uint8Array;
+  hasKinds?: true;
+  /** The fields without which a message is refused. */
+  required?: Field[];
+}
+
+const SMALLEST_RECORD: Field[] = [
+  [1, 'id'],
+  [8, []],
+  [8, []],
+];
+
+/** The formats, with the code of the checkout in a folder. */
+export async function formatsOf(root: string): Promise<Record<string, Format>> {
+  const load = async <T>(file: string): Promise<T> => (await import(join(root, 'src', file))) as T;
+  const { decode, encode } = await load<typeof Codec>('common/codec.ts');
+  const { meshMessage } = await load<typeof MessageCodec>('gossip/message-codec.ts');
+  const record = await load<typeof Snapshot>('dialog/snapshot.ts');
+  const ringing = await load<typeof RingingCall>('proxy/calls/ringing-call.ts');
+  const binding = await load<typeof Binding>('proxy/registrations/binding.ts');
+  const pod = await load<typeof PodMessage>('proxy/shards/pod-message.ts');
+  return {
+    'mesh message': {
+      decode: (bytes) => [decode(meshMessage, bytes)].find((value) => typeof value === 'object'),
+      encode: (value: never) => encode(meshMessage, value),
+      hasKinds: true,
+    },
+    'message between proxies': { decode: pod.decodePodMessage, encode: pod.encodePodMessage, hasKinds: true },
+    'dialog record': { decode: record.decodeRecord, encode: record.encodeRecord, required: SMALLEST_RECORD },
+    'ringing call': {
+      decode: ringing.decodeRingingCall,
+      encode: ringing.encodeRingingCall,
+      required: [[4, writeWire({ fields: SMALLEST_RECORD })]],
+    },
+    binding: { decode: binding.decodeBinding, encode: binding.encodeBinding, required: [[1, 'id']] },
+  };
+}

@@ -1,0 +1,73 @@
+import { describe, expect, test } from '@jest/globals';
+import { upgradedArguments } from '../../src/compat/commands.ts';
+import { isKubectlCommand } from '../../src/compat/kubectl.ts';
+import { CommandLine } from '../../src/console/command-line.ts';
+import { COMMANDS, type CommandName } from '../../src/console/command-table.ts';
+import { ROOT } from '../repo/repository.ts';
+import { recorded, RELEASES } from './recordings.ts';
+import { resultsOf } from './sip-calls.ts';
+import { sipEntryOf, surfaceOf, type Surface } from './surface.ts';
+
+/** What bf64d3f had and 35dc2ae6 had not, and cannot come back. docs/upgrading.md explains each. */
+const GIVEN_UP = [
+  'SipCluster .spec.targets[]: addresses<64',
+  'SipCluster .spec.targets[]: addresses[]<275',
+  'settings .targets[]: addresses[]<275',
+  'other annotations and labels: sip.rehome.dev/key-made',
+];
+
+const today = surfaceOf(ROOT);
+
+/** A bound may have become wider, and an enum may have become a string that takes any letter case. */
+function isKept(word: string, present: readonly string[]): boolean {
+  const [, name, sign = '', value = ''] = /^([\w[\]]+)([<>=])([\w.+-]+)$/.exec(word) ?? [];
+  if (name === undefined) return present.includes(word);
+  const values = present
+    .filter((each) => each.startsWith(name + sign))
+    .map((each) => each.slice(name.length + 1));
+  const allows = (each: string): boolean =>
+    sign === '='
+      ? each === value
+      : sign === '<'
+        ? Number(each) >= Number(value)
+        : Number(each) <= Number(value);
+  return values.length === 0 || values.some(allows);
+}
+
+describe.each(RELEASES)('release %s', (release) => {
+  test.each(Object.entries(recorded<Surface>(release, 'surface.json')))(
+    'loses nothing of: %s',
+    (part, lines) => {
+      const lost = Object.entries(lines).flatMap(([key, line]) => {
+        const present = today[part]?.[key]?.split(' ') ?? [];
+        return (line.match(/\S+/g) ?? [])
+          .filter((word) => !isKept(word, present))
+          .map((word) => `${part} ${key}: ${word}`);
+      });
+      expect(lost.filter((each) => release !== 'bf64d3f' || !GIVEN_UP.includes(each))).toEqual([]);
+    },
+  );
+
+  const commands = Object.entries(recorded<Record<string, string>>(release, 'commands.json'));
+  test.each(commands.filter(([name]) => !isKubectlCommand(name)))(
+    'still has "rehome %s" with its options',
+    (name, options) => {
+      const spec = COMMANDS[name as CommandName];
+      const argv = options.split(' ').flatMap((option) => {
+        if (!option.endsWith('=')) return option;
+        const bare = option.replaceAll(/^-+|=/g, '');
+        const known = spec.options[bare] ?? Object.values(spec.options).find(({ short }) => short === bare);
+        return [option.slice(0, -1), known?.choices?.[0] ?? 'value'];
+      });
+      const line = new CommandLine(spec, upgradedArguments(name, argv, { write: () => true }));
+      expect(line.wantsHelp).toBe(true);
+      // A value would be left over if its option had become a flag.
+      expect(line.operands).toEqual([]);
+    },
+  );
+
+  test('gets the same results from rehome/sip', async () => {
+    const results = resultsOf((await import(sipEntryOf(ROOT))) as never);
+    expect(results).toMatchObject(recorded<Record<string, string>>(release, 'sip.json'));
+  });
+});
