@@ -17,7 +17,8 @@ spec:
     - name: public
       transports: [UDP, TCP]
       port: 5060
-      # Further messages of a call go directly to the node of its pod.
+      # Further messages of a call go directly to the node of its pod. Each pod needs a node of its own; without a spare node, a
+      # rollout replaces the pods in place.
       hostPort: true
       advertise: { from: NodeExternalIP }
       # Nobody else may call.

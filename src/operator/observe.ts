@@ -40,7 +40,7 @@ import {
 } from '../reconcile/observed.ts';
 import type { WatchedEndpoints } from './endpoint-watches.ts';
 import type { LinkView } from './links/pod-link.ts';
-import { podTrouble } from './pod-trouble.ts';
+import { podTrouble, whyUnschedulable } from './pod-trouble.ts';
 import { keyIdsIn } from './steps/key-secret.ts';
 import { targetServices } from './target-services.ts';
 
@@ -156,6 +156,8 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const containers = status?.containerStatuses ?? [];
   const trouble = podTrouble(pod);
+  const unschedulable = whyUnschedulable(pod);
+  const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   return {
     metadata,
     nodeName: spec.nodeName ?? '',
@@ -167,6 +169,8 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     ended: hasEnded(metadata, status),
     ...(trouble === undefined ? {} : { trouble }),
+    ...(unschedulable !== undefined && { unschedulable }),
+    ...(isTrue(scheduled) && { scheduledAtMs: timeOf(scheduled?.lastTransitionTime) }),
     ...link,
   };
 }
@@ -198,6 +202,7 @@ export function observeNode({ metadata, spec, status }: Node): ObservedNode {
     unschedulable: spec.unschedulable ?? false,
     taints: taints.map(({ key }) => key),
     ready: ready === undefined || isTrue(ready),
+    ...(status?.allocatable !== undefined && { allocatable: status.allocatable }),
     externalAddresses: (status?.addresses ?? [])
       .filter(({ type }) => type === 'ExternalIP')
       .map(({ address }) => address),

@@ -1,4 +1,5 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts';
+import type { ObservedPod } from '../reconcile/observed.ts';
 
 /** A message of the scheduler may list all nodes. */
 const MAX_LENGTH = 300;
@@ -26,6 +27,16 @@ export function podTrouble({ status }: Pod): string | undefined {
   const scheduled = status.conditions?.find(({ type }) => type === 'PodScheduled');
   if (scheduled?.status === 'False') return withMessage('it has no node', scheduled.message);
   return status.containerStatuses?.map(containerTrouble).find((trouble) => trouble !== undefined);
+}
+
+/** What the filters NodePorts, NodeResourcesFit and InterPodAffinity of the scheduler say about a node on which other pods are in the way. */
+const NO_ROOM = /free ports|Insufficient |Too many pods|anti-affinity/;
+
+/** Why the scheduler finds no node for a pod; undefined if the pod has one, or if the scheduler has not tried yet. */
+export function whyUnschedulable({ spec, status }: Pod): ObservedPod['unschedulable'] {
+  const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
+  if (spec.nodeName !== undefined || scheduled?.reason !== 'Unschedulable') return undefined;
+  return NO_ROOM.test(scheduled.message ?? '') ? 'NoRoom' : 'NoMatch';
 }
 
 function failure({ reason, message }: NonNullable<Pod['status']>): string | undefined {

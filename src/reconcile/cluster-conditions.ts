@@ -2,11 +2,11 @@ import type { RosterStatus } from '../api/sip-cluster.ts';
 import { disagreement, orphanedVoters, orphanStatus, isLost } from './evidence.ts';
 import type { Candidates } from './assignment.ts';
 import { isActing } from './lease-gap.ts';
-import { waitsForCalls } from './pods-to-drain.ts';
 import { unsettled, type Move } from './moves.ts';
-import { rejectionText, troubleOf } from './pod-status.ts';
-import type { PodView } from './pod-view.ts';
+import { rejectionText } from './pod-status.ts';
+import { troubleOf, type PodView } from './pod-view.ts';
 import type { Relocation } from './relocation.ts';
+import { rolloutFinding } from './rollout-condition.ts';
 import { isLive, majorityOf } from './roster-view.ts';
 import { sharedNode } from './shared-node.ts';
 import { possibleStandbys } from './standbys.ts';
@@ -216,46 +216,6 @@ function mediaFindings(world: World): Finding[] {
 function listed(names: readonly string[]): string {
   const more = names.length - NAMED_SHARDS;
   return `${names.slice(0, NAMED_SHARDS).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
-}
-
-/** A new pod that is not ready after this time counts as stuck. */
-const STUCK_MS = 60_000;
-
-/** Whether all pods have the current template, and what delays the rollout. */
-export function rolloutFinding(world: World): Finding {
-  const living = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
-  const old = living.filter((pod) => pod.templateHash !== world.templateHash);
-  const type = 'UpToDate';
-  if (old.length === 0)
-    return { type, status: 'True', reason: 'AsDesired', message: 'all pods have the current template' };
-  const refusal = rejectionText(world);
-  const starting = startingPods(world);
-  const isStuck = refusal !== undefined || starting.some((pod) => startsTooLong(pod, world));
-  const troubles = starting.map((pod) => `${pod.name}: ${troubleOf(pod) ?? 'it is not ready yet'}`);
-  const waiting = old
-    .filter((pod) => waitsForCalls(pod, world))
-    .map((pod) => `${pod.name} will be replaced when it has no calls`);
-  const counted = `${old.length} of ${living.length} pods have an older template`;
-  return {
-    ...{ type, status: 'False', reason: isStuck ? 'RolloutStuck' : 'RollingOut' },
-    message: [counted, ...waiting, ...troubles, ...(refusal === undefined ? [] : [refusal])].join('; '),
-  };
-}
-
-/** When the next new pod counts as stuck; Infinity if none is starting. */
-export function stuckDueAtMs(world: World): number {
-  const dues = startingPods(world).map((pod) => pod.createdAtMs + STUCK_MS);
-  return Math.min(Infinity, ...dues.filter((due) => due > world.nowMs));
-}
-
-function startingPods({ pods, templateHash }: World): PodView[] {
-  return pods.filter(
-    (pod) => !pod.dead && !pod.terminating && !pod.ready && pod.templateHash === templateHash,
-  );
-}
-
-function startsTooLong({ createdAtMs }: PodView, { nowMs }: World): boolean {
-  return nowMs - createdAtMs >= STUCK_MS;
 }
 
 /** Whether the loss of any single node would leave a majority. Several pods can share a node, for example after a drain. */

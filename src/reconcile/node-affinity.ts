@@ -1,3 +1,4 @@
+import type { ObjectMeta } from '../api/object-type.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
@@ -20,6 +21,41 @@ export function avoidingNodes(affinity: Fields, nodes: readonly string[]): Field
     return { ...term, matchFields: [...listOf(matchFields), ...others] };
   });
   return { ...affinity, nodeAffinity: { ...nodeAffinity, [REQUIRED]: { nodeSelectorTerms } } };
+}
+
+/** Whether a node meets what a core/v1 Affinity requires of its labels and its name. */
+export function allowsNode(affinity: Fields, { name, labels = {} }: ObjectMeta): boolean {
+  const { nodeSelectorTerms: terms } = fieldsOf(fieldsOf(affinity['nodeAffinity'])[REQUIRED]);
+  if (!Array.isArray(terms)) return true;
+  return terms
+    .map(fieldsOf)
+    .some(
+      ({ matchExpressions, matchFields }) =>
+        listOf(matchExpressions).every((each) => isMet(fieldsOf(each), labels)) &&
+        listOf(matchFields).every((each) => isMet(fieldsOf(each), { 'metadata.name': name })),
+    );
+}
+
+/** For a core/v1 NodeSelectorRequirement. */
+function isMet({ key, operator, values }: Fields, actual: Readonly<Record<string, string>>): boolean {
+  const value = actual[String(key)];
+  const listed = listOf(values);
+  switch (operator) {
+    case 'In':
+      return listed.includes(value);
+    case 'NotIn':
+      return !listed.includes(value);
+    case 'Exists':
+      return value !== undefined;
+    case 'DoesNotExist':
+      return value === undefined;
+    case 'Gt':
+      return Number(value) > Number(listed[0]);
+    case 'Lt':
+      return Number(value) < Number(listed[0]);
+    default:
+      return false;
+  }
 }
 
 function listOf(given: unknown): readonly unknown[] {

@@ -1,6 +1,6 @@
 import { isLost } from './evidence.ts';
 import type { ObservedNode } from './observed.ts';
-import type { PodView } from './pod-view.ts';
+import { isUnschedulable, type PodView } from './pod-view.ts';
 import { isLive, majorityOf } from './roster-view.ts';
 import { shardsOn, type World } from './world.ts';
 
@@ -40,7 +40,7 @@ export function reasonToWait(pod: PodView, world: World): string | undefined {
 export function newPodDueAtMs(world: World): number {
   if (world.pods.every((pod) => drainReason(pod, world) === undefined)) return Infinity;
   const newcomers = world.pods.filter((pod) => isStartingUp(pod, world));
-  return Math.min(Infinity, ...newcomers.map((pod) => pod.createdAtMs + NEW_POD_TIMEOUT_MS));
+  return Math.min(Infinity, ...newcomers.map((pod) => pod.startedAtMs + NEW_POD_TIMEOUT_MS));
 }
 
 function drainTaintOf({ taints }: ObservedNode, desired: readonly string[]): string | undefined {
@@ -60,9 +60,10 @@ function isAnotherDrain(pod: PodView, world: World): boolean {
   return before?.phase === 'Draining' && before.cause !== 'PodCordoned';
 }
 
-/** Without surge, a drained pod stays until it is evicted. */
+/** Without surge, or without a node for its successor, a drained pod stays until it is evicted. */
 function isAwaitingEviction(pod: PodView, world: World): boolean {
-  return world.spec.rollout.maxSurge === 0 && isDraining(pod, world) && shardsOn(pod, world) === 0;
+  const hasNoSuccessor = world.spec.rollout.maxSurge === 0 || world.pods.some(isUnschedulable);
+  return hasNoSuccessor && isDraining(pod, world) && shardsOn(pod, world) === 0;
 }
 
 /** If several pods could be drained, the one with the lowest ordinal is first. */
@@ -71,8 +72,8 @@ function hasPriority(other: PodView, pod: PodView, world: World): boolean {
   return isFirst && !isLost(other, world) && drainReason(other, world) !== undefined;
 }
 
-/** It may be evicted before its successor can vote. A single pod has no successor to wait for. */
-function isNeededVoter({ member }: PodView, world: World): boolean {
+/** Whether the majority would be lost if a pod left before its successor can vote. A single pod has no successor to wait for. */
+export function isNeededVoter({ member }: PodView, world: World): boolean {
   const members = world.observed.cluster.status?.roster?.members ?? [];
   const pods = members.filter(({ role }) => role === 'proxy');
   if (pods.length < 2 || !pods.some((each) => each.pod === member)) return false;
@@ -82,5 +83,5 @@ function isNeededVoter({ member }: PodView, world: World): boolean {
 
 /** A pod that has no node yet may be waiting for this very node. */
 function isStartingUp(pod: PodView, { nowMs }: World): boolean {
-  return !pod.ready && pod.node !== '' && nowMs - pod.createdAtMs < NEW_POD_TIMEOUT_MS;
+  return !pod.ready && pod.node !== '' && nowMs - pod.startedAtMs < NEW_POD_TIMEOUT_MS;
 }

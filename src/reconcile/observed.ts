@@ -74,6 +74,13 @@ export interface ObservedPod {
   ended: boolean;
   /** Why it does not run, as the scheduler or the kubelet reports it. */
   trouble?: string;
+  /**
+   * Set while the scheduler finds no node for it. `NoRoom`: on some node, other pods are in its way, by their ports, their resources or an
+   * anti-affinity. `NoMatch`: it would not get a node if other pods left.
+   */
+  unschedulable?: 'NoRoom' | 'NoMatch';
+  /** When it got its node, if that is known. */
+  scheduledAtMs?: number;
   /** Latest report of its control API, and when it arrived; undefined if the pod has never answered. */
   report: ControlReport | undefined;
   reportedAtMs: number;
@@ -89,6 +96,8 @@ export interface ObservedNode {
   /** Keys of its taints with the effect NoSchedule or NoExecute. */
   taints: string[];
   ready: boolean;
+  /** Resources for all its pods together, as quantities by name. */
+  allocatable?: Record<string, string>;
   /** Addresses of type ExternalIP. */
   externalAddresses?: string[];
   /** When its kubelet last renewed the Lease of the node; undefined if the operator cannot read Leases. */

@@ -1,5 +1,5 @@
 import { ANNOTATIONS } from '../api/annotations.ts';
-import { stuckDueAtMs, type ConditionView } from './cluster-conditions.ts';
+import type { ConditionView } from './cluster-conditions.ts';
 import { clusterEvents, rosterEvents } from './cluster-events.ts';
 import { budgetSteps, objectSteps } from './cluster-objects.ts';
 import {
@@ -24,6 +24,7 @@ import { deletionDueAtMs, deletionSteps } from './pod-deletion.ts';
 import { stateSteps } from './pod-state.ts';
 import { rejectionPlan } from './ignored-shards.ts';
 import { planRelocation, relocationDueAtMs, relocationSteps } from './relocation.ts';
+import { rolloutDueAtMs } from './rollout-condition.ts';
 import { planRoster, storeSteps } from './rosters.ts';
 import { shardEvents } from './shard-events.ts';
 import { shardStatus, decideShardWrite } from './shard-status.ts';
@@ -99,7 +100,7 @@ function act(world: World, inForce: SpecInForce, rejected: string): Plan {
         disagreementDueAtMs(world),
       ],
       ...[lostDueAtMs(world), newPodDueAtMs(world), gapDueAtMs(world)],
-      ...[failedDueAtMs(world), stuckDueAtMs(world), relocationDueAtMs(world)],
+      ...[failedDueAtMs(world), rolloutDueAtMs(world), relocationDueAtMs(world)],
       orphanedVoters(world).length > 0 ? orphansDueAtMs(world) : Infinity,
     ]),
   };

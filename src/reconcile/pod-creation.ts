@@ -1,5 +1,5 @@
 import { isLost } from './evidence.ts';
-import { countsAsReplica, type MoveReason } from './pods-to-drain.ts';
+import { countedPods, type MoveReason } from './pods-to-drain.ts';
 import { freeNames } from './pod-names.ts';
 import { podObject } from './pod-template.ts';
 import type { PodView } from './pod-view.ts';
@@ -33,11 +33,12 @@ interface Creation {
 function podsToCreate(world: World, draining: ReadonlyMap<string, MoveReason>): Creation {
   const { spec, pods } = world;
   const living = pods.filter((pod) => !pod.dead);
-  const capacity = living.filter((pod) => countsAsReplica(draining.get(pod.name)));
+  const capacity = countedPods(world, draining);
   const isOutdated = capacity.some((pod) => pod.templateHash !== world.templateHash);
   const { maxSurge } = spec.rollout;
-  // The next pod is replaced only when the previous one is gone.
-  const isNext = isOutdated && living.every((pod) => !pod.terminating || isLost(pod, world));
+  // The next pod is replaced only when the previous one is gone, and its successor runs.
+  const isStarting = capacity.some((pod) => pod.templateHash === world.templateHash && !pod.joined);
+  const isNext = isOutdated && !isStarting && living.every((pod) => !pod.terminating || isLost(pod, world));
   const desired = spec.replicas + (isNext ? maxSurge : 0);
   // Without surge, names, host ports and addresses are free only when the object of the previous pod is gone.
   const present = (maxSurge === 0 ? pods : living.filter((pod) => !pod.terminating)).filter(

@@ -1,8 +1,8 @@
 import type { RosterMember } from '../api/sip-cluster.ts';
-import { countsAsReplica, type MoveReason } from './pods-to-drain.ts';
+import { countedPods, countsAsReplica, inPlaceRollout, type MoveReason } from './pods-to-drain.ts';
 import { requestedSinceMs, type Move } from './moves.ts';
 import { hasFailedOnStart } from './pod-creation.ts';
-import type { PodView } from './pod-view.ts';
+import { isUnschedulable, type PodView } from './pod-view.ts';
 import { eventStep, type Step } from './step.ts';
 import { dialogsOn, shardsOn, type World } from './world.ts';
 
@@ -61,14 +61,21 @@ function isPermanent(draining: MoveReason, { spec }: World): boolean {
 }
 
 /**
- * With surge, the new pod must be ready before the old one is deleted. Other pods with an old template may be unready: only their own
- * successors can mend that.
+ * With surge, the new pod must be ready before the old one is deleted, unless the new one needs its room. Other pods with an old template
+ * may be unready: only their own successors can mend that.
  */
 function successorIsMissing(pod: PodView, { world, draining }: DeletionView): string {
   if (world.spec.rollout.maxSurge === 0 || draining.get(pod.name)?.cause === 'ScaleIn') return '';
-  const staying = world.pods.filter((each) => !each.dead && countsAsReplica(draining.get(each.name)));
-  const settled = staying.filter((each) => each.ready || each.templateHash !== world.templateHash);
+  if (isUnschedulable(pod) || isReplacedInPlace(pod, world)) return '';
+  const settled = countedPods(world, draining).filter(
+    (each) => each.ready || each.templateHash !== world.templateHash,
+  );
   return settled.length >= world.spec.replicas ? '' : 'its successor is not ready';
+}
+
+function isReplacedInPlace(pod: PodView, world: World): boolean {
+  const inPlace = inPlaceRollout(world);
+  return inPlace?.state === 'due' && inPlace.pod === pod;
 }
 
 function ownsShards(pod: PodView, { world, moves }: DeletionView): string {

@@ -2,7 +2,7 @@ import type { ClusterPodStatus, RosterStatus } from '../api/sip-cluster.ts';
 import { drainReason, reasonToWait } from './node-drain.ts';
 import { disagreement, isLost } from './evidence.ts';
 import type { MoveReason } from './pods-to-drain.ts';
-import type { PodView } from './pod-view.ts';
+import { troubleOf, type PodView } from './pod-view.ts';
 import { dialogsOn, shardsOn, type World } from './world.ts';
 
 /** `status.pods`: all pods that have an object. */
@@ -59,11 +59,6 @@ function waitingText(pod: PodView, world: World): string {
 function startingReason({ node, object }: PodView): string {
   if (node === '') return 'it has no node yet';
   return object.podIP === '' ? 'it has no address yet' : 'it has not answered yet';
-}
-
-/** Why a pod does not run, as the scheduler or its kubelet reports it; undefined if it answers. */
-export function troubleOf({ reachable, object }: PodView): string | undefined {
-  return reachable ? undefined : object.trouble;
 }
 
 /** Which pods Kubernetes rejected, and why; undefined if there are none. */

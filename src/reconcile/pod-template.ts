@@ -94,7 +94,7 @@ export function podObject(
 }
 
 /** Time for the drain, and for keeping calls that no other pod can take. */
-function graceSeconds({ deletionWaitMs, relayWaitMs }: SipClusterSpec): number {
+export function graceSeconds({ deletionWaitMs, relayWaitMs }: SipClusterSpec): number {
   const budgets = Object.values(GRACE_SECONDS).reduce((sum, each) => sum + each, 0);
   return budgets + Math.ceil((deletionWaitMs + relayWaitMs) / 1000);
 }

@@ -24,6 +24,8 @@ export interface PodView {
   /** N in `<cluster>-N`; Infinity for other names. */
   ordinal: number;
   createdAtMs: number;
+  /** When it got its node and could start; until then, when it was created. */
+  startedAtMs: number;
   templateHash: string;
   /** Its processes have ended, or its node is gone and it does not answer. */
   dead: boolean;
@@ -60,6 +62,16 @@ export function byOrdinal(left: PodView, right: PodView): number {
   return compareText(left.name, right.name);
 }
 
+/** Why a pod does not run, as the scheduler or its kubelet reports it; undefined if it answers. */
+export function troubleOf({ reachable, object }: PodView): string | undefined {
+  return reachable ? undefined : object.trouble;
+}
+
+/** Whether the scheduler has tried to find a node for a pod, and failed. */
+export function isUnschedulable({ object }: PodView): boolean {
+  return object.unschedulable !== undefined;
+}
+
 /** Milliseconds since 1970 of a time in RFC 3339; 0 if it is missing or malformed. */
 export function timeOf(text: string | undefined): number {
   const time = text === undefined ? Number.NaN : Date.parse(text);
@@ -84,6 +96,7 @@ function viewPod(cluster: string, pod: ObservedPod, nodes: readonly ObservedNode
     mesh: meshOf(pod),
     ordinal: ordinalOf(cluster, name),
     createdAtMs: timeOf(metadata.creationTimestamp),
+    startedAtMs: Math.max(timeOf(metadata.creationTimestamp), pod.scheduledAtMs ?? 0),
     templateHash: metadata.labels?.[LABELS.templateHash.key] ?? '',
     dead: isDead(pod, isNodeDead(pod, node, nodes.length > 0)),
     terminating: metadata.deletionTimestamp !== undefined,

@@ -1,11 +1,12 @@
-import { compareLists } from './order.ts';
 import { ANNOTATIONS } from '../api/annotations.ts';
 import type { MoveCause } from '../api/dialog-shard.ts';
 import { drainReason, reasonToWait } from './node-drain.ts';
 import { isLost, isUnreadyForKubelet } from './evidence.ts';
-import type { PodView } from './pod-view.ts';
+import { planInPlace, type InPlace } from './in-place.ts';
+import { isUnschedulable, type PodView } from './pod-view.ts';
+import { inRemovalOrder } from './removal-order.ts';
 import { isReplacementStarting, replacementPod } from './shared-node.ts';
-import { dialogsOn, type World } from './world.ts';
+import type { World } from './world.ts';
 
 /** Why a pod is drained, or a shard moved. */
 export interface MoveReason {
@@ -23,18 +24,26 @@ const CHECKS: readonly Check[] = [isDeleted, isGone, isCordoned, isOnCordonedNod
 
 /** The living pods that must be drained, by name, each with its first cause. */
 export function podsToDrain(world: World): Map<string, MoveReason> {
+  const disturbed = disturbedPods(world);
+  return new Map([...disturbed, ...surplusPods(world, countedPods(world, disturbed))]);
+}
+
+/** The pods that are drained whatever the spec says. */
+function disturbedPods(world: World): Map<string, MoveReason> {
   const draining = new Map<string, MoveReason>();
-  const living = world.pods.filter((pod) => !pod.dead);
-  for (const pod of living)
+  for (const pod of world.pods.filter(({ dead }) => !dead))
     for (const check of CHECKS) {
       const found = check(pod, world);
       if (found === undefined) continue;
       draining.set(pod.name, found);
       break;
     }
-  const staying = living.filter((pod) => countsAsReplica(draining.get(pod.name)));
-  for (const [name, found] of surplusPods(world, staying)) draining.set(name, found);
   return draining;
+}
+
+/** The pods that count towards `replicas`. */
+export function countedPods({ pods }: World, draining: ReadonlyMap<string, MoveReason>): PodView[] {
+  return pods.filter((pod) => !pod.dead && countsAsReplica(draining.get(pod.name)));
 }
 
 /** Whether a pod counts towards `replicas`: it is not drained, or only for a while. */
@@ -100,19 +109,48 @@ function ownsShards(pod: PodView, { shards }: World): boolean {
   return shards.some((shard) => shard.owner === pod);
 }
 
-/**
- * The pods to remove because `replicas` is lower or the template has changed; `staying` are the pods that count towards `replicas`.
- * Ready pods with an old template are removed only while `replicas` ready pods remain; without surge, one at a time and only while all
- * others are ready, or have an old template and are unready, too.
- */
-export function surplusPods(world: World, staying: readonly PodView[]): Map<string, MoveReason> {
+/** The pods to remove because `replicas` is lower or the template has changed; `counted` are the pods that count towards `replicas`. */
+function surplusPods(world: World, counted: readonly PodView[]): Map<string, MoveReason> {
+  const needless = needlessPods(world, counted);
+  const staying = counted.filter((pod) => !needless.has(pod.name));
+  const inPlace = planInPlace(world, staying);
+  if (inPlace === undefined) return new Map([...needless, ...extraPods(world, staying)]);
+  if (inPlace.state !== 'due') return needless;
+  return needless.set(inPlace.pod.name, { cause: 'TemplateChanged', reason: inPlace.reason });
+}
+
+/** How the rollout goes on while no additional pod can run; undefined if one can, or if there is no rollout. */
+export function inPlaceRollout(world: World): InPlace | undefined {
+  return planInPlace(world, countedPods(world, disturbedPods(world)));
+}
+
+/** During a rollout, the pods without a node that nothing waits for: those with an old template, and those beyond `maxSurge`. */
+function needlessPods(world: World, counted: readonly PodView[]): Map<string, MoveReason> {
+  const { replicas, rollout } = world.spec;
+  const isOld = (pod: PodView): boolean => pod.templateHash !== world.templateHash;
+  if (!counted.some(isOld)) return new Map();
+  const pending = counted.filter(isUnschedulable);
+  const needless = new Map(pending.filter(isOld).map((pod) => [pod.name, outdated(pod)]));
+  const excess = Math.max(0, counted.length - needless.size - replicas - rollout.maxSurge);
+  for (const { name } of pending
+    .filter((pod) => !isOld(pod))
+    .reverse()
+    .slice(0, excess)) {
+    const reason = `${name} has no node, and exceeds replicas: ${replicas} and rollout.maxSurge: ${rollout.maxSurge}`;
+    needless.set(name, { cause: 'ScaleIn', reason });
+  }
+  return needless;
+}
+
+/** The pods beyond `replicas`, those with an old template first. */
+function extraPods(world: World, staying: readonly PodView[]): Map<string, MoveReason> {
   const extra = staying.length - world.spec.replicas - (isReplacementStarting(world) ? 1 : 0);
-  const old = staying.filter((pod) => pod.templateHash !== world.templateHash);
   const going = new Map<string, MoveReason>();
-  const replaced = extra > 0 ? supersededPods(world, staying, old) : replacedInPlace(world, staying, old);
+  if (extra <= 0) return going;
+  const old = staying.filter((pod) => pod.templateHash !== world.templateHash);
   const hasSuccessors = old.length < staying.length;
-  for (const pod of replaced)
-    going.set(pod.name, extra > 0 && !hasSuccessors ? scaledIn(world, pod) : outdated(pod));
+  for (const pod of supersededPods(world, staying, old))
+    going.set(pod.name, hasSuccessors ? outdated(pod) : scaledIn(world, pod));
   const others = inRemovalOrder(
     world,
     staying.filter((pod) => !old.includes(pod)),
@@ -120,47 +158,6 @@ export function surplusPods(world: World, staying: readonly PodView[]): Map<stri
   for (const pod of others.slice(0, Math.max(0, extra - old.length)))
     going.set(pod.name, scaledIn(world, pod));
   return going;
-}
-
-/**
- * First the pods that are being removed already, then those on nodes to drain, unready ones, those without a vote, those that share their
- * node or zone with most others, those with few dialogs, and high ordinals.
- */
-function inRemovalOrder(world: World, pods: readonly PodView[]): PodView[] {
-  const keys = new Map(pods.map((pod) => [pod, removalKey(pod, world)]));
-  const staying = new Set(world.pods.filter((pod) => !pod.dead && !pod.terminating));
-  const left = new Set(pods);
-  const order: PodView[] = [];
-  // Every removal changes which node is the fullest.
-  while (left.size > 0) {
-    const fullest = [...left].map((pod) => {
-      const { state = [], load = [] } = keys.get(pod) ?? {};
-      const shares = [countWhere(staying, 'node', pod), countWhere(staying, 'zone', pod)];
-      return { pod, key: [...state, ...shares.map((count) => -count), ...load] };
-    });
-    const next = fullest.reduce((best, each) => (compareLists(each.key, best.key) < 0 ? each : best));
-    order.push(next.pod);
-    left.delete(next.pod);
-    staying.delete(next.pod);
-  }
-  return order;
-}
-
-/** What decides before and after the number of pods on the same node; the lowest goes first. */
-function removalKey(pod: PodView, world: World): { state: number[]; load: number[] } {
-  const { status } = world.observed.cluster;
-  const before = status?.pods.find(({ uid }) => uid === pod.uid)?.cause;
-  const isGoing = before !== undefined && SURPLUS_CAUSES.includes(before);
-  const isVoter = status?.roster?.members.some((member) => member.pod === pod.member) === true;
-  const state = [!isGoing, drainReason(pod, world) === undefined, pod.ready, isVoter].map(Number);
-  return { state, load: [dialogsOn(pod, world), -Math.min(pod.ordinal, Number.MAX_SAFE_INTEGER)] };
-}
-
-/** Causes of a removal that is not finished yet. */
-const SURPLUS_CAUSES: readonly MoveCause[] = ['ScaleIn', 'TemplateChanged', 'NodeShared'];
-
-function countWhere(pods: ReadonlySet<PodView>, field: 'node' | 'zone', { [field]: value }: PodView): number {
-  return [...pods].filter((pod) => pod[field] === value).length;
 }
 
 /** Old pods beyond `replicas`: unready ones at once, ready ones while enough ready pods remain. */
@@ -175,26 +172,6 @@ function supersededPods(world: World, staying: readonly PodView[], old: readonly
     if (pod.ready) ready--;
   }
   return gone;
-}
-
-/** Without surge: the next old pod. */
-function replacedInPlace(world: World, staying: readonly PodView[], old: readonly PodView[]): PodView[] {
-  const { replicas, rollout } = world.spec;
-  const [first] = inRemovalOrder(world, old);
-  if (rollout.maxSurge > 0 || first === undefined || staying.length < replicas) return [];
-  if (waitsForCalls(first, world)) return [];
-  // Only its own successor can mend an unready pod with an old template, so these do not wait for each other.
-  const isOldToo = (pod: PodView): boolean => !first.ready && pod.reachable && old.includes(pod);
-  const othersAreReady = staying.every((pod) => pod === first || pod.ready || isOldToo(pod));
-  const nobodyIsLeaving = staying.length === world.pods.filter((pod) => !pod.dead).length;
-  return othersAreReady && nobodyIsLeaving ? [first] : [];
-}
-
-/** Without surge, the calls of a single pod cannot move: it is replaced only when it has none. */
-export function waitsForCalls(pod: PodView, world: World): boolean {
-  const { replicas, rollout } = world.spec;
-  if (rollout.maxSurge > 0 || replicas > 1) return false;
-  return dialogsOn(pod, world) > 0 || (pod.report?.ringing ?? 0) > 0;
 }
 
 function outdated(pod: PodView): MoveReason {

@@ -1,7 +1,7 @@
 import type { RelocationStatus } from '../api/sip-cluster.ts';
 import { isLost } from './evidence.ts';
 import { unsettled } from './moves.ts';
-import type { ObservedNode } from './observed.ts';
+import { fitsNode } from './node-fit.ts';
 import { freeNames } from './pod-names.ts';
 import { podObject } from './pod-template.ts';
 import type { MoveReason } from './pods-to-drain.ts';
@@ -45,7 +45,7 @@ export function planRelocation(
     .filter((name) => countOn(name) + 1 >= countOn(node))
     .sort();
   const hasRoom = observed.nodes.some(
-    (each) => !avoided.includes(each.metadata.name) && isUsable(each, world),
+    (each) => !avoided.includes(each.metadata.name) && fitsNode(spec, each),
   );
   if (!hasRoom) return undefined;
   const names = pods.map(({ name }) => name).join(', ');
@@ -105,15 +105,4 @@ function isAtRest(world: World, draining: ReadonlyMap<string, MoveReason>): bool
     return pending !== undefined && pending.refused === undefined;
   });
   return pods.length === spec.replicas && pods.every(isSettled) && !isMoving && unsettled(world).length === 0;
-}
-
-/** Whether the scheduler may place a pod on a node, as far as the operator can tell. */
-function isUsable({ metadata, unschedulable, taints, ready }: ObservedNode, { spec }: World): boolean {
-  const { tolerations } = spec.podTemplate;
-  const isTolerated = (taint: string): boolean =>
-    tolerations.some(({ key }) => key === undefined || key === taint);
-  const isSelected = Object.entries(spec.nodeSelector).every(
-    ([label, value]) => metadata.labels?.[label] === value,
-  );
-  return ready && !unschedulable && isSelected && taints.every(isTolerated);
 }

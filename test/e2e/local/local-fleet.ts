@@ -14,6 +14,8 @@ export interface LocalFleetOptions {
   replicas?: number;
   nodes?: number;
   shards?: number;
+  /** Whether the public listener takes its port on the node. */
+  hostPort?: boolean;
   /** Additional lines of YAML for the spec, indented by two spaces. */
   spec?: string;
   /** Additional YAML documents. */
@@ -116,7 +118,7 @@ export class LocalFleet extends TalkingFleet {
 
 /** The manifest of the SipCluster `edge`, whose calls go to `target`. */
 export function manifestOf(options: LocalFleetOptions, target: string): string {
-  const { replicas = 3, shards = 12, spec = '', documents = '' } = options;
+  const { replicas = 3, shards = 12, hostPort = false, spec = '', documents = '' } = options;
   const routes = spec.includes('  routes:')
     ? ''
     : '  routes: [{ from: public, to: phones, via: internal }]\n';
@@ -131,7 +133,7 @@ spec:
   shards: ${shards}
   relayWait: 3s
   listeners:
-    - { name: public, transports: [UDP, TCP], port: ${PUBLIC_PORT}, sources: [127.0.0.0/8] }
+    - { name: public, transports: [UDP, TCP], port: ${PUBLIC_PORT}, hostPort: ${hostPort}, sources: [127.0.0.0/8] }
     - { name: internal, transports: [UDP, TCP], port: 5070, sources: [127.0.0.0/8] }
 ${routes}${targets}${spec}
 ${documents}`;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ContainerStatus, Pod } from '../../../src/kube/objects.ts';
-import { podTrouble } from '../../../src/operator/pod-trouble.ts';
+import { podTrouble, whyUnschedulable } from '../../../src/operator/pod-trouble.ts';
 
 function trouble(status: Pod['status']): string | undefined {
   const metadata = { name: 'edge-0' };
@@ -68,4 +68,23 @@ describe('the reason why a pod does not run', () => {
     );
     expect(trouble({ phase: 'Failed' })).toBeUndefined();
   });
+});
+
+test.each([
+  ['Unschedulable', "3 node(s) didn't have free ports for the requested pod ports.", 'NoRoom'],
+  ['Unschedulable', '1 node(s) were unschedulable, 2 Insufficient cpu.', 'NoRoom'],
+  ['Unschedulable', '3 Too many pods.', 'NoRoom'],
+  ['Unschedulable', "3 node(s) didn't match pod anti-affinity rules.", 'NoRoom'],
+  ['Unschedulable', "3 node(s) didn't match Pod's node affinity/selector.", 'NoMatch'],
+  ['Unschedulable', '3 node(s) had untolerated taint {dedicated: web}.', 'NoMatch'],
+  ['SchedulingGated', 'Scheduling is blocked due to non-empty scheduling gates', undefined],
+])('a pod of which the scheduler says %s: "%s" counts as %s', (reason, message, expected) => {
+  const pod: Pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'edge-3' },
+    spec: { containers: [] },
+    status: { conditions: [{ type: 'PodScheduled', status: 'False', reason, message }] },
+  };
+  expect(whyUnschedulable(pod)).toBe(expected);
 });

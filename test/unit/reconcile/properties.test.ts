@@ -140,6 +140,30 @@ describe('a cluster with any history of failures and changes', () => {
   );
 });
 
+describe('a cluster with a host port and no spare node', () => {
+  it('finishes its rollout after any history of failures and changes', () => {
+    fc.assert(
+      fc.property(acts, (history) => {
+        const listeners = [{ name: 'public', port: 5060, hostPort: true }];
+        const cluster = new SimulatedCluster({ shards: 3, listeners });
+        cluster.run(12, checkPlan);
+        cluster.change({ image: 'rehome:next' });
+        for (const { act, which, value, rounds } of history) {
+          ACTS[act]?.(cluster, which, value);
+          // Long enough to meet every phase of a replacement.
+          cluster.run(5 * rounds, checkPlan);
+        }
+        heal(cluster);
+        cluster.change({ replicas: 3 });
+        cluster.run(200);
+        expect(cluster.status?.phase).toBe('Ready');
+        expect(cluster.status?.pods.map(({ outdated }) => outdated === true)).toEqual([false, false, false]);
+      }),
+      { numRuns: RUNS },
+    );
+  });
+});
+
 /** Malformed values. */
 const garbage = fc.constantFrom<unknown>(
   undefined,

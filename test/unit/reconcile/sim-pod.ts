@@ -6,16 +6,21 @@ import type {
   TakeoverReport,
 } from '../../../src/api/control.ts';
 import type { ObjectMeta } from '../../../src/api/object-type.ts';
-import type { ObservedNode } from '../../../src/reconcile/observed.ts';
+import type { ObservedNode, ObservedPod } from '../../../src/reconcile/observed.ts';
 import type { MemberStatus, ShardStatus, TargetRegistrationStatus } from '../../../src/api/pod-report.ts';
-import type { affinityOf } from './sim-scheduler.ts';
+import type { Affinity } from './sim-scheduler.ts';
 
 type State = Omit<ControlState, 'term' | 'revision'>;
 
 /** A simulated pod. */
 export interface SimPod {
   metadata: ObjectMeta & { uid: string };
-  affinity: ReturnType<typeof affinityOf>;
+  affinity: Affinity;
+  /** Ports that it takes on its node. */
+  hostPorts: string[];
+  nodeSelector: Record<string, string>;
+  unschedulable?: ObservedPod['unschedulable'];
+  scheduledAtMs?: number;
   node: string;
   ip: string;
   /** Ticks until the process has joined the mesh. */

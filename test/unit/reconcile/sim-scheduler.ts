@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../../src/api/object-type.ts';
+import type { Pod } from '../../../src/kube/objects.ts';
 import type { ObservedNode } from '../../../src/reconcile/observed.ts';
 import type { SimPod } from './sim-pod.ts';
 
@@ -6,7 +7,7 @@ import type { SimPod } from './sim-pod.ts';
 const START_TICKS = 2;
 
 /** The part of core/v1 Affinity that pods use by default. */
-interface Affinity {
+export interface Affinity {
   podAntiAffinity?: {
     preferredDuringSchedulingIgnoredDuringExecution: {
       weight: number;
@@ -15,14 +16,19 @@ interface Affinity {
   };
   nodeAffinity?: {
     requiredDuringSchedulingIgnoredDuringExecution: {
-      nodeSelectorTerms: { matchFields: { operator: 'NotIn'; values: string[] }[] }[];
+      nodeSelectorTerms: { matchFields?: { operator: 'NotIn'; values: string[] }[] }[];
     };
   };
 }
 
-/** The affinity in the manifest of a pod. */
-export function affinityOf(manifest: KubeObject): Affinity {
-  return (manifest as KubeObject & { spec: { affinity: Affinity } }).spec.affinity;
+/** What the manifest of a pod demands of its node. */
+export function demandsOf(manifest: KubeObject): Pick<SimPod, 'affinity' | 'hostPorts' | 'nodeSelector'> {
+  const { affinity, containers, hostNetwork = false, nodeSelector = {} } = (manifest as Pod).spec;
+  const hostPorts = containers
+    .flatMap(({ ports = [] }) => ports)
+    .filter(({ hostPort }) => hostNetwork || hostPort !== undefined)
+    .map(({ containerPort, protocol = 'TCP' }) => `${containerPort}/${protocol}`);
+  return { affinity: affinity as Affinity, hostPorts, nodeSelector };
 }
 
 /** The scheduler of Kubernetes: assigns the node that the affinities prefer, as soon as a node is available. */
@@ -35,22 +41,36 @@ export class SimScheduler {
   full: string[] = [];
   #addresses = 0;
 
-  schedule(pods: readonly SimPod[], nodes: readonly ObservedNode[]): void {
+  schedule(pods: readonly SimPod[], nodes: readonly ObservedNode[], nowMs: number): void {
     for (const pod of pods) {
       if (pod.node !== '' || pod.metadata.deletionTimestamp !== undefined) continue;
       const on = (node: string): SimPod[] => pods.filter((each) => each.node === node);
-      const [node] = nodes
+      const matching = nodes
         .filter((each) => !each.unschedulable && each.taints.length === 0 && each.ready)
-        .map(({ metadata }) => metadata.name)
-        .filter((name) => !this.full.includes(name) && !isExcluded(pod, name))
-        .filter((name) => !this.apart || on(name).length === 0)
+        .filter((each) => isSelected(pod, each) && !isExcluded(pod, each.metadata.name))
+        .map(({ metadata }) => metadata.name);
+      const [node] = matching
+        .filter((name) => !this.full.includes(name) && !on(name).some((other) => this.#clash(pod, other)))
         .sort((a, b) => aversion(pod, on(a)) - aversion(pod, on(b)) || (a < b !== this.reversed ? -1 : 1));
-      if (node === undefined) continue;
+      if (node === undefined) {
+        pod.unschedulable = matching.length > 0 ? 'NoRoom' : 'NoMatch';
+        continue;
+      }
+      delete pod.unschedulable;
       pod.node = node;
+      pod.scheduledAtMs = nowMs;
       pod.ip = `10.0.0.${++this.#addresses}`;
       pod.startsIn = START_TICKS;
     }
   }
+
+  #clash(pod: SimPod, other: SimPod): boolean {
+    return this.apart || pod.hostPorts.some((port) => other.hostPorts.includes(port));
+  }
+}
+
+function isSelected({ nodeSelector }: SimPod, { metadata }: ObservedNode): boolean {
+  return Object.entries(nodeSelector).every(([label, value]) => metadata.labels?.[label] === value);
 }
 
 /** Kubernetes adds up the terms of the new pod and those of the pods on the node. */
@@ -68,5 +88,5 @@ function weightOf({ affinity }: SimPod, { metadata }: SimPod): number {
 
 function isExcluded({ affinity }: SimPod, node: string): boolean {
   const terms = affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms ?? [];
-  return terms.some(({ matchFields }) => matchFields.some(({ values }) => values.includes(node)));
+  return terms.some(({ matchFields = [] }) => matchFields.some(({ values }) => values.includes(node)));
 }

@@ -11,7 +11,7 @@ import { EMPTY_STATUS } from './empty-status.ts';
 import { SimObjects } from './sim-objects.ts';
 import { readSpec } from './read-spec.ts';
 import { isStaying, memberOf, newNode, reportOf, type SimPod, type SimShard } from './sim-pod.ts';
-import { affinityOf, SimScheduler } from './sim-scheduler.ts';
+import { demandsOf, SimScheduler } from './sim-scheduler.ts';
 
 export const TICK_MS = 1000;
 
@@ -35,6 +35,8 @@ export class SimulatedCluster extends SimObjects {
   breaks: SimPod['broken'];
   /** Time from a takeover until the new owner reports it. */
   reportsAfterMs = 0;
+  /** Ticks from the deletion of a pod until it is gone. */
+  shutdownTicks = 3;
   #uids = 0;
 
   constructor(written: Record<string, unknown> = {}, nodes: readonly string[] = ['n1', 'n2', 'n3']) {
@@ -142,7 +144,7 @@ export class SimulatedCluster extends SimObjects {
     const pod = this.pod(name);
     if (pod.metadata.deletionTimestamp !== undefined) return;
     pod.metadata.deletionTimestamp = new Date(this.nowMs).toISOString();
-    pod.goneIn = 3;
+    pod.goneIn = this.shutdownTicks;
   }
 
   perform(planned: Plan): void {
@@ -214,6 +216,8 @@ export class SimulatedCluster extends SimObjects {
       ...{ nodeName: pod.node, podIP: pod.ip, ended: false, restarts: 0 },
       phase: pod.broken?.failed === true ? 'Failed' : 'Running',
       ...(pod.broken && { trouble: pod.broken.trouble }),
+      ...(pod.unschedulable && { unschedulable: pod.unschedulable, trouble: 'it has no node' }),
+      ...(pod.scheduledAtMs !== undefined && { scheduledAtMs: pod.scheduledAtMs }),
       ...{ ready: pod.ready, readySinceMs: pod.readySinceMs, sentState: pod.sentState },
       report: pod.startsIn > 0 ? undefined : this.#reportOf(pod),
       reportedAtMs: this.nowMs,
@@ -273,13 +277,13 @@ export class SimulatedCluster extends SimObjects {
     const creationTimestamp = new Date(this.nowMs).toISOString();
     this.pods.push({
       metadata: { ...object.metadata, uid, creationTimestamp },
-      affinity: affinityOf(object),
+      ...demandsOf(object),
       ...{ node: '', ip: '', startsIn: Infinity },
       ...{ ready: false, readySinceMs: this.nowMs, sick: false, state: undefined, sentState: '' },
       ...{ rosterNumber: 0, granted: {}, takeovers: [], goneIn: Infinity },
       ...(this.breaks && { broken: this.breaks }),
     });
-    this.scheduler.schedule(this.pods, this.nodes);
+    this.scheduler.schedule(this.pods, this.nodes, this.nowMs);
   }
 
   #send({ pod: name, state }: StepOf<'sendState'>): void {
@@ -289,7 +293,7 @@ export class SimulatedCluster extends SimObjects {
   }
 
   #movePods(): void {
-    this.scheduler.schedule(this.pods, this.nodes);
+    this.scheduler.schedule(this.pods, this.nodes, this.nowMs);
     for (const pod of [...this.pods]) {
       if (pod.broken !== undefined) pod.startsIn = Infinity;
       if (pod.startsIn > 0) pod.startsIn--;

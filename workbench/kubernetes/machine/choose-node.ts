@@ -71,7 +71,7 @@ function tolerates(
   return key === taint.key && value === (taint.value ?? '');
 }
 
-/** Pods with `hostNetwork` share the ports of their node. */
+/** Pods with `hostNetwork` or a `hostPort` share the ports of their node. */
 function portReason(pod: Pod, _node: Node, there: readonly Pod[]): string | undefined {
   const wanted = nodePorts(pod);
   const taken = there.flatMap(nodePorts);
@@ -81,9 +81,11 @@ function portReason(pod: Pod, _node: Node, there: readonly Pod[]): string | unde
 }
 
 function nodePorts({ spec }: Pod): string[] {
-  if (spec.hostNetwork !== true) return [];
   const ports = spec.containers.flatMap((container) => container.ports ?? []);
-  return ports.map(({ containerPort, protocol = 'TCP' }) => `${containerPort}/${protocol}`);
+  return ports.flatMap(({ containerPort, hostPort, protocol = 'TCP' }) => {
+    const port = spec.hostNetwork === true ? containerPort : hostPort;
+    return port === undefined ? [] : [`${port}/${protocol}`];
+  });
 }
 
 function podsAt({ metadata }: Node, pods: readonly Pod[]): Pod[] {

@@ -86,6 +86,14 @@ describe('chooseNode', () => {
     });
   });
 
+  test('requires a free hostPort', () => {
+    const ports = [{ containerPort: 5060, hostPort: 5060, protocol: 'UDP' }];
+    const spec = { containers: [{ name: 'proxy', image: 'x', ports }] };
+    expect(chooseNode(pod('', 'edge', spec), [node('node-0')], [pod('node-0', 'edge', spec)])).toEqual({
+      reason: "0/1 nodes are available: 1 node(s) didn't have free ports for the requested pod ports.",
+    });
+  });
+
   test('counts the reasons if no node fits', () => {
     const unready: Node = {
       ...node('node-3'),

@@ -1,0 +1,34 @@
+import { describe, expect, test } from '@jest/globals';
+import { until } from '../../../workbench/until.ts';
+import { openScene } from './local-scene.ts';
+
+const TIMEOUT_MS = 400_000;
+const CALLS = 12;
+const FULL = { replicas: 3, nodes: 3, hostPort: true };
+
+describe('with a host port and no spare node,', () => {
+  const scene = openScene(CALLS, FULL);
+
+  test(
+    'a change of the image replaces the pods in place without a setting, and no call is affected',
+    async () => {
+      const { fleet, calls } = scene;
+      const old = new Set((await fleet.pods()).map(({ metadata }) => metadata.uid));
+      const faults = await fleet.faultsWhile(calls, async () => {
+        await fleet.apply({ ...FULL, spec: '  image: rehome:next' });
+        await until(
+          async () => (await fleet.pods()).every(({ metadata }) => !old.has(metadata.uid)),
+          TIMEOUT_MS,
+          'every pod to be replaced',
+        );
+        await fleet.settled(3);
+      });
+      expect(faults).toEqual([]);
+      expect(await fleet.useAll(calls)).toEqual([]);
+      const events = await fleet.events();
+      expect(events).toContain('FailedScheduling');
+      for (const reason of ['RolloutStuck', 'RosterReset', 'CallsLost']) expect(events).not.toContain(reason);
+    },
+    TIMEOUT_MS,
+  );
+});

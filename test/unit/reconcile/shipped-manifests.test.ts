@@ -1,0 +1,40 @@
+import { readdirSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { parseAllDocuments } from 'yaml';
+import { readFile } from '../../repo/repository.ts';
+import { SimulatedCluster } from './world.ts';
+
+interface Manifest {
+  kind?: string;
+  spec?: Record<string, unknown>;
+}
+
+function filesIn(folder: string, ending: string): string[] {
+  return readdirSync(folder)
+    .filter((name) => name.endsWith(ending))
+    .map((name) => `${folder}/${name}`);
+}
+
+/** The specs of SipClusters in a file, also in values for the chart. */
+function specsIn(file: string): Record<string, unknown>[] {
+  const text = readFile(file);
+  const blocks = [...text.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(([, block = '']) => block);
+  return (file.endsWith('.md') ? blocks : [text])
+    .flatMap((block) => parseAllDocuments(block).map((document) => document.toJS() as Manifest))
+    .flatMap(({ kind = 'SipCluster', spec }) => (kind === 'SipCluster' && spec !== undefined ? [spec] : []));
+}
+
+const SPECS = [...filesIn('examples', '.yaml'), ...filesIn('docs/recipes', '.md'), 'docs/install.md'].flatMap(
+  (file) => specsIn(file).map((spec) => [file, spec] as const),
+);
+
+test.each(SPECS)('the SipCluster of %s rolls out on three nodes', (_, spec) => {
+  const cluster = new SimulatedCluster({ ...spec, shards: 5 }, ['node-0', 'node-1', 'node-2']);
+  for (const { metadata } of cluster.nodes) metadata.labels = { 'kubernetes.io/hostname': metadata.name };
+  cluster.settle();
+  const before = cluster.pods.map(({ metadata }) => metadata.uid);
+  cluster.change({ image: 'rehome:next' });
+  cluster.run(150);
+  expect(cluster.pods.filter(({ metadata }) => before.includes(metadata.uid))).toEqual([]);
+  expect(cluster.status).toMatchObject({ phase: 'Ready', readyReplicas: cluster.spec.replicas });
+});
