@@ -44,7 +44,7 @@ rbac:
   aggregate: true
   # -- Allow the operator to write the finalizers of SipClusters and to delete the Secret `rehome-keys`. Needed only with the
   # admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift.
-  finalizers: false
+  finalizers: true
 
 policy:
   # -- Have the API server check the policy when a SipCluster is written (ValidatingAdmissionPolicy). The operator checks it in any case.
@@ -154,11 +154,10 @@ topologySpreadConstraints: []
 # -- Name of a PriorityClass.
 priorityClassName: ""
 
-# -- Security context of the pods. The default complies with Pod Security `restricted`.
+# -- Security context of the pods. The default complies with Pod Security `restricted`. It names no user, so that of the image
+# applies, or the one that OpenShift assigns.
 podSecurityContext:
   runAsNonRoot: true
-  runAsUser: 1000
-  runAsGroup: 1000
   seccompProfile: { type: RuntimeDefault }
 # -- Security context of the container.
 securityContext:

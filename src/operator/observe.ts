@@ -163,6 +163,7 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
     nodeName: spec.nodeName ?? '',
     podIP: status?.podIP ?? '',
     meshPort: containerPort(pod, PORT_NAMES.mesh, MESH_PORT),
+    ...(spec.securityContext?.runAsUser !== undefined && { runAsUser: spec.securityContext.runAsUser }),
     phase: (status?.phase ?? 'Pending') as ObservedPod['phase'],
     ready: isTrue(ready),
     readySinceMs: timeOf(ready?.lastTransitionTime),

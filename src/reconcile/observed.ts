@@ -65,6 +65,8 @@ export interface ObservedPod {
   podIP: string;
   /** Port of its mesh, if the pod names it; otherwise the default. */
   meshPort?: number;
+  /** User in its security context, if it names one. */
+  runAsUser?: number;
   phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
   /** Condition Ready, as the kubelet reports it, and since when. */
   ready: boolean;

@@ -27,7 +27,8 @@ import { KEY_RINGS, KEY_SECRET, keyEntry } from './key-secret.ts';
 import { avoidingNodes } from './node-affinity.ts';
 import { ownedMetadata } from './owner.ts';
 import { containerPorts } from './pod-ports.ts';
-import { ordinalOf } from './pod-view.ts';
+import { podUser } from './pod-user.ts';
+import { ordinalOf, type PodView } from './pod-view.ts';
 import { credentialSecrets, tlsSecrets } from './template-hash.ts';
 
 /** Seconds for each phase of a drain; the grace period is their sum. */
@@ -51,6 +52,8 @@ interface Owner {
   metadata: ObjectMeta;
   spec: SipClusterSpec;
   templateHash: string;
+  /** Its existing pods. */
+  pods?: readonly PodView[];
 }
 
 /** The manifest of a pod; it must not run on the nodes in `avoided`. */
@@ -86,7 +89,11 @@ export function podObject(
       // With the DNS server of the node, a pod in the network of the node could not resolve Services.
       ...(spec.hostNetwork && { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' }),
       ...scheduling(owner, avoided),
-      securityContext: podSecurity(spec.podTemplate),
+      securityContext: {
+        ...POD,
+        ...podUser(spec.podTemplate, owner.pods ?? []),
+        ...spec.podTemplate.securityContext,
+      },
       containers: [{ ...container(spec, name, ordinalOf(cluster, name) * spec.portStep), volumeMounts }],
       volumes,
     },
@@ -187,15 +194,9 @@ function annotationField({
   return from === 'Annotation' ? [[advertisedName(name), `metadata.annotations['${annotation}']`]] : [];
 }
 
-/** User and group of the image; they own the data of the pod. */
-const USER = 1000;
-
 /** As Pod Security `restricted` requires it. */
 const POD: Json<V1PodSecurityContext> = {
   runAsNonRoot: true,
-  runAsUser: USER,
-  runAsGroup: USER,
-  fsGroup: USER,
   seccompProfile: { type: 'RuntimeDefault' },
 };
 
@@ -206,12 +207,7 @@ const CONTAINER: Json<V1SecurityContext> = {
   capabilities: { drop: ['ALL'] },
 };
 
-/** Security context of the pods. */
-export function podSecurity({ securityContext }: PodTemplate): Json<V1PodSecurityContext> {
-  return { ...POD, ...securityContext };
-}
-
-/** Security context of their container. */
+/** Security context of the container. */
 export function containerSecurity({ containerSecurityContext = {} }: PodTemplate): Json<V1SecurityContext> {
   const { capabilities } = containerSecurityContext;
   return {

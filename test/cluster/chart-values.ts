@@ -62,7 +62,7 @@ export const VALUES_CASES: readonly ValuesCase[] = [
       },
       imagePullSecrets: [{ name: 'registry' }],
       logLevel: 'debug',
-      rbac: { finalizers: true },
+      rbac: { finalizers: false },
       policy: {
         ...{ privileged: true, hostNetwork: true },
         ...{

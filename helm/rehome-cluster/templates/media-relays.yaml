@@ -34,8 +34,11 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
+        {{- /* Images of rtpengine usually run as root. OpenShift assigns a user, and rejects any other. */}}
+        {{- if not ($.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
         runAsUser: 1000
         runAsGroup: 1000
+        {{- end }}
         seccompProfile: { type: RuntimeDefault }
       {{- with .nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}

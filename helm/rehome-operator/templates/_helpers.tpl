@@ -63,6 +63,22 @@ app.kubernetes.io/component: operator
 {{- end }}
 {{- end }}
 
+{{/* An installed operator that names user 1000 keeps it: its image may have no numeric USER, which runAsNonRoot would need. */}}
+{{- define "rehome-operator.podSecurityContext" -}}
+{{- $context := deepCopy (default dict .Values.podSecurityContext) }}
+{{- if and .Release.IsUpgrade $context.runAsNonRoot (not (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
+{{- $installed := lookup "apps/v1" "Deployment" (include "rehome-operator.namespace" .) (include "rehome-operator.fullname" .) }}
+{{- if eq (dig "spec" "template" "spec" "securityContext" "runAsUser" 0 $installed | int) 1000 }}
+{{- $context = merge $context (dict "runAsUser" 1000) }}
+{{- end }}
+{{- end }}
+{{- /* A user that the image does not know would have the group of root. */}}
+{{- if and $context.runAsUser (not (hasKey $context "runAsGroup")) }}
+{{- $_ := set $context "runAsGroup" 1000 }}
+{{- end }}
+{{- toYaml $context }}
+{{- end }}
+
 {{/* A validation in CEL: every name in `lists`, a list of lists, must be allowed. */}}
 {{- define "rehome-operator.allowedNames" -}}
 {{- if not (has "*" .allowed) }}

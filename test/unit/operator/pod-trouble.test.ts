@@ -25,6 +25,16 @@ function ofContainer(change: Partial<ContainerStatus>): string | undefined {
 const ended = { exitCode: 3, reason: 'Error', finishedAt: '2026-11-24T19:00:00Z' };
 
 describe('the reason why a pod does not run', () => {
+  test.each(['will run as root', 'has non-numeric user (node), cannot verify user is non-root'])(
+    'names the remedy for an image that %s',
+    (text) => {
+      const message = `container has runAsNonRoot and image ${text}`;
+      expect(ofContainer({ state: { waiting: { reason: 'CreateContainerConfigError', message } } })).toBe(
+        'its image rehome:2 has no numeric USER other than root: add one, or set podTemplate.securityContext.runAsUser',
+      );
+    },
+  );
+
   test('is undefined for a pod that runs or starts', () => {
     expect(trouble(undefined)).toBeUndefined();
     expect(trouble({ phase: 'Pending' })).toBeUndefined();

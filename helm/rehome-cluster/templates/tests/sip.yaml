@@ -36,8 +36,10 @@ spec:
   {{- end }}
   securityContext:
     runAsNonRoot: true
-    runAsUser: 1000
-    runAsGroup: 1000
+    {{- /* The same user as the proxies. OpenShift assigns one. */}}
+    {{- with dig "podTemplate" "securityContext" "runAsUser" 0 .Values.spec }}
+    runAsUser: {{ int64 . }}
+    {{- end }}
     seccompProfile: { type: RuntimeDefault }
   {{- with .Values.spec.nodeSelector }}
   nodeSelector: {{- toYaml . | nindent 4 }}
