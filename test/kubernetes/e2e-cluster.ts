@@ -26,6 +26,8 @@ export interface ClusterOptions {
   shards?: number;
   /** Further fields of the spec of its SipCluster. */
   spec?: Record<string, unknown>;
+  /** Level of Pod Security in its namespace. */
+  podSecurity?: 'restricted' | 'privileged';
   /** Values of its chart for media relays. */
   mediaRelays?: Record<string, unknown>;
 }
@@ -50,12 +52,12 @@ export class E2eCluster {
 
   /** Installs operator and cluster, and waits until calls are safe. */
   static async start(suite: string, options: ClusterOptions = {}): Promise<E2eCluster> {
-    const { mediaRelays = {}, replicas = 3, shards = 6, spec = {} } = options;
+    const { mediaRelays = {}, podSecurity = 'restricted', replicas = 3, shards = 6, spec = {} } = options;
     const namespace = `rehome-e2e-${suite}`;
     await installOperator();
     await removeNamespace(namespace);
     await kubectl('create', 'namespace', namespace);
-    await kubectl('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted');
+    await kubectl('label', 'namespace', namespace, `pod-security.kubernetes.io/enforce=${podSecurity}`);
     const nodes = await workerNodes();
     const phones = await PhonesPod.start(namespace, nodes[0] ?? '');
     const sources = ['0.0.0.0/0', '::/0'];
