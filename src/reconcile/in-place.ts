@@ -39,7 +39,7 @@ export function planInPlace(world: World, staying: readonly PodView[]): InPlace 
   const successor = staying.find((pod) => isUnschedulable(pod) && !isOld(pod, world));
   if (successor === undefined && rollout.maxSurge > 0) return undefined;
   const leaving = world.pods.find((pod) => !pod.dead && !isLost(pod, world) && !staying.includes(pod));
-  if (leaving !== undefined) return waiting(`the next pod is replaced when ${leaving.name} is gone`);
+  if (leaving !== undefined) return waiting(`no further pod is replaced while ${leaving.name} is drained`);
   if (placed.length < replicas) return waiting(`the next pod is replaced when ${replicas} pods run`);
   if (successor !== undefined) return makeRoom(world, placed, old, successor);
   const reason = `${first.name} has an older template`;
