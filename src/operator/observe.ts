@@ -155,24 +155,34 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
   const { metadata, spec, status } = pod;
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const containers = status?.containerStatuses ?? [];
-  const trouble = podTrouble(pod);
-  const unschedulable = whyUnschedulable(pod);
-  const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   return {
     metadata,
     nodeName: spec.nodeName ?? '',
     podIP: status?.podIP ?? '',
     meshPort: containerPort(pod, PORT_NAMES.mesh, MESH_PORT),
-    ...(spec.securityContext?.runAsUser !== undefined && { runAsUser: spec.securityContext.runAsUser }),
     phase: (status?.phase ?? 'Pending') as ObservedPod['phase'],
     ready: isTrue(ready),
     readySinceMs: timeOf(ready?.lastTransitionTime),
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     ended: hasEnded(metadata, status),
-    ...(trouble === undefined ? {} : { trouble }),
+    ...observeStart(pod),
+    ...link,
+  };
+}
+
+/** When and as whom a pod could start, or why it cannot. */
+function observeStart(
+  pod: Pod,
+): Pick<ObservedPod, 'trouble' | 'unschedulable' | 'scheduledAtMs' | 'runAsUser'> {
+  const trouble = podTrouble(pod);
+  const unschedulable = whyUnschedulable(pod);
+  const scheduled = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
+  const { runAsUser } = pod.spec.securityContext ?? {};
+  return {
+    ...(trouble !== undefined && { trouble }),
     ...(unschedulable !== undefined && { unschedulable }),
     ...(isTrue(scheduled) && { scheduledAtMs: timeOf(scheduled?.lastTransitionTime) }),
-    ...link,
+    ...(typeof runAsUser === 'number' && { runAsUser }),
   };
 }
 

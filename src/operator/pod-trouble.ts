@@ -45,12 +45,17 @@ function failure({ reason, message }: NonNullable<Pod['status']>): string | unde
 
 function containerTrouble({ ready, image, state, lastState }: ContainerStatus): string | undefined {
   const { reason = '', message } = state?.waiting ?? {};
-  if (IMAGE_REASONS.includes(reason)) return `its image ${image} cannot be pulled`;
-  if (message?.includes('container has runAsNonRoot and image') === true)
-    return `its image ${image} has no numeric USER other than root: add one, or set podTemplate.securityContext.runAsUser`;
+  const ofImage = imageTrouble(image, reason, message);
+  if (ofImage !== undefined) return ofImage;
   const ended = state?.terminated ?? lastState?.terminated;
   if (!ready && ended !== undefined) return endText(ended);
   return reason === '' || TRANSIENT_REASONS.includes(reason) ? undefined : withMessage(reason, message);
+}
+
+function imageTrouble(image: string, reason: string, message = ''): string | undefined {
+  if (IMAGE_REASONS.includes(reason)) return `its image ${image} cannot be pulled`;
+  if (!message.includes('container has runAsNonRoot and image')) return undefined;
+  return `its image ${image} has no numeric USER other than root: add one, or set podTemplate.securityContext.runAsUser`;
 }
 
 function endText({ reason, exitCode }: { reason?: string; exitCode: number }): string {

@@ -157,6 +157,7 @@ describe('a rollout without a node for an additional pod', () => {
     cluster.breaks = undefined;
     cluster.change({ image: 'rehome:2' });
     finish(cluster);
+    expect(cluster.status?.phase).toBe('Ready');
   });
 });
 
