@@ -1511,7 +1511,7 @@ spec:
                   type: object
                   properties:
                     maxSurge:
-                      description: "Number of additional pods during a rollout. 1: the new pod starts first. 0: the old pod is drained and deleted first, for clusters without a spare node, port or address. 0 is also used while an `advertise.map` has no entry for another pod. From 0 to 1. Default: 1."
+                      description: "Number of additional pods during a rollout. 1: the new pod starts first; if no node has room for it within 30 s (2 minutes with one or two replicas), an old pod is drained and deleted to make room. 0: the old pod is always drained and deleted first. 0 is also used while an `advertise.map` has no entry for another pod. From 0 to 1. Default: 1."
                       minimum: 0
                       maximum: 1
                       default: 1
