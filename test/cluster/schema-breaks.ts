@@ -126,6 +126,8 @@ function firstOfEach(spots: readonly Spot[]): Map<string, Spot> {
 }
 
 function fieldsOf(schema: StructuralSchema, field = ''): string[] {
+  // test/cluster/releases.test.ts has the deprecated fields.
+  if (schema.description?.startsWith('Deprecated:')) return [];
   const { items, properties = {}, additionalProperties } = schema;
   return [
     field,
