@@ -212,9 +212,15 @@ describe('rehome proxy', () => {
   });
 
   test('--check starts nothing', async () => {
-    const ended = await rehome(['proxy', '--check', '--config', write(sampleDocument())]);
+    const ended = await rehome(['proxy', '--check', '--config', write(alone())]);
     expect(ended).toMatchObject({ code: 0, stderr: '' });
     expect(ended.stdout).toContain('no problems');
+  });
+
+  test('--check warns about a listener that refuses callers because it has no sources', async () => {
+    const ended = await rehome(['proxy', '--check', '--config', write(sampleDocument())]);
+    expect(ended.code).toBe(0);
+    expect(ended.stderr).toContain('warning: listener public has no sources');
   });
 
   test('exits with 1 and names the address when a port is in use', async () => {
