@@ -166,7 +166,7 @@ describe('rehome proxy', () => {
   });
 
   test('reads the environment variables that the config file refers to', async () => {
-    const file = write(sampleDocument({ pod: '$(POD_NAME)' }));
+    const file = write({ ...alone(), pod: '$(POD_NAME)' });
     const ended = await rehome(['proxy', '--check', '--config', file], undefined, { POD_NAME: 'edge-0' });
     expect(ended).toMatchObject({ code: 0, stderr: '' });
   });

@@ -49,7 +49,7 @@ describe('docs/reference/errors.md', () => {
 
   test('lists all codes in log lines of the proxy', () => {
     expect(firstCells(page, 'Codes in log lines')).toEqual(
-      inProxy(/(?:\bcode: |\breportFailure\([\w.#]+, )'([A-Z_]+)'[,)]/g),
+      inProxy(/(?:\bcode: |\breportFailure\([\w.#]+, )'([A-Z_]+)'[,) ]/g),
     );
   });
 

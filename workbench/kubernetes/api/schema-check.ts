@@ -11,9 +11,13 @@ export function schemaProblems(schema: StructuralSchema, value: unknown, path = 
   return isPlainObject(value) ? objectProblems(schema, value, path) : [];
 }
 
+function needsNoType(schema: StructuralSchema, value: unknown): boolean {
+  if (value === null && 'nullable' in schema) return true;
+  return schema.type === undefined && schema['x-kubernetes-preserve-unknown-fields'] === true;
+}
+
 function typeProblem(schema: StructuralSchema, value: unknown): string | undefined {
-  if (value === null && 'nullable' in schema) return undefined;
-  if (schema.type === undefined && schema['x-kubernetes-preserve-unknown-fields'] === true) return undefined;
+  if (needsNoType(schema, value)) return undefined;
   const type = Array.isArray(value) ? 'array' : Number.isInteger(value) ? 'integer' : typeof value;
   if (schema['x-kubernetes-int-or-string'] === true)
     return type === 'integer' || type === 'string' ? undefined : 'must be an integer or a string';
