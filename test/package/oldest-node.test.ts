@@ -22,3 +22,19 @@ test('the program uses no function that the oldest Node lacks', async () => {
   writeFileSync(join(work, 'tsconfig.json'), JSON.stringify(project));
   expect(await machine.run(ROOT, 'node_modules/.bin/tsc', '-p', work)).toBe('');
 });
+
+// Sockets differ between versions of Node in ways that types do not show.
+test('the tests of the SIP transports pass on the oldest Node', async () => {
+  const machine = await Machine.withOldestNode(
+    join(work, 'node'),
+    Machine.withTestedNode(join(work, 'other')),
+  );
+  const jest = [
+    '--experimental-vm-modules',
+    'node_modules/jest/bin/jest.js',
+    '--reporters=default',
+    '--json',
+  ];
+  const report = await machine.run(ROOT, 'node', ...jest, '--runInBand', 'test/unit/proxy/transport');
+  expect(JSON.parse(report)).toMatchObject({ success: true, numFailedTests: 0 });
+});

@@ -330,7 +330,12 @@ export class TcpListener {
       this.#events.unconnected(to.address, new Error(handshakeErrorText(error)));
     };
     socket.once('error', report);
-    socket.once('secureConnect', () => socket.off('error', report));
+    // Node 20 reports a write as successful if it waited for a handshake whose certificate is then refused.
+    socket.cork();
+    socket.once('secureConnect', () => {
+      socket.off('error', report);
+      socket.uncork();
+    });
     return socket;
   }
 
