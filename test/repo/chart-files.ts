@@ -148,7 +148,7 @@ function typeOf(field: StructuralSchema, isCopied: boolean): ValuesSchema {
   if (words !== undefined)
     return isCopied ? { type, enum: words } : { type, anyOf: [{ enum: words }, { pattern: anyCase(words) }] };
   // Helm shows the constant in its message.
-  if (rules.includes(NEEDS_QUOTES))
+  if (rules.some(({ rule }) => rule === NEEDS_QUOTES.rule))
     return { type: ['string', 'number'], if: { type: 'number' }, then: { const: QUOTES } };
   if (field['x-kubernetes-int-or-string'] === true)
     return { type: isCopied ? 'integer' : ['integer', 'string'] };
