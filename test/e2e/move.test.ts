@@ -160,11 +160,12 @@ describe('a planned move', () => {
   );
 });
 
-/** Messages of the call set-up that an end received more than once. */
+/** Messages of the call set-up that an end received more than once. The talk's ledger judges the re-INVITEs. */
 function again(call: HeldCall): string[] {
-  return TALK_ENDS.flatMap((end) =>
-    call[end].ledger.entries
-      .filter((entry) => entry.repeat && entry.way === 'received')
-      .map((entry) => `${call.caller.name} ${end}: ${entry.method} ${String(entry.status)}`),
-  );
+  return TALK_ENDS.flatMap((end) => {
+    const { entries } = call[end].ledger;
+    return entries
+      .filter((entry) => entry.repeat && entry.way === 'received' && entry.cseq === entries[0]?.cseq)
+      .map((entry) => `${call.caller.name} ${end}: ${entry.method} ${String(entry.status)}`);
+  });
 }
