@@ -1,7 +1,8 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { ENDPOINT_SLICES, PODS, SERVICES, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import type { EndpointSlice, Service } from '../../src/kube/objects.ts';
 import { pause, until } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { NAMESPACE, SYSTEM } from './cluster-fleet.ts';
 import { CALLS, openScene } from './fleet-scene.ts';
 
@@ -29,7 +30,7 @@ const REFUSED = [
   ['get', 'pods', '-n', NAMESPACE, '--as=admin'],
 ];
 
-describe('an operator with permissions for one namespace only', () => {
+nightlyDescribe('an operator with permissions for one namespace only', () => {
   const scene = openScene(NO_SURGE, { isNarrow: true });
 
   test('reports in a condition that it cannot read nodes, and creates the pods', async () => {

@@ -1,7 +1,8 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { LedgerEntry } from '../../workbench/phones/call-ledger.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import {
   ENDS,
   Fleet,
@@ -18,7 +19,7 @@ const CALLS = 10;
 const SETTLES_MS = 1_000;
 const WAKES_MS = 2_000;
 
-describe('pods that return after a failure', () => {
+nightlyDescribe('pods that return after a failure', () => {
   let fleet: Fleet;
 
   beforeEach(async () => {

@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { ENDS, Fleet, type HeldCall } from './fleet.ts';
 
 const TIMEOUT_MS = 300_000;
@@ -48,7 +49,7 @@ async function allEnded(calls: readonly HeldCall[]): Promise<void> {
 const REASON = 'SIP;cause=503;text="Service Unavailable"';
 const TOLD = Array.from({ length: CALLS }, () => [REASON, REASON]);
 
-describe('after SIGTERM without a successor', () => {
+nightlyDescribe('after SIGTERM without a successor', () => {
   test(
     'the only pod keeps its calls for deletionWait, sends BYE to both endpoints and exits with 0',
     async () => {

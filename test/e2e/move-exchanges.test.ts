@@ -1,5 +1,6 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { hangUp, holdAndResume, type Fleet, type HeldCall } from './fleet.ts';
 import { SteeredFleet } from './steered-fleet.ts';
 
@@ -10,7 +11,7 @@ const SLOW_MS = 6_000;
 const STARTS_MS = 200;
 const REHOMED_WITHIN_MS = 60_000;
 
-describe('when a call moves to another pod,', () => {
+nightlyDescribe('when a call moves to another pod,', () => {
   let steered: SteeredFleet;
   let fleet: Fleet;
   let calls: HeldCall[];

@@ -1,8 +1,9 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { Talk, TALK_ENDS } from '../../workbench/phones/talk.ts';
 import { TalkLedger } from '../../workbench/phones/talk-ledger.ts';
 import { pause } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { hangUp, type Fleet, type HeldCall } from './fleet.ts';
 import { faultsOf, SteeredFleet } from './steered-fleet.ts';
 
@@ -13,7 +14,7 @@ const SETTLES_MS = 1500;
 const LEAVES_MS = 3500;
 const PREMIUM = 'gold-*';
 
-describe('new calls', () => {
+nightlyDescribe('new calls', () => {
   let steered: SteeredFleet;
   let fleet: Fleet;
   let gold = 0;

@@ -1,5 +1,6 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { ENDS, Fleet, hangUp, holdAndResume, otherEnd, type HeldCall } from './fleet.ts';
 
 const TIMEOUT_MS = 300_000;
@@ -7,7 +8,7 @@ const BACK_AFTER_MS = 1_000;
 /** Phones that repeat a request for 32 s, as RFC 3261 has it. */
 const USUAL = { timing: { t1Ms: 500, t2Ms: 4_000 } };
 
-describe('a pod that is killed and starts again at its address', () => {
+nightlyDescribe('a pod that is killed and starts again at its address', () => {
   let fleet: Fleet;
   let call: HeldCall;
 

@@ -1,5 +1,6 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { until } from '../../../workbench/until.ts';
+import { nightlyDescribe } from '../../nightly.ts';
 import { openScene } from './local-scene.ts';
 
 const TIMEOUT_MS = 300_000;
@@ -7,7 +8,7 @@ const CALLS = 30;
 /** Calls that move alone. */
 const SOME = 5;
 
-describe('without any loss in live calls,', () => {
+nightlyDescribe('without any loss in live calls,', () => {
   const scene = openScene(CALLS);
 
   beforeEach(async () => {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { PodStatus } from '../../../src/api/pod-report.ts';
 import { HTTP_PORT } from '../../../src/api/pod-ports.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
@@ -6,6 +6,7 @@ import { podAt } from '../../../workbench/demo/demo-view.ts';
 import { hostPort } from '../../../workbench/phones/phone-address.ts';
 import type { TalkCall } from '../../../workbench/phones/talk.ts';
 import { pause, until } from '../../../workbench/until.ts';
+import { nightlyDescribe } from '../../nightly.ts';
 import { LocalFleet, PUBLIC_PORT } from './local-fleet.ts';
 
 const START_MS = 120_000;
@@ -15,7 +16,7 @@ const CALLS = 9;
 const SHARDS = 6;
 const TALK_MS = 1500;
 
-describe('while the operator is frozen,', () => {
+nightlyDescribe('while the operator is frozen,', () => {
   let fleet: LocalFleet;
   let pods: Pod[];
 
