@@ -16,13 +16,13 @@ const TWO_AT_A_TIME = ['--maxWorkers', '2'];
 const THREE_AT_A_TIME = ['--maxWorkers', '3'];
 
 /** Folders of test/ that need sipp, messages of RFCs, a registry of packages, an API server or a cluster. `npm test` leaves them out. */
-const APART = ['rfc', 'e2e', 'package', 'cluster', 'kubernetes'];
+const APART = ['rfc', 'sipp', 'package', 'cluster', 'kubernetes'];
 
 /** Folders of test/ with tests. */
 const SUITES = ['unit', 'wire', 'sim', 'integration', 'repo', 'releases', ...APART];
 
 /** Tests with the endpoints, registrars and media relays of other projects. */
-const INTEROP = 'test/e2e/(baresip|chromium|media|registrar)';
+const INTEROP = 'test/sipp/(baresip|chromium|media|registrar)';
 
 /** What each command runs. */
 const COMMANDS = {
@@ -41,7 +41,7 @@ const COMMANDS = {
     '--globalTeardown',
     './test/cluster/global-teardown.ts',
   ],
-  'test:e2e': [
+  'test:kubernetes': [
     ...JEST,
     '--runInBand',
     '--verbose',
@@ -57,10 +57,10 @@ const LAST = {
   test: without(APART),
   'test:rfc': allBut('rfc'),
   'test:package': allBut('package'),
-  'test:sipp': allBut('e2e'),
-  'test:interop': allBut('e2e'),
+  'test:sipp': allBut('sipp'),
+  'test:interop': allBut('sipp'),
   'test:cluster': allBut('cluster'),
-  'test:e2e': allBut('kubernetes'),
+  'test:kubernetes': allBut('kubernetes'),
 };
 
 /** Leaves out all suites but one. */

@@ -1,11 +1,11 @@
 import { isKubectlCommand, runKubectl } from './compat/kubectl.ts';
 import { configWarnings } from './compat/stored/warnings.ts';
-import { hint, type CommandLine } from './console/command-line.ts';
-import { COMMANDS, type CommandName } from './console/command-table.ts';
-import type { ConsoleContext } from './console/console-context.ts';
-import { overview } from './console/help-text.ts';
-import { EXIT_FAILED, EXIT_USAGE } from './console/output.ts';
-import { runCommand, type Command } from './console/run-command.ts';
+import { hint, type CommandLine } from './cli/command-line.ts';
+import { COMMANDS, type CommandName } from './cli/command-table.ts';
+import type { ConsoleContext } from './cli/console-context.ts';
+import { overview } from './cli/help-text.ts';
+import { EXIT_FAILED, EXIT_USAGE } from './cli/output.ts';
+import { runCommand, type Command } from './cli/run-command.ts';
 import { failureText } from './runtime/failure-text.ts';
 import { untilShutdownSignal } from './runtime/shutdown-signal.ts';
 import { StandardStreams } from './runtime/standard-streams.ts';
@@ -20,16 +20,16 @@ const streams = new StandardStreams();
 const RUN: Readonly<Record<CommandName, Command>> = {
   proxy: program(() => Promise.resolve(runProxy)),
   operator: program(() => Promise.resolve(runOperator)),
-  status: onCluster(async () => (await import('./console/commands/status.ts')).runStatus),
-  calls: onCluster(async () => (await import('./console/commands/calls.ts')).runCalls),
-  move: onCluster(async () => (await import('./console/commands/move.ts')).runMove),
-  'move-calls': onCluster(async () => (await import('./console/commands/move-calls.ts')).runMoveCalls),
-  cordon: onCluster(async () => (await import('./console/commands/cordon.ts')).runCordon),
-  uncordon: onCluster(async () => (await import('./console/commands/cordon.ts')).runUncordon),
-  plan: async (line) => (await import('./console/commands/plan.ts')).runPlan(line, process, Date.now()),
-  crds: async () => (await import('./console/commands/crds.ts')).runCrds(process),
+  status: onCluster(async () => (await import('./cli/commands/status.ts')).runStatus),
+  calls: onCluster(async () => (await import('./cli/commands/calls.ts')).runCalls),
+  move: onCluster(async () => (await import('./cli/commands/move.ts')).runMove),
+  'move-calls': onCluster(async () => (await import('./cli/commands/move-calls.ts')).runMoveCalls),
+  cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),
+  uncordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runUncordon),
+  plan: async (line) => (await import('./cli/commands/plan.ts')).runPlan(line, process, Date.now()),
+  crds: async () => (await import('./cli/commands/crds.ts')).runCrds(process),
   completion: async ({ operands: [shell = ''] }) =>
-    (await import('./console/completion-scripts.ts')).printCompletionScript(shell, process),
+    (await import('./cli/completion-scripts.ts')).printCompletionScript(shell, process),
   local: async (line) => (await import('../workbench/kubernetes/machine/run-local.ts')).runLocal(line),
   kill: signalling('SIGKILL'),
   pause: signalling('SIGSTOP'),
@@ -54,7 +54,7 @@ function onCluster(
   load: () => Promise<(line: CommandLine, context: ConsoleContext) => Promise<number>>,
 ): Command {
   return async (line) => {
-    const [run, { processContext }] = await Promise.all([load(), import('./console/process-context.ts')]);
+    const [run, { processContext }] = await Promise.all([load(), import('./cli/process-context.ts')]);
     return run(line, processContext(await localKubeconfig()));
   };
 }
@@ -72,12 +72,12 @@ function signalling(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Command {
 
 async function runProxy(line: CommandLine): Promise<number> {
   const file = line.text('config');
-  const { problemsText, readProxyConfig } = await import('./console/proxy-config-file.ts');
+  const { problemsText, readProxyConfig } = await import('./cli/proxy-config-file.ts');
   const config = readProxyConfig(file, process.env);
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
   if (!line.has('check')) return (await import('./proxy/main.ts')).runProxy(config.value);
   for (const warning of configWarnings(config.value)) process.stderr.write(`${file}: warning: ${warning}\n`);
-  const { checkNamedFiles } = await import('./console/named-files-check.ts');
+  const { checkNamedFiles } = await import('./cli/named-files-check.ts');
   const problems = await checkNamedFiles(config.value, Date.now());
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
   return print(`${file}: no problems\n`);
@@ -93,7 +93,7 @@ async function runOperator(line: CommandLine): Promise<number> {
 async function main([first = '', ...rest]: readonly string[]): Promise<number> {
   if (['--help', '-h', 'help'].includes(first)) return print(overview(COMMANDS));
   if (['--version', '-v'].includes(first)) return print(`${VERSION}\n`);
-  if (first === '__complete') return (await import('./console/process-completion.ts')).printCompletion(rest);
+  if (first === '__complete') return (await import('./cli/process-completion.ts')).printCompletion(rest);
   if (first === '') return print(overview(COMMANDS), process.stderr, EXIT_USAGE);
   if (isCommand(first)) return runCommand(first, RUN[first], rest, process);
   if (isKubectlCommand(first)) return runKubectl(first, rest, process.stderr, await localKubeconfig());

@@ -1,5 +1,5 @@
-import { object, type ObjectOf } from '../src/api/schema.ts';
-import { failoverFields } from '../src/api/shared-settings.ts';
+import { object, type ObjectOf } from '../src/schema/schema.ts';
+import { failoverFields } from '../src/schema/shared-settings.ts';
 
 /** The default settings of `failover`. Tests that start from them need no change when a setting is added. */
 export const FAILOVER_DEFAULTS: ObjectOf<typeof failoverFields> = defaults();

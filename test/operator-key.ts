@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { controlAuthorization } from '../src/mesh/control-signature.ts';
+import { controlAuthorization } from '../src/mesh/node/control-signature.ts';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 

@@ -1,6 +1,6 @@
-import type { DialogShard } from '../api/dialog-shard.ts';
-import type { KubeObject } from '../api/object-type.ts';
-import type { SipCluster } from '../api/sip-cluster.ts';
+import type { DialogShard } from '../schema/dialog-shard.ts';
+import type { KubeObject } from '../schema/object-type.ts';
+import type { SipCluster } from '../schema/sip-cluster.ts';
 import type { ResourceKind } from './api.ts';
 import type {
   ConfigMap,

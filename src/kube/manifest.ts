@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { cleanSpelling } from '../api/clean-spelling.ts';
-import { dialogShardSchema } from '../api/dialog-shard.ts';
-import { didYouMean } from '../api/did-you-mean.ts';
-import type { JsonSchema } from '../api/json-schema.ts';
-import type { KubeObject } from '../api/object-type.ts';
-import { sipClusterSchema } from '../api/sip-cluster-schema.ts';
+import { cleanSpelling } from '../schema/clean-spelling.ts';
+import { dialogShardSchema } from '../schema/dialog-shard.ts';
+import { didYouMean } from '../schema/did-you-mean.ts';
+import type { JsonSchema } from '../schema/json-schema.ts';
+import type { KubeObject } from '../schema/object-type.ts';
+import { sipClusterSchema } from '../schema/sip-cluster-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { printable } from '../common/printable.ts';
 import { decodeUnicode } from '../runtime/load-config.ts';

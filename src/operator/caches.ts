@@ -1,8 +1,8 @@
-import { ANNOTATIONS, LABELS } from '../api/annotations.ts';
-import type { ClusterPolicy } from '../api/cluster-policy.ts';
-import type { DialogShard } from '../api/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../api/object-type.ts';
-import type { SipCluster } from '../api/sip-cluster.ts';
+import { ANNOTATIONS, LABELS } from '../schema/annotations.ts';
+import type { ClusterPolicy } from '../schema/cluster-policy.ts';
+import type { DialogShard } from '../schema/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
+import type { SipCluster } from '../schema/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { KubeError, type KubeApi, type ResourceKind, type Selection } from '../kube/api.ts';
 import { Informer, type RelistCause } from '../kube/informer.ts';

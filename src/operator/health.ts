@@ -1,5 +1,5 @@
 import type { Server, ServerResponse } from 'node:http';
-import type { HostPort } from '../api/address.ts';
+import type { HostPort } from '../schema/address.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../runtime/open-http-server.ts';
 import { sharedWork } from '../runtime/shared-work.ts';

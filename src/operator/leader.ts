@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import type { HostPort } from '../api/address.ts';
-import { memberId } from '../api/member-id.ts';
+import type { HostPort } from '../schema/address.ts';
+import { memberId } from '../schema/member-id.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { WorkQueue } from '../kube/work-queue.ts';
 import { planWithoutCluster } from '../reconcile/ignored-shards.ts';

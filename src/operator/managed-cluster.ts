@@ -1,7 +1,7 @@
-import { memberId } from '../api/member-id.ts';
-import type { ObjectMeta } from '../api/object-type.ts';
-import { CONTROL_PORT, PORT_NAMES } from '../api/pod-ports.ts';
-import type { MeshKey } from '../api/proxy-config.ts';
+import { memberId } from '../schema/member-id.ts';
+import type { ObjectMeta } from '../schema/object-type.ts';
+import { CONTROL_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
+import type { MeshKey } from '../schema/proxy-config.ts';
 import { specDeprecations } from '../compat/stored/warnings.ts';
 import { KubeError } from '../kube/api.ts';
 import { containerPort, type Pod } from '../kube/objects.ts';

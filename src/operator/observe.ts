@@ -1,9 +1,9 @@
-import { ANNOTATIONS } from '../api/annotations.ts';
-import { checkClusterPolicy, type ClusterPolicy } from '../api/cluster-policy.ts';
-import { checkDialogShardName, parseDialogShardSpec, type DialogShard } from '../api/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../api/object-type.ts';
-import { MESH_PORT, PORT_NAMES } from '../api/pod-ports.ts';
-import type { Parsed } from '../api/problem.ts';
+import { ANNOTATIONS } from '../schema/annotations.ts';
+import { checkClusterPolicy, type ClusterPolicy } from '../schema/cluster-policy.ts';
+import { checkDialogShardName, parseDialogShardSpec, type DialogShard } from '../schema/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
+import { MESH_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
+import type { Parsed } from '../schema/problem.ts';
 import {
   checkSipClusterChange,
   checkSipClusterLength,
@@ -13,7 +13,7 @@ import {
   parseSipClusterSpec,
   type SipCluster,
   type SipClusterSpec,
-} from '../api/sip-cluster.ts';
+} from '../schema/sip-cluster.ts';
 import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
 import { upgraded } from '../compat/stored/field-upgrade.ts';
 import {

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
-import type { HostPort } from '../api/address.ts';
-import type { ClusterPolicy } from '../api/cluster-policy.ts';
-import type { KubeObject } from '../api/object-type.ts';
+import type { HostPort } from '../schema/address.ts';
+import type { ClusterPolicy } from '../schema/cluster-policy.ts';
+import type { KubeObject } from '../schema/object-type.ts';
 import type { KubeApi, ResourceKind } from '../kube/api.ts';
 import { DIALOG_SHARDS, PODS, SIP_CLUSTERS } from '../kube/kinds.ts';
 import { LeaderElection } from '../kube/leader-election.ts';

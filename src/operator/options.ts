@@ -1,6 +1,6 @@
-import { parseHostPort, type HostPort } from '../api/address.ts';
-import { parseClusterPolicy, type ClusterPolicy } from '../api/cluster-policy.ts';
-import { HTTP_PORT, MESH_PORT } from '../api/pod-ports.ts';
+import { parseHostPort, type HostPort } from '../schema/address.ts';
+import { parseClusterPolicy, type ClusterPolicy } from '../schema/cluster-policy.ts';
+import { HTTP_PORT, MESH_PORT } from '../schema/pod-ports.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 

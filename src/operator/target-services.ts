@@ -1,4 +1,4 @@
-import { lastValidSpec, parseSipClusterSpec, type SipCluster } from '../api/sip-cluster.ts';
+import { lastValidSpec, parseSipClusterSpec, type SipCluster } from '../schema/sip-cluster.ts';
 import { serviceKey } from '../reconcile/target-addresses.ts';
 
 /** Cached results. The caches replace objects and never change them. */

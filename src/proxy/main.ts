@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { ProxyConfig } from '../api/proxy-config.ts';
+import type { ProxyConfig } from '../schema/proxy-config.ts';
 import { configWarnings } from '../compat/stored/warnings.ts';
-import { MeshNode } from '../mesh/mesh-node.ts';
-import { serverSettings } from '../mesh/tls-settings.ts';
-import { VoterFile } from '../mesh/voter-file.ts';
+import { MeshNode } from '../mesh/node/mesh-node.ts';
+import { serverSettings } from '../mesh/node/tls-settings.ts';
+import { VoterFile } from '../mesh/node/voter-file.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { newLogger, type Logger } from '../runtime/logger.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';

@@ -1,4 +1,4 @@
-import type { ProgramEffect } from '../mesh/mesh-node.ts';
+import type { ProgramEffect } from '../mesh/node/mesh-node.ts';
 import { parseMessage, SipMessage } from '../sip/index.ts';
 import type { AbsentEndpoints } from './calls/absent-endpoints.ts';
 import type { CallTable } from './calls/call-table.ts';

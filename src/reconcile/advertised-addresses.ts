@@ -1,5 +1,5 @@
-import type { HostPort } from '../api/address.ts';
-import type { ClusterListener } from '../api/sip-cluster.ts';
+import type { HostPort } from '../schema/address.ts';
+import type { ClusterListener } from '../schema/sip-cluster.ts';
 import type { PodView } from './pod-view.ts';
 import type { World } from './world.ts';
 

@@ -1,7 +1,7 @@
-import { ANNOTATIONS } from '../api/annotations.ts';
-import { parseCallMove, type CallMove, type StartedCallMove } from '../api/call-move.ts';
-import { isPodName } from '../api/member-id.ts';
-import type { CallMoveStatus } from '../api/sip-cluster.ts';
+import { ANNOTATIONS } from '../schema/annotations.ts';
+import { parseCallMove, type CallMove, type StartedCallMove } from '../schema/call-move.ts';
+import { isPodName } from '../schema/member-id.ts';
+import type { CallMoveStatus } from '../schema/sip-cluster.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { unsettled } from './moves.ts';
 import { timeOf } from './pod-view.ts';

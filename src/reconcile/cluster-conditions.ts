@@ -1,4 +1,4 @@
-import type { RosterStatus } from '../api/sip-cluster.ts';
+import type { RosterStatus } from '../schema/sip-cluster.ts';
 import { disagreement, orphanedVoters, orphanStatus, isLost } from './evidence.ts';
 import type { Candidates } from './assignment.ts';
 import { isActing } from './lease-gap.ts';

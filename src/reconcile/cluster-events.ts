@@ -1,6 +1,6 @@
 import { eventStep } from './step.ts';
-import type { ClusterPodStatus, SipClusterStatus } from '../api/sip-cluster.ts';
-import type { Condition } from '../api/status-schema.ts';
+import type { ClusterPodStatus, SipClusterStatus } from '../schema/sip-cluster.ts';
+import type { Condition } from '../schema/status-schema.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { isDisagreement } from './evidence.ts';
 import type { Observed } from './observed.ts';

@@ -1,9 +1,9 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
-import { LABELS } from '../api/annotations.ts';
-import type { DialogShard } from '../api/dialog-shard.ts';
-import type { Resource } from '../api/object-type.ts';
-import { numberedShards } from '../api/shard-names.ts';
-import { API_VERSION } from '../api/sip-cluster.ts';
+import { LABELS } from '../schema/annotations.ts';
+import type { DialogShard } from '../schema/dialog-shard.ts';
+import type { Resource } from '../schema/object-type.ts';
+import { numberedShards } from '../schema/shard-names.ts';
+import { API_VERSION } from '../schema/sip-cluster.ts';
 import { configMap, SHARED_CONFIG, type StartShard } from './config-map.ts';
 import { isEqual } from './equal.ts';
 import { isLost } from './evidence.ts';

@@ -1,5 +1,5 @@
-import { LABELS } from '../api/annotations.ts';
-import type { SipClusterStatus } from '../api/sip-cluster.ts';
+import { LABELS } from '../schema/annotations.ts';
+import type { SipClusterStatus } from '../schema/sip-cluster.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from './evidence.ts';
 import type { Observed } from './observed.ts';

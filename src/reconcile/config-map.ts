@@ -1,18 +1,18 @@
-import { parseHostPort, type HostPort } from '../api/address.ts';
-import type { KubeObject, ObjectMeta } from '../api/object-type.ts';
-import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../api/pod-ports.ts';
-import type { MeshKey } from '../api/proxy-config.ts';
-import { advertisedName, literal } from '../api/proxy-config-environment.ts';
+import { parseHostPort, type HostPort } from '../schema/address.ts';
+import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
+import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../schema/pod-ports.ts';
+import type { MeshKey } from '../schema/proxy-config.ts';
+import { advertisedName, literal } from '../schema/proxy-config-environment.ts';
 import {
   proxySchema,
   type ListenerDocument,
   type ProxyDocument,
   type TargetConfig,
-} from '../api/proxy-config-schema.ts';
-import type { Draft } from '../api/schema.ts';
-import type { ClusterListener, ClusterTarget, SipClusterSpec } from '../api/sip-cluster.ts';
+} from '../schema/proxy-config-schema.ts';
+import type { Draft } from '../schema/schema.ts';
+import type { ClusterListener, ClusterTarget, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { SIP_PORT } from '../common/transport.ts';
-import type { ClusterListenerTls, ClusterTargetTls, ListenerTls, TargetTls } from '../api/tls-settings.ts';
+import type { ClusterListenerTls, ClusterTargetTls, ListenerTls, TargetTls } from '../schema/tls-settings.ts';
 import type { NamedListener } from './former-names.ts';
 import type { KeyRingName } from './observed.ts';
 import { ownedMetadata } from './owner.ts';

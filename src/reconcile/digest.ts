@@ -1,4 +1,4 @@
-import type { ControlState } from '../api/control.ts';
+import type { ControlState } from '../schema/control.ts';
 import { fnv1a } from '../common/fnv.ts';
 
 const SECOND_BASIS = 0x2f0b4a17;

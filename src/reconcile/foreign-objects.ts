@@ -1,5 +1,5 @@
-import type { KubeObject } from '../api/object-type.ts';
-import { numberedShards } from '../api/shard-names.ts';
+import type { KubeObject } from '../schema/object-type.ts';
+import { numberedShards } from '../schema/shard-names.ts';
 import type { Step } from './step.ts';
 import type { World } from './world.ts';
 

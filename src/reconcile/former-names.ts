@@ -1,4 +1,4 @@
-import type { ClusterListener, SipClusterSpec } from '../api/sip-cluster.ts';
+import type { ClusterListener, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { socketProtocol } from '../common/transport.ts';
 

@@ -1,6 +1,6 @@
 import { isOwnedBy } from './foreign-objects.ts';
 import type { V1NetworkPolicy, V1NetworkPolicyPort, V1Service, V1ServicePort } from '@kubernetes/client-node';
-import type { KubeObject, Resource } from '../api/object-type.ts';
+import type { KubeObject, Resource } from '../schema/object-type.ts';
 import { sipPorts, type PodPort } from './pod-ports.ts';
 import type { World } from './world.ts';
 

@@ -1,4 +1,4 @@
-import type { ObjectMeta } from '../api/object-type.ts';
+import type { ObjectMeta } from '../schema/object-type.ts';
 import { removedKeySteps } from './key-rotation.ts';
 import type { ObservedCluster, ObservedShard } from './observed.ts';
 import { rejectionEvents } from './shard-events.ts';

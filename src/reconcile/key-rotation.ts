@@ -1,4 +1,4 @@
-import type { ControlReport } from '../api/control.ts';
+import type { ControlReport } from '../schema/control.ts';
 import { createdAtMs, newKeyId } from './key-id.ts';
 import { KEY_RINGS } from './key-secret.ts';
 import type { KeyRingName, ObservedCluster } from './observed.ts';

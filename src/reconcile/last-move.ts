@@ -1,11 +1,11 @@
-import type { TakeoverReport } from '../api/control.ts';
-import type { DialogShardStatus, MoveCause, MoveRecord } from '../api/dialog-shard.ts';
-import { podNameOf } from '../api/member-id.ts';
+import type { TakeoverReport } from '../schema/control.ts';
+import type { DialogShardStatus, MoveCause, MoveRecord } from '../schema/dialog-shard.ts';
+import { podNameOf } from '../schema/member-id.ts';
 import type { MoveReason } from './pods-to-drain.ts';
 import type { ShardView } from './shard-view.ts';
 import type { World } from './world.ts';
 
-/** Part of the message of the mesh for an owner whose process restarted in the same pod (src/gossip/evidence.ts). */
+/** Part of the message of the mesh for an owner whose process restarted in the same pod (src/mesh/protocol/evidence.ts). */
 const RESTARTED = 'has restarted';
 
 /** The last change of owner: a new record if the owner has reported a takeover, otherwise the previous one with current counts. */

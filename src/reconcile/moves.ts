@@ -1,4 +1,4 @@
-import type { MoveCause, PendingMove } from '../api/dialog-shard.ts';
+import type { MoveCause, PendingMove } from '../schema/dialog-shard.ts';
 import type { Assignment, Candidates } from './assignment.ts';
 import { compareLists, compareText } from './order.ts';
 import { timeOf, type PodView } from './pod-view.ts';

@@ -1,7 +1,7 @@
 import type { V1NetworkPolicy, V1NetworkPolicyPort, V1Service, V1ServiceSpec } from '@kubernetes/client-node';
-import { ANNOTATIONS, LABELS } from '../api/annotations.ts';
-import type { Json, KubeObject, ObjectMeta, Resource } from '../api/object-type.ts';
-import type { ClusterListener, SipClusterSpec } from '../api/sip-cluster.ts';
+import { ANNOTATIONS, LABELS } from '../schema/annotations.ts';
+import type { Json, KubeObject, ObjectMeta, Resource } from '../schema/object-type.ts';
+import type { ClusterListener, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { digest } from './digest.ts';
 import { formerPolicyPorts, formerPorts, targetPortOf } from './former-ports.ts';

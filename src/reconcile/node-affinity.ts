@@ -1,4 +1,4 @@
-import type { ObjectMeta } from '../api/object-type.ts';
+import type { ObjectMeta } from '../schema/object-type.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';

@@ -1,4 +1,4 @@
-import type { SipClusterSpec } from '../api/sip-cluster.ts';
+import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import { allowsNode } from './node-affinity.ts';
 import type { ObservedNode } from './observed.ts';
 import { quantityValue } from './quantity.ts';

@@ -1,5 +1,5 @@
-import type { ConditionReason } from '../api/reasons.ts';
-import type { SipClusterSpec } from '../api/sip-cluster.ts';
+import type { ConditionReason } from '../schema/reasons.ts';
+import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import { addressProblems } from './advertised-addresses.ts';
 import { tlsDirectory } from './config-map.ts';
 import { obstructingObjects } from './foreign-objects.ts';

@@ -1,10 +1,10 @@
-import { controlReportSchema, type ControlReport } from '../api/control.ts';
-import type { DialogShardSpec, DialogShardStatus } from '../api/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../api/object-type.ts';
-import type { Problem } from '../api/problem.ts';
-import type { MeshKey } from '../api/proxy-config.ts';
-import type { SipClusterSpec, SipClusterStatus } from '../api/sip-cluster.ts';
-import { dialogShardStatusSchema, sipClusterStatusSchema } from '../api/status-schema.ts';
+import { controlReportSchema, type ControlReport } from '../schema/control.ts';
+import type { DialogShardSpec, DialogShardStatus } from '../schema/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
+import type { Problem } from '../schema/problem.ts';
+import type { MeshKey } from '../schema/proxy-config.ts';
+import type { SipClusterSpec, SipClusterStatus } from '../schema/sip-cluster.ts';
+import { dialogShardStatusSchema, sipClusterStatusSchema } from '../schema/status-schema.ts';
 
 /** Observed state of one cluster, the input of a plan; times are milliseconds since 1970. */
 export interface Observed {

@@ -1,6 +1,6 @@
-import { LABELS } from '../api/annotations.ts';
-import type { ObjectMeta, OwnerReference } from '../api/object-type.ts';
-import { API_VERSION } from '../api/sip-cluster.ts';
+import { LABELS } from '../schema/annotations.ts';
+import type { ObjectMeta, OwnerReference } from '../schema/object-type.ts';
+import { API_VERSION } from '../schema/sip-cluster.ts';
 
 /** The cluster as one of several owners of an object, which Kubernetes deletes with the last of them. */
 export function ownerReference({ name, uid = '' }: ObjectMeta): OwnerReference {

@@ -1,4 +1,4 @@
-import { ANNOTATIONS } from '../api/annotations.ts';
+import { ANNOTATIONS } from '../schema/annotations.ts';
 import { isDeadForMesh } from './evidence.ts';
 import { drainReason } from './node-drain.ts';
 import type { Assignment, Candidates } from './assignment.ts';

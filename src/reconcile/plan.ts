@@ -1,4 +1,4 @@
-import { ANNOTATIONS } from '../api/annotations.ts';
+import { ANNOTATIONS } from '../schema/annotations.ts';
 import type { ConditionView } from './cluster-conditions.ts';
 import { clusterEvents, rosterEvents } from './cluster-events.ts';
 import { budgetSteps, objectSteps } from './cluster-objects.ts';

@@ -1,4 +1,4 @@
-import type { RosterMember } from '../api/sip-cluster.ts';
+import type { RosterMember } from '../schema/sip-cluster.ts';
 import { countedPods, countsAsReplica, inPlaceRollout, type MoveReason } from './pods-to-drain.ts';
 import { requestedSinceMs, type Move } from './moves.ts';
 import { hasFailedOnStart } from './pod-creation.ts';

@@ -1,6 +1,6 @@
 import type { V1ContainerPort } from '@kubernetes/client-node';
-import { CONTROL_PORT, HTTP_PORT, MESH_PORT, PORT_NAMES } from '../api/pod-ports.ts';
-import type { ClusterListener, SipClusterSpec } from '../api/sip-cluster.ts';
+import { CONTROL_PORT, HTTP_PORT, MESH_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
+import type { ClusterListener, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { socketProtocol } from '../common/transport.ts';
 import { digest } from './digest.ts';
 

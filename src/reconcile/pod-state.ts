@@ -1,5 +1,5 @@
-import type { ControlPeer, ControlState } from '../api/control.ts';
-import type { RosterStatus } from '../api/sip-cluster.ts';
+import type { ControlPeer, ControlState } from '../schema/control.ts';
+import type { RosterStatus } from '../schema/sip-cluster.ts';
 import { missingShards } from './cluster-objects.ts';
 import { SHARED_CONFIG } from './config-map.ts';
 import { stateDigest } from './digest.ts';

@@ -1,4 +1,4 @@
-import type { ClusterPodStatus, RosterStatus } from '../api/sip-cluster.ts';
+import type { ClusterPodStatus, RosterStatus } from '../schema/sip-cluster.ts';
 import { drainReason, reasonToWait } from './node-drain.ts';
 import { disagreement, isLost } from './evidence.ts';
 import type { MoveReason } from './pods-to-drain.ts';

@@ -9,11 +9,11 @@ import type {
   V1VolumeMount,
   V1WeightedPodAffinityTerm,
 } from '@kubernetes/client-node';
-import { LABELS } from '../api/annotations.ts';
-import type { Json, ObjectMeta, Resource } from '../api/object-type.ts';
-import { HTTP_PORT } from '../api/pod-ports.ts';
-import { advertisedName } from '../api/proxy-config-environment.ts';
-import type { ClusterListener, PodTemplate, SipClusterSpec } from '../api/sip-cluster.ts';
+import { LABELS } from '../schema/annotations.ts';
+import type { Json, ObjectMeta, Resource } from '../schema/object-type.ts';
+import { HTTP_PORT } from '../schema/pod-ports.ts';
+import { advertisedName } from '../schema/proxy-config-environment.ts';
+import type { ClusterListener, PodTemplate, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import {
   CONFIG_DIRECTORY,

@@ -1,6 +1,6 @@
 import type { V1PodSecurityContext } from '@kubernetes/client-node';
-import type { Json } from '../api/object-type.ts';
-import type { PodTemplate } from '../api/sip-cluster.ts';
+import type { Json } from '../schema/object-type.ts';
+import type { PodTemplate } from '../schema/sip-cluster.ts';
 import type { PodView } from './pod-view.ts';
 
 /** User and group of the image. */

@@ -1,8 +1,8 @@
 import { compareText } from './order.ts';
-import { LABELS } from '../api/annotations.ts';
-import { memberId } from '../api/member-id.ts';
-import { MESH_PORT } from '../api/pod-ports.ts';
-import type { ControlReport } from '../api/control.ts';
+import { LABELS } from '../schema/annotations.ts';
+import { memberId } from '../schema/member-id.ts';
+import { MESH_PORT } from '../schema/pod-ports.ts';
+import type { ControlReport } from '../schema/control.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import type { ObservedNode, ObservedPod } from './observed.ts';
 

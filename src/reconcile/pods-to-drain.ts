@@ -1,5 +1,5 @@
-import { ANNOTATIONS } from '../api/annotations.ts';
-import type { MoveCause } from '../api/dialog-shard.ts';
+import { ANNOTATIONS } from '../schema/annotations.ts';
+import type { MoveCause } from '../schema/dialog-shard.ts';
 import { drainReason, reasonToWait } from './node-drain.ts';
 import { isLost, isUnreadyForKubelet } from './evidence.ts';
 import { planInPlace, type InPlace } from './in-place.ts';

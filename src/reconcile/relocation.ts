@@ -1,4 +1,4 @@
-import type { RelocationStatus } from '../api/sip-cluster.ts';
+import type { RelocationStatus } from '../schema/sip-cluster.ts';
 import { isLost } from './evidence.ts';
 import { unsettled } from './moves.ts';
 import { fitsNode } from './node-fit.ts';

@@ -1,4 +1,4 @@
-import type { MoveCause } from '../api/dialog-shard.ts';
+import type { MoveCause } from '../schema/dialog-shard.ts';
 import { drainReason } from './node-drain.ts';
 import { compareLists } from './order.ts';
 import type { PodView } from './pod-view.ts';

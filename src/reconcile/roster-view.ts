@@ -1,4 +1,4 @@
-import type { RosterMember, RosterStatus } from '../api/sip-cluster.ts';
+import type { RosterMember, RosterStatus } from '../schema/sip-cluster.ts';
 import { isLost, orphanedVoters } from './evidence.ts';
 import { timeOf, type PodView } from './pod-view.ts';
 import type { World } from './world.ts';

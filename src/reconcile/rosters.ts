@@ -1,5 +1,5 @@
-import { ANNOTATIONS } from '../api/annotations.ts';
-import type { RosterMember, RosterStatus } from '../api/sip-cluster.ts';
+import { ANNOTATIONS } from '../schema/annotations.ts';
+import type { RosterMember, RosterStatus } from '../schema/sip-cluster.ts';
 import { MAX_RESETS, resetsOf } from '../common/epoch.ts';
 import { countsAsReplica, type MoveReason } from './pods-to-drain.ts';
 import { compareText } from './order.ts';

@@ -1,4 +1,4 @@
-import type { DialogShardStatus, MoveCause, MoveRecord, PendingMove } from '../api/dialog-shard.ts';
+import type { DialogShardStatus, MoveCause, MoveRecord, PendingMove } from '../schema/dialog-shard.ts';
 import { callsLost } from './last-move.ts';
 import type { ObservedShard } from './observed.ts';
 import type { ShardStatus } from './shard-status.ts';

@@ -1,5 +1,5 @@
-import type { DialogShardStatus, PendingMove } from '../api/dialog-shard.ts';
-import { podNameOf } from '../api/member-id.ts';
+import type { DialogShardStatus, PendingMove } from '../schema/dialog-shard.ts';
+import { podNameOf } from '../schema/member-id.ts';
 import type { Assignment, Candidates } from './assignment.ts';
 import { lastMove } from './last-move.ts';
 import { isActing } from './lease-gap.ts';

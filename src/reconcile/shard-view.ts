@@ -1,6 +1,6 @@
-import type { TakeoverReport } from '../api/control.ts';
-import type { DialogShardSpec } from '../api/dialog-shard.ts';
-import type { ShardStatus } from '../api/pod-report.ts';
+import type { TakeoverReport } from '../schema/control.ts';
+import type { DialogShardSpec } from '../schema/dialog-shard.ts';
+import type { ShardStatus } from '../schema/pod-report.ts';
 import type { ObservedShard } from './observed.ts';
 import { compareText } from './order.ts';
 import type { PodView } from './pod-view.ts';

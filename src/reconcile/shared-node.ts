@@ -1,4 +1,4 @@
-import type { RosterStatus } from '../api/sip-cluster.ts';
+import type { RosterStatus } from '../schema/sip-cluster.ts';
 import type { PodView } from './pod-view.ts';
 import { isLive, majorityOf } from './roster-view.ts';
 import type { World } from './world.ts';

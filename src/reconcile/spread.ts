@@ -1,4 +1,4 @@
-import { podNameOf } from '../api/member-id.ts';
+import { podNameOf } from '../schema/member-id.ts';
 import type { Assignment, Candidates } from './assignment.ts';
 import { compareLists, compareText } from './order.ts';
 import { timeOf, type PodView } from './pod-view.ts';

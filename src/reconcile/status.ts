@@ -1,5 +1,5 @@
-import type { ClusterConditionType, ConditionReason, ShardConditionType } from '../api/reasons.ts';
-import type { Condition } from '../api/status-schema.ts';
+import type { ClusterConditionType, ConditionReason, ShardConditionType } from '../schema/reasons.ts';
+import type { Condition } from '../schema/status-schema.ts';
 import { isEqual } from './equal.ts';
 import { timeOf } from './pod-view.ts';
 

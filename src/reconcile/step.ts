@@ -1,8 +1,8 @@
-import type { ControlState } from '../api/control.ts';
-import type { DialogShardStatus } from '../api/dialog-shard.ts';
-import { eventTypeOf, type EventReason } from '../api/event-reasons.ts';
-import type { KubeObject } from '../api/object-type.ts';
-import type { SipClusterStatus } from '../api/sip-cluster.ts';
+import type { ControlState } from '../schema/control.ts';
+import type { DialogShardStatus } from '../schema/dialog-shard.ts';
+import { eventTypeOf, type EventReason } from '../schema/event-reasons.ts';
+import type { KubeObject } from '../schema/object-type.ts';
+import type { SipClusterStatus } from '../schema/sip-cluster.ts';
 import type { KeyRingName } from './observed.ts';
 
 /** The step that writes an Event; its note is also the reason of the step. */

@@ -1,5 +1,5 @@
-import type { TargetAddress, TargetBalance, TargetConfig } from '../api/proxy-config.ts';
-import type { ClusterTarget, TargetService } from '../api/sip-cluster.ts';
+import type { TargetAddress, TargetBalance, TargetConfig } from '../schema/proxy-config.ts';
+import type { ClusterTarget, TargetService } from '../schema/sip-cluster.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { externalAddress } from './advertised-addresses.ts';
 import { credentialsOfPods, targetTlsOfPods } from './config-map.ts';

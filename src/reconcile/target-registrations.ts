@@ -1,4 +1,4 @@
-import type { TargetRegistration } from '../api/sip-cluster.ts';
+import type { TargetRegistration } from '../schema/sip-cluster.ts';
 import { isLost } from './evidence.ts';
 import type { Finding } from './status.ts';
 import type { World } from './world.ts';

@@ -1,4 +1,4 @@
-import { plainTextCauses } from '../api/secured-target.ts';
+import { plainTextCauses } from '../schema/secured-target.ts';
 import { isSecure } from '../common/transport.ts';
 import { isLost } from './evidence.ts';
 import type { Finding } from './status.ts';

@@ -1,7 +1,7 @@
 import { isPlainObject } from '../common/plain-object.ts';
-import type { Member } from '../api/schema.ts';
-import { sipClusterSchema } from '../api/sip-cluster-schema.ts';
-import type { SipClusterSpec } from '../api/sip-cluster.ts';
+import type { Member } from '../schema/schema.ts';
+import { sipClusterSchema } from '../schema/sip-cluster-schema.ts';
+import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import { digest } from './digest.ts';
 import { isEqual } from './equal.ts';
 

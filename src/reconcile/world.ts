@@ -1,4 +1,4 @@
-import type { SipClusterSpec } from '../api/sip-cluster.ts';
+import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import type { Observed, ObservedCluster, ObservedShard } from './observed.ts';
 import { viewPods, type PodView } from './pod-view.ts';
 import { viewShards, type ShardView } from './shard-view.ts';

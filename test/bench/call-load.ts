@@ -9,9 +9,9 @@ import {
   response,
   trying,
   type Step,
-} from '../e2e/sipp-steps.ts';
-import { Sipp } from '../e2e/sipp.ts';
-import { HANGS_UP, IS_HUNG_UP_ON, SDP } from '../e2e/standard-flows.ts';
+} from '../sipp/sipp-steps.ts';
+import { Sipp } from '../sipp/sipp.ts';
+import { HANGS_UP, IS_HUNG_UP_ON, SDP } from '../sipp/standard-flows.ts';
 
 const SIP_PORT = 5060;
 const CALLEE_STARTS_MS = 500;

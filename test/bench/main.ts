@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { relaysThere } from '../e2e/media-relay.ts';
-import { sippThere } from '../e2e/sipp.ts';
+import { relaysThere } from '../sipp/media-relay.ts';
+import { sippThere } from '../sipp/sipp.ts';
 import { benchCallCost } from './call-cost.ts';
 import { benchDrain } from './drain-time.ts';
 import { benchFailover } from './failover-time.ts';

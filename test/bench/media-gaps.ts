@@ -4,9 +4,9 @@ import { Voice } from '../../workbench/phones/voice.ts';
 import { relayOf, startRelays, type MediaRelay } from '../../workbench/static/media-relay.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
-import type { HeldCall } from '../e2e/fleet.ts';
-import { withRelays } from '../e2e/media-relay.ts';
-import { SteeredFleet } from '../e2e/steered-fleet.ts';
+import type { HeldCall } from '../sipp/fleet.ts';
+import { withRelays } from '../sipp/media-relay.ts';
+import { SteeredFleet } from '../sipp/steered-fleet.ts';
 import type { Figure } from './figure.ts';
 
 const FIRST_NETWORK = 60;

@@ -4,7 +4,7 @@ import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { wallClockMs } from '../../workbench/wall-clock.ts';
-import { Steering, withControl } from '../e2e/steering.ts';
+import { Steering, withControl } from '../sipp/steering.ts';
 import type { Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';

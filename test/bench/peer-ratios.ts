@@ -6,7 +6,7 @@ import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import type { ConfigDocument } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
-import { metricOf } from '../e2e/pod-metrics.ts';
+import { metricOf } from '../sipp/pod-metrics.ts';
 import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { medianRound, ratioOf, type Figure } from './figure.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { parseSipClusterSpec } from '../../src/api/sip-cluster.ts';
+import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
 import { podObject } from '../../src/reconcile/pod-template.ts';
 import { ChartApi } from './chart-api.ts';
 import { HELM, objectsIn, outputOf, runTool, type Rendered } from './chart-tools.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { HARMLESS_SPEC, POLICY_CASES } from '../unit/api/policy-cases.ts';
+import { HARMLESS_SPEC, POLICY_CASES } from '../unit/schema/policy-cases.ts';
 import { until } from '../../workbench/until.ts';
 import { ChartApi } from './chart-api.ts';
 import { HELM, outputOf, runTool, type Ended } from './chart-tools.ts';

@@ -3,11 +3,11 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../src/api/crd.ts';
-import { parseDialogShardSpec } from '../../src/api/dialog-shard.ts';
-import type { Parsed, Problem } from '../../src/api/problem.ts';
-import { parseSipClusterSpec } from '../../src/api/sip-cluster.ts';
-import type { StructuralSchema } from '../../src/api/structural-schema.ts';
+} from '../../src/schema/crd.ts';
+import { parseDialogShardSpec } from '../../src/schema/dialog-shard.ts';
+import type { Parsed, Problem } from '../../src/schema/problem.ts';
+import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
+import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
 import { KubeError } from '../../src/kube/api.ts';
 import { HttpTransport } from '../../src/kube/http-transport.ts';
 import { ChartApi } from './chart-api.ts';

@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { DemoCluster } from '../../workbench/demo/demo-cluster.ts';
 import { until } from '../../workbench/until.ts';
-import { testNetwork } from '../e2e/network.ts';
+import { testNetwork } from '../sipp/network.ts';
 import { ROOT } from '../repo/repository.ts';
 import { KUBECTL, outputOf, runTool, type Ended } from './chart-tools.ts';
 

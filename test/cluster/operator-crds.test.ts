@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
-import { manifestOf } from '../e2e/local/local-fleet.ts';
+import { manifestOf } from '../sipp/local/local-fleet.ts';
 import { ApiProxy } from './api-proxy.ts';
 import { ChartApi } from './chart-api.ts';
 import { HELM, outputOf, runTool } from './chart-tools.ts';

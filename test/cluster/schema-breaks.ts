@@ -1,5 +1,5 @@
-import { wordsOf } from '../../src/api/any-case.ts';
-import type { StructuralSchema } from '../../src/api/structural-schema.ts';
+import { wordsOf } from '../../src/schema/any-case.ts';
+import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
 
 type Path = readonly (string | number)[];
 

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { OWN_NETWORK } from '../own-network.ts';
 import { readFile, ROOT } from '../repo/repository.ts';
-import { sampleDocument } from '../unit/api/sample-document.ts';
+import { sampleDocument } from '../unit/schema/sample-document.ts';
 
 const run = promisify(execFile);
 /** An address that no other test uses. */

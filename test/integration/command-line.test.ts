@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { OWN_NETWORK } from '../own-network.ts';
-import { sampleDocument } from '../unit/api/sample-document.ts';
+import { sampleDocument } from '../unit/schema/sample-document.ts';
 
 const REHOME = fileURLToPath(new URL('../../bin/rehome', import.meta.url));
 const HOST = `${OWN_NETWORK}.0.91`;

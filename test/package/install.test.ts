@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { pause, until } from '../../workbench/until.ts';
 import { OWN_NETWORK } from '../own-network.ts';
 import { ROOT } from '../repo/repository.ts';
-import { sampleDocument } from '../unit/api/sample-document.ts';
+import { sampleDocument } from '../unit/schema/sample-document.ts';
 import { copyRepository, installGlobally, installLocally, pack, type Installation } from './installation.ts';
 import { Machine } from './machine.ts';
 

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { runPlan } from '../../src/console/commands/plan.ts';
-import { readProxyConfig } from '../../src/console/proxy-config-file.ts';
-import { runCommand } from '../../src/console/run-command.ts';
+import { runPlan } from '../../src/cli/commands/plan.ts';
+import { readProxyConfig } from '../../src/cli/proxy-config-file.ts';
+import { runCommand } from '../../src/cli/run-command.ts';
 import { pathOf, RELEASES } from './recordings.ts';
 
 describe.each(RELEASES)('release %s', (release) => {

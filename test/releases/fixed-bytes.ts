@@ -1,10 +1,10 @@
-import { join } from 'node:path';
-import type * as Frame from '../../src/gossip/frame.ts';
-import type * as VoterFile from '../../src/gossip/voter-file.ts';
-import type * as Introduction from '../../src/mesh/introduction.ts';
-import type * as Ring from '../../src/mesh/key-ring.ts';
-import type * as Seal from '../../src/mesh/probe-seal.ts';
+import type * as Frame from '../../src/mesh/protocol/frame.ts';
+import type * as VoterFile from '../../src/mesh/protocol/voter-file.ts';
+import type * as Introduction from '../../src/mesh/node/introduction.ts';
+import type * as Ring from '../../src/mesh/node/key-ring.ts';
+import type * as Seal from '../../src/mesh/node/probe-seal.ts';
 import type * as Keys from '../../src/proxy/keys.ts';
+import { load } from './checkout.ts';
 
 /* Formats without ids for their fields, and the voter file: each is recorded for one fixed input. */
 
@@ -54,7 +54,7 @@ export const RESET_VOTER: VoterFile.VoterState = {
 
 /** A voter file in base64, by the code of the checkout in a folder. */
 export async function voterFileOf(root: string, state: VoterFile.VoterState): Promise<string> {
-  const { encodeVoterFile } = await load<typeof VoterFile>(root, 'gossip/voter-file.ts');
+  const { encodeVoterFile } = await load<typeof VoterFile>(root, 'mesh/protocol/voter-file.ts');
   // The first release calls a shard a tag.
   const tagged = <T extends { shard: string }>(each: T): T => ({ ...each, tag: each.shard });
   return base64(
@@ -64,10 +64,10 @@ export async function voterFileOf(root: string, state: VoterFile.VoterState): Pr
 
 /** The other formats in base64, by the code of the checkout in a folder. */
 export async function envelopesOf(root: string): Promise<Record<string, string>> {
-  const { encodeFrame } = await load<typeof Frame>(root, 'gossip/frame.ts');
-  const { encodeIntroduction } = await load<typeof Introduction>(root, 'mesh/introduction.ts');
-  const { KeyRing } = await load<typeof Ring>(root, 'mesh/key-ring.ts');
-  const { ProbeSeal } = await load<typeof Seal>(root, 'mesh/probe-seal.ts');
+  const { encodeFrame } = await load<typeof Frame>(root, 'mesh/protocol/frame.ts');
+  const { encodeIntroduction } = await load<typeof Introduction>(root, 'mesh/node/introduction.ts');
+  const { KeyRing } = await load<typeof Ring>(root, 'mesh/node/key-ring.ts');
+  const { ProbeSeal } = await load<typeof Seal>(root, 'mesh/node/probe-seal.ts');
   const { TokenKeys } = await load<typeof Keys>(root, 'proxy/keys.ts');
   return {
     frame: base64(encodeFrame({ kind: 'bulkRead' }, 1)),
@@ -75,10 +75,6 @@ export async function envelopesOf(root: string): Promise<Record<string, string>>
     probe: base64(new ProbeSeal(SENDER, KeyRing.of(KEYS), 1000).seal(RECEIVER.pod, Buffer.from('payload'))),
     token: new TokenKeys(KEYS).mint('edge-00', (digits) => 'c'.repeat(digits)),
   };
-}
-
-async function load<T>(root: string, file: string): Promise<T> {
-  return (await import(join(root, 'src', file))) as T;
 }
 
 function base64(bytes: Uint8Array): string {

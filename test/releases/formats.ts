@@ -1,10 +1,10 @@
-import { join } from 'node:path';
 import type * as Codec from '../../src/common/codec.ts';
 import type * as Snapshot from '../../src/dialog/snapshot.ts';
-import type * as MessageCodec from '../../src/gossip/message-codec.ts';
+import type * as MessageCodec from '../../src/mesh/protocol/message-codec.ts';
 import type * as RingingCall from '../../src/proxy/calls/ringing-call.ts';
 import type * as Binding from '../../src/proxy/registrations/binding.ts';
 import type * as PodMessage from '../../src/proxy/shards/pod-message.ts';
+import { load } from './checkout.ts';
 import { writeWire, type Field } from './wire.ts';
 
 /** Messages that pods send to each other. */
@@ -25,13 +25,12 @@ const SMALLEST_RECORD: Field[] = [
 
 /** The formats, with the code of the checkout in a folder. */
 export async function formatsOf(root: string): Promise<Record<string, Format>> {
-  const load = async <T>(file: string): Promise<T> => (await import(join(root, 'src', file))) as T;
-  const { decode, encode } = await load<typeof Codec>('common/codec.ts');
-  const { meshMessage } = await load<typeof MessageCodec>('gossip/message-codec.ts');
-  const record = await load<typeof Snapshot>('dialog/snapshot.ts');
-  const ringing = await load<typeof RingingCall>('proxy/calls/ringing-call.ts');
-  const binding = await load<typeof Binding>('proxy/registrations/binding.ts');
-  const pod = await load<typeof PodMessage>('proxy/shards/pod-message.ts');
+  const { decode, encode } = await load<typeof Codec>(root, 'common/codec.ts');
+  const { meshMessage } = await load<typeof MessageCodec>(root, 'mesh/protocol/message-codec.ts');
+  const record = await load<typeof Snapshot>(root, 'dialog/snapshot.ts');
+  const ringing = await load<typeof RingingCall>(root, 'proxy/calls/ringing-call.ts');
+  const binding = await load<typeof Binding>(root, 'proxy/registrations/binding.ts');
+  const pod = await load<typeof PodMessage>(root, 'proxy/shards/pod-message.ts');
   return {
     'mesh message': {
       decode: (bytes) => [decode(meshMessage, bytes)].find((value) => typeof value === 'object'),

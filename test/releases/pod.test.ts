@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import { decodeVoterFile } from '../../src/gossip/voter-file.ts';
+import { decodeVoterFile } from '../../src/mesh/protocol/voter-file.ts';
 import { ROOT } from '../repo/repository.ts';
 import { shapeOf } from './leaves.ts';
 import { recorded, RELEASES } from './recordings.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeVoterFile, encodeVoterFile } from '../../src/gossip/voter-file.ts';
-import { readIntroduction } from '../../src/mesh/introduction.ts';
-import { KeyRing } from '../../src/mesh/key-ring.ts';
-import { ProbeSeal } from '../../src/mesh/probe-seal.ts';
+import { decodeVoterFile, encodeVoterFile } from '../../src/mesh/protocol/voter-file.ts';
+import { readIntroduction } from '../../src/mesh/node/introduction.ts';
+import { KeyRing } from '../../src/mesh/node/key-ring.ts';
+import { ProbeSeal } from '../../src/mesh/node/probe-seal.ts';
 import { TokenKeys } from '../../src/proxy/keys.ts';
 import { ROOT } from '../repo/repository.ts';
 import { envelopesOf, KEYS, RECEIVER, RESET_VOTER, SENDER, VOTER } from './fixed-bytes.ts';

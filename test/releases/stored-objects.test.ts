@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseControlState } from '../../src/api/control.ts';
-import type { DialogShard } from '../../src/api/dialog-shard.ts';
-import { parseProxyConfig } from '../../src/api/proxy-config.ts';
-import { expandEnvironment } from '../../src/api/proxy-config-environment.ts';
-import type { SipCluster } from '../../src/api/sip-cluster.ts';
-import { observeFiles } from '../../src/console/observe-files.ts';
+import { parseControlState } from '../../src/schema/control.ts';
+import type { DialogShard } from '../../src/schema/dialog-shard.ts';
+import { parseProxyConfig } from '../../src/schema/proxy-config.ts';
+import { expandEnvironment } from '../../src/schema/proxy-config-environment.ts';
+import type { SipCluster } from '../../src/schema/sip-cluster.ts';
+import { observeFiles } from '../../src/cli/observe-files.ts';
 import type { KubeApi } from '../../src/kube/api.ts';
 import type { ConfigMap, Secret } from '../../src/kube/objects.ts';
 import { SigningKeys } from '../../src/operator/links/signing-keys.ts';

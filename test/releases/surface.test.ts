@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { upgradedArguments } from '../../src/compat/commands.ts';
 import { isKubectlCommand } from '../../src/compat/kubectl.ts';
-import { CommandLine } from '../../src/console/command-line.ts';
-import { COMMANDS, type CommandName } from '../../src/console/command-table.ts';
+import { CommandLine } from '../../src/cli/command-line.ts';
+import { COMMANDS, type CommandName } from '../../src/cli/command-table.ts';
 import { ROOT } from '../repo/repository.ts';
 import { recorded, RELEASES } from './recordings.ts';
 import { resultsOf } from './sip-calls.ts';

@@ -1,4 +1,4 @@
-import { CDR_CAUSES, cdrSchema, type Cdr } from '../../src/api/cdr.ts';
+import { CDR_CAUSES, cdrSchema, type Cdr } from '../../src/schema/cdr.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 

@@ -1,11 +1,11 @@
-import { wordsOf } from '../../src/api/any-case.ts';
+import { wordsOf } from '../../src/schema/any-case.ts';
 import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../src/api/crd.ts';
-import { NEEDS_QUOTES } from '../../src/api/schema-value.ts';
-import type { StructuralSchema } from '../../src/api/structural-schema.ts';
+} from '../../src/schema/crd.ts';
+import { NEEDS_QUOTES } from '../../src/schema/schema-value.ts';
+import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
 import { chartReadme } from './chart-readme.ts';
 import { crdFilesIn } from './crd-files.ts';
 

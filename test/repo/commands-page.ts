@@ -1,6 +1,6 @@
-import type { CommandSpec } from '../../src/console/command-spec.ts';
-import { COMMANDS } from '../../src/console/command-table.ts';
-import { sentenceOf, usageOf } from '../../src/console/help-text.ts';
+import type { CommandSpec } from '../../src/cli/command-spec.ts';
+import { COMMANDS } from '../../src/cli/command-table.ts';
+import { sentenceOf, usageOf } from '../../src/cli/help-text.ts';
 import { markdownTable } from './markdown.ts';
 
 const INTRO = `# Commands

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { dialogShardDefinition, sipClusterDefinition } from '../../src/api/crd.ts';
+import { dialogShardDefinition, sipClusterDefinition } from '../../src/schema/crd.ts';
 
 type Files = Readonly<Record<string, () => string>>;
 

@@ -2,8 +2,8 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../src/api/crd.ts';
-import { boundsText, type StructuralSchema } from '../../src/api/structural-schema.ts';
+} from '../../src/schema/crd.ts';
+import { boundsText, type StructuralSchema } from '../../src/schema/structural-schema.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 

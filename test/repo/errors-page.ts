@@ -1,9 +1,9 @@
-import { CONTROL_CODES } from '../../src/api/control-codes.ts';
-import { PROBLEM_CODES } from '../../src/api/problem.ts';
+import { CONTROL_CODES } from '../../src/schema/control-codes.ts';
+import { PROBLEM_CODES } from '../../src/schema/problem.ts';
 import { markdownTable } from './markdown.ts';
 import { readFile } from './repository.ts';
 
-/** Returns docs/reference/errors.md with the tables that are generated from src/api. */
+/** Returns docs/reference/errors.md with the tables that are generated from src/schema. */
 export function errorsPage(): string {
   const problems = Object.entries(PROBLEM_CODES).map(([code, meaning]) => [`\`${code}\``, meaning]);
   const control = Object.entries(CONTROL_CODES).map(([code, { status, meaning, action }]) => {

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { CONTROL_CODES } from '../../src/api/control-codes.ts';
+import { CONTROL_CODES } from '../../src/schema/control-codes.ts';
 import { firstCells } from './markdown.ts';
 import { ROOT, readFile } from './repository.ts';
 
@@ -14,7 +14,7 @@ function wordsOf(file: string, type: string): string[] {
 
 /** Returns all matches of the first group in the sources of the proxy and the mesh. */
 function inProxy(pattern: RegExp): string[] {
-  return inFolders(['src/proxy', 'src/mesh'], pattern);
+  return inFolders(['src/proxy', 'src/mesh/node'], pattern);
 }
 
 function inFolders(folders: readonly string[], pattern: RegExp): string[] {
@@ -37,10 +37,10 @@ describe('docs/reference/errors.md', () => {
   test.each([
     ['Invalid SIP datagrams', 'src/sip/parse-failure.ts', 'ParseFailureCode'],
     ['Invalid SIP streams', 'src/sip/stream-framing.ts', 'FramingErrorCode'],
-    ['Invalid probes', 'src/mesh/probe-seal.ts', 'SealFailure'],
-    ['Closed mesh connections', 'src/mesh/link.ts', 'LinkEnd'],
-    ['Invalid frames', 'src/gossip/frame.ts', 'BrokenCode'],
-    ['Notes of the mesh', 'src/gossip/effects.ts', 'NoteCode'],
+    ['Invalid probes', 'src/mesh/node/probe-seal.ts', 'SealFailure'],
+    ['Closed mesh connections', 'src/mesh/node/link.ts', 'LinkEnd'],
+    ['Invalid frames', 'src/mesh/protocol/frame.ts', 'BrokenCode'],
+    ['Notes of the mesh', 'src/mesh/protocol/effects.ts', 'NoteCode'],
   ])('lists all codes under "%s"', (heading, file, type) => {
     const words = wordsOf(file, type);
     expect(words.length).toBeGreaterThan(1);
@@ -63,7 +63,7 @@ describe('docs/reference/errors.md', () => {
     const handedOn = inProxy(
       /(?:events\.(?:broken|drop|limit|refused)|giveUp|#refuse|limitReports\.(?:add|drop)|this\.drop)\('([\w-]+)'[,)]/g,
     );
-    const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/mesh-log.ts'))?.[1] ?? '';
+    const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/node/mesh-log.ts'))?.[1] ?? '';
     const noted = [...dropNotes.matchAll(/'([^']*)'/g)].map(([, code = '']) => code.replace('-', '_'));
     const ofCalls = ['MeterReason', 'LimitReason'].flatMap((type) =>
       wordsOf('src/proxy/admission/call-limits.ts', type),

@@ -1,4 +1,4 @@
-import { proxySchema } from '../../src/api/proxy-config-schema.ts';
+import { proxySchema } from '../../src/schema/proxy-config-schema.ts';
 import { DEPRECATED_SETTINGS } from '../../src/compat/stored/deprecated-fields.ts';
 import { withDeprecated } from '../../src/compat/stored/field-upgrade.ts';
 import { CHART_FILES } from './chart-files.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { parseSipClusterSpec } from '../../src/api/sip-cluster.ts';
+import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
 import { chartValues } from './chart-readme.ts';
 import { readFile } from './repository.ts';
 

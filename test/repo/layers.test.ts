@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { depcruise } from './folder-picture.ts';
 import { ROOT } from './repository.ts';
@@ -11,22 +11,22 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   compat: ['sip'],
   sip: [],
   dialog: ['sip'],
-  gossip: [],
-  rehome: ['sip', 'dialog', 'gossip'],
-  api: [],
+  'mesh/protocol': [],
+  rehoming: ['sip', 'dialog', 'mesh/protocol'],
+  schema: [],
   runtime: [],
-  mesh: ['gossip', 'api', 'runtime'],
-  reconcile: ['api'],
-  kube: ['api', 'runtime'],
-  operator: ['api', 'gossip', 'mesh', 'reconcile', 'kube', 'runtime', 'compat'],
-  proxy: ['sip', 'dialog', 'gossip', 'rehome', 'api', 'runtime', 'mesh', 'compat'],
-  console: ['api', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
+  'mesh/node': ['mesh/protocol', 'schema', 'runtime'],
+  reconcile: ['schema'],
+  kube: ['schema', 'runtime'],
+  operator: ['schema', 'mesh/protocol', 'mesh/node', 'reconcile', 'kube', 'runtime', 'compat'],
+  proxy: ['sip', 'dialog', 'mesh/protocol', 'rehoming', 'schema', 'runtime', 'mesh/node', 'compat'],
+  cli: ['schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
-const PURE = ['common', 'sip', 'dialog', 'gossip', 'rehome', 'api', 'reconcile'];
+const PURE = ['common', 'sip', 'dialog', 'mesh/protocol', 'rehoming', 'schema', 'reconcile'];
 const PURE_COMPAT = ['sip', 'stored'];
-/** For each folder, the file that others import; the proxy may use only these two of `api`. */
-const TARGETS: Readonly<Record<string, string>> = { api: 'pod-report' };
+/** For each folder, the file that others import; the proxy may use only some of `schema`. */
+const TARGETS: Readonly<Record<string, string>> = { schema: 'pod-report' };
 
 interface Violation {
   from: string;
@@ -42,16 +42,17 @@ beforeAll(() => {
     mkdirSync(join(dir, 'src', from), { recursive: true });
     writeFileSync(join(dir, 'src', from, `${TARGETS[from] ?? 'target'}.ts`), 'export const target = 1;\n');
     for (const to of FOLDERS) {
-      const text = `import { target } from '../${to}/${TARGETS[to] ?? 'target'}.ts';\nexport const copy = target;\n`;
-      if (to !== from) writeFileSync(join(dir, 'src', from, `of-${to}.ts`), text);
+      const up = '../'.repeat(from.split('/').length);
+      const text = `import { target } from '${up}${to}/${TARGETS[to] ?? 'target'}.ts';\nexport const copy = target;\n`;
+      if (to !== from) writeFileSync(join(dir, 'src', from, `of-${basename(to)}.ts`), text);
     }
     writeFileSync(
-      join(dir, 'src', from, 'of-node.ts'),
+      join(dir, 'src', from, 'of-fs.ts'),
       "import { readFileSync } from 'node:fs';\nexport const read = readFileSync;\n",
     );
   }
-  writeFileSync(join(dir, 'src/api/crd.ts'), 'export const target = 1;\n');
-  writeFileSync(join(dir, 'src/proxy/of-crd.ts'), "export { target } from '../api/crd.ts';\n");
+  writeFileSync(join(dir, 'src/schema/crd.ts'), 'export const target = 1;\n');
+  writeFileSync(join(dir, 'src/proxy/of-crd.ts'), "export { target } from '../schema/crd.ts';\n");
   writeFileSync(
     join(dir, 'src/sip/here.ts'),
     "export { there } from './there.ts';\nexport const here = 1;\n",
@@ -80,13 +81,13 @@ function isRefused(file: string): boolean {
 describe.each(FOLDERS)('src/%s', (from) => {
   test('imports what ARCHITECTURE.md lets it import, and nothing else', () => {
     const others = FOLDERS.filter((to) => to !== from);
-    expect(others.filter((to) => !isRefused(`${from}/of-${to}`))).toEqual(
+    expect(others.filter((to) => !isRefused(`${from}/of-${basename(to)}`))).toEqual(
       others.filter((to) => to === 'common' || MAY_IMPORT[from]?.includes(to)),
     );
   });
 
   test(`${PURE.includes(from) ? 'may not' : 'may'} import Node’s own modules`, () => {
-    expect(isRefused(`${from}/of-node`)).toBe(PURE.includes(from));
+    expect(isRefused(`${from}/of-fs`)).toBe(PURE.includes(from));
   });
 });
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { COMMANDS } from '../../src/console/command-table.ts';
+import { COMMANDS } from '../../src/cli/command-table.ts';
 import { ROOT, readFile } from './repository.ts';
 
 const PAGES = ['.', 'docs', 'docs/decisions', 'docs/recipes', 'docs/reference'].flatMap((folder) =>

@@ -38,11 +38,11 @@ type Snippet = readonly [folder: string, text: string];
 
 const snippets: readonly Snippet[] = [
   ...OFFENCES.map((text): Snippet => ['sip', text]),
-  ...['common', 'dialog', 'gossip', 'rehome', 'api'].map((folder): Snippet => [folder, CLOCK]),
+  ...['common', 'dialog', 'mesh/protocol', 'rehoming', 'schema'].map((folder): Snippet => [folder, CLOCK]),
   ['sip', GIVEN_TIME],
   ['proxy', CLOCK],
   ['proxy/calls', ASSIGNED_FUNCTION],
-  ...['sip', 'dialog', 'rehome', 'proxy'].map((folder): Snippet => [folder, HEADER_EXPRESSION]),
+  ...['sip', 'dialog', 'rehoming', 'proxy'].map((folder): Snippet => [folder, HEADER_EXPRESSION]),
 ];
 const broken = new Map<string, readonly string[]>();
 
@@ -65,7 +65,7 @@ describe('lint keeps the folders without I/O pure:', () => {
     expect(rulesBroken('sip', text).join()).toMatch(/no-restricted-(globals|properties|syntax)/);
   });
 
-  test.each(['common', 'dialog', 'gossip', 'rehome', 'api'])('src/%s is one', (folder) => {
+  test.each(['common', 'dialog', 'mesh/protocol', 'rehoming', 'schema'])('src/%s is one', (folder) => {
     expect(rulesBroken(folder, CLOCK)).toContain('no-restricted-properties');
   });
 
@@ -76,7 +76,7 @@ describe('lint keeps the folders without I/O pure:', () => {
 });
 
 describe('lint keeps the parsing of header values in src/sip:', () => {
-  test.each(['dialog', 'rehome', 'proxy'])(
+  test.each(['dialog', 'rehoming', 'proxy'])(
     'it rejects a regular expression on a header in src/%s',
     (folder) => {
       expect(rulesBroken(folder, HEADER_EXPRESSION)).toEqual(['sip/no-header-expression']);

@@ -1,11 +1,11 @@
-import { ANNOTATIONS, LABELS } from '../../src/api/annotations.ts';
-import { EVENT_REASONS } from '../../src/api/event-reasons.ts';
+import { ANNOTATIONS, LABELS } from '../../src/schema/annotations.ts';
+import { EVENT_REASONS } from '../../src/schema/event-reasons.ts';
 import {
   CLUSTER_CONDITIONS,
   CONDITION_REASONS,
   MOVE_CAUSES,
   SHARD_CONDITIONS,
-} from '../../src/api/reasons.ts';
+} from '../../src/schema/reasons.ts';
 import { markdownTable } from './markdown.ts';
 
 const INTRO = `# Conditions, Events, annotations
@@ -16,7 +16,7 @@ The operator uses these names in the status, in Events and in its log. A name ne
 type Words = Readonly<Record<string, Record<'meaning' | 'action', string>>>;
 type Keys = Readonly<Record<string, Record<'key' | 'on' | 'by' | 'value' | 'meaning', string>>>;
 
-/** Returns the reference of all names in the status and in Events, generated from the tables in src/api. */
+/** Returns the reference of all names in the status and in Events, generated from the tables in src/schema. */
 export function reasonsPage(): string {
   const events: Readonly<Record<string, (typeof EVENT_REASONS)[keyof typeof EVENT_REASONS]>> = EVENT_REASONS;
   return [

@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { ANNOTATIONS, LABELS } from '../../src/api/annotations.ts';
-import { EVENT_REASONS } from '../../src/api/event-reasons.ts';
+import { ANNOTATIONS, LABELS } from '../../src/schema/annotations.ts';
+import { EVENT_REASONS } from '../../src/schema/event-reasons.ts';
 import {
   CLUSTER_CONDITIONS,
   CONDITION_REASONS,
   MOVE_CAUSES,
   SHARD_CONDITIONS,
-} from '../../src/api/reasons.ts';
+} from '../../src/schema/reasons.ts';
 import { reasonsPage } from './reasons-page.ts';
 import { ROOT, readFile } from './repository.ts';
 
@@ -42,7 +42,7 @@ describe.each<[string, object]>([
 });
 
 test('the tables list every annotation and label in the sources', () => {
-  const all = sourcesOf('api', 'console', 'kube', 'operator', 'proxy', 'reconcile', 'runtime');
+  const all = sourcesOf('schema', 'cli', 'kube', 'operator', 'proxy', 'reconcile', 'runtime');
   const used = [...all.matchAll(/\bsip\.rehome\.dev\/([a-z][a-z-]*[a-z])\b(?!\d)/g)].map(([key]) => key);
   expect(used.length).toBeGreaterThan(keys.length);
   expect(keys).toEqual(expect.arrayContaining(used));

@@ -1,5 +1,5 @@
-import { proxySchema } from '../../src/api/proxy-config-schema.ts';
-import type { Member } from '../../src/api/schema.ts';
+import { proxySchema } from '../../src/schema/proxy-config-schema.ts';
+import type { Member } from '../../src/schema/schema.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 

@@ -1,4 +1,4 @@
-import type { Owner } from '../../src/gossip/index.ts';
+import type { Owner } from '../../src/mesh/protocol/index.ts';
 import type { SimNode } from './node.ts';
 
 interface Entry {

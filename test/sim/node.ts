@@ -4,7 +4,7 @@ import {
   type MeshOptions,
   type Role,
   type TakenOver,
-} from '../../src/gossip/index.ts';
+} from '../../src/mesh/protocol/index.ts';
 import type { Endpoint, Network } from './network.ts';
 
 /** A record as the simulated program holds it. */

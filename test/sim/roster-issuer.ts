@@ -1,4 +1,4 @@
-import type { Member, RosterConfig } from '../../src/gossip/index.ts';
+import type { Member, RosterConfig } from '../../src/mesh/protocol/index.ts';
 import type { World } from './world.ts';
 
 const SUSPECT_AFTER_MS = 1000;

@@ -1,4 +1,4 @@
-import type { Member } from '../../src/gossip/index.ts';
+import type { Member } from '../../src/mesh/protocol/index.ts';
 import { cutBoth } from './settled-world.ts';
 import type { World } from './world.ts';
 

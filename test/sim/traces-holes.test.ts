@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ShardReport } from '../../src/gossip/index.ts';
+import type { ShardReport } from '../../src/mesh/protocol/index.ts';
 import { FIVE, cutBoth, expectSettled, settled, standbys } from './settled-world.ts';
 import type { World } from './world.ts';
 

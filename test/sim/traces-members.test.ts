@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Mesh, MeshReport, PeerConfig, ShardReport } from '../../src/gossip/index.ts';
+import type { Mesh, MeshReport, PeerConfig, ShardReport } from '../../src/mesh/protocol/index.ts';
 import { RosterIssuer } from './roster-issuer.ts';
 import { FIVE, THREE, cutBoth, expectSettled, settled, standbys } from './settled-world.ts';
 import type { World } from './world.ts';

@@ -1,4 +1,4 @@
-import type { MeshEffect, NoteCode, ShardReport } from '../../src/gossip/index.ts';
+import type { MeshEffect, NoteCode, ShardReport } from '../../src/mesh/protocol/index.ts';
 import { Ledger } from './ledger.ts';
 import { RELIABLE, Network, type Conditions } from './network.ts';
 import { SimNode, type DiskFilter, type NodeOptions, type NodeParts, type SimRecord } from './node.ts';

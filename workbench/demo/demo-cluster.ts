@@ -12,9 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { DialogShard } from '../../src/api/dialog-shard.ts';
-import type { KubeObject } from '../../src/api/object-type.ts';
-import type { SipCluster } from '../../src/api/sip-cluster.ts';
+import type { DialogShard } from '../../src/schema/dialog-shard.ts';
+import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { SipCluster } from '../../src/schema/sip-cluster.ts';
 import type { ResourceKind } from '../../src/kube/api.ts';
 import { DIALOG_SHARDS, EVENTS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import type { Pod } from '../../src/kube/objects.ts';

@@ -1,4 +1,4 @@
-import type { CommandLine } from '../../src/console/command-line.ts';
+import type { CommandLine } from '../../src/cli/command-line.ts';
 import { UsageError } from '../../src/runtime/usage-error.ts';
 import { DemoScreen, type DemoOutput } from './demo-screen.ts';
 import { StaticDemo } from './static-demo.ts';

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { PodStatus } from '../../src/api/pod-report.ts';
+import type { PodStatus } from '../../src/schema/pod-report.ts';
 import { hostPort } from '../phones/phone-address.ts';
 import type { PodPlace } from './static-config.ts';
 

@@ -1,9 +1,9 @@
 import { Agent, request, type RequestOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
-import type { HostPort } from '../../api/address.ts';
-import type { ControlProblem, ControlReport, ControlState } from '../../api/control.ts';
-import { clientSettings } from '../../mesh/tls-settings.ts';
-import type { KeyRing } from '../../mesh/key-ring.ts';
+import type { HostPort } from '../../schema/address.ts';
+import type { ControlProblem, ControlReport, ControlState } from '../../schema/control.ts';
+import { clientSettings } from '../../mesh/node/tls-settings.ts';
+import type { KeyRing } from '../../mesh/node/key-ring.ts';
 
 /** A poll and a new state can be sent at the same time. */
 const MAX_SOCKETS = 2;

@@ -1,8 +1,8 @@
-import type { HostPort } from '../../api/address.ts';
+import type { HostPort } from '../../schema/address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
-import { memberId } from '../../api/member-id.ts';
-import { KeyRing } from '../../mesh/key-ring.ts';
-import type { MeshKey } from '../../api/proxy-config.ts';
+import { memberId } from '../../schema/member-id.ts';
+import { KeyRing } from '../../mesh/node/key-ring.ts';
+import type { MeshKey } from '../../schema/proxy-config.ts';
 import { ControlClient, type ControlIdentity } from './control-client.ts';
 import { PodLink, type LinkView, type PodLinkParts, type DesiredState } from './pod-link.ts';
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { parseKeyFile } from '../../api/proxy-config-keys.ts';
-import type { MeshKey } from '../../api/proxy-config.ts';
+import { parseKeyFile } from '../../schema/proxy-config-keys.ts';
+import type { MeshKey } from '../../schema/proxy-config.ts';
 import { KubeError, type KubeErrorReason } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';

@@ -1,5 +1,5 @@
-import type { ObjectMeta } from '../../api/object-type.ts';
-import type { MeshKey } from '../../api/proxy-config.ts';
+import type { ObjectMeta } from '../../schema/object-type.ts';
+import type { MeshKey } from '../../schema/proxy-config.ts';
 import type { KubeApi } from '../../kube/api.ts';
 import type { KeyRingName } from '../../reconcile/observed.ts';
 import type { StepOf } from '../../reconcile/step.ts';

@@ -1,4 +1,4 @@
-import type { HostPort } from '../../api/address.ts';
+import type { HostPort } from '../../schema/address.ts';
 
 /** Assigns a port to each cluster in which the operator may be a voter, starting with the first one. */
 export class MeshPorts {

@@ -1,11 +1,11 @@
-import type { DialogShard, ShardVote } from '../../api/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../../api/object-type.ts';
+import type { DialogShard, ShardVote } from '../../schema/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../../schema/object-type.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
-import { decodeVoterFile, encodeVoterFile, type VoterState } from '../../gossip/index.ts';
+import { decodeVoterFile, encodeVoterFile, type VoterState } from '../../mesh/protocol/index.ts';
 import { KubeError, type JsonPatchOperation, type KubeApi } from '../../kube/api.ts';
 import { CONFIG_MAPS, DIALOG_SHARDS } from '../../kube/kinds.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import type { VoterStore } from '../../mesh/voter-store.ts';
+import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import { canonicalText } from '../../reconcile/digest.ts';
 import { ownedMetadata } from '../../reconcile/owner.ts';
 import {

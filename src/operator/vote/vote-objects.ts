@@ -1,8 +1,8 @@
-import type { DialogShard, ShardVote } from '../../api/dialog-shard.ts';
-import { plausibleEpoch } from '../../api/epoch.ts';
+import type { DialogShard, ShardVote } from '../../schema/dialog-shard.ts';
+import { plausibleEpoch } from '../../schema/epoch.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
-import type { VoterState } from '../../gossip/index.ts';
-import { decodeVoterFile, encodeVoterFile } from '../../gossip/index.ts';
+import type { VoterState } from '../../mesh/protocol/index.ts';
+import { decodeVoterFile, encodeVoterFile } from '../../mesh/protocol/index.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 
 /** Distance above all known epochs after a DialogShard with a vote was deleted (protocol §7). */

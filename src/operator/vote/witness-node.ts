@@ -1,9 +1,9 @@
-import type { HostPort } from '../../api/address.ts';
-import type { ObjectMeta } from '../../api/object-type.ts';
+import type { HostPort } from '../../schema/address.ts';
+import type { ObjectMeta } from '../../schema/object-type.ts';
 import type { KubeApi } from '../../kube/api.ts';
-import type { MeshInstruments } from '../../mesh/instruments.ts';
-import { KeyRing } from '../../mesh/key-ring.ts';
-import { MeshNode, type MeshConfig } from '../../mesh/mesh-node.ts';
+import type { MeshInstruments } from '../../mesh/node/instruments.ts';
+import { KeyRing } from '../../mesh/node/key-ring.ts';
+import { MeshNode, type MeshConfig } from '../../mesh/node/mesh-node.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { OperatorMetrics } from '../metrics.ts';

@@ -1,5 +1,5 @@
-import { memberId } from '../../api/member-id.ts';
-import type { MeshKey } from '../../api/proxy-config.ts';
+import { memberId } from '../../schema/member-id.ts';
+import type { MeshKey } from '../../schema/proxy-config.ts';
 import type { Observed } from '../../reconcile/observed.ts';
 import { meshOf } from '../../reconcile/pod-view.ts';
 import type { WitnessState } from './witness.ts';

@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import type { DialogsReport, PodStatus } from '../../api/pod-report.ts';
+import type { DialogsReport, PodStatus } from '../../schema/pod-report.ts';
 import { dialogsWithFormerNames, statusWithFormerNames, upgradedQuery } from '../../compat/reports.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { hasAccess } from './access.ts';

@@ -1,4 +1,4 @@
-import type { DialogReport, DialogsReport, LegReport } from '../../api/pod-report.ts';
+import type { DialogReport, DialogsReport, LegReport } from '../../schema/pod-report.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';

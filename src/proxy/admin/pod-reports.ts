@@ -1,6 +1,6 @@
-import type { DialogsReport, PodStatus, ShardStatus } from '../../api/pod-report.ts';
-import type { ProxyConfig } from '../../api/proxy-config.ts';
-import type { MeshReport, ShardReport } from '../../gossip/index.ts';
+import type { DialogsReport, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import type { Rehoming } from '../calls/rehoming.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { HeldRequests } from '../routing/held-requests.ts';

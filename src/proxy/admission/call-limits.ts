@@ -1,5 +1,5 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
-import { TokenBucket } from '../../rehome/token-bucket.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from '../shards/limited-calls.ts';
 import type { Flow } from '../transport/flow.ts';

@@ -1,4 +1,4 @@
-import type { ListenerConfig, TargetConfig } from '../../api/proxy-config.ts';
+import type { ListenerConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { TargetHosts } from '../dns/target-hosts.ts';

@@ -1,5 +1,5 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
-import { TokenBucket } from '../../rehome/token-bucket.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
 import type { LimitReports } from '../limit-reports.ts';
 import type { ClusterAddresses } from '../shards/cluster-addresses.ts';

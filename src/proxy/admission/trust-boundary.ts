@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { HeaderFilter, type SipMessage } from '../../sip/index.ts';
 
 /** Removes what endpoints outside the trust domain must not assert (RFC 3325 §5), before anything else reads it. */

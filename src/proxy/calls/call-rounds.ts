@@ -1,4 +1,4 @@
-import { TokenBucket } from '../../rehome/index.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
 import type { Runtime } from '../runtime.ts';
 import type { Call } from './call.ts';
 import type { Rehoming } from './rehoming.ts';

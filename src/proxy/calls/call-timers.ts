@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import type { ControlReport } from '../../api/control.ts';
-import type { TargetConfig } from '../../api/proxy-config.ts';
+import type { ControlReport } from '../../schema/control.ts';
+import type { TargetConfig } from '../../schema/proxy-config.ts';
 import {
   answerDigest,
   H,

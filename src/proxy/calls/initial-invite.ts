@@ -1,4 +1,4 @@
-import type { CdrCause } from '../../api/cdr.ts';
+import type { CdrCause } from '../../schema/cdr.ts';
 import { applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
 import { retargetCall, type LegStart } from '../../dialog/call-start.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';

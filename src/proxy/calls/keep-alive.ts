@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { giveUpAcks } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { Runtime } from '../runtime.ts';

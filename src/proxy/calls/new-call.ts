@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';

@@ -1,4 +1,4 @@
-import type { PacedLeg, Pacing } from '../../rehome/index.ts';
+import type { PacedLeg, Pacing } from '../../rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../runtime.ts';
 import type { Backlog } from '../transport/backlog.ts';

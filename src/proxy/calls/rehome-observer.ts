@@ -1,4 +1,4 @@
-import type { RehomeEffect } from '../../rehome/index.ts';
+import type { RehomeEffect } from '../../rehoming/index.ts';
 import type { Call } from './call.ts';
 
 /** Observes how the calls of one shard are re-homed. */

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import {
   bringsOffer,
@@ -14,7 +14,7 @@ import {
   type RehomeEvent,
   type RehomeJob,
   type RehomePolicy,
-} from '../../rehome/index.ts';
+} from '../../rehoming/index.ts';
 import { formatReason, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';

@@ -1,5 +1,5 @@
-import type { Cdr, CdrCause } from '../../api/cdr.ts';
-import { podNameOf } from '../../api/member-id.ts';
+import type { Cdr, CdrCause } from '../../schema/cdr.ts';
+import { podNameOf } from '../../schema/member-id.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { printableJson } from '../../common/printable.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { LimitReports } from '../limit-reports.ts';
 import type { Runtime } from '../runtime.ts';

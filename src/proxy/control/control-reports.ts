@@ -1,9 +1,9 @@
-import type { ControlReport } from '../../api/control.ts';
-import type { MeshReport } from '../../gossip/index.ts';
+import type { ControlReport } from '../../schema/control.ts';
+import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Credentials } from '../calls/credentials.ts';
 import type { CallCounts } from '../admin/call-reports.ts';
-import type { PodStatus } from '../../api/pod-report.ts';
+import type { PodStatus } from '../../schema/pod-report.ts';
 import type { Handovers } from '../handover/handovers.ts';
 import type { RequestedMoves } from '../handover/requested-moves.ts';
 import type { TakeoverHistory } from '../handover/takeover-progress.ts';

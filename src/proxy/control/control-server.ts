@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { Socket } from 'node:net';
 import type { TLSSocket, TlsOptions } from 'node:tls';
-import type { ControlProblem, ControlReport } from '../../api/control.ts';
+import type { ControlProblem, ControlReport } from '../../schema/control.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { Connections } from '../../runtime/connections.ts';
 import { endServer, listenAt } from '../../runtime/listen.ts';

@@ -1,8 +1,8 @@
 import type { TLSSocket, TlsOptions } from 'node:tls';
-import { parseControlState } from '../../api/control.ts';
-import type { ControlReport } from '../../api/control.ts';
-import type { ProxyConfig } from '../../api/proxy-config.ts';
-import type { MeshReport } from '../../gossip/index.ts';
+import { parseControlState } from '../../schema/control.ts';
+import type { ControlReport } from '../../schema/control.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { MountPaths } from '../../runtime/mount-paths.ts';
 import type { PlannedMove } from '../handover/handovers.ts';
 import type { Runtime } from '../runtime.ts';

@@ -1,8 +1,8 @@
-import { parseControlState } from '../../api/control.ts';
-import type { ControlState } from '../../api/control.ts';
-import type { ProxyConfig } from '../../api/proxy-config.ts';
-import type { PeerConfig, RosterConfig, ShardConfig } from '../../gossip/index.ts';
-import type { VoterStore } from '../../mesh/voter-store.ts';
+import { parseControlState } from '../../schema/control.ts';
+import type { ControlState } from '../../schema/control.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { PeerConfig, RosterConfig, ShardConfig } from '../../mesh/protocol/index.ts';
+import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { Credentials } from '../calls/credentials.ts';
 import type { Rehoming } from '../calls/rehoming.ts';

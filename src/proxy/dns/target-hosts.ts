@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6, SocketAddress } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import type { TargetAddress, TargetConfig } from '../../api/proxy-config.ts';
+import type { TargetAddress, TargetConfig } from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { orderForCall } from '../../common/rendezvous.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { ForwardedRequests } from '../routing/forwarded-requests.ts';

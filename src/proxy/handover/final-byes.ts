@@ -1,4 +1,4 @@
-import { Pacing } from '../../rehome/index.ts';
+import { Pacing } from '../../rehoming/index.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';

@@ -3,7 +3,7 @@ import {
   type Merged,
   type ReplicatedRecord as MeshCopy,
   type TakenOver,
-} from '../../gossip/index.ts';
+} from '../../mesh/protocol/index.ts';
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import { noteFormerPods } from '../../dialog/former-pods.ts';
 import { isBusy } from '../../dialog/open-request.ts';

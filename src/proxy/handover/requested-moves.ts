@@ -1,8 +1,8 @@
-import type { CallMoveReport, StartedCallMove } from '../../api/control.ts';
-import { isPodName, podNameOf } from '../../api/member-id.ts';
+import type { CallMoveReport, StartedCallMove } from '../../schema/control.ts';
+import { isPodName, podNameOf } from '../../schema/member-id.ts';
 import { splitHostPort } from '../../common/host-port.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
-import { TokenBucket } from '../../rehome/index.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';

@@ -1,4 +1,4 @@
-import type { ReplicatedRecord } from '../../gossip/index.ts';
+import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';

@@ -1,7 +1,7 @@
-import type { TakeoverReport } from '../../api/control.ts';
+import type { TakeoverReport } from '../../schema/control.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import type { RehomeEffect } from '../../rehome/index.ts';
+import type { RehomeEffect } from '../../rehoming/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomeObserver } from '../calls/rehome-observer.ts';
 import type { Runtime } from '../runtime.ts';

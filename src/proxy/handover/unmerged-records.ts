@@ -1,4 +1,4 @@
-import { isNewer, type ReplicatedRecord as MeshCopy } from '../../gossip/index.ts';
+import { isNewer, type ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
 import type { RecordCopy } from '../shards/pod-message.ts';
 
 /** Records and ends of one shard's calls that arrive after this pod is elected; the mesh may have collected older ones. */

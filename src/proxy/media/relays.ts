@@ -1,4 +1,4 @@
-import type { TargetConfig } from '../../api/proxy-config.ts';
+import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { Runtime } from '../runtime.ts';

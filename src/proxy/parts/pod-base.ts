@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { TargetHosts } from '../dns/target-hosts.ts';
 import type { TokenKeys } from '../keys.ts';
 import type { RelayClient } from '../media/relay-client.ts';

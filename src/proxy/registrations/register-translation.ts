@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
 import {

@@ -1,4 +1,4 @@
-import type { ReplicatedRecord } from '../../gossip/index.ts';
+import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';

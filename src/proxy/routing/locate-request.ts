@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';

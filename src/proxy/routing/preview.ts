@@ -1,4 +1,4 @@
-import type { RouteConfig, TargetConfig } from '../../api/proxy-config.ts';
+import type { RouteConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { startCall } from '../../dialog/call-start.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import { unrewritablePart } from '../../dialog/rewrite.ts';

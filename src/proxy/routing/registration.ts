@@ -1,4 +1,4 @@
-import type { TargetConfig } from '../../api/proxy-config.ts';
+import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Hop } from '../../dialog/hop.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig, RouteConfig, TargetAddress } from '../../api/proxy-config.ts';
+import type { ProxyConfig, RouteConfig, TargetAddress } from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { LegStart } from '../../dialog/call-start.ts';

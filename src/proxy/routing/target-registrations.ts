@@ -1,5 +1,5 @@
-import type { TargetRegistrationStatus } from '../../api/pod-report.ts';
-import type { ProxyConfig, TargetConfig } from '../../api/proxy-config.ts';
+import type { TargetRegistrationStatus } from '../../schema/pod-report.ts';
+import type { ProxyConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { shardHash } from '../../dialog/token.ts';
 import type { Runtime } from '../runtime.ts';
 import type { MeshView } from '../shards/mesh-view.ts';

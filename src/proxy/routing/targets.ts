@@ -3,7 +3,7 @@ import {
   type ProxyConfig,
   type TargetAddress,
   type TargetProbe,
-} from '../../api/proxy-config.ts';
+} from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { orderForCall } from '../../common/rendezvous.ts';
 import { isSecure, type Transport } from '../../common/transport.ts';

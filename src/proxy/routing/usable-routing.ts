@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
 

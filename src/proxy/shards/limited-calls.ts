@@ -1,4 +1,4 @@
-import type { ProxyConfig, RouteConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig, RouteConfig } from '../../schema/proxy-config.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { CallTable } from '../calls/call-table.ts';

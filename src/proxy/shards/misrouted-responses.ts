@@ -1,5 +1,5 @@
 import { SIP_PORT } from '../../common/transport.ts';
-import { TokenBucket } from '../../rehome/token-bucket.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { SourceTable } from '../admission/source-table.ts';
 import type { Runtime } from '../runtime.ts';

@@ -1,4 +1,4 @@
-import type { ControlReport } from '../../api/control.ts';
+import type { ControlReport } from '../../schema/control.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
 import type { Runtime } from '../runtime.ts';

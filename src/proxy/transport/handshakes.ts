@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Transport } from '../../common/transport.ts';
-import { TokenBucket } from '../../rehome/token-bucket.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
 import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import type { ListenerTls } from './listener-tls.ts';
 import { SourceTable } from '../admission/source-table.ts';

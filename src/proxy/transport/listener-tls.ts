@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type Server, type TLSSocket } from 'node:tls';
-import type { ListenerConfig } from '../../api/proxy-config.ts';
+import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import type { Identity } from './certificate-directory.ts';
 import {
   authorityFiles,

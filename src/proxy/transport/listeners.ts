@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
-import type { EndpointMedia, ListenerConfig, Reach } from '../../api/proxy-config.ts';
+import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/proxy-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
 import type { RandomSource } from '../runtime.ts';

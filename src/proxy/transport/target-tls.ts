@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
-import type { TargetConfig } from '../../api/proxy-config.ts';
+import type { TargetConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../runtime.ts';
 import type { Identity } from './certificate-directory.ts';
 import {

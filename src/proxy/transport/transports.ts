@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import type { ListenerConfig } from '../../api/proxy-config.ts';
+import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';

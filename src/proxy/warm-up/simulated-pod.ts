@@ -1,7 +1,7 @@
-import { parseProxyConfig, type ProxyConfig } from '../../api/proxy-config.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../schema/proxy-config.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { flat } from '../../common/flat.ts';
-import { Rehearsal, type Owner, type ReplicatedRecord } from '../../gossip/index.ts';
+import { Rehearsal, type Owner, type ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { copyOf } from '../calls/replicator.ts';
 import { TargetHosts } from '../dns/target-hosts.ts';

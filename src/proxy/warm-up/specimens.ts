@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { Duplex } from 'node:stream';
-import type { ProxyConfig } from '../../api/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { CodecReader } from '../../common/codec-reader.ts';
 import { HEADER_LENGTH } from '../../common/codec-writer.ts';
-import { Bits } from '../../gossip/index.ts';
+import { Bits } from '../../mesh/protocol/index.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
 import { DeliveryQueue } from '../calls/delivery-queue.ts';

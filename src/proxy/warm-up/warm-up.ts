@@ -1,4 +1,4 @@
-import type { MeshReport } from '../../gossip/index.ts';
+import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Rehoming } from '../calls/rehoming.ts';
 import type { Runtime } from '../runtime.ts';

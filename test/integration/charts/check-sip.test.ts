@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { CertificateAuthority } from '../../../workbench/kubernetes/server/certificates.ts';
 import { StaticCluster } from '../../../workbench/static/static-cluster.ts';
-import { testNetwork } from '../../e2e/network.ts';
+import { testNetwork } from '../../sipp/network.ts';
 
 /** What the pod of `helm test` runs. */
 const CHECK = readFileSync(

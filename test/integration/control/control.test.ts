@@ -1,13 +1,13 @@
 import { request, type RequestOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { ControlProblem, ControlReport } from '../../../src/api/control.ts';
-import { clientSettings } from '../../../src/mesh/tls-settings.ts';
-import { KeyRing } from '../../../src/mesh/key-ring.ts';
+import type { ControlProblem, ControlReport } from '../../../src/schema/control.ts';
+import { clientSettings } from '../../../src/mesh/node/tls-settings.ts';
+import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { pause, until } from '../../../workbench/until.ts';
-import { Fleet } from '../../e2e/fleet.ts';
+import { Fleet } from '../../sipp/fleet.ts';
 import { OPERATOR_SIGNING } from '../../operator-key.ts';
-import { controlPort, Steering, withControl } from '../../e2e/steering.ts';
+import { controlPort, Steering, withControl } from '../../sipp/steering.ts';
 
 const TIMEOUT_MS = 300_000;
 const WITHIN_MS = 60_000;

@@ -3,11 +3,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { memberId } from '../../../src/api/member-id.ts';
+import { memberId } from '../../../src/schema/member-id.ts';
 import type { SocketAddress } from '../../../workbench/phones/phone-address.ts';
 import { until } from '../../../workbench/until.ts';
-import { Fleet, hangUp, requestThrough } from '../../e2e/fleet.ts';
-import { Steering, withControl, type Steered } from '../../e2e/steering.ts';
+import { Fleet, hangUp, requestThrough } from '../../sipp/fleet.ts';
+import { Steering, withControl, type Steered } from '../../sipp/steering.ts';
 
 const TIMEOUT_MS = 300_000;
 const WITHIN_MS = 60_000;

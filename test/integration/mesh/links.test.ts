@@ -2,11 +2,11 @@ import { connect as connectTcp } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { AddressLookup } from '../../../src/runtime/address-lookup.ts';
-import { encodeIntroduction } from '../../../src/mesh/introduction.ts';
-import { KeyRing, type MeshKey } from '../../../src/mesh/key-ring.ts';
-import { Links, type MeshAddress } from '../../../src/mesh/links.ts';
-import { FULL_RECORD_BYTES } from '../../../src/mesh/tls-records.ts';
-import { clientSettings } from '../../../src/mesh/tls-settings.ts';
+import { encodeIntroduction } from '../../../src/mesh/node/introduction.ts';
+import { KeyRing, type MeshKey } from '../../../src/mesh/node/key-ring.ts';
+import { Links, type MeshAddress } from '../../../src/mesh/node/links.ts';
+import { FULL_RECORD_BYTES } from '../../../src/mesh/node/tls-records.ts';
+import { clientSettings } from '../../../src/mesh/node/tls-settings.ts';
 import { freePort, until } from './mesh-cluster.ts';
 
 const KEY: MeshKey = { id: 'k1', secret: Buffer.from('the secret of this mesh') };

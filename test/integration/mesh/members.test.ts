@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { PeerConfig, RosterConfig } from '../../../src/gossip/index.ts';
+import type { PeerConfig, RosterConfig } from '../../../src/mesh/protocol/index.ts';
 import { pause } from '../../../workbench/until.ts';
 import { TestCluster, until, type TestPod } from './mesh-cluster.ts';
 

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { createLogger, transports } from 'winston';
-import type { MeshKey } from '../../../src/api/proxy-config.ts';
-import { MeshNode, type MeshConfig, type ProgramEffect } from '../../../src/mesh/mesh-node.ts';
-import type { MeshAddress } from '../../../src/mesh/links.ts';
-import { VoterFile } from '../../../src/mesh/voter-file.ts';
+import type { MeshKey } from '../../../src/schema/proxy-config.ts';
+import { MeshNode, type MeshConfig, type ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
+import type { MeshAddress } from '../../../src/mesh/node/links.ts';
+import { VoterFile } from '../../../src/mesh/node/voter-file.ts';
 
 import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
 import { OWN_NETWORK } from '../../own-network.ts';

@@ -2,9 +2,9 @@ import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ControlProblem, ControlReport, ControlState } from '../../../src/api/control.ts';
-import { KeyRing } from '../../../src/mesh/key-ring.ts';
-import { serverSettings } from '../../../src/mesh/tls-settings.ts';
+import type { ControlProblem, ControlReport, ControlState } from '../../../src/schema/control.ts';
+import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
+import { serverSettings } from '../../../src/mesh/node/tls-settings.ts';
 
 export const TEST_KEY = { id: 'k1', secret: 'a-secret-that-only-tests-have-0123456789' };
 

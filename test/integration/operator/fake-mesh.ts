@@ -1,5 +1,5 @@
-import type { ControlReport, ControlRoster, ControlState, TakeoverReport } from '../../../src/api/control.ts';
-import type { ShardStatus } from '../../../src/api/pod-report.ts';
+import type { ControlReport, ControlRoster, ControlState, TakeoverReport } from '../../../src/schema/control.ts';
+import type { ShardStatus } from '../../../src/schema/pod-report.ts';
 
 const SYNC_MS = 40;
 const SETTLE_MS = 60;

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { MeshKey } from '../../../src/api/proxy-config.ts';
+import type { MeshKey } from '../../../src/schema/proxy-config.ts';
 import { SECRETS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { keysIn } from '../../../src/operator/steps/key-secret.ts';
-import { KeyRing } from '../../../src/mesh/key-ring.ts';
+import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { newKeyId } from '../../../src/reconcile/key-id.ts';
 import { KEY_SECRET } from '../../../src/reconcile/key-secret.ts';
 import type { KeyRingName } from '../../../src/reconcile/observed.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { SipCluster } from '../../../src/api/sip-cluster.ts';
+import type { SipCluster } from '../../../src/schema/sip-cluster.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
-import { MeshNode } from '../../../src/mesh/mesh-node.ts';
-import type { VoterStore } from '../../../src/mesh/voter-store.ts';
+import { MeshNode } from '../../../src/mesh/node/mesh-node.ts';
+import type { VoterStore } from '../../../src/mesh/node/voter-store.ts';
 import { OperatorMetrics } from '../../../src/operator/metrics.ts';
 import { openWitnessNode, witnessInstruments } from '../../../src/operator/vote/witness-node.ts';
 import { Witness, type WitnessState } from '../../../src/operator/vote/witness.ts';

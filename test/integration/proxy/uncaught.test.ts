@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { StaticPod } from '../../../workbench/static/static-pod.ts';
 import { until } from '../../../workbench/until.ts';
-import { Fleet, hangUp, holdAndResume } from '../../e2e/fleet.ts';
-import { dropsOf, metricOf } from '../../e2e/pod-metrics.ts';
+import { Fleet, hangUp, holdAndResume } from '../../sipp/fleet.ts';
+import { dropsOf, metricOf } from '../../sipp/pod-metrics.ts';
 
 const TIMEOUT_MS = 300_000;
 const WITHIN_MS = 60_000;

@@ -6,7 +6,7 @@ import type { Pod } from '../../../src/kube/objects.ts';
 import { DemoCluster } from '../../../workbench/demo/demo-cluster.ts';
 import { startTimeOf } from '../../../workbench/kubernetes/kubelet/orphan-guard.ts';
 import { until } from '../../../workbench/until.ts';
-import { testNetwork } from '../../e2e/network.ts';
+import { testNetwork } from '../../sipp/network.ts';
 
 const WAIT_MS = 60_000;
 const TEST_MS = 300_000;

@@ -1,5 +1,5 @@
-import type { ProgramEffect } from '../../../src/mesh/mesh-node.ts';
-import type { MeshEffect } from '../../../src/gossip/index.ts';
+import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
+import type { MeshEffect } from '../../../src/mesh/protocol/index.ts';
 import { TokenKeys } from '../../../src/proxy/keys.ts';
 import { MeshEvents } from '../../../src/proxy/mesh-events.ts';
 import { Pod } from '../../../src/proxy/pod.ts';

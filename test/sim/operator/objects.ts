@@ -1,6 +1,6 @@
-import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/api/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../../../src/api/object-type.ts';
-import { lastValidSpec, type SipClusterStatus } from '../../../src/api/sip-cluster.ts';
+import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../../../src/schema/object-type.ts';
+import { lastValidSpec, type SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
 import type { ObservedCluster, ObservedNode, ObservedShard } from '../../../src/reconcile/observed.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { readSpec } from '../../unit/reconcile/read-spec.ts';

@@ -1,4 +1,4 @@
-import type { MeshEffect, PeerConfig } from '../../../src/gossip/index.ts';
+import type { MeshEffect, PeerConfig } from '../../../src/mesh/protocol/index.ts';
 import type { Observed, ObservedPod } from '../../../src/reconcile/observed.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { World } from '../world.ts';

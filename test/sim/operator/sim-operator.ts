@@ -1,4 +1,4 @@
-import type { ControlState } from '../../../src/api/control.ts';
+import type { ControlState } from '../../../src/schema/control.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
 import type { Observed } from '../../../src/reconcile/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';

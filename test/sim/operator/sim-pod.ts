@@ -1,8 +1,8 @@
-import type { ControlReport, ControlState, TakeoverReport } from '../../../src/api/control.ts';
-import { memberId } from '../../../src/api/member-id.ts';
-import type { ObjectMeta } from '../../../src/api/object-type.ts';
-import type { ShardStatus } from '../../../src/api/pod-report.ts';
-import type { MeshReport, ShardReport, TakenOver } from '../../../src/gossip/index.ts';
+import type { ControlReport, ControlState, TakeoverReport } from '../../../src/schema/control.ts';
+import { memberId } from '../../../src/schema/member-id.ts';
+import type { ObjectMeta } from '../../../src/schema/object-type.ts';
+import type { ShardStatus } from '../../../src/schema/pod-report.ts';
+import type { MeshReport, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
 import type { ObservedPod } from '../../../src/reconcile/observed.ts';
 import type { SimNode } from '../node.ts';
 import type { World } from '../world.ts';

@@ -1,5 +1,5 @@
-import { decodeVoterFile } from '../../../src/gossip/index.ts';
-import type { PeerConfig, RosterConfig } from '../../../src/gossip/index.ts';
+import { decodeVoterFile } from '../../../src/mesh/protocol/index.ts';
+import type { PeerConfig, RosterConfig } from '../../../src/mesh/protocol/index.ts';
 import type { SimNode } from '../node.ts';
 import type { World } from '../world.ts';
 import type { SimObjects } from './objects.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeVoterFile } from '../../../src/gossip/index.ts';
+import { decodeVoterFile } from '../../../src/mesh/protocol/index.ts';
 import { cutBoth } from '../settled-world.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { SimOperator } from './sim-operator.ts';

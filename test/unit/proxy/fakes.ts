@@ -1,7 +1,7 @@
-import { parseProxyConfig, type ProxyConfig } from '../../../src/api/proxy-config.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
 import type { DialogRecord } from '../../../src/dialog/record.ts';
 import { encodeRecord } from '../../../src/dialog/snapshot.ts';
-import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/gossip/index.ts';
+import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
 import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
 import type { Runtime } from '../../../src/proxy/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/shards/mesh-view.ts';
@@ -9,7 +9,7 @@ import { decodePodMessage, type PodMessage, type RecordCopy } from '../../../src
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { TimingWheel } from '../../../src/runtime/timing-wheel.ts';
-import { sampleDocument } from '../api/sample-document.ts';
+import { sampleDocument } from '../schema/sample-document.ts';
 
 /** The pod under test, its only shard, and the epoch in which pods own it. */
 export const POD = 'a';

@@ -1,6 +1,6 @@
-import type { Cdr } from '../../../src/api/cdr.ts';
+import type { Cdr } from '../../../src/schema/cdr.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/record.ts';
-import type { ProxyConfig } from '../../../src/api/proxy-config.ts';
+import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
 import { TokenKeys } from '../../../src/proxy/keys.ts';
 import type { RelayClient } from '../../../src/proxy/media/relay-client.ts';

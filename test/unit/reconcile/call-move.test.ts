@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { StartedCallMove } from '../../../src/api/control.ts';
-import type { CallMoveStatus } from '../../../src/api/sip-cluster.ts';
+import type { StartedCallMove } from '../../../src/schema/control.ts';
+import type { CallMoveStatus } from '../../../src/schema/sip-cluster.ts';
 import { settled } from './settled.ts';
 import type { SimulatedCluster } from './world.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, test } from '@jest/globals';
-import { expandEnvironment } from '../../../src/api/proxy-config-environment.ts';
-import { parseProxyConfig } from '../../../src/api/proxy-config.ts';
-import type { SipClusterSpec } from '../../../src/api/sip-cluster.ts';
+import { expandEnvironment } from '../../../src/schema/proxy-config-environment.ts';
+import { parseProxyConfig } from '../../../src/schema/proxy-config.ts';
+import type { SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
 import { configMap, type StartShard } from '../../../src/reconcile/config-map.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { checkPlan } from './invariants.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ControlReport } from '../../../src/api/control.ts';
+import type { ControlReport } from '../../../src/schema/control.ts';
 import { planWithoutCluster } from '../../../src/reconcile/ignored-shards.ts';
 import { createdAtMs, newKeyId } from '../../../src/reconcile/key-id.ts';
 import { plan } from '../../../src/reconcile/plan.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { TakeoverReport } from '../../../src/api/control.ts';
-import type { MoveRecord } from '../../../src/api/dialog-shard.ts';
+import type { TakeoverReport } from '../../../src/schema/control.ts';
+import type { MoveRecord } from '../../../src/schema/dialog-shard.ts';
 import { lastMove } from '../../../src/reconcile/last-move.ts';
 import type { ShardView } from '../../../src/reconcile/shard-view.ts';
 import type { World } from '../../../src/reconcile/world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ANNOTATIONS } from '../../../src/api/annotations.ts';
+import { ANNOTATIONS } from '../../../src/schema/annotations.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import { OUT_OF_SERVICE } from '../../../src/reconcile/pod-view.ts';
 import { checkPlan } from './invariants.ts';

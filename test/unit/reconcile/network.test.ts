@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../src/api/object-type.ts';
+import type { KubeObject } from '../../../src/schema/object-type.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { settled } from './settled.ts';
 import { SimulatedCluster } from './world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { LABELS } from '../../../src/api/annotations.ts';
+import { LABELS } from '../../../src/schema/annotations.ts';
 import type { Observed } from '../../../src/reconcile/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Plan } from '../../../src/reconcile/step.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { expandEnvironment } from '../../../src/api/proxy-config-environment.ts';
-import { parseProxyConfig, type ProxyConfig } from '../../../src/api/proxy-config.ts';
-import { parseSipClusterSpec } from '../../../src/api/sip-cluster.ts';
-import type { SipClusterSpec } from '../../../src/api/sip-cluster.ts';
+import { expandEnvironment } from '../../../src/schema/proxy-config-environment.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
+import { parseSipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import type { SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
 import type { Container, Pod } from '../../../src/kube/objects.ts';
 import { configKeyOf, configMap } from '../../../src/reconcile/config-map.ts';
 import { podObject } from '../../../src/reconcile/pod-template.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from '@jest/globals';
-import type { Condition } from '../../../src/api/status-schema.ts';
+import type { Condition } from '../../../src/schema/status-schema.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import { checkPlan } from './invariants.ts';
 import { eventCounts, settled } from './settled.ts';

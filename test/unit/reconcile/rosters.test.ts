@@ -1,6 +1,6 @@
 import { describe, expect, it, test } from '@jest/globals';
-import { podNameOf } from '../../../src/api/member-id.ts';
-import type { RosterMember } from '../../../src/api/sip-cluster.ts';
+import { podNameOf } from '../../../src/schema/member-id.ts';
+import type { RosterMember } from '../../../src/schema/sip-cluster.ts';
 import type { Observed } from '../../../src/reconcile/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { PodView } from '../../../src/reconcile/pod-view.ts';

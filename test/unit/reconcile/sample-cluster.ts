@@ -1,4 +1,4 @@
-import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/api/sip-cluster.ts';
+import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { podObject } from '../../../src/reconcile/pod-template.ts';
 import { templateHash } from '../../../src/reconcile/template-hash.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ControlReport, TakeoverReport } from '../../../src/api/control.ts';
+import type { ControlReport, TakeoverReport } from '../../../src/schema/control.ts';
 import type { ObservedShard } from '../../../src/reconcile/observed.ts';
 import type { PodView } from '../../../src/reconcile/pod-view.ts';
 import { viewShards, type ShardView } from '../../../src/reconcile/shard-view.ts';

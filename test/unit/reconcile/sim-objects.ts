@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/api/object-type.ts';
+import type { KubeObject } from '../../../src/schema/object-type.ts';
 import type { ObservedCluster } from '../../../src/reconcile/observed.ts';
 
 /** Objects of a simulated cluster other than pods and shards. */

@@ -1,13 +1,13 @@
-import { memberId } from '../../../src/api/member-id.ts';
+import { memberId } from '../../../src/schema/member-id.ts';
 import type {
   ControlReport,
   ControlState,
   CallMoveReport,
   TakeoverReport,
-} from '../../../src/api/control.ts';
-import type { ObjectMeta } from '../../../src/api/object-type.ts';
+} from '../../../src/schema/control.ts';
+import type { ObjectMeta } from '../../../src/schema/object-type.ts';
 import type { ObservedNode, ObservedPod } from '../../../src/reconcile/observed.ts';
-import type { MemberStatus, ShardStatus, TargetRegistrationStatus } from '../../../src/api/pod-report.ts';
+import type { MemberStatus, ShardStatus, TargetRegistrationStatus } from '../../../src/schema/pod-report.ts';
 import type { Affinity } from './sim-scheduler.ts';
 
 type State = Omit<ControlState, 'term' | 'revision'>;

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/api/object-type.ts';
+import type { KubeObject } from '../../../src/schema/object-type.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import type { ObservedNode } from '../../../src/reconcile/observed.ts';
 import type { SimPod } from './sim-pod.ts';

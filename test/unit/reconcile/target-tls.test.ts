@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { TlsFailure } from '../../../src/api/pod-report.ts';
+import type { TlsFailure } from '../../../src/schema/pod-report.ts';
 import type { Observed } from '../../../src/reconcile/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import { settled } from './settled.ts';

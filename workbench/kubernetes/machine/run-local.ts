@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
-import type { KubeObject } from '../../../src/api/object-type.ts';
-import type { CommandLine } from '../../../src/console/command-line.ts';
+import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { CommandLine } from '../../../src/cli/command-line.ts';
 import { KubeError } from '../../../src/kube/api.ts';
 import { EVENTS } from '../../../src/kube/kinds.ts';
 import { ManifestError, readManifest } from '../../../src/kube/manifest.ts';

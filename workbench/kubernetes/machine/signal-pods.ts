@@ -1,6 +1,6 @@
-import { bareName } from '../../../src/console/bare-name.ts';
-import type { CommandLine } from '../../../src/console/command-line.ts';
-import type { ConsoleContext } from '../../../src/console/console-context.ts';
+import { bareName } from '../../../src/cli/bare-name.ts';
+import type { CommandLine } from '../../../src/cli/command-line.ts';
+import type { ConsoleContext } from '../../../src/cli/console-context.ts';
 import { KubeError, type KubeApi } from '../../../src/kube/api.ts';
 import { PODS } from '../../../src/kube/kinds.ts';
 import { apiVersionOf } from '../../../src/kube/resource-path.ts';

@@ -2,8 +2,8 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../../src/api/crd.ts';
-import type { KubeObject } from '../../../src/api/object-type.ts';
+} from '../../../src/schema/crd.ts';
+import type { KubeObject } from '../../../src/schema/object-type.ts';
 import type { ResourceKind } from '../../../src/kube/api.ts';
 import {
   CONFIG_MAPS,

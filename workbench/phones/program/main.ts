@@ -1,7 +1,7 @@
-import { parseHostPort, type HostPort } from '../../../src/api/address.ts';
+import { parseHostPort, type HostPort } from '../../../src/schema/address.ts';
 import { formatHostPort } from '../../../src/common/host-port.ts';
 import { UsageError } from '../../../src/runtime/usage-error.ts';
-import type { CommandLine } from '../../../src/console/command-line.ts';
+import type { CommandLine } from '../../../src/cli/command-line.ts';
 import { untilShutdownSignal } from '../../../src/runtime/shutdown-signal.ts';
 import { Phones } from './phones.ts';
 import { PhonesServer } from './phones-server.ts';

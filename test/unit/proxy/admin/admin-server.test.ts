@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogsReport, PodStatus } from '../../../../src/api/pod-report.ts';
+import type { DialogsReport, PodStatus } from '../../../../src/schema/pod-report.ts';
 import type { DialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
 import type { Logger } from '../../../../src/runtime/logger.ts';

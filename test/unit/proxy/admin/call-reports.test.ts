@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogsReport } from '../../../../src/api/pod-report.ts';
+import type { DialogsReport } from '../../../../src/schema/pod-report.ts';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 import { CallCounter, reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { readDialogFilter, type DialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';

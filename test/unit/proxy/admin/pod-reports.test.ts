@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { MeshReport, ShardReport } from '../../../../src/gossip/index.ts';
+import type { MeshReport, ShardReport } from '../../../../src/mesh/protocol/index.ts';
 import { PodReports, Readiness } from '../../../../src/proxy/admin/pod-reports.ts';
 import { meshReport, POD, proxyConfig, SHARD, shardReport } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';

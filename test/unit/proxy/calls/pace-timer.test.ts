@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { PaceTimer } from '../../../../src/proxy/calls/pace-timer.ts';
-import { Pacing } from '../../../../src/rehome/index.ts';
+import { Pacing } from '../../../../src/rehoming/index.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 const LEGS = 200;

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { Cdr } from '../../../../src/api/cdr.ts';
+import type { Cdr } from '../../../../src/schema/cdr.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { FinalByes } from '../../../../src/proxy/handover/final-byes.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { ControlState } from '../../../../src/api/control.ts';
+import type { ControlState } from '../../../../src/schema/control.ts';
 import {
   DesiredState,
   SavedState,

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { TargetAddress } from '../../../../src/api/proxy-config.ts';
+import type { TargetAddress } from '../../../../src/schema/proxy-config.ts';
 import type { Transport } from '../../../../src/common/transport.ts';
 import type { DomainServer, DomainServers } from '../../../../src/proxy/dns/domain-servers.ts';
 import { TargetHosts } from '../../../../src/proxy/dns/target-hosts.ts';

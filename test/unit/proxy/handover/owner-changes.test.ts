@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';
 import { SkippedCSeqs } from '../../../../src/dialog/skipped-cseqs.ts';
-import type { TakenOver } from '../../../../src/gossip/index.ts';
+import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { OwnerChanges } from '../../../../src/proxy/handover/owner-changes.ts';
 import type { RecordCopy } from '../../../../src/proxy/shards/pod-message.ts';

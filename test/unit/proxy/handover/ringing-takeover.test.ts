@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { TakenOver } from '../../../../src/gossip/index.ts';
+import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
 import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD, takenOver } from '../fakes.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { TargetConfig } from '../../../../src/api/proxy-config.ts';
+import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { MediaRelays } from '../../../../src/proxy/media/relays.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Reach } from '../../../../src/api/proxy-config.ts';
+import type { Reach } from '../../../../src/schema/proxy-config.ts';
 import { NextHops, type NextHopParts } from '../../../../src/proxy/routing/next-hop.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from '@jest/globals';
-import type { RouteConfig } from '../../../../src/api/proxy-config.ts';
+import type { RouteConfig } from '../../../../src/schema/proxy-config.ts';
 import { RouteTable } from '../../../../src/proxy/routing/routes.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { SipUri } from '../../../../src/sip/uri.ts';

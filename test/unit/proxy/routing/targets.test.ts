@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { ProxyConfig, TargetAddress } from '../../../../src/api/proxy-config.ts';
+import type { ProxyConfig, TargetAddress } from '../../../../src/schema/proxy-config.ts';
 import { Listeners } from '../../../../src/proxy/transport/listeners.ts';
 import type { ProxyMetrics } from '../../../../src/proxy/metrics.ts';
 import { Targets } from '../../../../src/proxy/routing/targets.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { usableRouting } from '../../../../src/proxy/routing/usable-routing.ts';
-import { parseProxyConfig, type ProxyConfig } from '../../../../src/api/proxy-config.ts';
-import { sampleDocument } from '../../api/sample-document.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../../src/schema/proxy-config.ts';
+import { sampleDocument } from '../../schema/sample-document.ts';
 
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
 

@@ -1,7 +1,7 @@
 import { createServer as createTcpServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { createServer, type TlsOptions } from 'node:tls';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
-import type { TargetConfig } from '../../../../src/api/proxy-config.ts';
+import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { TargetHosts } from '../../../../src/proxy/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';

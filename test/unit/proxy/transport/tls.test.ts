@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { cpSync } from 'node:fs';
 import { connect as connectTcp, type AddressInfo } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import type { TargetConfig } from '../../../../src/api/proxy-config.ts';
+import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetHosts } from '../../../../src/proxy/dns/target-hosts.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';

@@ -1,7 +1,7 @@
 /** Prints the short-lived classes that have no live object. It is a process of its own, because `queryObjects` sees no objects of Jest's contexts. */
 import { queryObjects } from 'node:v8';
 import { CodecReader } from '../../../../src/common/codec-reader.ts';
-import { Bits } from '../../../../src/gossip/index.ts';
+import { Bits } from '../../../../src/mesh/protocol/index.ts';
 import { Call } from '../../../../src/proxy/calls/call.ts';
 import { DeliveryQueue } from '../../../../src/proxy/calls/delivery-queue.ts';
 import { InitialInvite } from '../../../../src/proxy/calls/initial-invite.ts';

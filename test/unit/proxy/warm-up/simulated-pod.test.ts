@@ -1,6 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { Counter } from 'prom-client';
-import { Mesh } from '../../../../src/gossip/index.ts';
+import { Mesh } from '../../../../src/mesh/protocol/index.ts';
 import { SIMULATED_CALLS, SimulatedPod } from '../../../../src/proxy/warm-up/simulated-pod.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 

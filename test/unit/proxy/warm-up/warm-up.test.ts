@@ -1,5 +1,5 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
-import type { MeshReport } from '../../../../src/gossip/index.ts';
+import type { MeshReport } from '../../../../src/mesh/protocol/index.ts';
 import { WARM_UP_STEPS, WarmUp } from '../../../../src/proxy/warm-up/warm-up.ts';
 import { fakeRuntime, ManualClock, meshReport, shardReport } from '../fakes.ts';
 

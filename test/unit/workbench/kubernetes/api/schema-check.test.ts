@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { matchesInCel } from '../../../../../src/api/json-schema.ts';
-import type { StructuralSchema } from '../../../../../src/api/structural-schema.ts';
+import { matchesInCel } from '../../../../../src/schema/json-schema.ts';
+import type { StructuralSchema } from '../../../../../src/schema/structural-schema.ts';
 import {
   schemaProblems,
   unknownFields,

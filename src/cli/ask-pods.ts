@@ -1,0 +1,114 @@
+import { LABELS } from '../schema/annotations.ts';
+import { HTTP_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
+import { readOfAnyRelease, upgradedReport } from '../compat/reports.ts';
+import { KubeError } from '../kube/api.ts';
+import { PODS } from '../kube/kinds.ts';
+import { containerPort } from '../kube/objects.ts';
+import { UsageError } from '../runtime/usage-error.ts';
+import type { CommandLine } from './command-line.ts';
+import type { ConsoleContext, Session } from './console-context.ts';
+import { printable } from '../common/printable.ts';
+
+const ANSWER_WITHIN_MS = 5_000;
+
+/** A pod that can be asked for its pages. */
+export interface PodSource {
+  name: string;
+  readonly read: (path: string) => Promise<string>;
+}
+
+/** What pods answered. */
+export interface Answers<T> {
+  reports: T[];
+  /** One line for each pod that did not answer. */
+  failures: string[];
+}
+
+/**
+ * Finds the pods that a command line asks for: those at its `--url`s, else the proxies of a SipCluster or of all of them. Rejects
+ * with UsageError and KubeconfigError; the finder rejects with KubeError.
+ */
+export async function podFinder(
+  line: CommandLine,
+  context: ConsoleContext,
+): Promise<() => Promise<PodSource[]>> {
+  const urls = line.texts('url').flatMap((each) => each.split(',').filter((url) => url !== ''));
+  if (urls.length > 0) {
+    const pods = urls.map(podAt);
+    return () => Promise.resolve(pods);
+  }
+  const session = await context.connect(line);
+  const namespace = line.has('all-namespaces') ? undefined : session.namespace;
+  return () => proxiesIn(session, namespace, line.operands[0]);
+}
+
+/** The proxies of a SipCluster, or of all of them. */
+export async function proxiesIn(
+  { api, readPod }: Session,
+  namespace: string | undefined,
+  cluster: string | undefined,
+): Promise<PodSource[]> {
+  const { items } = await api.list(PODS, namespace === undefined ? {} : { namespace });
+  const proxies = items.filter(({ metadata, status }) => {
+    const owner = metadata.labels?.[LABELS.cluster.key];
+    return owner !== undefined && owner === (cluster ?? owner) && status?.podIP !== undefined;
+  });
+  return proxies
+    .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }))
+    .map((pod) => {
+      const ref = { namespace: pod.metadata.namespace ?? '', name: pod.metadata.name };
+      const port = containerPort(pod, PORT_NAMES.http, HTTP_PORT);
+      const token = pod.metadata.uid ?? '';
+      return sourceOf(ref.name, token, (path) => readPod(ref, port, path));
+    });
+}
+
+/** Asks all pods for a page at once; the reports are in the order of the pods. */
+export async function askPods<T>(pods: readonly PodSource[], page: string): Promise<Answers<T>> {
+  const results = await Promise.allSettled(
+    pods.map(async ({ read }) => upgradedReport(parsed(await read(page))) as T),
+  );
+  const answers: Answers<T> = { reports: [], failures: [] };
+  for (const [index, result] of results.entries()) {
+    if (result.status === 'fulfilled') answers.reports.push(result.value);
+    else answers.failures.push(`${pods[index]?.name ?? ''}: ${printable(reasonOf(result.reason as Error))}`);
+  }
+  return answers;
+}
+
+/** Adds the access token to the query of a path. */
+function withToken(path: string, token: string): string {
+  const query = new URLSearchParams({ token }).toString();
+  return `${path}${path.includes('?') ? '&' : '?'}${query}`;
+}
+
+function podAt(base: string): PodSource {
+  const url = URL.parse(base);
+  if (url === null || !/^https?:$/.test(url.protocol))
+    throw new UsageError(`not a URL: ${base}; write it as http://HOST:PORT`);
+  return sourceOf(base, url.searchParams.get('token'), async (path) => {
+    const response = await fetch(new URL(path, base), { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
+    const body = await response.text();
+    if (!response.ok) throw new Error(`HTTP ${response.status} ${body.trim()}`);
+    return body;
+  });
+}
+
+function sourceOf(name: string, token: string | null, read: PodSource['read']): PodSource {
+  return { name, read: (path) => readOfAnyRelease(read, token === null ? path : withToken(path, token)) };
+}
+
+function parsed(body: string): unknown {
+  try {
+    return JSON.parse(body);
+  } catch {
+    throw new Error('the answer is not JSON');
+  }
+}
+
+function reasonOf(error: Error): string {
+  if (error instanceof KubeError) return error.message;
+  if (error.name === 'TimeoutError') return `no answer within ${ANSWER_WITHIN_MS / 1000} s`;
+  // fetch() says only that it failed; why is in the cause.
+  return (error.cause as Error | undefined)?.message ?? error.message;
+}

@@ -1,0 +1,12 @@
+import { stringify } from 'yaml';
+import { dialogShardDefinition, sipClusterDefinition } from '../../schema/crd.ts';
+import type { ConsoleOutput } from '../output.ts';
+
+/** `rehome crds` */
+export function runCrds({ stdout }: ConsoleOutput): number {
+  const texts = [sipClusterDefinition, dialogShardDefinition].map((definition) =>
+    stringify(definition, { lineWidth: 0, aliasDuplicateObjects: false }),
+  );
+  stdout.write(texts.join('---\n'));
+  return 0;
+}

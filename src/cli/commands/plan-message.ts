@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import type { SipClusterSpec } from '../../schema/sip-cluster.ts';
+import { ManifestError } from '../../kube/manifest.ts';
+import { previewInvite } from '../../proxy/routing/preview.ts';
+import { decodeUnicode } from '../../runtime/load-config.ts';
+import type { CommandLine } from '../command-line.ts';
+
+const LAST_ASCII = 0x7f;
+
+/** An INVITE before and after the rules of its route and target. Throws ManifestError if no route takes it. */
+export function showMessage(line: CommandLine, cluster: string, spec: SipClusterSpec): string {
+  const file = line.text('message');
+  const received = read(file);
+  const listener = line.text('listener') || (spec.listeners[0]?.name ?? '');
+  const preview = previewInvite(received, spec, { listener, address: line.text('source') });
+  if (typeof preview === 'string') throw new ManifestError(`${file}: ${preview}`);
+  const title = `SipCluster ${cluster}: listener ${listener} receives this, and target ${preview.target} gets what follows it\n`;
+  return [title, received.trim(), '', preview.invite.replaceAll('\r\n', '\n').trimEnd(), ''].join('\n');
+}
+
+function read(file: string): string {
+  try {
+    const bytes = readFileSync(file);
+    // A message starts with a letter, so that anything else is a byte order mark. Its other bytes stay as they are.
+    return ((bytes[0] ?? 0) > LAST_ASCII ? Buffer.from(decodeUnicode(bytes)) : bytes).toString('latin1');
+  } catch (error) {
+    throw new ManifestError(error instanceof Error ? error.message : String(error));
+  }
+}

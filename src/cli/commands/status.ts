@@ -1,0 +1,76 @@
+import { podNameOf } from '../../schema/member-id.ts';
+import type { MemberStatus, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
+import type { CommandLine } from '../command-line.ts';
+import type { ConsoleContext } from '../console-context.ts';
+import { showReports } from '../show-reports.ts';
+import { table } from '../table.ts';
+
+/** `rehome status` */
+export function runStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
+  return showReports<PodStatus>(line, context, { page: '/debug/status', text: statusText });
+}
+
+function statusText(pods: readonly PodStatus[]): string {
+  const tables = [
+    table(
+      ['POD', 'ROLE', 'READY', 'ANSWERED', 'RINGING', 'LEGS AWAY', 'SHARDS', 'PEERS UP', 'REASON'],
+      pods.map(podRow),
+    ),
+    table(['SHARD', 'OWNER', 'EPOCH', 'ACTING', 'STANDBYS IN SYNC'], newestShards(pods).map(shardRow)),
+    table(['TARGET', 'POD', 'PROBLEM'], pods.flatMap(targetRows)),
+  ];
+  return tables.filter((each) => each !== '').join('\n');
+}
+
+function podRow(pod: PodStatus): string[] {
+  const { dialogs, legs, shards, members } = pod;
+  return [
+    podNameOf(pod.pod),
+    pod.role,
+    pod.ready ? 'yes' : 'no',
+    String(dialogs.confirmed),
+    String(dialogs.early),
+    String(legs.away),
+    String(shards.filter((shard) => shard.acting).length),
+    `${members.filter(isAlive).length} of ${members.length}`,
+    pod.reason,
+  ];
+}
+
+/** What fails between a pod and its targets. A registration that fails because of TLS is listed once. */
+function targetRows({ pod, targetRegistrations = [], tlsFailures = [] }: PodStatus): string[][] {
+  const unregistered = targetRegistrations
+    .filter(({ registered }) => !registered)
+    .map(({ target, why }) => ({ target, why: `not registered: ${why}` }));
+  const unconnected = tlsFailures
+    .map(({ address, target, why }) => ({ target, why: `TLS to ${address} fails: ${why}` }))
+    .filter(
+      ({ target, why }) => !unregistered.some((each) => each.target === target && each.why.endsWith(why)),
+    );
+  return [...unregistered, ...unconnected].map(({ target, why }) => [target, podNameOf(pod), why]);
+}
+
+function isAlive(member: MemberStatus): boolean {
+  return member.alive;
+}
+
+/** Each shard as the pod with the highest epoch reports it; within an epoch, the report of the owner counts. */
+function newestShards(pods: readonly PodStatus[]): ShardStatus[] {
+  const newest = new Map<string, ShardStatus>();
+  for (const shard of pods.flatMap((pod) => pod.shards)) {
+    const known = newest.get(shard.shard);
+    const isNewer = known === undefined || shard.epoch > known.epoch;
+    if (isNewer || (shard.epoch === known.epoch && shard.role === 'owner')) newest.set(shard.shard, shard);
+  }
+  return [...newest.values()].sort((left, right) => left.shard.localeCompare(right.shard));
+}
+
+function shardRow({ shard, role, epoch, acting, ...status }: ShardStatus): string[] {
+  const owner = status.owner === '' ? 'none' : podNameOf(status.owner);
+  // Only the owner knows whether it acts and who is in sync.
+  if (role !== 'owner') return [shard, owner, String(epoch), 'not asked', 'not asked'];
+  const standbys = status.standbys.map((pod) =>
+    status.standbysInSync.includes(pod) ? podNameOf(pod) : `(${podNameOf(pod)})`,
+  );
+  return [shard, owner, String(epoch), acting ? 'yes' : 'no', standbys.join(', ')];
+}

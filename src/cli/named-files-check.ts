@@ -1,0 +1,62 @@
+import { Location } from '../schema/location.ts';
+import type { Problem } from '../schema/problem.ts';
+import type { ProxyConfig } from '../schema/proxy-config.ts';
+import { openCredentials } from '../proxy/calls/credential-files.ts';
+import {
+  AUTHORITY_DIRECTORY,
+  IDENTITY_DIRECTORY,
+  type DirectoryKind,
+} from '../proxy/transport/certificate-directory.ts';
+import { FileError } from '../runtime/text-file.ts';
+
+/** Opens the certificates, keys and credentials that a config names, as a pod does; their problems, each at its setting. */
+export async function checkNamedFiles(
+  { listeners, targets }: Pick<ProxyConfig, 'listeners' | 'targets'>,
+  nowMs: number,
+): Promise<Problem[]> {
+  const root = new Location();
+  for (const [index, { tls }] of listeners.entries()) {
+    const at = root.key('listeners').index(index).key('tls');
+    for (const [position, directory] of (tls?.directories ?? []).entries())
+      await checkDirectory(IDENTITY_DIRECTORY, directory, at.key('directories').index(position), nowMs);
+    await checkDirectory(
+      AUTHORITY_DIRECTORY,
+      tls?.clients?.directory,
+      at.key('clients').key('directory'),
+      nowMs,
+    );
+  }
+  for (const [index, { credentials, tls }] of targets.entries()) {
+    const at = root.key('targets').index(index);
+    await checkDirectory(AUTHORITY_DIRECTORY, tls?.caDirectory, at.key('tls').key('caDirectory'), nowMs);
+    await checkDirectory(IDENTITY_DIRECTORY, tls?.directory, at.key('tls').key('directory'), nowMs);
+    if (credentials) checkCredentials(credentials.directory, at.key('credentials').key('directory'));
+  }
+  return root.problems;
+}
+
+async function checkDirectory(
+  kind: DirectoryKind<unknown, unknown>,
+  directory: string | undefined,
+  at: Location,
+  nowMs: number,
+): Promise<void> {
+  if (directory === undefined) return;
+  try {
+    const { flaw } = kind.parse(await kind.read(directory), nowMs);
+    if (flaw !== undefined) at.problem('CONFIG_VALUE', flaw);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    report(error, at);
+  }
+}
+
+function checkCredentials(directory: string, at: Location): void {
+  const [first, second] = openCredentials(directory).flatMap(({ problem }) => problem ?? []);
+  if (first) report(first, at);
+  if (second && second.message !== first?.message) report(second, at);
+}
+
+function report({ isReadable, message }: FileError, at: Location): void {
+  at.problem(isReadable ? 'CONFIG_VALUE' : 'CONFIG_UNREADABLE', message);
+}

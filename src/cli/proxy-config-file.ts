@@ -1,0 +1,106 @@
+import { statSync } from 'node:fs';
+import { cleanSpelling } from '../schema/clean-spelling.ts';
+import type { Parsed, Problem } from '../schema/problem.ts';
+import { parseProxyConfig, type MeshKey, type ProxyConfig } from '../schema/proxy-config.ts';
+import { expandEnvironment, podEnvironment } from '../schema/proxy-config-environment.ts';
+import { keyFileOf, parseKeyFile, type KeySection } from '../schema/proxy-config-keys.ts';
+import { proxySchema } from '../schema/proxy-config-schema.ts';
+import { isPlainObject } from '../common/plain-object.ts';
+import { loadDocuments, loadText } from '../runtime/load-config.ts';
+import type { YamlDocument } from '../runtime/yaml-documents.ts';
+import { problemLine } from './problem-line.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Reads the config of a proxy with the keys of its key files; the problems of all these files at once. */
+export function readProxyConfig(file: string, environment: Environment): Parsed<ProxyConfig> {
+  const loaded = loadDocument(file);
+  if (!loaded.ok) return loaded;
+  const { document, problems: unknown } = expandEnvironment(loaded.value, podEnvironment(environment));
+  const parsed = parseProxyConfig(document);
+  const mesh = readKeyFile(document, 'mesh') ?? { ok: true, value: undefined };
+  const tokens = readKeyFile(document, 'tokens') ?? { ok: true, value: undefined };
+  const control = readKeyFile(document, 'control') ?? { ok: true, value: undefined };
+  if (parsed.ok && mesh.ok && tokens.ok && control.ok && unknown.length === 0)
+    return { ok: true, value: withKeys(parsed.value, mesh.value, tokens.value, control.value) };
+  const others = [parsed, mesh, tokens, control].flatMap((each) => (each.ok ? [] : each.problems));
+  // Further problems of a string with an unknown variable follow from that one.
+  const elsewhere = others.filter(({ path }) => !unknown.some((each) => each.path === path));
+  return { ok: false, problems: [...unknown, ...elsewhere] };
+}
+
+/** The problems of a config file, one per line, each with the line of its path in the file. */
+export function problemsText(file: string, problems: readonly Problem[]): string {
+  const document = documentOf(file);
+  const lines = problems.map(
+    (problem) => `  ${problemLine(problem, file, problem.line ?? document?.lineOf(problem.path))}`,
+  );
+  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
+  return `${file}: ${count}\n${lines.join('\n')}\n`;
+}
+
+/** The only document of a config file, in its clean spelling. */
+function loadDocument(file: string): Parsed<unknown> {
+  const loaded = loadDocuments(file);
+  if (!loaded.ok) return loaded;
+  const [first, second] = loaded.value;
+  if (first === undefined) return refused({ path: '', code: 'CONFIG_REQUIRED', message: 'is empty' });
+  const manifest = manifestProblem(loaded.value);
+  if (manifest !== undefined) return refused(manifest);
+  if (second === undefined)
+    return { ok: true, value: cleanSpelling(first.value, first.typed, proxySchema.json) };
+  const message = 'a second document begins here, but a config file has the settings of one pod';
+  return refused({ path: '', code: 'CONFIG_SYNTAX', message, line: second.lineOf('') });
+}
+
+function refused(problem: Problem): Parsed<never> {
+  return { ok: false, problems: [problem] };
+}
+
+/** One problem for a Kubernetes manifest, instead of one for each of its fields. */
+function manifestProblem(documents: readonly YamlDocument[]): Problem | undefined {
+  const objects = documents.flatMap(({ value, lineOf }) => {
+    const { apiVersion, kind, cluster } = isPlainObject(value) ? value : {};
+    const isObject = apiVersion !== undefined && typeof kind === 'string' && cluster === undefined;
+    return isObject ? [{ kind, line: lineOf('kind') }] : [];
+  });
+  const found = objects.find(({ kind }) => kind === 'SipCluster') ?? objects[0];
+  if (found === undefined) return undefined;
+  const message = `this is a ${found.kind} for Kubernetes, not the config of a proxy: use it with "kubectl apply -f", "rehome plan -f" or "rehome local -f"`;
+  return { path: '', code: 'CONFIG_TYPE', message, line: found.line };
+}
+
+/** Reads a file again for its lines; a pipe can be read only once. */
+function documentOf(file: string): YamlDocument | undefined {
+  try {
+    const loaded = statSync(file).isFile() ? loadDocuments(file) : undefined;
+    return loaded?.ok === true ? loaded.value[0] : undefined;
+  } catch {
+    // The problems say why the file cannot be read.
+    return undefined;
+  }
+}
+
+function withKeys(
+  config: ProxyConfig,
+  mesh?: readonly MeshKey[],
+  tokens?: readonly MeshKey[],
+  control?: readonly MeshKey[],
+): ProxyConfig {
+  return {
+    ...config,
+    mesh: { ...config.mesh, ...(mesh && { keys: mesh }) },
+    tokens: { ...config.tokens, ...(tokens && { keys: tokens }) },
+    ...(config.control && control && { control: { ...config.control, keys: control } }),
+  };
+}
+
+/** Undefined if the section of the document names no key file. */
+function readKeyFile(document: unknown, section: KeySection): Parsed<readonly MeshKey[]> | undefined {
+  const keyFile = keyFileOf(document, section);
+  if (keyFile === undefined) return undefined;
+  const text = loadText(keyFile);
+  if (text.ok) return parseKeyFile(text.value, section);
+  const path = `${section}.keyFile`;
+  return { ok: false, problems: text.problems.map((problem) => ({ ...problem, path })) };
+}

@@ -1,0 +1,136 @@
+import type { MeshEffect, NoteCode } from '../protocol/index.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import type { MeshInstruments } from './instruments.ts';
+import type { LinkEnd } from './link.ts';
+import type { SealFailure } from './probe-seal.ts';
+
+/** Notes that are logged as warnings. */
+const WARNINGS: ReadonlySet<NoteCode> = new Set<NoteCode>([
+  'frame-broken',
+  'voter-file-damaged',
+  'not-a-voter',
+  'roster-conflict',
+  'standby-overrun',
+  'copies-discarded',
+  'record-missing',
+]);
+/** Notes that count as drops. */
+const DROPS: ReadonlySet<NoteCode> = new Set<NoteCode>(['probe-broken', 'probe-stranger', 'frame-broken']);
+
+/** An equal warning is logged only once in this time, so that a stranger's traffic cannot fill the disk. */
+const REPEAT_AFTER_MS = 10_000;
+const MAX_REMEMBERED = 1000;
+
+/** Logs what happens in the mesh, and counts drops. */
+export class MeshLog {
+  readonly #log: Logger;
+  readonly #metrics: MeshInstruments;
+  readonly #nowMs: () => number;
+  /** When each warning was last logged. */
+  readonly #warnedAtMs = new Map<string, number>();
+
+  constructor(log: Logger, metrics: MeshInstruments, nowMs: () => number) {
+    this.#log = log;
+    this.#metrics = metrics;
+    this.#nowMs = nowMs;
+  }
+
+  /** Logs an effect of the mesh. */
+  effect(effect: MeshEffect): void {
+    switch (effect.kind) {
+      case 'member':
+        this.#log.info(effect.alive ? 'peer is alive' : 'peer is dead', {
+          peer: effect.pod,
+          why: effect.reason,
+        });
+        return;
+      case 'owner':
+        this.#log.info('shard has a new owner', {
+          shard: effect.shard,
+          epoch: effect.owner.epoch,
+          owner: effect.owner.pod,
+        });
+        return;
+      case 'lost':
+        this.#log.info('lost ownership of shard', {
+          shard: effect.shard,
+          epoch: effect.epoch,
+          owner: effect.owner.pod,
+        });
+        return;
+      case 'paused':
+        this.#log.info('shard paused for handover', {
+          shard: effect.shard,
+          epoch: effect.epoch,
+          to: effect.to,
+        });
+        return;
+      case 'lease':
+        this.#log[effect.held ? 'info' : 'warn'](
+          effect.held ? 'gained lease of shard' : 'lost lease of shard',
+          {
+            shard: effect.shard,
+            epoch: effect.epoch,
+          },
+        );
+        return;
+      case 'note':
+        this.#note(effect);
+        return;
+      default:
+    }
+  }
+
+  /** A connection failed before it became a stream. */
+  rejected(from: string, how: LinkEnd, detail: string): void {
+    if (how === 'remote') return;
+    this.#metrics.drops.inc({ reason: `mesh_${how}` });
+    this.#warn(`rejected ${from} ${how}`, 'mesh connection failed', { peer: from, how, detail });
+  }
+
+  /** A datagram was not a valid probe. */
+  dropped(reason: SealFailure, address: string): void {
+    this.#metrics.drops.inc({ reason: `probe_${reason}` });
+    this.#warn(`dropped ${address} ${reason}`, 'dropped invalid mesh datagram', { peer: address, reason });
+  }
+
+  /** A probe could not be sent. */
+  unsent(pod: string, code: string): void {
+    this.#metrics.drops.inc({ reason: 'probe_unsent' });
+    this.#warn(`unsent ${pod} ${code}`, 'sending a probe failed', { peer: pod, detail: code });
+  }
+
+  /** A stream was opened. */
+  opened(pod: string, bootId: string): void {
+    this.#log.info('mesh stream opened', { peer: pod, peerBoot: bootId });
+  }
+
+  /** A stream has ended. */
+  closed(pod: string, why: string): void {
+    this.#log.info('mesh stream closed', { peer: pod, why });
+  }
+
+  /** The voter file could not be written. */
+  saveFailed(error: Error): void {
+    this.#warn('save', 'writing the voter file failed; granting nothing until it succeeds', {
+      code: 'VOTER_FILE',
+      error: error.message,
+    });
+  }
+
+  #note({ code, shard, pod, text }: Extract<MeshEffect, { kind: 'note' }>): void {
+    if (DROPS.has(code)) this.#metrics.drops.inc({ reason: code.replace('-', '_') });
+    const fields = { note: code, ...(shard !== '' && { shard }), ...(pod !== '' && { peer: pod }) };
+    if (WARNINGS.has(code)) this.#warn(`${code} ${shard} ${pod}`, text, fields);
+    else this.#log.debug(text, fields);
+  }
+
+  #warn(subject: string, text: string, fields: object): void {
+    const nowMs = this.#nowMs();
+    const lastMs = this.#warnedAtMs.get(subject);
+    if (lastMs !== undefined && nowMs - lastMs < REPEAT_AFTER_MS) return;
+    if (lastMs === undefined && this.#warnedAtMs.size >= MAX_REMEMBERED) this.#warnedAtMs.clear();
+    this.#warnedAtMs.set(subject, nowMs);
+    this.#log.warn(text, fields);
+  }
+}

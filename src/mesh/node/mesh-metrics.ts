@@ -1,0 +1,76 @@
+import type { MeshEffect, MeshReport } from '../protocol/index.ts';
+import type { MeshInstruments } from './instruments.ts';
+
+const SHARD_ROLES = ['owner', 'standby', 'holder', 'none'] as const;
+
+/** Updates the metrics of the mesh. */
+export class MeshMetrics {
+  readonly #metrics: MeshInstruments;
+  readonly #nowMs: () => number;
+  /** When each peer was last heard from. */
+  readonly #heardAtMs = new Map<string, number>();
+  readonly #deadAtMs = new Map<string, number>();
+
+  constructor(metrics: MeshInstruments, nowMs: () => number) {
+    this.#metrics = metrics;
+    this.#nowMs = nowMs;
+  }
+
+  /** Something has arrived from a peer. */
+  received(pod: string, streamBytes: number): void {
+    this.#heardAtMs.set(pod, this.#nowMs());
+    if (streamBytes > 0) this.#metrics.meshReceivedBytes.inc(streamBytes);
+  }
+
+  /** Bytes were written to a stream. */
+  sent(streamBytes: number): void {
+    this.#metrics.meshBytes.inc(streamBytes);
+  }
+
+  /** Updates the metrics that an effect concerns. */
+  effect(effect: MeshEffect): void {
+    if (effect.kind === 'note') this.#metrics.meshNotes.inc({ code: effect.code });
+    else if (effect.kind === 'member') this.#member(effect.pod, effect.alive);
+    else if (effect.kind === 'takenOver' && effect.reason === 'dead')
+      this.#takenOver(effect.previous?.pod ?? '');
+  }
+
+  /** Updates the gauges before a scrape. */
+  sample(report: MeshReport, waitingBytes: number): void {
+    const { members, shards } = report;
+    const alive = members.filter((member) => member.alive).length;
+    const metrics = this.#metrics;
+    metrics.meshMembers.set({ state: 'alive' }, alive + 1);
+    metrics.meshMembers.set({ state: 'dead' }, members.length - alive);
+    metrics.meshLinks.set(members.filter((member) => member.linked).length);
+    metrics.meshWaitingBytes.set(waitingBytes);
+    for (const role of SHARD_ROLES)
+      metrics.shards.set({ role }, shards.filter((shard) => shard.role === role).length);
+    metrics.shardsActing.set(shards.filter((shard) => shard.phase === 'active').length);
+    // Only the owner knows what its standbys have acknowledged.
+    const replicated = shards.filter((shard) => shard.role === 'owner' && shard.standbys.length > 0);
+    metrics.unacknowledgedChanges.set(
+      replicated.reduce((sum, shard) => sum + shard.sequence - shard.acknowledged, 0),
+    );
+  }
+
+  #member(pod: string, alive: boolean): void {
+    if (alive) {
+      this.#deadAtMs.delete(pod);
+      return;
+    }
+    const nowMs = this.#nowMs();
+    this.#deadAtMs.set(pod, nowMs);
+    const heardAtMs = this.#heardAtMs.get(pod);
+    if (heardAtMs !== undefined) this.#observe('noticed', nowMs - heardAtMs);
+  }
+
+  #takenOver(from: string): void {
+    const deadAtMs = this.#deadAtMs.get(from);
+    if (deadAtMs !== undefined) this.#observe('taken_over', this.#nowMs() - deadAtMs);
+  }
+
+  #observe(stage: string, ms: number): void {
+    this.#metrics.failoverSeconds.observe({ stage }, ms / 1000);
+  }
+}

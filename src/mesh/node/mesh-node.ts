@@ -1,0 +1,382 @@
+import { randomBytes } from 'node:crypto';
+import { parseHostPort } from '../../schema/address.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { formatHostPort } from '../../common/host-port.ts';
+import {
+  Mesh,
+  type Change,
+  type ForwardedRecord,
+  type MeshEffect,
+  type MeshOptions,
+  type MeshReport,
+  type Owner,
+  type PeerConfig,
+  type RecordSource,
+  type RosterConfig,
+  type ShardConfig,
+} from '../protocol/index.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { AddressLookup } from '../../runtime/address-lookup.ts';
+import type { MeshInstruments } from './instruments.ts';
+import { KeyRing } from './key-ring.ts';
+import { Links, type MeshAddress } from './links.ts';
+import { MeshLog } from './mesh-log.ts';
+import { MeshMetrics } from './mesh-metrics.ts';
+import { MeshTimer } from './mesh-timer.ts';
+import { ProbeSeal } from './probe-seal.ts';
+import { Probes } from './probes.ts';
+import type { VoterStore } from './voter-store.ts';
+import { VoterWriter } from './voter-writer.ts';
+
+const BOOT_ID_BYTES = 8;
+
+/** The part of the config that the mesh reads. `mesh.keys` includes the keys of a key file. */
+export type MeshConfig = Pick<
+  ProxyConfig,
+  'cluster' | 'pod' | 'roster' | 'shards' | 'placement' | 'mesh' | 'replication' | 'failover'
+> &
+  Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone'>>;
+
+/** Effects that concern the program; the node performs the others itself. */
+export type ProgramEffect = Exclude<
+  MeshEffect,
+  { kind: 'probe' | 'frame' | 'peers' | 'closeStream' | 'save' }
+>;
+
+/** Dependencies of a mesh node. */
+export interface MeshNodeParts {
+  readonly config: MeshConfig;
+  /** Defaults to the keys of the config. Changes of the ring apply to new streams and datagrams. */
+  readonly keys?: KeyRing;
+  /** Stores this member's state as a voter. */
+  readonly store: VoterStore;
+  readonly source: RecordSource;
+  readonly onEffect: (effect: ProgramEffect) => void;
+  readonly log: Logger;
+  readonly metrics: MeshInstruments;
+  readonly clock: Pick<Clock, 'nowMs'>;
+  /** Returns unpredictable numbers in [0, 1). */
+  readonly random: () => number;
+  /** If it returns false, datagrams are ignored. */
+  readonly mayAnswer?: () => boolean;
+}
+
+/** A member of the mesh: runs the protocol with real sockets, a store and a timer. */
+export class MeshNode {
+  /** Random, new at each start of the process. */
+  readonly bootId: string = randomBytes(BOOT_ID_BYTES).toString('hex');
+  readonly #parts: MeshNodeParts;
+  readonly #log: MeshLog;
+  readonly #metrics: MeshMetrics;
+  readonly #mesh: Mesh;
+  /** Addresses of the peers, shared with links and probes. */
+  readonly #peers = new Map<string, MeshAddress>();
+  readonly #links: Links;
+  readonly #probes: Probes;
+  readonly #seal: ProbeSeal;
+  readonly #voterWriter: VoterWriter;
+  readonly #timer: MeshTimer;
+  #performing = false;
+  #turn: NodeJS.Immediate | undefined;
+  #state: 'new' | 'running' | 'stopped' = 'new';
+
+  /** Creates a node with the state of its store. Rejects if that cannot be read. */
+  static async open(parts: MeshNodeParts): Promise<MeshNode> {
+    return new MeshNode(parts, await parts.store.read());
+  }
+
+  private constructor(parts: MeshNodeParts, voterFile: Uint8Array | undefined) {
+    const { config, log, metrics, random } = parts;
+    const nowMs = (): number => parts.clock.nowMs();
+    const self = { cluster: config.cluster, pod: config.pod, bootId: this.bootId };
+    const keys = parts.keys ?? KeyRing.of(config.mesh.keys);
+    const peers = this.#peers;
+    const { bind } = config.mesh;
+    const lookup = new AddressLookup(bind.address, nowMs);
+    this.#parts = parts;
+    this.#log = new MeshLog(log, metrics, nowMs);
+    this.#metrics = new MeshMetrics(metrics, nowMs);
+    this.#seal = new ProbeSeal(self, keys, Date.now());
+    this.#voterWriter = this.#newVoterWriter();
+    this.#mesh = new Mesh(optionsOf(config, this.bootId, parts.source), voterFile, nowMs(), random);
+    this.#links = this.#newLinks({ self, keys, bind, peers, lookup, nowMs, random });
+    this.#probes = this.#newProbes({ bind, peers, lookup, seal: this.#seal });
+    this.#timer = new MeshTimer(nowMs, () => {
+      this.#input(() => {
+        this.#mesh.tick(nowMs());
+      });
+    });
+    metrics.onScrape(() => {
+      this.#metrics.sample(this.report(), this.#links.waitingBytes);
+    });
+  }
+
+  /** Opens the sockets and joins the mesh. Rejects if an address cannot be bound. */
+  async start(): Promise<void> {
+    await this.#probes.start();
+    await this.#links.start();
+    this.#state = 'running';
+    this.#input(() => {
+      this.#mesh.tick(this.#nowMs);
+    });
+  }
+
+  /** Leaves the mesh. Closes the listener last, because the other pods then consider this process dead. */
+  async stop(): Promise<void> {
+    this.#state = 'stopped';
+    this.#timer.stop();
+    clearImmediate(this.#turn);
+    await this.#voterWriter.close();
+    this.#probes.stop();
+    this.#links.stop();
+  }
+
+  /** Replicates a change with the next batch; see `Mesh.put`. */
+  put(change: Change): number {
+    const sequence = this.#mesh.put(change, this.#nowMs);
+    if (this.#mesh.needsTurn) this.#performSoon();
+    return sequence;
+  }
+
+  /** Ends a record for good; returns the same as `put`. */
+  end(shard: string, key: string): number {
+    const sequence = this.#mesh.end(shard, key, this.#nowMs);
+    if (this.#mesh.needsTurn) this.#performSoon();
+    return sequence;
+  }
+
+  /** Merges a forwarded record. True if it is newer than the known version; then the program must use it, too. */
+  merge(record: ForwardedRecord): boolean {
+    this.#performSoon();
+    return this.#mesh.merge(record, this.#nowMs);
+  }
+
+  /** Sends bytes to the program of `pod`; false if there is no stream. */
+  send(pod: string, payload: Uint8Array): boolean {
+    this.#performSoon();
+    return this.#mesh.send(pod, payload);
+  }
+
+  /** Begins a planned move of a shard to `pod`; returns the reason if that is not possible. */
+  handOver(shard: string, pod: string): string | undefined {
+    this.#performSoon();
+    return this.#mesh.handOver(shard, pod, this.#nowMs);
+  }
+
+  /** Adopts a roster with a higher number once it is on disk, and passes it on. */
+  adoptRoster(roster: RosterConfig): void {
+    this.#input(() => {
+      this.#mesh.adoptRoster(roster, this.#nowMs);
+    });
+  }
+
+  /** Sets the peers besides the members of the roster. All others are forgotten. */
+  setPeers(peers: readonly PeerConfig[]): void {
+    this.#input(() => {
+      this.#mesh.setPeers(peers, this.#nowMs);
+    });
+  }
+
+  /** Replaces the configured shards. A shard that is left out is dropped once it has no records. */
+  setShards(shards: readonly ShardConfig[]): void {
+    this.#input(() => {
+      this.#mesh.setShards(shards, this.#nowMs);
+    });
+  }
+
+  /** Whether this pod owns the shard and holds its lease: to be asked before each act (protocol §4). */
+  mayAct(shard: string): boolean {
+    return this.#mesh.mayAct(shard, this.#nowMs);
+  }
+
+  /** Whether this process was paused until less than a second ago. */
+  hasJustWoken(): boolean {
+    return this.#mesh.hasJustWoken(this.#nowMs);
+  }
+
+  /** The newest known owner, dead or alive. */
+  ownerOf(shard: string): Owner | undefined {
+    return this.#mesh.ownerOf(shard);
+  }
+
+  /** Pods that are silent without proof that their process has ended, so they may still carry calls. */
+  silentMembers(): string[] {
+    return this.#mesh.silentMembers(this.#nowMs);
+  }
+
+  /** Describes the current state. */
+  report(): MeshReport {
+    return this.#mesh.report(this.#nowMs);
+  }
+
+  get #nowMs(): number {
+    return this.#parts.clock.nowMs();
+  }
+
+  #newVoterWriter(): VoterWriter {
+    return new VoterWriter(this.#parts.store, {
+      saved: (token) => {
+        this.#input(() => {
+          this.#mesh.saved(token, this.#nowMs);
+        });
+      },
+      failed: (error) => {
+        this.#log.saveFailed(error);
+      },
+    });
+  }
+
+  #newLinks(parts: ConstructorParameters<typeof Links>[0]): Links {
+    return new Links(parts, {
+      opened: ({ pod, bootId }) => {
+        this.#log.opened(pod, bootId);
+        this.#seal.replays.trustBoot(pod, bootId);
+        this.#input(() => {
+          this.#mesh.streamOpened(pod, this.#nowMs);
+        });
+      },
+      received: (pod, bytes) => {
+        this.#metrics.received(pod, bytes.length);
+        this.#input(() => {
+          this.#mesh.receiveFrames(pod, bytes, this.#nowMs);
+        });
+      },
+      closed: (pod, how, why) => {
+        this.#log.closed(pod, why);
+        this.#input(() => {
+          this.#mesh.streamClosed(pod, how, this.#nowMs);
+        });
+      },
+      refused: (pod) => {
+        this.#input(() => {
+          this.#mesh.connectRefused(pod, this.#nowMs);
+        });
+      },
+      rejected: this.#log.rejected.bind(this.#log),
+    });
+  }
+
+  #newProbes(parts: ConstructorParameters<typeof Probes>[0]): Probes {
+    return new Probes(parts, {
+      received: (pod, payload) => {
+        if (this.#parts.mayAnswer?.() === false) return;
+        this.#metrics.received(pod, 0);
+        this.#input(() => {
+          this.#mesh.receiveProbe(pod, payload, this.#nowMs);
+        });
+      },
+      dropped: this.#log.dropped.bind(this.#log),
+      unsent: this.#log.unsent.bind(this.#log),
+    });
+  }
+
+  /** Passes an input to the mesh, and performs the effects. */
+  #input(feed: () => void): void {
+    if (this.#state === 'stopped') return;
+    feed();
+    this.#performAll();
+  }
+
+  /** Performs the pending effects, including those that they cause in turn. */
+  #performAll(): void {
+    if (this.#performing || this.#state !== 'running') return;
+    this.#performing = true;
+    try {
+      let effects = this.#mesh.takeEffects();
+      while (effects.length > 0) {
+        for (const effect of effects) this.#perform(effect);
+        effects = this.#mesh.takeEffects();
+      }
+    } finally {
+      this.#performing = false;
+      this.#links.flush();
+      this.#timer.wakeAt(this.#mesh.nextTickAt);
+    }
+  }
+
+  #perform(effect: MeshEffect): void {
+    switch (effect.kind) {
+      case 'probe':
+        // The owner table should arrive before the probe that asks for a new owner's lease.
+        this.#links.flush();
+        this.#probes.send(
+          effect.to,
+          effect.bytes,
+          effect.mesh === undefined ? undefined : parseHostPort(effect.mesh),
+        );
+        return;
+      case 'frame':
+        this.#metrics.sent(effect.bytes.length);
+        this.#links.write(effect.to, effect.bytes);
+        return;
+      case 'peers':
+        this.#replacePeers(effect.peers);
+        return;
+      case 'closeStream':
+        this.#links.close(effect.to);
+        return;
+      case 'save':
+        this.#voterWriter.save(effect.token, effect.bytes);
+        return;
+      default:
+        this.#report(effect);
+    }
+  }
+
+  #replacePeers(peers: readonly { pod: string; mesh: string }[]): void {
+    this.#peers.clear();
+    for (const { pod, mesh } of peers)
+      this.#peers.set(pod, parseHostPort(mesh) ?? { address: pod, port: this.#parts.config.mesh.bind.port });
+    this.#links.peersChanged();
+  }
+
+  /** Passes an effect to log, metrics and program. */
+  #report(effect: ProgramEffect): void {
+    this.#log.effect(effect);
+    this.#metrics.effect(effect);
+    // Data that waits in the stream of a silent peer would be outdated when it arrives.
+    if (effect.kind === 'member' && !effect.alive) this.#links.close(effect.pod);
+    this.#parts.onEffect(effect);
+  }
+
+  /** Performs effects at the end of this event loop turn, so that changes share frames and frames share a write. */
+  #performSoon(): void {
+    this.#turn ??= setImmediate(() => {
+      this.#turn = undefined;
+      this.#performAll();
+    });
+  }
+}
+
+function optionsOf(config: MeshConfig, bootId: string, source: RecordSource): MeshOptions {
+  const { failover, mesh, replication, roster } = config;
+  return {
+    self: { pod: config.pod, bootId, ...locationOf(config) },
+    roster: {
+      number: roster.number,
+      resets: roster.resets,
+      members: roster.members.map((member) => ({
+        ...member,
+        mesh: formatHostPort(member.mesh.address, member.mesh.port),
+      })),
+    },
+    shards: config.shards,
+    preferred: new Map(Object.entries(config.placement)),
+    source,
+    suspectAfterMs: failover.suspectAfterMs,
+    ...(mesh.isolationAfterMs !== undefined && { isolationAfterMs: mesh.isolationAfterMs }),
+    replicationFactor: replication.factor,
+    protectTimeoutMs: replication.protectTimeoutMs,
+    trustReset: failover.trustReset,
+    failoverDelayMs: failover.delayMs,
+  };
+}
+
+function locationOf({ role, node, zone }: MeshConfig): Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone'>> {
+  return {
+    ...(role !== undefined && { role }),
+    ...(node !== undefined && { node }),
+    ...(zone !== undefined && { zone }),
+  };
+}

@@ -1,0 +1,94 @@
+import { createSocket, type Socket } from 'node:dgram';
+import type { AddressLookup } from '../../runtime/address-lookup.ts';
+import type { MeshAddress } from './links.ts';
+import type { ProbeSeal, SealFailure } from './probe-seal.ts';
+
+/** Holds the datagrams that arrive while this process is busy or paused. */
+const RECEIVE_BUFFER_BYTES = 1024 * 1024;
+
+/** Callbacks of the probe socket. */
+export interface ProbesEvents {
+  received(from: string, payload: Uint8Array): void;
+  /** A datagram was rejected. */
+  dropped(reason: SealFailure, address: string): void;
+  /** A datagram could not be sent. */
+  unsent(pod: string, code: string): void;
+}
+
+/** Dependencies of the probe socket. */
+export interface ProbesParts {
+  readonly bind: MeshAddress;
+  readonly peers: ReadonlyMap<string, MeshAddress>;
+  readonly seal: ProbeSeal;
+  readonly lookup: AddressLookup;
+}
+
+/** Exchanges authenticated datagrams with the peers, on the same address and port number as the streams. */
+export class Probes {
+  readonly #parts: ProbesParts;
+  readonly #events: ProbesEvents;
+  readonly #socket: Socket;
+  /** The last sender that is not a peer, so that it can be answered. */
+  #stranger: { pod: string; at: MeshAddress } | undefined;
+  #closed = false;
+
+  constructor(parts: ProbesParts, events: ProbesEvents) {
+    this.#parts = parts;
+    this.#events = events;
+    this.#socket = createSocket({
+      type: parts.lookup.family === 6 ? 'udp6' : 'udp4',
+      recvBufferSize: RECEIVE_BUFFER_BYTES,
+      lookup: parts.lookup.one,
+    });
+  }
+
+  /** Binds the socket. Rejects if that fails. */
+  async start(): Promise<void> {
+    const { address, port } = this.#parts.bind;
+    await new Promise<void>((resolve, reject) => {
+      this.#socket.once('error', reject);
+      this.#socket.bind({ address, port }, () => {
+        this.#socket.off('error', reject);
+        resolve();
+      });
+    });
+    this.#socket.on('error', (error: NodeJS.ErrnoException) => {
+      this.#events.unsent('', error.code ?? error.message);
+    });
+    this.#socket.on('message', (datagram, { address, port }) => {
+      this.#receive(datagram, { address, port });
+    });
+  }
+
+  /** Closes the socket. */
+  stop(): void {
+    if (this.#closed) return;
+    this.#closed = true;
+    this.#socket.close();
+  }
+
+  /** Sends a payload to a peer, to this address, or back to the last stranger, without any guarantee. */
+  send(pod: string, payload: Uint8Array, at?: MeshAddress): void {
+    const stranger = this.#stranger?.pod === pod ? this.#stranger.at : undefined;
+    const to = this.#parts.peers.get(pod) ?? at ?? stranger;
+    if (to === undefined || this.#closed) return;
+    this.#socket.send(
+      this.#parts.seal.seal(pod, payload),
+      to.port,
+      to.address,
+      (error: NodeJS.ErrnoException | null) => {
+        if (error) this.#events.unsent(pod, error.code ?? error.message);
+      },
+    );
+  }
+
+  #receive(datagram: Buffer, at: MeshAddress): void {
+    const opened = this.#parts.seal.open(datagram);
+    if ('failure' in opened) {
+      this.#events.dropped(opened.failure, at.address);
+      return;
+    }
+    if (!this.#parts.peers.has(opened.from)) this.#stranger = { pod: opened.from, at };
+    this.#events.received(opened.from, opened.payload);
+  }
+}

@@ -1,0 +1,314 @@
+import { EPOCHS_PER_RESET } from '../../common/epoch.ts';
+import type { Candidacy, Candidates } from './candidates.ts';
+import type { MeshCore } from './core.ts';
+import type { Claim, Vote, VoteAnswer, VoteRequest, VoteResponse } from './message.ts';
+import type { Ownership } from './ownership.ts';
+import type { Peer } from './peer.ts';
+import type { Roster } from './roster.ts';
+import type { Attempt, ShardState } from './shard-state.ts';
+import type { VoterMemory } from './voter-memory.ts';
+import type { Voter } from './voter.ts';
+
+/** An attempt lasts a random 1 to 2 x (300 ms + 3 round trips): voters may be busy, and write to disk (protocol §3). */
+const ATTEMPT_BASE_MS = 300;
+const ATTEMPT_RTTS = 3;
+/** A request is repeated after one round trip plus this. A voter that lacked the evidence is asked again after this. */
+const REPEAT_MS = 20;
+/** Delay before the next request to a voter that cannot grant anything at the moment. */
+const SLOW_REPEAT_MS = 200;
+/** Delay before this pod claims again after it yielded to a better candidate. */
+const YIELD_BACK_OFF_MS = 100;
+/** Random part of the delay before the next attempt. */
+const RETRY_SPREAD_MS = 50;
+/** Claims per request, so that the response fits into a datagram. */
+const CLAIMS_PER_REQUEST = 8;
+
+/** Dependencies of the claimant. */
+export interface ClaimsParts {
+  core: MeshCore;
+  roster: Roster;
+  memory: VoterMemory;
+  ownership: Ownership;
+  voter: Voter;
+  candidates: Candidates;
+}
+
+/** Claims shards for this pod: a pre-vote, a vote, and another attempt if no majority grants it (protocol §3). */
+export class Claims {
+  readonly #core: MeshCore;
+  readonly #parts: ClaimsParts;
+  #attempts = 0;
+  /** Shards with an attempt in progress. */
+  readonly #pending = new Set<ShardState>();
+
+  constructor(parts: ClaimsParts) {
+    this.#core = parts.core;
+    this.#parts = parts;
+  }
+
+  /** Ends an attempt that has expired, and starts one that is due. */
+  tick(state: ShardState): void {
+    const { attempt } = state;
+    if (attempt !== undefined && this.#hasExpired(attempt)) this.#fail(state, attempt);
+    if (attempt !== undefined || this.#parts.roster.isFenced) return;
+    if (!this.#core.settled) {
+      this.#core.wakeAt(this.#core.startedAtMs + this.#core.settings.suspectAfterMs);
+      return;
+    }
+    const candidacy = this.#parts.candidates.of(state);
+    if (candidacy === undefined) return;
+    const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs);
+    if (atMs > this.#core.nowMs) this.#core.wakeAt(atMs);
+    else if (this.#parts.voter.hasRecentGrant(state, this.#core)) this.#yield(state);
+    else this.#startPreVote(state, candidacy);
+  }
+
+  /** Sends the requests that are due, several claims in each. */
+  sendDue(): void {
+    if (this.#pending.size === 0) return;
+    const due = new Map<string, Claim[]>();
+    for (const state of this.#pending) {
+      if (state.attempt === undefined) {
+        this.#pending.delete(state);
+        continue;
+      }
+      for (const pod of this.#votersToAsk(state.attempt)) {
+        const claims = due.get(pod) ?? [];
+        claims.push(claimOf(state, state.attempt));
+        due.set(pod, claims);
+      }
+    }
+    for (const [pod, claims] of due) {
+      const peer = this.#core.peers.get(pod);
+      while (peer !== undefined && claims.length > 0)
+        this.#core.sendDatagram(peer, this.#request(claims.splice(0, CLAIMS_PER_REQUEST)));
+    }
+  }
+
+  /** Counts the votes of a response. */
+  receiveVotes(peer: Peer, response: VoteResponse): void {
+    const { roster, ownership } = this.#parts;
+    if (response.claimantBoot !== this.#core.boot || response.boot !== peer.boot) return;
+    this.#core.recordContact(peer, response.boot);
+    const isVoter = response.roster === roster.number && roster.isVoter(peer.pod, response.voterId);
+    for (const vote of response.votes) {
+      const state = this.#core.shards.get(vote.shard);
+      if (state === undefined) continue;
+      ownership.learn(state, vote.owner);
+      this.#recordGrant(state, vote);
+      const { attempt } = state;
+      if (attempt === undefined || !isVoteFor(attempt, vote)) continue;
+      if (this.#hasExpired(attempt)) {
+        this.#fail(state, attempt);
+        continue;
+      }
+      if (vote.answer !== 'yes') attempt.rejections.set(peer.pod, vote.answer);
+      else if (isVoter) attempt.grantedBy.add(peer.pod);
+      this.#receiveVote(state, attempt, peer.pod, vote.answer);
+    }
+  }
+
+  /** Gives up a pre-vote if the sender of this request is a better candidate. */
+  yieldToRival(peer: Peer, request: VoteRequest): void {
+    for (const theirs of request.claims) {
+      const state = this.#core.shards.get(theirs.shard);
+      const mine = state?.attempt;
+      if (state === undefined || mine?.preVote !== true || !theirs.preVote || theirs.epoch < mine.epoch)
+        continue;
+      if (theirs.rank < mine.rank || (theirs.rank === mine.rank && peer.pod < this.#core.pod))
+        this.#yield(state);
+    }
+  }
+
+  #startPreVote(state: ShardState, { reason, rank, why, inSync }: Candidacy): void {
+    const attempt: Attempt = {
+      number: ++this.#attempts,
+      epoch: this.#nextEpoch(state),
+      reason,
+      rank,
+      why,
+      preVote: true,
+      inSync,
+      roster: this.#parts.roster.number,
+      deadlineMs: this.#deadline(),
+      grantedBy: new Set(),
+      askAtMs: new Map(),
+      rejections: new Map(),
+    };
+    state.attempt = attempt;
+    this.#pending.add(state);
+    this.#askAll(attempt);
+    if (this.#isGrantedHere(state, attempt)) attempt.grantedBy.add(this.#core.pod);
+    this.#countVotes(state, attempt);
+  }
+
+  /** The lowest epoch above all known ones. An epoch that this voter granted to this very process can be asked for again. */
+  #nextEpoch(state: ShardState): number {
+    const { memory, roster } = this.#parts;
+    const granted = memory.granted(state.shard);
+    const highest = Math.max(
+      state.owner?.epoch ?? 0,
+      state.highestGrantSeen,
+      memory.floor(state.shard),
+      roster.resets * EPOCHS_PER_RESET,
+    );
+    if (granted === undefined || granted.epoch < highest) return highest + 1;
+    const isOwn = memory.isOwnGrant(state.shard, granted.epoch);
+    return isOwn && granted.epoch > highest ? granted.epoch : granted.epoch + 1;
+  }
+
+  #startVote(state: ShardState, attempt: Attempt): void {
+    attempt.preVote = false;
+    attempt.number = ++this.#attempts;
+    attempt.deadlineMs = this.#deadline();
+    attempt.grantedBy.clear();
+    attempt.rejections.clear();
+    this.#askAll(attempt);
+    if (!this.#isGrantedHere(state, attempt)) return;
+    const { memory } = this.#parts;
+    memory.grant(state, { epoch: attempt.epoch, pod: this.#core.pod, boot: this.#core.boot });
+    const { number } = attempt;
+    memory.whenSaved(() => {
+      if (state.attempt !== attempt || attempt.number !== number || this.#hasExpired(attempt)) return;
+      attempt.grantedBy.add(this.#core.pod);
+      this.#countVotes(state, attempt);
+    });
+  }
+
+  #countVotes(state: ShardState, attempt: Attempt): void {
+    if (attempt.grantedBy.size < this.#parts.roster.majority) return;
+    if (attempt.preVote) {
+      this.#startVote(state, attempt);
+      return;
+    }
+    state.attempt = undefined;
+    this.#parts.ownership.becomeOwner(state, attempt);
+  }
+
+  /** Counts a grant, or decides when and for which epoch to ask this voter again. */
+  #receiveVote(state: ShardState, attempt: Attempt, pod: string, answer: VoteAnswer): void {
+    switch (answer) {
+      case 'yes':
+        attempt.askAtMs.delete(pod);
+        this.#countVotes(state, attempt);
+        return;
+      case 'yield':
+        this.#yield(state);
+        return;
+      case 'reason':
+      case 'just-started':
+        this.#askAgain(attempt, pod, REPEAT_MS);
+        return;
+      case 'roster':
+      case 'not-a-voter':
+        this.#askAgain(attempt, pod, SLOW_REPEAT_MS);
+        return;
+      case 'floor':
+      case 'granted':
+      case 'owner-known':
+        attempt.askAtMs.delete(pod);
+        if (attempt.preVote) this.#raiseEpoch(state, attempt);
+    }
+  }
+
+  #askAgain(attempt: Attempt, pod: string, afterMs: number): void {
+    attempt.askAtMs.set(pod, this.#core.nowMs + afterMs);
+    this.#core.wakeAt(this.#core.nowMs + afterMs);
+  }
+
+  /** Repeats the pre-vote at once for the next free epoch. */
+  #raiseEpoch(state: ShardState, attempt: Attempt): void {
+    const epoch = this.#nextEpoch(state);
+    if (epoch <= attempt.epoch) return;
+    attempt.epoch = epoch;
+    attempt.number = ++this.#attempts;
+    attempt.grantedBy.clear();
+    this.#askAll(attempt);
+    if (this.#isGrantedHere(state, attempt)) attempt.grantedBy.add(this.#core.pod);
+  }
+
+  #yield(state: ShardState): void {
+    this.#endAttempt(state, YIELD_BACK_OFF_MS);
+  }
+
+  #fail(state: ShardState, attempt: Attempt): void {
+    this.#endAttempt(state, 0);
+    const answers = [...attempt.rejections].map(([pod, answer]) => `${pod}: ${answer}`).sort();
+    const details = answers.length > 0 ? ` (${answers.join(', ')})` : '';
+    const failure = `no majority granted epoch ${String(attempt.epoch)}${details}`;
+    if (failure === state.claimFailure) return;
+    state.claimFailure = failure;
+    this.#core.note('claim-refused', { shard: state.shard }, failure);
+  }
+
+  #endAttempt(state: ShardState, backOffMs: number): void {
+    state.attempt = undefined;
+    state.nextAttemptMs = this.#core.nowMs + backOffMs + RETRY_SPREAD_MS * this.#core.random();
+    this.#core.wakeAt(state.nextAttemptMs);
+  }
+
+  #hasExpired(attempt: Attempt): boolean {
+    return this.#core.nowMs >= attempt.deadlineMs || attempt.roster !== this.#parts.roster.number;
+  }
+
+  /** Remembers the highest epoch that a voter has granted to another process. */
+  #recordGrant(state: ShardState, { granted }: Vote): void {
+    if (granted === undefined || (granted.pod === this.#core.pod && granted.boot === this.#core.boot)) return;
+    state.highestGrantSeen = Math.max(state.highestGrantSeen, granted.epoch);
+  }
+
+  /** Whether this pod's own voter grants the claim. */
+  #isGrantedHere(state: ShardState, attempt: Attempt): boolean {
+    const self = { pod: this.#core.pod, boot: this.#core.boot };
+    return this.#parts.voter.judge(state, claimOf(state, attempt), self) === 'yes';
+  }
+
+  #askAll(attempt: Attempt): void {
+    attempt.askAtMs.clear();
+    for (const { pod } of this.#parts.roster.members)
+      if (pod !== this.#core.pod) attempt.askAtMs.set(pod, this.#core.nowMs);
+    this.#core.wakeAt(attempt.deadlineMs);
+  }
+
+  /** Returns the voters to ask now, and schedules the next request to each. */
+  #votersToAsk(attempt: Attempt): string[] {
+    const due: string[] = [];
+    for (const [pod, atMs] of attempt.askAtMs) {
+      if (atMs <= this.#core.nowMs) {
+        due.push(pod);
+        const rttMs = this.#core.peers.get(pod)?.rttMs ?? 0;
+        attempt.askAtMs.set(pod, this.#core.nowMs + rttMs + REPEAT_MS);
+      }
+      this.#core.wakeAt(attempt.askAtMs.get(pod) ?? Infinity);
+    }
+    return due;
+  }
+
+  #request(claims: Claim[]): VoteRequest {
+    const { roster, memory } = this.#parts;
+    return {
+      kind: 'voteRequest',
+      boot: this.#core.boot,
+      voterId: memory.voterId,
+      roster: roster.number,
+      rosterDigest: roster.digest,
+      claims,
+    };
+  }
+
+  /** The end of an attempt that starts now: long enough for the slowest living peer to answer. */
+  #deadline(): number {
+    let rttMs = 0;
+    for (const peer of this.#core.peers.values()) if (peer.reportedAlive) rttMs = Math.max(rttMs, peer.rttMs);
+    return this.#core.nowMs + (1 + this.#core.random()) * (ATTEMPT_BASE_MS + ATTEMPT_RTTS * rttMs);
+  }
+}
+
+function claimOf(state: ShardState, attempt: Attempt): Claim {
+  const { epoch, reason, preVote, rank, number } = attempt;
+  return { shard: state.shard, epoch, reason, preVote, rank, attempt: number, owner: state.owner };
+}
+
+function isVoteFor(attempt: Attempt, vote: Vote): boolean {
+  return attempt.number === vote.attempt && attempt.epoch === vote.epoch && attempt.preVote === vote.preVote;
+}

@@ -1,0 +1,231 @@
+import { encode } from '../../common/codec.ts';
+import type { MeshEffect, NoteCode } from './effects.ts';
+import { copyFrame, encodeFrame, nextSequence } from './frame.ts';
+import type { DatagramMessage, Position, StreamMessage } from './message.ts';
+import { meshMessage } from './message-codec.ts';
+import type { MeshSettings, Role, ShardConfig } from './options.ts';
+import { newPeer, type Peer } from './peer.ts';
+import { newShard, type ShardState } from './shard-state.ts';
+
+/** Limits the number of shards, since peers can make this pod create them. */
+const MAX_SHARDS = 4096;
+const MAX_GUESTS = 16;
+
+/** State that all parts of the mesh share: time, effects, peers and shards. */
+export class MeshCore {
+  readonly settings: MeshSettings;
+  readonly random: () => number;
+  readonly startedAtMs: number;
+  /** This pod's role in the roster. */
+  role: Role;
+  readonly peers: Map<string, Peer> = new Map<string, Peer>();
+  /** Processes with a stream that are neither members nor configured peers (protocol §7). */
+  readonly guests: Map<string, Peer> = new Map<string, Peer>();
+  readonly shards: Map<string, ShardState> = new Map<string, ShardState>();
+  /** Incremented whenever the shards or their placement change. */
+  placementVersion = 0;
+  nowMs: number;
+  /** Time for which this process was awake. A pause barely counts, so that peers do not seem silent after it. */
+  awakeMs = 0;
+  /** When `tick` is due next. */
+  wakeAtMs: number;
+  /** When this process last woke from a pause. */
+  wokeAtMs = -Infinity;
+  /** Awake time at which recent peers were removed. */
+  readonly #removedAtAwakeMs = new Map<string, number>();
+  /** Whether `setShards` has been called: shards that it did not name are then to be removed. */
+  #configured = false;
+  /** Removed shards, which must not reappear because a peer still mentions them. */
+  readonly #removedShards = new Set<string>();
+  #effects: MeshEffect[] = [];
+  #nonce = 0;
+
+  constructor(settings: MeshSettings, nowMs: number, random: () => number) {
+    this.settings = settings;
+    this.role = settings.self.role;
+    this.random = random;
+    this.startedAtMs = nowMs;
+    this.nowMs = nowMs;
+    this.wakeAtMs = nowMs;
+    this.#addShards(settings.shards);
+  }
+
+  get pod(): string {
+    return this.settings.self.pod;
+  }
+
+  get boot(): string {
+    return this.settings.self.bootId;
+  }
+
+  /** Sets the time, which never goes back; returns the milliseconds that have passed. */
+  advance(nowMs: number): number {
+    const stepMs = nowMs - this.nowMs;
+    if (stepMs <= 0) return 0;
+    this.awakeMs += Math.min(stepMs, this.settings.probeIntervalMs * 2);
+    this.nowMs = nowMs;
+    // A busy process is late, too, but not by that much.
+    if (nowMs - this.wakeAtMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
+    return stepMs;
+  }
+
+  /** Makes sure that `tick` is called at that time at the latest. */
+  wakeAt(atMs: number): void {
+    if (atMs < this.wakeAtMs) this.wakeAtMs = atMs;
+  }
+
+  /** Whether this process has run for `suspectAfter`; before, it neither claims nor grants (protocol §1). */
+  get settled(): boolean {
+    return this.nowMs - this.startedAtMs >= this.settings.suspectAfterMs;
+  }
+
+  nextNonce(): number {
+    return ++this.#nonce;
+  }
+
+  emit(effect: MeshEffect): void {
+    this.#effects.push(effect);
+  }
+
+  /** Reports something to log and count. */
+  note(code: NoteCode, about: { shard?: string; pod?: string }, text: string): void {
+    this.emit({ kind: 'note', code, shard: about.shard ?? '', pod: about.pod ?? '', text });
+  }
+
+  takeEffects(): MeshEffect[] {
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+
+  sendDatagram({ pod, mesh }: { pod: string; mesh?: string }, message: DatagramMessage): void {
+    const bytes = encode(meshMessage, message);
+    this.emit({ kind: 'probe', to: pod, ...(mesh !== undefined && { mesh }), bytes });
+  }
+
+  /** Sends a message on the peer's stream; false if there is none. */
+  sendFrame({ pod, link }: Peer, message: StreamMessage): boolean {
+    if (link === undefined) return false;
+    link.sequence = nextSequence(link.sequence);
+    this.emit({ kind: 'frame', to: pod, bytes: encodeFrame(message, link.sequence) });
+    return true;
+  }
+
+  /** Sends one message to several peers, encoding it once; returns the frame's length. */
+  broadcast(peers: readonly Peer[], message: StreamMessage): number {
+    let frame: Uint8Array | undefined;
+    for (const { pod, link } of peers) {
+      if (link === undefined) continue;
+      link.sequence = nextSequence(link.sequence);
+      frame = frame === undefined ? encodeFrame(message, link.sequence) : copyFrame(frame, link.sequence);
+      this.emit({ kind: 'frame', to: pod, bytes: frame });
+    }
+    return frame?.length ?? 0;
+  }
+
+  /**
+   * Introduces this process and lists its copies. A shard that it owns is listed without a position, so that a new owner compares the
+   * copy.
+   */
+  sendHello(peer: Peer, voterId: string): void {
+    const positions: Position[] = [];
+    for (const { shard, store, tenure, copy } of this.shards.values())
+      if (!store.isEmpty || copy.synced)
+        positions.push({
+          shard,
+          ...(tenure === undefined ? copy : { epoch: 0, sequence: 0, synced: false }),
+        });
+    this.sendFrame(peer, {
+      kind: 'hello',
+      boot: this.boot,
+      voterId,
+      positions,
+      guest: this.guests.has(peer.pod),
+    });
+  }
+
+  /** Peers and guests with an open stream. This pod's hello is the first frame on it, so any message can follow. */
+  connectedPeers(): Peer[] {
+    return [...this.peers.values(), ...this.guests.values()].filter((peer) => peer.link !== undefined);
+  }
+
+  /** Peers whose hello has arrived on their stream. */
+  greetedPeers(): Peer[] {
+    return [...this.peers.values()].filter((peer) => peer.link?.greeted === true);
+  }
+
+  /** Records a sign of life if it came from the peer's current process. */
+  recordContact(peer: Peer, boot: string): void {
+    if (peer.boot === boot) peer.heardAtAwakeMs = this.awakeMs;
+  }
+
+  /** Adds a peer, or updates its role. */
+  addPeer(pod: string, role: Role): void {
+    const known = this.peers.get(pod);
+    this.guests.delete(pod);
+    if (known !== undefined) known.role = role;
+    else if (pod !== this.pod) this.peers.set(pod, newPeer(pod, role, this.awakeMs));
+  }
+
+  /** The peer with that name, or a guest; undefined if there are too many guests. */
+  admit(pod: string): Peer | undefined {
+    const known = this.peers.get(pod) ?? this.guests.get(pod);
+    if (known !== undefined || this.guests.size >= MAX_GUESTS) return known;
+    const guest = newPeer(pod, 'proxy', this.awakeMs);
+    this.guests.set(pod, guest);
+    return guest;
+  }
+
+  /** Stops talking to a pod. */
+  removePeer(pod: string): void {
+    if (!this.peers.delete(pod)) return;
+    const oldMs = this.awakeMs - this.settings.suspectAfterMs;
+    for (const [other, atMs] of this.#removedAtAwakeMs)
+      if (atMs <= oldMs) this.#removedAtAwakeMs.delete(other);
+    this.#removedAtAwakeMs.set(pod, this.awakeMs);
+  }
+
+  /** Awake time at which a pod stopped being a peer; 0 if it never was one. */
+  removedAtAwakeMs(pod: string): number {
+    return this.#removedAtAwakeMs.get(pod) ?? 0;
+  }
+
+  /** Replaces the configured shards. */
+  setShards(shards: readonly ShardConfig[]): void {
+    this.placementVersion++;
+    this.#configured = true;
+    for (const state of this.shards.values()) {
+      state.placement = undefined;
+      state.removed = true;
+    }
+    this.#addShards(shards);
+  }
+
+  #addShards(shards: readonly ShardConfig[]): void {
+    for (const { shard, placement } of shards) {
+      this.#removedShards.delete(shard);
+      const state = this.shard(shard);
+      if (state === undefined) continue;
+      state.placement = placement;
+      state.removed = false;
+    }
+  }
+
+  /** Removes a shard; peers that mention it do not bring it back. */
+  removeShard(shard: string): void {
+    this.shards.delete(shard);
+    for (const old of this.#removedShards)
+      if (this.#removedShards.size >= MAX_SHARDS) this.#removedShards.delete(old);
+    this.#removedShards.add(shard);
+  }
+
+  /** The state of a shard, created at its first mention; undefined if it was removed, or if there are too many. */
+  shard(name: string): ShardState | undefined {
+    const known = this.shards.get(name);
+    if (known !== undefined || name === '' || this.shards.size >= MAX_SHARDS) return known;
+    if (this.#removedShards.has(name)) return undefined;
+    const state = newShard(name, this.#configured, this.nowMs);
+    this.shards.set(name, state);
+    return state;
+  }
+}

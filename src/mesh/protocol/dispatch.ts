@@ -1,0 +1,193 @@
+import { decode } from '../../common/codec.ts';
+import { receiveBulkRead } from './bulk.ts';
+import type { Claims } from './claims.ts';
+import type { MeshCore } from './core.ts';
+import type { BrokenCode } from './frame.ts';
+import type { Guests } from './guests.ts';
+import type { Membership } from './membership.ts';
+import type { Hello, Message, StreamMessage, Table } from './message.ts';
+import { meshMessage } from './message-codec.ts';
+import type { Ownership } from './ownership.ts';
+import type { Peer } from './peer.ts';
+import type { Repairs } from './repair.ts';
+import type { ReplicationStreams } from './replication-stream.ts';
+import type { Roster } from './roster.ts';
+import type { Standby } from './standby.ts';
+import type { Voter } from './voter.ts';
+
+/** The parts that receive messages. */
+export interface DispatchParts {
+  core: MeshCore;
+  guests: Guests;
+  roster: Roster;
+  ownership: Ownership;
+  membership: Membership;
+  voter: Voter;
+  claims: Claims;
+  repairs: Repairs;
+  streams: ReplicationStreams;
+  standby: Standby;
+}
+
+/** A message about the copies of one shard. */
+type CopyMessage = Extract<StreamMessage, { shard: string }>;
+
+/** Passes each message to the part that handles it. */
+export class Dispatch {
+  readonly #core: MeshCore;
+  readonly #parts: DispatchParts;
+
+  constructor(parts: DispatchParts) {
+    this.#core = parts.core;
+    this.#parts = parts;
+  }
+
+  /** Handles a datagram. */
+  receiveDatagram(peer: Peer, bytes: Uint8Array): void {
+    const message = decode(meshMessage, bytes);
+    if (typeof message !== 'string') this.#receiveProbeMessage(peer, message);
+    else if (message !== 'kind') this.#core.note('probe-broken', { pod: peer.pod }, message);
+  }
+
+  #receiveProbeMessage(peer: Peer, message: Message): void {
+    const { membership, claims, voter } = this.#parts;
+    switch (message.kind) {
+      case 'probe':
+        membership.receiveProbe(peer, message);
+        break;
+      case 'probeResponse':
+        membership.receiveResponse(peer, message);
+        break;
+      case 'voteRequest':
+        claims.yieldToRival(peer, message);
+        voter.receiveRequest(peer, message);
+        break;
+      case 'voteResponse':
+        claims.receiveVotes(peer, message);
+        break;
+      default:
+        this.#core.note('probe-broken', { pod: peer.pod }, `${message.kind} is not allowed in a datagram`);
+    }
+  }
+
+  /** Handles a frame of a stream. Frames before the peer's hello come from its former process and are ignored. */
+  receiveFrame(peer: Peer, bytes: Uint8Array): BrokenCode | undefined {
+    const message = decode(meshMessage, bytes);
+    if (typeof message === 'string') return message === 'kind' ? undefined : message;
+    this.#controlFlow(peer, message);
+    if (message.kind !== 'hello' && peer.link?.greeted !== true) return undefined;
+    if (this.#core.guests.has(peer.pod)) this.#parts.guests.receive(peer, message);
+    else if (message.kind === 'hello') this.#receiveHello(peer, message);
+    else this.#receiveMessage(peer, message);
+    return undefined;
+  }
+
+  /** Flow control belongs to the stream, so it also counts frames that are ignored. */
+  #controlFlow(peer: Peer, { kind }: Message): void {
+    if (kind === 'inventory' || kind === 'records') {
+      this.#core.sendFrame(peer, { kind: 'bulkRead' });
+    } else if (kind === 'bulkRead') {
+      receiveBulkRead(this.#core, peer);
+      this.#parts.repairs.resume(peer);
+    }
+  }
+
+  #receiveHello(peer: Peer, message: Hello): void {
+    const { membership, roster, streams } = this.#parts;
+    membership.receiveHello(peer, message.boot, message.voterId);
+    if (peer.link !== undefined) peer.link.isGuestThere = message.guest;
+    roster.bindPeer(peer);
+    peer.heldShards = new Set(message.positions.map((position) => position.shard));
+    const positions = new Map(message.positions.map((position) => [position.shard, position]));
+    for (const state of this.#core.shards.values()) streams.resume(state, peer, positions.get(state.shard));
+    membership.reportLiveness(peer);
+    this.#core.wakeAt(this.#core.nowMs);
+  }
+
+  #receiveMessage(peer: Peer, message: Message): void {
+    const { roster, streams, standby } = this.#parts;
+    switch (message.kind) {
+      case 'roster':
+        roster.receive(peer, message);
+        break;
+      case 'table':
+        this.#receiveTable(message);
+        break;
+      case 'payload':
+        this.#core.emit({ kind: 'payload', from: peer.pod, bytes: message.bytes });
+        break;
+      case 'ack':
+        for (const position of message.positions) {
+          const state = this.#core.shards.get(position.shard);
+          if (state !== undefined) streams.receiveAck(state, peer, position);
+        }
+        break;
+      case 'heartbeat':
+        standby.heartbeat(peer, message);
+        break;
+      default:
+        if ('shard' in message) this.#receiveCopyMessage(peer, message);
+    }
+  }
+
+  #receiveTable({ owners }: Table): void {
+    for (const { shard, owner } of owners) {
+      const state = this.#core.shard(shard);
+      if (state !== undefined) this.#parts.ownership.learn(state, owner);
+    }
+  }
+
+  /** Messages about records, sent by an owner or by a pod that holds copies. */
+  #receiveCopyMessage(peer: Peer, message: CopyMessage): void {
+    const { standby, repairs } = this.#parts;
+    const state = this.#core.shards.get(message.shard);
+    switch (message.kind) {
+      case 'changes':
+        standby.changes(peer, message);
+        break;
+      case 'compare':
+        standby.compare(peer, message);
+        break;
+      case 'fetch':
+        standby.fetch(peer, message);
+        break;
+      case 'records':
+        if (state?.tenure?.epoch === message.epoch) repairs.receiveRecords(state, peer, message);
+        else standby.records(peer, message);
+        break;
+      case 'inventory':
+        if (state !== undefined) repairs.receiveInventory(state, peer, message);
+        break;
+      default:
+        this.#receivePositionMessage(peer, message);
+    }
+  }
+
+  /** Messages about how far a copy is, and whose it is. */
+  #receivePositionMessage(
+    peer: Peer,
+    message: Extract<CopyMessage, { kind: 'synced' | 'release' | 'dropCopy' | 'reject' | 'resync' }>,
+  ): void {
+    const { ownership, streams, standby } = this.#parts;
+    const state = this.#core.shards.get(message.shard);
+    switch (message.kind) {
+      case 'synced':
+        standby.synced(peer, message);
+        break;
+      case 'release':
+        standby.release(peer, message);
+        break;
+      case 'dropCopy':
+        standby.dropCopy(peer, message);
+        break;
+      case 'reject':
+        if (state === undefined) break;
+        ownership.learn(state, message.owner);
+        if (state.tenure?.epoch === message.epoch) ownership.reclaimAbove(state, message.granted);
+        break;
+      case 'resync':
+        if (state?.tenure?.epoch === message.epoch) streams.receiveResync(state, peer);
+        break;
+    }
+  }
+}

@@ -1,0 +1,304 @@
+import { MAX_EPOCH, resetsOf } from '../../common/epoch.ts';
+import type { MeshCore } from './core.ts';
+import { hashText } from './digest.ts';
+import type { ReplicatedRecord } from './effects.ts';
+import type { Evidence } from './evidence.ts';
+import type { LeaseAnswer, OwnedShard } from './message.ts';
+import { sameOwner, type Owner } from './owner.ts';
+import type { Peer } from './peer.ts';
+import type { Repairs } from './repair.ts';
+import type { Roster } from './roster.ts';
+import { newTenure, type Attempt, type ShardState, type Tenure } from './shard-state.ts';
+import type { VoterMemory } from './voter-memory.ts';
+
+/** How long a new owner waits for the copies of a living pod (protocol §3). */
+const GATHER_TIMEOUT_MS = 2000;
+/** Interval of the extra probes with which a new owner obtains its first lease. */
+const FIRST_LEASE_PROBE_MS = 30;
+/** A removed shard has no owner any more once nobody has asked for its lease for this long. */
+const UNOWNED_AFTER_MS = 10_000;
+/** An owner that learns of a higher grant claims a new epoch after a random 1 to 3 times this. */
+const RENEW_MS = 100;
+
+/** Dependencies of the ownership. */
+export interface OwnershipParts {
+  core: MeshCore;
+  evidence: Evidence;
+  roster: Roster;
+  memory: VoterMemory;
+  repairs: Repairs;
+}
+
+/** Tracks the owner of each shard, and runs the shards that this pod owns (protocol §1, §3, §4). */
+export class Ownership {
+  readonly #core: MeshCore;
+  readonly #parts: OwnershipParts;
+  /** Digest of all known owners, independent of their order. */
+  tableDigest = 0;
+  /** Asks the membership to probe at once instead of at the next interval. */
+  probeNow = false;
+  #probedAtMs = -Infinity;
+
+  constructor(parts: OwnershipParts) {
+    this.#core = parts.core;
+    this.#parts = parts;
+  }
+
+  /** Takes note of a newer owner. The source does not matter, since every owner was elected by a majority. */
+  learn(state: ShardState, owner: Owner | undefined): void {
+    if (owner === undefined || !this.#isNewer(state, owner)) return;
+    this.tableDigest ^= digestOf(state.shard, state.owner) ^ digestOf(state.shard, owner);
+    state.owner = owner;
+    state.ownerSinceMs = this.#core.nowMs;
+    state.deafSinceAwakeMs = Infinity;
+    state.leaseAskedAtMs = this.#core.nowMs;
+    state.release = undefined;
+    state.standbys = [];
+    if (state.attempt !== undefined && state.attempt.epoch <= owner.epoch) state.attempt = undefined;
+    this.#core.emit({ kind: 'owner', shard: state.shard, owner });
+    if (state.tenure !== undefined && state.tenure.epoch < owner.epoch)
+      this.#stopOwning(state, state.tenure, owner);
+    this.updateOrphan(state);
+  }
+
+  /** Whether the owner has a higher epoch than the known one. What others say about this very process is ignored. */
+  #isNewer(state: ShardState, owner: Owner): boolean {
+    const isSelf = owner.pod === this.#core.pod && owner.boot === this.#core.boot;
+    if (isSelf && state.tenure?.epoch !== owner.epoch) return false;
+    return owner.epoch > (state.owner?.epoch ?? 0) && owner.epoch <= MAX_EPOCH;
+  }
+
+  /** A majority has granted this pod's claim. It fetches the copies of others before it acts. */
+  becomeOwner(state: ShardState, attempt: Attempt): void {
+    const { store } = state;
+    if (!store.isCurrent(this.#core.nowMs)) store.markAllDoubtful();
+    const former = state.tenure;
+    const peers = [...this.#core.peers.values()].filter((peer) => peer.role === 'proxy');
+    state.tenure = newTenure(state, attempt, new Set(peers.map((peer) => peer.pod)), this.#core.nowMs);
+    if (former !== undefined && former.inSyncReported > 0)
+      this.#core.emit({ kind: 'standbys', shard: state.shard, inSync: 0 });
+    const owner = { epoch: attempt.epoch, pod: this.#core.pod, boot: this.#core.boot };
+    this.#core.note('claim-elected', { shard: state.shard }, `epoch ${String(owner.epoch)}: ${attempt.why}`);
+    this.learn(state, owner);
+    this.#core.broadcast(this.#core.connectedPeers(), {
+      kind: 'table',
+      owners: [{ shard: state.shard, owner }],
+    });
+    this.probeNow = true;
+    this.#probedAtMs = this.#core.nowMs;
+    this.#core.wakeAt(this.#core.nowMs);
+  }
+
+  /** Advances a shard that this pod owns, and reports when its lease is gained or lost. */
+  tick(state: ShardState): void {
+    this.updateOrphan(state);
+    state.store.expire(this.#core.nowMs);
+    const { tenure } = state;
+    if (tenure === undefined) return;
+    // After a reset of the roster, each owner needs a new epoch.
+    if (resetsOf(tenure.epoch) < this.#parts.roster.resets) tenure.renewAtMs = this.#core.nowMs;
+    const held = this.#advance(state, tenure);
+    if (held) state.store.currentAtMs = this.#core.nowMs;
+    if (tenure.phase !== 'gathering' && held !== tenure.leaseReported) {
+      tenure.leaseReported = held;
+      this.#core.emit({ kind: 'lease', shard: state.shard, epoch: tenure.epoch, held });
+    }
+    if (tenure.renewAtMs > this.#core.nowMs) this.#core.wakeAt(tenure.renewAtMs);
+  }
+
+  /** Activates the shard once the copies are there and the lease is held; returns whether the lease is held. */
+  #advance(state: ShardState, tenure: Tenure): boolean {
+    const gathered = tenure.phase !== 'gathering' || this.#gather(state, tenure);
+    // Its end need not be waited for: the probes that could renew it are repeated by then.
+    const held = this.leaseUntil(state, tenure) > this.#core.nowMs;
+    if (tenure.phase !== 'gathering') return held;
+    if (!held) this.#probeForLease();
+    else if (gathered) this.#activate(state, tenure);
+    return held;
+  }
+
+  /** Whether this pod may act for the shard now: to be asked before each act (protocol §4). */
+  mayAct(state: ShardState): boolean {
+    const { tenure } = state;
+    return tenure?.phase === 'active' && this.leaseUntil(state, tenure) > this.#core.nowMs;
+  }
+
+  /** When the lease ends that a majority of the roster has given, including this pod if it has a vote. A reset voids all leases. */
+  leaseUntil(state: ShardState, tenure: Tenure): number {
+    const { roster, memory } = this.#parts;
+    if (roster.isFenced || resetsOf(tenure.epoch) !== roster.resets) return -Infinity;
+    const own = roster.selfVotes && (memory.granted(state.shard)?.epoch ?? 0) <= tenure.epoch ? 1 : 0;
+    return tenure.lease.until(roster.voters(), roster.majority - own, this.#core.settings.isolationAfterMs);
+  }
+
+  /** As a voter: renews the prober's lease, unless there is a higher grant or the lease is withheld (protocol §4). */
+  answerLease(peer: Peer, boot: string, { shard, epoch, deaf }: OwnedShard): LeaseAnswer {
+    const state = this.#core.shard(shard);
+    const granted = this.#parts.memory.granted(shard)?.epoch ?? 0;
+    const owner = { epoch, pod: peer.pod, boot };
+    if (state !== undefined) this.learn(state, owner);
+    if (state === undefined || !sameOwner(state.owner, owner))
+      return { shard, epoch, renewed: false, granted, owner: state?.owner };
+    this.#recordProbe(state, deaf);
+    const renewed = granted <= epoch && !this.#parts.evidence.withholds(state);
+    return { shard, epoch, renewed, granted, owner: renewed ? undefined : state.owner };
+  }
+
+  /** Records that the owner has asked for its lease. */
+  #recordProbe(state: ShardState, deaf: boolean): void {
+    state.leaseAskedAtMs = this.#core.nowMs;
+    if (!deaf) state.deafSinceAwakeMs = Infinity;
+    else if (state.deafSinceAwakeMs === Infinity) state.deafSinceAwakeMs = this.#core.awakeMs;
+  }
+
+  /** As the owner: takes the answers to the probe sent at `sentAtMs`. Only those of a voter can renew a lease. */
+  receiveLeaseAnswers(peer: Peer, sentAtMs: number, isVoter: boolean, answers: readonly LeaseAnswer[]): void {
+    for (const answer of answers) {
+      const state = this.#core.shards.get(answer.shard);
+      if (state === undefined) continue;
+      this.learn(state, answer.owner);
+      const { tenure } = state;
+      if (tenure?.epoch !== answer.epoch) continue;
+      if (answer.renewed && isVoter) {
+        tenure.lease.renew(peer.pod, sentAtMs);
+        if (!tenure.leaseReported) this.#core.wakeAt(this.#core.nowMs);
+      }
+      if (isVoter && isWithheld(answer)) this.#scheduleRenewal(tenure);
+      if (answer.granted > tenure.epoch) this.reclaimAbove(state, answer.granted);
+    }
+  }
+
+  /** A voter has granted a higher epoch and no longer renews the lease, so this owner claims an even higher one. */
+  reclaimAbove(state: ShardState, granted: number): void {
+    const { tenure, highestGrantSeen } = state;
+    // Voters also report the epoch that this owner is claiming, which it must not outbid. Votes tell it if another process got that epoch.
+    if (!this.#parts.memory.isOwnGrant(state.shard, granted))
+      state.highestGrantSeen = Math.max(highestGrantSeen, granted);
+    if (tenure === undefined || granted <= tenure.epoch) return;
+    // The receiver of a handover is at work, so it gets the same time again, once.
+    if (tenure.phase === 'paused' && highestGrantSeen <= tenure.epoch) tenure.pausedAtMs = this.#core.nowMs;
+    this.#scheduleRenewal(tenure);
+  }
+
+  /** During a handover, a higher grant is the receiver's. */
+  #scheduleRenewal(tenure: Tenure): void {
+    if (tenure.renewAtMs < Infinity || tenure.phase === 'paused') return;
+    tenure.renewAtMs = this.#core.nowMs + RENEW_MS * (1 + 2 * this.#core.random());
+    this.#core.wakeAt(tenure.renewAtMs);
+  }
+
+  /** Keeps track of how long the shard has had no living owner. */
+  updateOrphan(state: ShardState): void {
+    const orphan = state.owner === undefined || this.#parts.evidence.ownerDeath(state) !== undefined;
+    if (!orphan) state.orphanSinceMs = Infinity;
+    else if (state.orphanSinceMs === Infinity) state.orphanSinceMs = this.#core.nowMs;
+  }
+
+  /** Removes a shard that is no longer configured, if it has no records and no other owner; returns whether it did. */
+  dropIfIdle(state: ShardState): boolean {
+    if (!this.#isIdle(state)) return false;
+    this.tableDigest ^= digestOf(state.shard, state.owner);
+    this.#core.removeShard(state.shard);
+    this.#core.emit({ kind: 'dropped', shard: state.shard });
+    return true;
+  }
+
+  #isIdle(state: ShardState): boolean {
+    if (!state.removed || state.store.size > 0) return false;
+    if (state.tenure !== undefined) return this.mayAct(state) && isFullyReplicated(state.tenure);
+    return state.orphanSinceMs < Infinity || this.#core.nowMs - state.leaseAskedAtMs >= UNOWNED_AFTER_MS;
+  }
+
+  /** Leases do not survive a new roster, so all are requested again. */
+  rosterChanged(): void {
+    for (const { tenure } of this.#core.shards.values()) tenure?.lease.clear();
+    this.probeNow = true;
+  }
+
+  /** Probes more often than usual until the first lease is there. */
+  #probeForLease(): void {
+    const dueMs = this.#probedAtMs + FIRST_LEASE_PROBE_MS;
+    if (this.#core.nowMs < dueMs) {
+      this.#core.wakeAt(dueMs);
+      return;
+    }
+    this.#probedAtMs = this.#core.nowMs;
+    this.probeNow = true;
+  }
+
+  /** Fetches copies from every pod that is not dead; returns whether there is nobody left to wait for. */
+  #gather(state: ShardState, tenure: Tenure): boolean {
+    let waiting = false;
+    for (const pod of tenure.gather) {
+      const peer = this.#core.peers.get(pod);
+      if (peer === undefined || this.#parts.evidence.peerDeath(peer) !== undefined) continue;
+      if (peer.link?.greeted === true && !tenure.repairs.has(pod))
+        this.#parts.repairs.start(state, peer, 'gather');
+      const deadlineMs = Math.max(tenure.electedAtMs, peer.reportedAtMs) + GATHER_TIMEOUT_MS;
+      if (this.#core.nowMs < deadlineMs) {
+        waiting = true;
+        this.#core.wakeAt(deadlineMs);
+      }
+    }
+    return !waiting;
+  }
+
+  #activate(state: ShardState, tenure: Tenure): void {
+    tenure.phase = 'active';
+    tenure.leaseReported = true;
+    for (const pod of tenure.gather)
+      if (this.#parts.evidence.alive(pod))
+        this.#core.note(
+          'copies-timeout',
+          { shard: state.shard, pod },
+          `${pod} is alive but did not send its copies in time`,
+        );
+    tenure.repairs.clear();
+    const records: ReplicatedRecord[] = [];
+    for (const key of state.store.keys()) {
+      const version = state.store.version(key);
+      const bytes = state.store.bytes(key);
+      if (version !== undefined && bytes !== undefined)
+        records.push({
+          key,
+          epoch: version.epoch,
+          version: version.version,
+          bytes,
+          doubtful: state.store.doubtful(key),
+        });
+    }
+    for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
+    const { epoch, firstEpoch, reason, previous, inSync, why } = tenure;
+    const election = { epoch, firstEpoch, reason, previous, inSync, why };
+    this.#core.emit({ kind: 'takenOver', shard: state.shard, ...election, records });
+    this.#core.wakeAt(this.#core.nowMs);
+  }
+
+  #stopOwning(state: ShardState, tenure: Tenure, owner: Owner): void {
+    state.tenure = undefined;
+    state.copy = { epoch: 0, sequence: tenure.log.sequence, synced: false };
+    state.store.loadMissingBytes((key) => this.#core.settings.source.read(state.shard, key));
+    this.#core.emit({ kind: 'lost', shard: state.shard, epoch: tenure.epoch, owner });
+    const peer = this.#core.peers.get(owner.pod);
+    if (peer !== undefined) this.#core.sendHello(peer, this.#parts.memory.voterId);
+  }
+}
+
+/** Whether every standby has acknowledged every change. */
+function isFullyReplicated({ standbys, streams, log }: Tenure): boolean {
+  return standbys.every((pod) => {
+    const stream = streams.get(pod);
+    return stream?.state === 'synced' && stream.acknowledged >= log.sequence;
+  });
+}
+
+/** Whether a voter refuses the lease although it knows no newer owner: it considers this pod deaf. */
+function isWithheld({ renewed, granted, epoch, owner }: LeaseAnswer): boolean {
+  return !renewed && granted <= epoch && owner?.epoch === epoch;
+}
+
+function digestOf(shard: string, owner: Owner | undefined): number {
+  return owner === undefined
+    ? 0
+    : hashText(`${shard}\n${String(owner.epoch)}\n${owner.pod}\n${owner.boot}`) >>> 1;
+}

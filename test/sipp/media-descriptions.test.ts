@@ -1,0 +1,283 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import type { EndpointMedia } from '../../src/schema/proxy-config.ts';
+import type { DialogRecord } from '../../src/dialog/record.ts';
+import { RelayClient } from '../../src/proxy/media/relay-client.ts';
+import { SessionCommands, type Description } from '../../src/proxy/media/session-commands.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { at } from '../../workbench/free-network.ts';
+import { MediaRelay } from '../../workbench/static/media-relay.ts';
+import { until } from '../../workbench/until.ts';
+import { sampleRecord } from '../unit/dialog/sample-record.ts';
+import { fakeRuntime } from '../unit/proxy/fakes.ts';
+import { relaysThere } from './media-relay.ts';
+import { testNetwork } from './network.ts';
+
+const WITHIN_MS = 30_000;
+const HOST = 31;
+const NG_PORT = 2223;
+const FIRST_CALL = 1000;
+const KEY = `a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:${'A'.repeat(40)}`;
+const WEB = [
+  'a=ice-ufrag:abcd',
+  'a=ice-pwd:0123456789012345678901',
+  `a=fingerprint:sha-256 ${Array.from({ length: 32 }, () => 'AB').join(':')}`,
+  'a=setup:actpass',
+  'a=rtcp-mux',
+];
+
+/** An RTP packet of PCMA. */
+const PACKET = Buffer.concat([Buffer.from([0x80, 8]), Buffer.alloc(170)]);
+/** How long rtpengine waits until it decides where an endpoint sends from. */
+const LEARNING_MS = 5_000;
+
+/** The stream of each kind of endpoint, and what only its descriptions have. */
+const KINDS: Readonly<Record<EndpointMedia, { protocol: string; lines: readonly string[]; mark: string }>> = {
+  RTP: { protocol: 'RTP/AVP', lines: [], mark: '' },
+  SRTP: { protocol: 'RTP/SAVP', lines: [KEY], mark: 'a=crypto:' },
+  WebRTC: { protocol: 'UDP/TLS/RTP/SAVPF', lines: WEB, mark: 'a=fingerprint:' },
+};
+
+function sdpWith(streams: readonly string[]): string {
+  const start = ['v=0', 'o=- 1 1 IN IP4 127.0.0.1', 's=-', 'c=IN IP4 127.0.0.1', 't=0 0'];
+  return [...start, ...streams].map((line) => `${line}\r\n`).join('');
+}
+
+function sdpOf(kind: EndpointMedia): string {
+  const { protocol, lines } = KINDS[kind];
+  return sdpWith([`m=audio 4000 ${protocol} 8`, ...lines]);
+}
+
+/** The streams of a description, each with port 1 unless it is refused. */
+function streamsIn(sdp: string): string[] {
+  return (sdp.match(/^m=.*/gm) ?? []).map((line) => line.replace(/^(m=\S+) [1-9]\d*/, '$1 1'));
+}
+
+function portIn(sdp: string): number {
+  return Number(/^m=audio (\d+)/m.exec(sdp)?.[1]);
+}
+
+/** Whether a description is one that this kind of endpoint understands. */
+function suits(kind: EndpointMedia, sdp: string): boolean {
+  const marks = Object.values(KINDS).flatMap(({ mark }) => (mark !== '' && sdp.includes(mark) ? [mark] : []));
+  const { mark, protocol } = KINDS[kind];
+  return new RegExp(`^m=audio \\d+ ${protocol} 8`, 'm').test(sdp) && marks.join() === mark;
+}
+
+(relaysThere() ? describe : describe.skip)('rtpengine', () => {
+  let relay: MediaRelay;
+  let client: RelayClient;
+  let commands: SessionCommands;
+  let calls = 0;
+
+  beforeAll(async () => {
+    relay = new MediaRelay(at(await testNetwork(), HOST, NG_PORT));
+    client = new RelayClient(fakeRuntime(systemClock));
+    commands = new SessionCommands({
+      client,
+      limitReports: { relayFailed: () => undefined, suspectDescription: () => undefined },
+      listeners: {
+        familyOf: () => 4,
+        isExternal: () => false,
+        mediaOf: (listener) => listener as EndpointMedia,
+      },
+      relays: { avoid: () => undefined, externalOf: () => undefined, settingsOf: () => undefined },
+    });
+    let isUp = false;
+    const ping = (): boolean => {
+      client.ask(relay.at, { command: 'ping' }, (reply) => (isUp ||= reply !== undefined));
+      return isUp;
+    };
+    await until(ping, WITHIN_MS, 'rtpengine');
+  });
+
+  afterAll(async () => {
+    await client.close();
+    await relay.kill();
+  });
+
+  function newRecord(kinds: readonly [EndpointMedia, EndpointMedia]): DialogRecord {
+    const record = sampleRecord();
+    record.id = record.id.replace('aabb', String(FIRST_CALL + ++calls));
+    for (const leg of [0, 1] as const) record.legs[leg].listener = kinds[leg];
+    return record;
+  }
+
+  /** What rtpengine makes of these descriptions of a caller and a callee of these kinds. */
+  async function describeAll(
+    kinds: readonly [EndpointMedia, EndpointMedia],
+    descriptions: readonly Description[],
+    isOver = true,
+  ): Promise<readonly string[]> {
+    const record = newRecord(kinds);
+    const sdps = await new Promise<readonly string[] | undefined>((resolve) => {
+      commands.describe(record, relay.at, descriptions, resolve);
+    });
+    if (isOver) commands.end(record, relay.at);
+    return sdps ?? [];
+  }
+
+  test.each([
+    ['Latin-1', 'M\xfcller'],
+    ['UTF-8', 'M\xc3\xbcller'],
+    ['quotes and backslashes', '"\\u00 4:e'],
+  ])('keeps the bytes of a description with %s', async (_what, name) => {
+    const sdp = sdpOf('RTP').replace('s=-', `s=${name}`);
+    const [forCallee] = await describeAll(['RTP', 'RTP'], [{ from: 0, role: 'offer', sdp }]);
+    expect(forCallee).toContain(`\r\ns=${name}\r\n`);
+  });
+
+  test.each([
+    ['RTP', 'SRTP'],
+    ['SRTP', 'RTP'],
+    ['SRTP', 'WebRTC'],
+    ['WebRTC', 'SRTP'],
+    ['WebRTC', 'RTP'],
+    ['RTP', 'WebRTC'],
+  ] as const)('translates between a caller with %s and a callee with %s', async (caller, callee) => {
+    const [forCallee = '', forCaller = ''] = await describeAll(
+      [caller, callee],
+      [
+        { from: 0, role: 'offer', sdp: sdpOf(caller) },
+        { from: 1, role: 'answer', sdp: sdpOf(callee).replace('actpass', 'active') },
+      ],
+    );
+    expect([forCallee, forCaller]).toEqual([expect.any(String), expect.any(String)]);
+    expect([suits(callee, forCallee), suits(caller, forCaller)]).toEqual([true, true]);
+  });
+
+  test.each([
+    ['refused video', ['m=audio 1 RTP/AVP 0 101', 'm=video 0 RTP/AVP 31']],
+    ['a fax after audio', ['m=audio 0 RTP/AVP 8', 'm=image 1 udptl t38']],
+    ['two audio streams', ['m=audio 1 RTP/AVP 9 0 127', 'm=audio 1 RTP/AVP 9 0 127']],
+    ['MSRP', ['m=audio 1 RTP/AVP 0', 'm=message 1 TCP/MSRP *']],
+    ['slides', ['m=video 1 RTP/AVP 97', 'm=application 1 UDP/BFCP *', 'm=application 1 RTP/AVP 104']],
+  ])('passes on descriptions with %s', async (_what, streams) => {
+    const sdp = sdpWith(streams.map((line, index) => line.replace(' 1 ', ` ${4000 + 2 * index} `)));
+    const sdps = await describeAll(
+      ['RTP', 'RTP'],
+      [
+        { from: 0, role: 'offer', sdp },
+        { from: 1, role: 'answer', sdp },
+      ],
+    );
+    expect(sdps.map(streamsIn)).toEqual([streams, streams]);
+  });
+
+  test('does not take a browser that hides its address for a call on hold', async () => {
+    const web = sdpOf('WebRTC').replace('c=IN IP4 127.0.0.1', 'c=IN IP4 0.0.0.0').replace('4000', '9');
+    const [forCallee] = await describeAll(['WebRTC', 'RTP'], [{ from: 0, role: 'offer', sdp: web }]);
+    expect(forCallee).toContain(`c=IN IP4 ${relay.at.address}\r\n`);
+    expect(forCallee).toContain('a=sendrecv');
+  });
+
+  test('answers a phone with the keys that it offers, though it knows DTLS, too', async () => {
+    const offer = `${sdpOf('SRTP')}${WEB.slice(2, 4).join('\r\n')}\r\n`;
+    const [, forCaller = ''] = await describeAll(
+      ['SRTP', 'RTP'],
+      [
+        { from: 0, role: 'offer', sdp: offer },
+        { from: 1, role: 'answer', sdp: sdpOf('RTP') },
+      ],
+    );
+    expect(suits('SRTP', forCaller)).toBe(true);
+  });
+
+  test.each([
+    ['SRTP', /^a=crypto:.*$/gm, [expect.any(String)]],
+    ['WebRTC', /^a=setup:.*$/gm, ['a=setup:passive']],
+  ] as const)('keeps its part when a callee with %s makes an offer of its own', async (kind, part, parts) => {
+    const sdps = await describeAll(
+      ['RTP', kind],
+      [
+        { from: 0, role: 'offer', sdp: sdpOf('RTP') },
+        { from: 1, role: 'answer', sdp: sdpOf(kind).replace('actpass', 'active') },
+        { from: 1, role: 'offer', sdp: sdpOf(kind) },
+        { from: 0, role: 'answer', sdp: sdpOf('RTP') },
+      ],
+    );
+    expect(sdps.at(-1)?.replaceAll('\r', '').match(part)).toEqual(parts);
+  });
+
+  test('goes on multiplexing RTCP for a browser that has answered a repeated offer and then makes its own', async () => {
+    const web = sdpOf('WebRTC');
+    const sdps = await describeAll(
+      ['WebRTC', 'RTP'],
+      [
+        { from: 0, role: 'offer', sdp: web },
+        { from: 1, role: 'answer', sdp: sdpOf('RTP') },
+        { from: 1, role: 'offer', sdp: sdpOf('RTP') },
+        { from: 0, role: 'answer', sdp: web.replace('actpass', 'active') },
+        { from: 0, role: 'offer', sdp: web },
+        { from: 1, role: 'answer', sdp: sdpOf('RTP') },
+      ],
+    );
+    expect(sdps.at(-1)).toContain('a=rtcp-mux');
+  });
+
+  test('goes on multiplexing RTCP for a browser when a phone that multiplexes is replaced by one that does not', async () => {
+    const web = sdpOf('WebRTC');
+    const sdps = await describeAll(
+      ['RTP', 'WebRTC'],
+      [
+        { from: 0, role: 'offer', sdp: `${sdpOf('RTP')}a=rtcp-mux\r\n` },
+        { from: 1, role: 'answer', sdp: web.replace('actpass', 'active') },
+        { from: 1, role: 'offer', sdp: web },
+        { from: 0, role: 'answer', sdp: sdpOf('RTP') },
+      ],
+    );
+    expect(sdps.at(-1)).toContain('a=rtcp-mux');
+  });
+
+  test('goes on sending to an endpoint when a stranger sends to its port at the relay, too', async () => {
+    const sockets = [createSocket('udp4'), createSocket('udp4'), createSocket('udp4')] as const;
+    const [caller, callee, stranger] = sockets;
+    for (const socket of sockets) {
+      socket.bind(0, '127.0.0.1');
+      await once(socket, 'listening');
+    }
+    const [forCallee = '', forCaller = ''] = await describeAll(
+      ['RTP', 'RTP'],
+      [
+        { from: 0, role: 'offer', sdp: sdpOf('RTP').replace('4000', String(caller.address().port)) },
+        { from: 1, role: 'answer', sdp: sdpOf('RTP').replace('4000', String(callee.address().port)) },
+      ],
+      false,
+    );
+    let heard = 0;
+    caller.on('message', () => heard++);
+    const beganMs = performance.now();
+    const speaking = setInterval(() => {
+      for (let count = 0; count < 10; count++) stranger.send(PACKET, portIn(forCaller), relay.at.address);
+      caller.send(PACKET, portIn(forCaller), relay.at.address);
+      callee.send(PACKET, portIn(forCallee), relay.at.address);
+      if (performance.now() - beganMs < LEARNING_MS) heard = 0;
+    }, 20);
+    const hears = until(() => heard > 10, WITHIN_MS, 'the caller to hear the callee').finally(() => {
+      clearInterval(speaking);
+      for (const socket of sockets) socket.close();
+    });
+    await expect(hears).resolves.toBeUndefined();
+  });
+
+  test('has no session left as soon as the call is over', async () => {
+    const record = newRecord(['RTP', 'RTP']);
+    const exchange: Description[] = [
+      { from: 0, role: 'offer', sdp: sdpOf('RTP') },
+      { from: 1, role: 'answer', sdp: sdpOf('RTP') },
+    ];
+    const isThere = (): Promise<boolean> =>
+      new Promise((resolve) => {
+        commands.find(record, relay.at, resolve);
+      });
+    await new Promise((resolve) => {
+      commands.describe(record, relay.at, exchange, resolve);
+    });
+    expect(await isThere()).toBe(true);
+    await new Promise((resolve) => {
+      commands.end(record, relay.at, resolve);
+    });
+    expect(await isThere()).toBe(false);
+  });
+});

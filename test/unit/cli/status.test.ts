@@ -1,0 +1,202 @@
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { PodStatus, ShardStatus } from '../../../src/schema/pod-report.ts';
+import { runStatus } from '../../../src/cli/commands/status.ts';
+import { PODS } from '../../../src/kube/kinds.ts';
+import { TestCluster, type Ran } from './cluster.ts';
+import { FakePod } from './fake-pod.ts';
+
+function run(argv: readonly string[]): Promise<Ran> {
+  return new TestCluster().run('status', runStatus, argv);
+}
+
+const pods: FakePod[] = [];
+afterEach(async () => {
+  await Promise.all(pods.splice(0).map((pod) => pod.stop()));
+});
+
+async function serve(status: number, body: string): Promise<string> {
+  const pod = await FakePod.start(status, body);
+  pods.push(pod);
+  return pod.url;
+}
+
+function shard(changes: Partial<ShardStatus>): ShardStatus {
+  return {
+    shard: 'edge-00',
+    owner: 'edge-0',
+    epoch: 3,
+    role: 'owner',
+    acting: true,
+    inSync: true,
+    standbys: ['edge-1', 'edge-2'],
+    standbysInSync: ['edge-1'],
+    copies: 0,
+    ...changes,
+  };
+}
+
+function report(pod: string, changes: Partial<PodStatus> = {}): PodStatus {
+  return {
+    pod,
+    cluster: 'edge',
+    role: 'proxy',
+    boot: 'b',
+    ready: true,
+    reason: '',
+    draining: false,
+    roster: { number: 1, majority: 2, conflict: false },
+    members: [
+      { pod: 'edge-1', role: 'proxy', alive: true, linked: true, voter: true },
+      { pod: 'edge-2', role: 'proxy', alive: false, linked: false, voter: true },
+    ],
+    shards: [],
+    dialogs: { early: 2, confirmed: 41 },
+    legs: { home: 80, away: 6 },
+    transactions: 0,
+    timers: 0,
+    heldMessages: 0,
+    ...changes,
+  };
+}
+
+describe('rehome status', () => {
+  test('prints pods and shards', async () => {
+    const url = await serve(200, JSON.stringify(report('edge-0', { shards: [shard({})] })));
+    const ran = await run(['--url', url]);
+    expect(ran).toMatchObject({ code: 0, stderr: '' });
+    expect(ran.stdout.split('\n')).toEqual([
+      'POD     ROLE   READY  ANSWERED  RINGING  LEGS AWAY  SHARDS  PEERS UP  REASON',
+      'edge-0  proxy  yes    41        2        6          1       1 of 2',
+      '',
+      'SHARD    OWNER   EPOCH  ACTING  STANDBYS IN SYNC',
+      'edge-00  edge-0  3      yes     edge-1, (edge-2)',
+      '',
+    ]);
+  });
+
+  test('prints the state of the highest epoch, preferably by its owner', async () => {
+    const stale = await serve(200, JSON.stringify(report('edge-0', { shards: [shard({})] })));
+    const bystander = await serve(
+      200,
+      JSON.stringify(
+        report('edge-2', { shards: [shard({ owner: 'edge-1', epoch: 4, role: 'standby', acting: false })] }),
+      ),
+    );
+    const owner = await serve(
+      200,
+      JSON.stringify(
+        report('edge-1', {
+          shards: [shard({ owner: 'edge-1', epoch: 4, standbys: [], standbysInSync: [] })],
+        }),
+      ),
+    );
+    const all = await run(['--url', `${stale},${bystander}`, '--url', owner]);
+    expect(all.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}yes$/m);
+    const without = await run(['--url', `${stale},${bystander}`]);
+    expect(without.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}not asked {2}not asked$/m);
+  });
+
+  test('prints why a pod is not ready', async () => {
+    const url = await serve(200, JSON.stringify(report('edge-0', { ready: false, reason: 'isolated' })));
+    expect((await run(['--url', url])).stdout).toMatch(/ no .* isolated$/m);
+  });
+
+  test('prints the reports of the pods with -o json', async () => {
+    const body = report('edge-0');
+    const url = await serve(200, JSON.stringify(body));
+    const ran = await run(['--url', url, '-o', 'json']);
+    expect(JSON.parse(ran.stdout)).toEqual([body]);
+  });
+
+  test('fails if a pod does not answer, but prints the others', async () => {
+    const gone = await FakePod.start(200, '');
+    const closed = gone.url;
+    await gone.stop();
+    const url = await serve(200, JSON.stringify(report('edge-0')));
+    const ran = await run(['--url', `${closed},${url}`]);
+    expect(ran.code).toBe(1);
+    expect(ran.stderr).toContain(`${closed}: connect ECONNREFUSED`);
+    expect(ran.stdout).toContain('edge-0');
+  });
+
+  test.each([
+    [500, 'internal error', 'HTTP 500 internal error'],
+    [200, '<html>', 'the answer is not JSON'],
+  ])('fails if a pod answers %i %s', async (status, body, message) => {
+    const ran = await run(['--url', await serve(status, body)]);
+    expect(ran).toMatchObject({ code: 1, stdout: '' });
+    expect(ran.stderr).toContain(message);
+  });
+
+  test('refuses a malformed URL', async () => {
+    expect(await run(['--url', '127.0.0.1:9090'])).toEqual({
+      code: 2,
+      stdout: '',
+      stderr:
+        'rehome status: not a URL: 127.0.0.1:9090; write it as http://HOST:PORT; see "rehome status --help"\n',
+    });
+  });
+
+  describe('without --url', () => {
+    const pod = (name: string, cluster: string): string => `
+{ apiVersion: v1, kind: Pod, metadata: { name: ${name}, labels: { sip.rehome.dev/cluster: ${cluster} } }, spec: { containers: [] } }
+---`;
+    let cluster: TestCluster;
+    beforeEach(async () => {
+      cluster = new TestCluster();
+      await cluster.apply(`${pod('edge-10', 'edge')}${pod('edge-2', 'edge')}${pod('core-0', 'core')}`);
+      for (const name of ['edge-10', 'edge-2', 'core-0']) {
+        const patch = [{ op: 'add', path: '/status', value: { podIP: '10.0.0.1' } }] as const;
+        await cluster.api.patch(PODS, { namespace: 'default', name }, patch, { subresource: 'status' });
+        cluster.pages.set(`${name}:9090/debug/status`, JSON.stringify(report(`${name}.0a1b2c3d`)));
+      }
+    });
+
+    test('asks the proxies of the namespace through the API server, and names them as kubectl does', async () => {
+      const { stdout, code } = await cluster.run('status', runStatus, []);
+      expect(code).toBe(0);
+      expect(stdout.match(/^\S+-\d+(?= )/gm)).toEqual(['core-0', 'edge-2', 'edge-10']);
+    });
+
+    test('asks those of one SipCluster', async () => {
+      const { stdout } = await cluster.run('status', runStatus, ['core']);
+      expect(stdout.match(/^\S+-\d+(?= )/gm)).toEqual(['core-0']);
+      const none = await cluster.run('status', runStatus, ['nix']);
+      expect(none).toEqual({ code: 0, stdout: '', stderr: 'No proxies found.\n' });
+    });
+
+    test('prints the state again with --watch whenever it has changed, until Ctrl-C', async () => {
+      let rounds = 0;
+      cluster.onPause = () => {
+        rounds += 1;
+        if (rounds === 2) cluster.pages.delete('core-0:9090/debug/status');
+        if (rounds === 4) cluster.interrupt();
+      };
+      const { code, stdout } = await cluster.run('status', runStatus, ['core', '--watch']);
+      expect(code).toBe(0);
+      expect(stdout).toMatch(/^POD [^]*\n\ncore-0: error trying to reach the pod\n$/);
+      expect(stdout.match(/^core-0/gm)).toHaveLength(2);
+    });
+  });
+});
+
+test('rehome status lists failed registrations and TLS handshakes, each cause once', async () => {
+  const why = 'its certificate has expired';
+  const status = report('edge-0', {
+    targetRegistrations: [
+      { target: 'carrier', registered: false, why: `TLS to 192.0.2.1:5061 fails: ${why}` },
+      { target: 'second', registered: true, why: '' },
+    ],
+    tlsFailures: [
+      { target: 'carrier', address: '192.0.2.1:5061', why },
+      { target: 'pbx', address: '192.0.2.2:5061', why },
+    ],
+  });
+  const { stdout } = await run(['--url', await serve(200, JSON.stringify(status))]);
+  const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split('\n');
+  expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
+    ['TARGET', 'POD', 'PROBLEM'],
+    ['carrier', 'edge-0', `not registered: TLS to 192.0.2.1:5061 fails: ${why}`],
+    ['pbx', 'edge-0', `TLS to 192.0.2.2:5061 fails: ${why}`],
+  ]);
+});
