@@ -1,7 +1,7 @@
 import { Location } from '../schema/location.ts';
 import type { Problem } from '../schema/problem.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
-import { openCredentials } from '../proxy/calls/credential-files.ts';
+import { openCredentials } from '../proxy/routes/credential-files.ts';
 import {
   AUTHORITY_DIRECTORY,
   IDENTITY_DIRECTORY,

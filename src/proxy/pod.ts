@@ -1,7 +1,7 @@
-import { Drain } from './handover/drain.ts';
-import { FinalByes } from './handover/final-byes.ts';
-import type { PlannedMove } from './handover/handovers.ts';
-import type { MeshReceivers } from './mesh-events.ts';
+import { Drain } from './takeover/drain.ts';
+import { FinalByes } from './takeover/final-byes.ts';
+import type { PlannedMove } from './takeover/handovers.ts';
+import type { MeshReceivers } from './takeover/mesh-events.ts';
 import { newCallParts, type CallParts } from './parts/call-parts.ts';
 import { newHandoverParts, type HandoverParts } from './parts/handover-parts.ts';
 import type { PodBase } from './parts/pod-base.ts';

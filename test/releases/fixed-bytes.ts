@@ -3,7 +3,7 @@ import type * as VoterFile from '../../src/mesh/protocol/voter-file.ts';
 import type * as Introduction from '../../src/mesh/node/introduction.ts';
 import type * as Ring from '../../src/mesh/node/key-ring.ts';
 import type * as Seal from '../../src/mesh/node/probe-seal.ts';
-import type * as Keys from '../../src/proxy/keys.ts';
+import type * as Keys from '../../src/proxy/base/keys.ts';
 import { load } from './checkout.ts';
 
 /* Formats without ids for their fields, and the voter file: each is recorded for one fixed input. */
@@ -68,7 +68,7 @@ export async function envelopesOf(root: string): Promise<Record<string, string>>
   const { encodeIntroduction } = await load<typeof Introduction>(root, 'mesh/node/introduction.ts');
   const { KeyRing } = await load<typeof Ring>(root, 'mesh/node/key-ring.ts');
   const { ProbeSeal } = await load<typeof Seal>(root, 'mesh/node/probe-seal.ts');
-  const { TokenKeys } = await load<typeof Keys>(root, 'proxy/keys.ts');
+  const { TokenKeys } = await load<typeof Keys>(root, 'proxy/base/keys.ts');
   return {
     frame: base64(encodeFrame({ kind: 'bulkRead' }, 1)),
     introduction: base64(encodeIntroduction(SENDER, RECEIVER.pod)),

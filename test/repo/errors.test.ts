@@ -68,7 +68,7 @@ describe('docs/reference/errors.md', () => {
     const ofCalls = ['MeterReason', 'LimitReason'].flatMap((type) =>
       wordsOf('src/proxy/admission/call-limits.ts', type),
     );
-    const ofHeld = wordsOf('src/proxy/routing/held-requests.ts', 'DropReason');
+    const ofHeld = wordsOf('src/proxy/inbound/held-requests.ts', 'DropReason');
     const all = new Set([...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());
   });

@@ -1,6 +1,6 @@
 import type { Registry } from 'prom-client';
 import { OperatorMetrics } from '../../src/operator/metrics.ts';
-import { ProxyMetrics } from '../../src/proxy/metrics.ts';
+import { ProxyMetrics } from '../../src/proxy/base/metrics.ts';
 import { markdownTable } from './markdown.ts';
 
 const INTRO = `# Metrics

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import { previewInvite } from '../../src/proxy/routing/preview.ts';
+import { previewInvite } from '../../src/proxy/routes/preview.ts';
 import { readFile } from './repository.ts';
 
 test('the carrier of docs/recipes/carrier-trunk.md gets the INVITE that the page shows', () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { SipClusterSpec } from '../../schema/sip-cluster.ts';
 import { ManifestError } from '../../kube/manifest.ts';
-import { previewInvite } from '../../proxy/routing/preview.ts';
+import { previewInvite } from '../../proxy/routes/preview.ts';
 import { decodeUnicode } from '../../runtime/load-config.ts';
 import type { CommandLine } from '../command-line.ts';
 

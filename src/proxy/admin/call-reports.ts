@@ -6,10 +6,10 @@ import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { Rehoming } from '../calls/rehoming.ts';
-import type { TokenKeys } from '../keys.ts';
-import type { Runtime } from '../runtime.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 
 /** Dependencies of `reportDialogs`. */
 export interface ListedCalls {

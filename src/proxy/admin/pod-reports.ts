@@ -1,11 +1,11 @@
 import type { DialogsReport, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
-import type { Rehoming } from '../calls/rehoming.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { MediaRelays } from '../media/relays.ts';
-import type { HeldRequests } from '../routing/held-requests.ts';
-import type { TargetRegistrations } from '../routing/target-registrations.ts';
-import type { Runtime } from '../runtime.ts';
+import type { HeldRequests } from '../inbound/held-requests.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetTls } from '../transport/target-tls.ts';

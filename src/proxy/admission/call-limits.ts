@@ -1,10 +1,10 @@
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { CallSources } from './call-sources.ts';
-import type { LimitedCalls } from '../shards/limited-calls.ts';
+import type { LimitedCalls } from './limited-calls.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Transports } from '../transport/transports.ts';
-import { SourceTable } from './source-table.ts';
+import { SourceTable } from '../base/source-table.ts';
 
 /** The burst that a rate allows: the number of calls in this time, in ms. */
 const BURST_MS = 1_000;

@@ -1,7 +1,7 @@
 import type { ListenerConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { TargetHosts } from '../dns/target-hosts.ts';
+import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 
 /** The setting by which a listener accepts calls from everyone. */
 const ANY = 'any';

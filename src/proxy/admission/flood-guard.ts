@@ -1,11 +1,11 @@
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
-import type { LimitReports } from '../limit-reports.ts';
-import type { ClusterAddresses } from '../shards/cluster-addresses.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { CallSources } from './call-sources.ts';
 import type { Flow } from '../transport/flow.ts';
-import { SourceTable } from './source-table.ts';
+import { SourceTable } from '../base/source-table.ts';
 
 /** How long a source may exceed the rate, in ms: phones that share an address may all start at once. */
 const BURST_MS = 5_000;

@@ -1,11 +1,11 @@
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { keyOf, type Reconnections } from '../registrations/reconnections.ts';
-import type { Runtime } from '../runtime.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
+import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Transports } from '../transport/transports.ts';
-import type { NextHops } from '../routing/next-hop.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { Call } from './call.ts';
 
 /** Interval at which the pod checks whether an endpoint has connected again, in ms. */

@@ -1,8 +1,8 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { Runtime } from '../runtime.ts';
-import type { CdrWriter } from '../cdr/cdr-writer.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CdrWriter } from './cdr/cdr-writer.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Call } from './call.ts';
 import type { CallTable } from './call-table.ts';
 import type { Transfers } from './transfers.ts';

@@ -1,7 +1,7 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from './call.ts';
-import type { Rehoming } from './rehoming.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** Time between two rounds over all calls, in ms. */
 const ROUND_MS = 1_000;

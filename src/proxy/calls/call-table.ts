@@ -4,7 +4,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { parseReplaces, uriOf, type SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { Call, type CallEvents } from './call.ts';
 import type { CallPhase, PhaseName } from './call-phase.ts';
 

@@ -4,13 +4,13 @@ import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { recordBytes } from '../../dialog/record-bytes.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import type { NextHops } from '../routing/next-hop.ts';
+import type { NextHops } from '../routes/next-hop.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import { ABSENT_MS, connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
-import type { Credentials } from './credentials.ts';
+import type { Credentials } from '../routes/credentials.ts';
 import { InviteClient, TIMER_C_MS, type InviteClientParts } from './invite-client.ts';
 
 /** How often a BYE is repeated with credentials. */

@@ -10,7 +10,7 @@ import {
   withUriHeader,
   type HeaderId,
 } from '../../sip/index.ts';
-import type { Peers } from '../shards/peers.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { CallTable } from './call-table.ts';
 
 /** Dependencies of `ReplacedCalls`. */

@@ -4,13 +4,13 @@ import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../runtime.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
-import type { Peers } from '../shards/peers.ts';
-import type { RecordCopy } from '../shards/pod-message.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { RecordCopy } from '../cluster/pod-message.ts';
 import type { Call, CallGate, CopiedCSeqs } from './call.ts';
 import type { RelayedCalls } from './call-table.ts';
-import { DeliveryQueue } from './delivery-queue.ts';
+import { DeliveryQueue } from '../media/delivery-queue.ts';
 
 /** Dependencies of `Replicator`. */
 export interface ReplicatorParts {

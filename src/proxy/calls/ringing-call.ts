@@ -1,7 +1,7 @@
 import { bytes, decode, encode, record, text, type MessageType } from '../../common/codec.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
-import { flowType } from '../shards/pod-message.ts';
+import { flowType } from '../cluster/pod-message.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** What another pod needs to go on with a call that nobody has answered yet. */

@@ -1,8 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, parseMessage, SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../runtime.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
-import type { Peers } from '../shards/peers.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { Call } from './call.ts';
 import type { Setup } from './call-phase.ts';
 import type { CallTable } from './call-table.ts';

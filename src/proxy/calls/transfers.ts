@@ -1,5 +1,5 @@
 import type { SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from './call.ts';
 import { TIMER_C_MS } from './invite-client.ts';
 

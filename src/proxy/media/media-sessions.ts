@@ -2,8 +2,8 @@ import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts'
 import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { asAnswer, flat, nextDescription, sdpOf, withDescription, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import { DeliveryQueue } from '../calls/delivery-queue.ts';
-import type { Runtime } from '../runtime.ts';
+import { DeliveryQueue } from './delivery-queue.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { MediaQuality } from './media-quality.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';

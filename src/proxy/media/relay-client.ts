@@ -3,7 +3,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { decode, encode, type Bencodable } from './bencode.ts';
 import { qualityIn, type MediaQuality } from './media-quality.ts';
 import { UdpSocket } from '../transport/udp-socket.ts';

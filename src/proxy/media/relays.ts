@@ -1,7 +1,7 @@
 import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { nameOfRelay, type RelayClient } from './relay-client.ts';
 
 const PING_EVERY_MS = 250;

@@ -2,7 +2,7 @@ import type { DescriptionRole } from '../../dialog/description-role.ts';
 import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { flat } from '../../sip/index.ts';
-import type { LimitReports } from '../limit-reports.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { forRelay, profileFor } from './profile.ts';
 import { nameOfRelay, type RelayClient, type RelayCommand, type RelayReply } from './relay-client.ts';

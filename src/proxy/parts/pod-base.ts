@@ -1,9 +1,9 @@
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import type { TargetHosts } from '../dns/target-hosts.ts';
-import type { TokenKeys } from '../keys.ts';
+import type { TargetHosts } from '../transport/dns/target-hosts.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { RelayClient } from '../media/relay-client.ts';
-import type { Runtime } from '../runtime.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Transports } from '../transport/transports.ts';
 
 /** What a pod is built on. */

@@ -1,6 +1,6 @@
 import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
 import { buildRequest, H } from '../../sip/index.ts';
-import type { RandomSource } from '../runtime.ts';
+import type { RandomSource } from '../base/runtime.ts';
 
 const FROM_TAG_DIGITS = 16;
 const CALL_ID_DIGITS = 32;

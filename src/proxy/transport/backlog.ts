@@ -1,4 +1,4 @@
-import { reportFailure, type Runtime } from '../runtime.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
 
 /** How long the backlog may block the event loop at a time, in ms. A pod that answers probes much later loses its leases. */
 const SLICE_MS = 30;

@@ -1,7 +1,7 @@
 import type { ControlReport } from '../../schema/control.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import {
   AUTHORITY_DIRECTORY,
   IDENTITY_DIRECTORY,

@@ -5,7 +5,7 @@ import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
 import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/proxy-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
-import type { RandomSource } from '../runtime.ts';
+import type { RandomSource } from '../base/runtime.ts';
 
 const BRANCH_DIGITS = 20;
 

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
-import type { Runtime } from '../runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Identity } from './certificate-directory.ts';
 import {
   authorityFiles,
@@ -13,7 +13,7 @@ import {
   type CertificateRuntime,
   type MissingCertificate,
 } from './certificate-files.ts';
-import type { TargetHosts } from '../dns/target-hosts.ts';
+import type { TargetHosts } from './dns/target-hosts.ts';
 import { HandshakeFailures } from './handshake-failures.ts';
 import type { FarEnd } from './tcp-connection.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';

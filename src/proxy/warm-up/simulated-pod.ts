@@ -4,13 +4,13 @@ import { flat } from '../../common/flat.ts';
 import { Rehearsal, type Owner, type ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { copyOf } from '../calls/replicator.ts';
-import { TargetHosts } from '../dns/target-hosts.ts';
-import { TokenKeys } from '../keys.ts';
-import { MeshEvents } from '../mesh-events.ts';
+import { TargetHosts } from '../transport/dns/target-hosts.ts';
+import { TokenKeys } from '../base/keys.ts';
+import { MeshEvents } from '../takeover/mesh-events.ts';
 import type { PodBase } from '../parts/pod-base.ts';
 import { Pod } from '../pod.ts';
-import type { Runtime } from '../runtime.ts';
-import { MeshView, type ViewedMesh } from '../shards/mesh-view.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { MeshView, type ViewedMesh } from '../cluster/mesh-view.ts';
 import type { Send } from '../transport/flow.ts';
 import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
 

@@ -6,8 +6,8 @@ import { HEADER_LENGTH } from '../../common/codec-writer.ts';
 import { Bits } from '../../mesh/protocol/index.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
-import { DeliveryQueue } from '../calls/delivery-queue.ts';
-import type { Runtime } from '../runtime.ts';
+import { DeliveryQueue } from '../media/delivery-queue.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { inviteFor } from './simulated-endpoints.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 

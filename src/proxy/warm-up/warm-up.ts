@@ -1,8 +1,8 @@
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { Rehoming } from '../calls/rehoming.ts';
-import type { Runtime } from '../runtime.ts';
-import type { MeshView } from '../shards/mesh-view.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
 
 /** Dependencies of `WarmUp`. */

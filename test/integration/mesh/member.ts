@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { createLogger, transports } from 'winston';
 import { MeshNode, type MeshConfig } from '../../../src/mesh/node/mesh-node.ts';
 import { VoterFile } from '../../../src/mesh/node/voter-file.ts';
-import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
+import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
 
 // A member as a process. Its argument is the config as JSON; it prints each effect as a line of JSON.
 const { dataDir, ...config } = JSON.parse(process.argv[2] ?? '') as MeshConfig & { dataDir: string };

@@ -9,7 +9,7 @@ import { MeshNode, type MeshConfig, type ProgramEffect } from '../../../src/mesh
 import type { MeshAddress } from '../../../src/mesh/node/links.ts';
 import { VoterFile } from '../../../src/mesh/node/voter-file.ts';
 
-import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
+import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
 import { OWN_NETWORK } from '../../own-network.ts';
 import { FAILOVER_DEFAULTS } from '../../failover-defaults.ts';
 import { steadyClock } from './steady-clock.ts';

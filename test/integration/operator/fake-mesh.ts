@@ -1,4 +1,9 @@
-import type { ControlReport, ControlRoster, ControlState, TakeoverReport } from '../../../src/schema/control.ts';
+import type {
+  ControlReport,
+  ControlRoster,
+  ControlState,
+  TakeoverReport,
+} from '../../../src/schema/control.ts';
 import type { ShardStatus } from '../../../src/schema/pod-report.ts';
 
 const SYNC_MS = 40;

@@ -1,5 +1,5 @@
 import type { Call } from '../../../src/proxy/calls/call.ts';
-import type { MoveResult } from '../../../src/proxy/handover/call-moves.ts';
+import type { MoveResult } from '../../../src/proxy/takeover/call-moves.ts';
 import type { SimNode } from '../node.ts';
 import { World } from '../world.ts';
 import { addressIn, SimPhones, type PhoneEnd, type SipAddress } from './sim-phones.ts';

@@ -1,11 +1,11 @@
 import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
 import type { MeshEffect } from '../../../src/mesh/protocol/index.ts';
-import { TokenKeys } from '../../../src/proxy/keys.ts';
-import { MeshEvents } from '../../../src/proxy/mesh-events.ts';
+import { TokenKeys } from '../../../src/proxy/base/keys.ts';
+import { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
 import { Pod } from '../../../src/proxy/pod.ts';
-import type { Runtime } from '../../../src/proxy/runtime.ts';
-import { MeshView, type ViewedMesh } from '../../../src/proxy/shards/mesh-view.ts';
-import { TargetHosts } from '../../../src/proxy/dns/target-hosts.ts';
+import type { Runtime } from '../../../src/proxy/base/runtime.ts';
+import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
+import { TargetHosts } from '../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Send } from '../../../src/proxy/transport/flow.ts';
 import { fakeRuntime, meshReport, proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { Network } from '../network.ts';

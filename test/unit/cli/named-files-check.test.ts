@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { parseProxyConfig } from '../../../src/schema/proxy-config.ts';
 import { checkNamedFiles } from '../../../src/cli/named-files-check.ts';
-import { openCredentials } from '../../../src/proxy/calls/credential-files.ts';
+import { openCredentials } from '../../../src/proxy/routes/credential-files.ts';
 import { pemIn, TestAuthority } from '../../test-authority.ts';
 import { sampleDocument } from '../schema/sample-document.ts';
 

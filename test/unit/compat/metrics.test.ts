@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
+import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
 
 test('a former name has the value of its metric in every scrape', async () => {
   const metrics = new ProxyMetrics();

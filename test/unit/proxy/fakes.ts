@@ -2,10 +2,14 @@ import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-co
 import type { DialogRecord } from '../../../src/dialog/record.ts';
 import { encodeRecord } from '../../../src/dialog/snapshot.ts';
 import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
-import { ProxyMetrics } from '../../../src/proxy/metrics.ts';
-import type { Runtime } from '../../../src/proxy/runtime.ts';
-import { MeshView, type ViewedMesh } from '../../../src/proxy/shards/mesh-view.ts';
-import { decodePodMessage, type PodMessage, type RecordCopy } from '../../../src/proxy/shards/pod-message.ts';
+import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
+import type { Runtime } from '../../../src/proxy/base/runtime.ts';
+import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
+import {
+  decodePodMessage,
+  type PodMessage,
+  type RecordCopy,
+} from '../../../src/proxy/cluster/pod-message.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { TimingWheel } from '../../../src/runtime/timing-wheel.ts';

@@ -1,7 +1,11 @@
 import type { ControlReport, TakeoverReport } from '../../../src/schema/control.ts';
 import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../../../src/schema/object-type.ts';
-import { lastValidSpec, type SipClusterSpec, type SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
+import {
+  lastValidSpec,
+  type SipClusterSpec,
+  type SipClusterStatus,
+} from '../../../src/schema/sip-cluster.ts';
 import { EPOCHS_PER_RESET } from '../../../src/common/epoch.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
 import type { Observed, ObservedNode, ObservedPod, ObservedShard } from '../../../src/reconcile/observed.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { createLogger, transports } from 'winston';
 import { Writable } from 'node:stream';
 import { MeshLog } from '../../../../src/mesh/node/mesh-log.ts';
-import { ProxyMetrics } from '../../../../src/proxy/metrics.ts';
+import { ProxyMetrics } from '../../../../src/proxy/base/metrics.ts';
 
 describe('MeshLog', () => {
   let nowMs: number;

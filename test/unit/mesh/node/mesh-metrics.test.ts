@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { MeshReport, TakenOver } from '../../../../src/mesh/protocol/index.ts';
 import { MeshMetrics } from '../../../../src/mesh/node/mesh-metrics.ts';
-import { ProxyMetrics } from '../../../../src/proxy/metrics.ts';
+import { ProxyMetrics } from '../../../../src/proxy/base/metrics.ts';
 
 const takenOver: TakenOver = {
   kind: 'takenOver',

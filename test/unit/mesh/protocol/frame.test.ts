@@ -1,6 +1,11 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { decode } from '../../../../src/common/codec.ts';
-import { copyFrame, encodeFrame, FrameDecoder, MAX_FRAME_LENGTH } from '../../../../src/mesh/protocol/frame.ts';
+import {
+  copyFrame,
+  encodeFrame,
+  FrameDecoder,
+  MAX_FRAME_LENGTH,
+} from '../../../../src/mesh/protocol/frame.ts';
 import type { Message } from '../../../../src/mesh/protocol/message.ts';
 import { meshMessage } from '../../../../src/mesh/protocol/message-codec.ts';
 import fc from '../../../fast-check.ts';

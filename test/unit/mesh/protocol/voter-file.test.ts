@@ -1,5 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { decodeVoterFile, encodeVoterFile, type VoterState } from '../../../../src/mesh/protocol/voter-file.ts';
+import {
+  decodeVoterFile,
+  encodeVoterFile,
+  type VoterState,
+} from '../../../../src/mesh/protocol/voter-file.ts';
 
 const STATE: VoterState = {
   voterId: 'v1',

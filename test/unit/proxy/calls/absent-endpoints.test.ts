@@ -3,10 +3,10 @@ import { callsText } from '../../../../src/cli/commands/calls.ts';
 import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
+import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { copyOfRecord, takenOver } from '../fakes.ts';
-import { FROM_REGISTRAR, newPhonePod, PHONE, REGISTRAR, type PhonePod } from '../registrations/phone-pod.ts';
+import { FROM_REGISTRAR, newPhonePod, PHONE, REGISTRAR, type PhonePod } from '../phones/phone-pod.ts';
 import { BOB, CALLER, callersRequest, endpointsRequest, TestPod } from '../test-pod.ts';
 
 const NAT = '198.51.100.7';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { CORDON_GRACE_MS } from '../../../../src/proxy/routing/placement.ts';
-import { encodePodMessage } from '../../../../src/proxy/shards/pod-message.ts';
+import { CORDON_GRACE_MS } from '../../../../src/proxy/cluster/placement.ts';
+import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { H, uriHeader, uriOf } from '../../../../src/sip/index.ts';
 import { POD, proxyConfig, SHARD } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { MAX_BACKLOG_BYTES, URGENT_IN_A_ROW } from '../../../../src/proxy/transport/backlog.ts';
-import { encodePodMessage, type PodMessage } from '../../../../src/proxy/shards/pod-message.ts';
+import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';

@@ -2,7 +2,7 @@ import { createServer as createTcpServer, type AddressInfo, type Server, type So
 import { createServer, type TlsOptions } from 'node:tls';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
-import { TargetHosts } from '../../../../src/proxy/dns/target-hosts.ts';
+import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-listener.ts';

@@ -4,7 +4,7 @@ import { connect as connectTcp, type AddressInfo } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
-import { TargetHosts } from '../../../../src/proxy/dns/target-hosts.ts';
+import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
 import { pause } from '../../../../workbench/until.ts';

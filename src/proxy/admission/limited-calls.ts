@@ -1,0 +1,87 @@
+import type { ProxyConfig, RouteConfig } from '../../schema/proxy-config.ts';
+import { fnv1a } from '../../common/fnv.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { CallCount } from '../cluster/pod-message.ts';
+
+/** Delay before a pod sends changed counts to the others, in ms. */
+const ANNOUNCE_MS = 100;
+/** A pod with such calls sends unchanged counts again after this many times `ANNOUNCE_MS`. */
+const REPEAT = 10;
+/** How long the counts of a pod are valid after it last sent them, in ms. */
+const TTL_MS = 3_000;
+
+/** Dependencies of `LimitedCalls`. */
+export interface LimitedCallParts {
+  readonly calls: Pick<CallTable, 'countOf'>;
+  readonly mesh: Pick<MeshView, 'isAlive'>;
+  readonly peers: Pick<Peers, 'broadcast'>;
+}
+
+/** Identifies a route on all pods by its conditions: of several routes with the same ones, only the first gets calls. */
+export function routeKey({ from, match }: Pick<RouteConfig, 'from' | 'match'>): string {
+  const conditions = [from, match?.methods, match?.requestUri, match?.source];
+  return `#${fnv1a(JSON.stringify(conditions)).toString(36)}`;
+}
+
+/** The calls of routes and targets with `maxCalls`, on all pods. Each pod sends the others its own counts. */
+export class LimitedCalls {
+  readonly #parts: LimitedCallParts;
+  readonly #announcements: RepeatedTask;
+  readonly #nowMs: () => number;
+  readonly #others = new Map<string, { counts: readonly CallCount[]; untilMs: number }>();
+  #limited: readonly string[] = [];
+  #lastSent = '';
+  #unchanged = 0;
+
+  constructor({ monotonicMs, wheel }: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: LimitedCallParts) {
+    this.#parts = parts;
+    this.#nowMs = monotonicMs;
+    this.#announcements = new RepeatedTask(wheel, ANNOUNCE_MS, () => this.#announce());
+  }
+
+  /** Replaces the routes and targets. */
+  replace({ routes, targets }: Pick<ProxyConfig, 'routes' | 'targets'>): void {
+    const isLimited = ({ maxCalls }: { maxCalls?: number | undefined }): boolean => maxCalls !== undefined;
+    this.#limited = [
+      ...routes.filter(isLimited).map(routeKey),
+      ...targets.filter(isLimited).map(({ name }) => name),
+    ];
+    this.changed();
+  }
+
+  /** There may be other calls on this pod. */
+  readonly changed = (): void => {
+    if (this.#limited.length > 0) this.#announcements.wake();
+  };
+
+  /** Stores the counts that another pod has sent. */
+  learn(pod: string, counts: readonly CallCount[]): void {
+    this.#others.set(pod, { counts, untilMs: this.#nowMs() + TTL_MS });
+  }
+
+  /** The calls of a route or target on all live pods. */
+  countOf(key: string): number {
+    let count = this.#parts.calls.countOf(key);
+    const nowMs = this.#nowMs();
+    for (const [pod, { counts, untilMs }] of this.#others) {
+      // The calls of a dead pod count with their next owners.
+      if (untilMs <= nowMs) this.#others.delete(pod);
+      else if (this.#parts.mesh.isAlive(pod)) count += counts.find((each) => each.key === key)?.calls ?? 0;
+    }
+    return count;
+  }
+
+  /** Sends the counts if they are due. Returns whether there are calls to count. */
+  #announce(): boolean {
+    const counts = this.#limited.map((key) => ({ key, calls: this.#parts.calls.countOf(key) }));
+    const text = JSON.stringify(counts);
+    this.#unchanged = text === this.#lastSent ? this.#unchanged + 1 : 0;
+    this.#lastSent = text;
+    if (this.#unchanged % REPEAT === 0) this.#parts.peers.broadcast({ kind: 'limitedCalls', counts });
+    return counts.some(({ calls }) => calls > 0);
+  }
+}

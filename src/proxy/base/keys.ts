@@ -1,0 +1,160 @@
+import { readFile } from 'node:fs/promises';
+import { hash } from 'node:crypto';
+import { parseKeyFile, type KeySection } from '../../schema/proxy-config-keys.ts';
+import type { MeshKey, ProxyConfig } from '../../schema/proxy-config.ts';
+import { mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
+import { ControlKeys } from '../../mesh/node/control-signature.ts';
+import { KeyRing } from '../../mesh/node/key-ring.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { WatchedFiles } from '../../runtime/watched-files.ts';
+import type { ProxyMetrics } from './metrics.ts';
+
+const RANDOM_DIGITS = 18;
+
+type KeyConfig = Pick<ProxyConfig, 'mesh' | 'tokens' | 'control'>;
+
+/** The keys of a pod. They follow the key files, if there are any, without an effect on calls or streams. */
+export class PodKeys {
+  readonly mesh: KeyRing;
+  readonly tokens: TokenKeys;
+  readonly control: ControlKeys;
+  readonly #config: KeyConfig;
+  readonly #log: Logger;
+  readonly #metrics: ProxyMetrics;
+  readonly #files: WatchedFiles<string>[] = [];
+
+  constructor(config: KeyConfig, log: Logger, metrics: ProxyMetrics) {
+    this.mesh = KeyRing.of(config.mesh.keys);
+    this.tokens = new TokenKeys(config.tokens.keys ?? config.mesh.keys);
+    this.control = new ControlKeys(config.control?.keys ?? []);
+    this.#config = config;
+    this.#log = log;
+    this.#metrics = metrics;
+  }
+
+  /** Starts to follow the key files; `changed` is called after each change of the keys. */
+  follow(changed: () => void): void {
+    const { mesh, tokens, control } = this.#config;
+    this.#follow('mesh', mesh.keyFile, (keys) => {
+      this.mesh.replaceBy(KeyRing.of(keys));
+      if (tokens.keys === undefined) this.tokens.replace(keys);
+      changed();
+    });
+    this.#follow('tokens', tokens.keyFile, (keys) => {
+      this.tokens.replace(keys);
+      changed();
+    });
+    this.#follow('control', control?.keyFile, (keys) => {
+      this.control.replace(keys);
+    });
+  }
+
+  stop(): void {
+    for (const file of this.#files) file.stop();
+  }
+
+  #follow(section: KeySection, path: string | undefined, take: (keys: readonly MeshKey[]) => void): void {
+    if (path === undefined) return;
+    let known = this.#config[section]?.keys ?? [];
+    const file = new WatchedFiles(() => readFile(path, 'utf8'), {
+      changed: (text) => {
+        const parsed = parseKeyFile(text, section);
+        if (!parsed.ok) {
+          this.#reject(section, parsed.problems.map((each) => `${each.path}: ${each.message}`).join('; '));
+        } else if (!areEqual(known, parsed.value)) {
+          known = parsed.value;
+          take(known);
+          this.#metrics.keyReloads.inc({ ring: section, outcome: 'taken' });
+          this.#log.info('keys changed', { ring: section, keys: known.map(({ id }) => id) });
+        }
+      },
+      failed: (error) => {
+        this.#reject(section, String(error));
+      },
+    });
+    this.#files.push(file);
+    void file.start();
+  }
+
+  #reject(ring: KeySection, error: string): void {
+    this.#metrics.keyReloads.inc({ ring, outcome: 'refused' });
+    this.#log.error('invalid key file; keeping the previous keys', { code: 'KEY_FILE', ring, error });
+  }
+}
+
+/** The part of a call that has its token. */
+interface TokenHolder {
+  readonly record: { readonly id: string };
+}
+
+/** Creates and verifies the tokens in Contacts: the first key signs, all are accepted. */
+export class TokenKeys {
+  #signs: ReadonlyMap<string, Sign> = new Map();
+  /** The key of each call's token, since calls are counted often; '' if none of the current keys made it. */
+  #keyOfCall = new WeakMap<TokenHolder, string>();
+
+  constructor(keys: readonly MeshKey[]) {
+    this.replace(keys);
+  }
+
+  /** Replaces the keys. Tokens of other keys are refused. */
+  replace(keys: readonly MeshKey[]): void {
+    this.#signs = new Map(keys.map(({ id, secret }) => [id, signWith(tokenKey(secret))]));
+    this.#keyOfCall = new WeakMap();
+  }
+
+  /** Ids of the keys; the first one signs. */
+  get ids(): string[] {
+    return [...this.#signs.keys()];
+  }
+
+  /** A new token of a shard, without its last letter. Throws RangeError if there is no key. */
+  mint(shard: string, randomHex: (digits: number) => string): string {
+    const [sign] = this.#signs.values();
+    if (sign === undefined) throw new RangeError('tokens need at least one key');
+    return mintToken(shardHash(shard), randomHex(RANDOM_DIGITS), sign);
+  }
+
+  /** Id of the key that made a token; undefined if none of the current ones did. */
+  keyOf(id: string): string | undefined {
+    for (const [key, sign] of this.#signs) if (verifyToken(id, sign)) return key;
+    return undefined;
+  }
+
+  /** Ids of the keys that made the tokens of these calls, in the order of the ring. */
+  inUse(calls: Iterable<TokenHolder>): string[] {
+    const unused = new Set(this.ids);
+    for (const call of calls) {
+      unused.delete(this.#keyOfHolder(call));
+      // Each new call costs a hash. Except during a rotation there is one key, so the first call is enough.
+      if (unused.size === 0) break;
+    }
+    return this.ids.filter((id) => !unused.has(id));
+  }
+
+  #keyOfHolder(call: TokenHolder): string {
+    const known = this.#keyOfCall.get(call);
+    if (known !== undefined) return known;
+    const key = this.keyOf(call.record.id) ?? '';
+    this.#keyOfCall.set(call, key);
+    return key;
+  }
+}
+
+/** The order counts: the first key is used. */
+function areEqual(some: readonly MeshKey[], others: readonly MeshKey[]): boolean {
+  return (
+    some.length === others.length &&
+    some.every(({ id, secret }, index) => others[index]?.id === id && others[index].secret === secret)
+  );
+}
+
+/** Mesh keys may sign tokens, too; the derived key differs, so that one use tells nothing about the other. */
+function tokenKey(secret: string): string {
+  return hash('sha256', `rehome token ${secret}`);
+}
+
+/** One hash is enough: all signed strings have the same length, so nobody can extend one, which HMAC would prevent. */
+function signWith(key: string): Sign {
+  return (text) => hash('sha256', key + text);
+}

@@ -1,0 +1,216 @@
+import type { Counter, Gauge, Histogram } from 'prom-client';
+import { registerDeprecatedMetrics } from '../../compat/metrics.ts';
+import { MetricSet } from '../../runtime/metric-set.ts';
+
+const MOS_BUCKETS = [2, 2.5, 3, 3.5, 4, 4.25, 4.5];
+const FAILOVER_BUCKETS_S = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60];
+
+/** The metrics of one proxy, each declared once. */
+export class ProxyMetrics extends MetricSet {
+  /** As for counters: otherwise the first failover would create the series, and the dashboard would not show it. */
+  constructor() {
+    super();
+    for (const stage of ['noticed', 'taken_over', 'first_request', 'last_answer'])
+      this.failoverSeconds.zero({ stage });
+    registerDeprecatedMetrics(this.registry);
+  }
+
+  readonly callsStarted: Counter = this.counter('rehome_calls_started_total', 'Calls started by an INVITE.');
+  readonly callsAnswered: Counter = this.counter('rehome_calls_answered_total', 'Calls answered with a 2xx.');
+  readonly callsEnded: Counter<'cause'> = this.counter(
+    'rehome_calls_ended_total',
+    'Answered calls that have ended, by cause: bye, lost, unreachable, shutdown, session_expired, max_duration, keep_alive.',
+    { cause: ['bye', 'lost', 'unreachable', 'shutdown', 'session_expired', 'max_duration', 'keep_alive'] },
+  );
+  readonly countCallEnded: (cause: string) => void = this.tally((cause, count) => {
+    this.callsEnded.inc({ cause }, count);
+  });
+  readonly sessionRefreshes: Counter<'result'> = this.counter(
+    'rehome_session_refreshes_total',
+    'Session refreshes that the pod itself sent, by result: accepted, refused, unreached.',
+    { result: ['accepted', 'refused', 'unreached'] },
+  );
+  readonly callsLost: Counter<'reason'> = this.counter(
+    'rehome_calls_lost_total',
+    'Calls lost, by reason: ringing (their pod died, and the callee was not called again), drain, shutdown.',
+    { reason: ['ringing', 'drain', 'shutdown'] },
+  );
+  readonly ringingResumed: Counter = this.counter(
+    'rehome_ringing_calls_resumed_total',
+    'Calls that rang when their pod died, and whose callee this pod has called again.',
+  );
+  readonly dialogs: Gauge<'state' | 'role'> = this.gauge(
+    'rehome_dialogs',
+    'Dialogs of calls by state, and by the role of this pod: owner, relay (it forwards late messages to the owner).',
+    ['state', 'role'],
+  );
+  readonly dialogCopies: Gauge = this.gauge('rehome_dialog_copies', 'Copies of dialogs that other pods own.');
+  readonly registrations: Gauge = this.gauge(
+    'rehome_registrations',
+    'Registered phones in the shards of this pod.',
+  );
+  readonly subscriptions: Gauge = this.gauge(
+    'rehome_subscriptions',
+    'Subscriptions (SUBSCRIBE) in the shards of this pod.',
+  );
+  readonly absentEndpoints: Gauge = this.gauge(
+    'rehome_calls_awaiting_endpoint',
+    'Calls that wait for a browser, or a phone behind NAT, to connect again.',
+  );
+  readonly rejectedPhases: Counter<'from' | 'to'> = this.counter(
+    'rehome_call_phases_rejected_total',
+    'Phase changes of calls that were rejected, by the old and the new phase. Any of them is a bug.',
+    ['from', 'to'],
+  );
+  readonly transactions: Gauge = this.gauge('rehome_transactions', 'Open SIP transactions.');
+  readonly timers: Gauge = this.gauge('rehome_timers', 'Running timers.');
+  readonly heldMessages: Gauge = this.gauge(
+    'rehome_held_messages',
+    'Requests held until a pod can act for their shard.',
+  );
+  readonly forwardedMessages: Counter = this.counter(
+    'rehome_forwarded_messages_total',
+    'Requests forwarded to the pod that owns their shard, and responses forwarded to the pod that sent their request.',
+  );
+  readonly drops: Counter<'reason'> = this.counter(
+    'rehome_drops_total',
+    'Messages, packets and connections dropped, by reason.',
+    // Those that can cost calls.
+    { reason: ['dialog_record', 'held_limit', 'held_too_long', 'internal_error', 'pod_message'] },
+  );
+  readonly bans: Counter<'cause'> = this.counter(
+    'rehome_bans_total',
+    'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`).',
+    { cause: ['flood', 'scanner'] },
+  );
+  readonly unprotectedAnswers: Counter<'reason'> = this.counter(
+    'rehome_unprotected_answers_total',
+    'Messages that completed an offer and answer, and left before a standby had a copy, by reason: no_standby, timeout.',
+    { reason: ['no_standby', 'timeout'] },
+  );
+  readonly keyReloads: Counter<'ring' | 'outcome'> = this.counter(
+    'rehome_key_reloads_total',
+    'Changes of a key or certificate file, by ring (mesh, tokens, control, tls) and outcome (taken, refused).',
+    { ring: ['mesh', 'tokens', 'control', 'tls'], outcome: ['taken', 'refused'] },
+  );
+
+  readonly certificateExpiry: Gauge<'directory'> = this.gauge(
+    'rehome_certificate_expiration_timestamp_seconds',
+    'When the certificate in a directory expires, in seconds since 1970.',
+    ['directory'],
+  );
+
+  readonly targetUp: Gauge<'target' | 'address'> = this.gauge(
+    'rehome_target_up',
+    'Whether a probed address of a target is available (1) or not (0).',
+    ['target', 'address'],
+  );
+
+  readonly targetRegistered: Gauge<'target'> = this.gauge(
+    'rehome_target_registered',
+    'Whether this pod is registered (1) or not (0) at a target with `register`. Only the pod that has to register there reports it.',
+    ['target'],
+  );
+  readonly targetFull: Counter<'target'> = this.counter(
+    'rehome_target_full_total',
+    'Calls and MESSAGEs for which a target had no room (`maxCalls`, `callsPerSecond`). They went to the next target in `overflow`, or got 503.',
+    ['target'],
+  );
+  readonly targetFailed: Counter<'target'> = this.counter(
+    'rehome_target_failed_total',
+    'Calls and other requests outside calls that a target did not take, because it was down, unreachable, or answered 408 or 5xx. They went to the next target in `overflow`.',
+    ['target'],
+  );
+  readonly mediaRelayUp: Gauge<'relay'> = this.gauge(
+    'rehome_media_relay_up',
+    'Whether a media relay is available (1) or not (0).',
+    ['relay'],
+  );
+  readonly mediaSessions: Counter<'result'> = this.counter(
+    'rehome_media_sessions_total',
+    'New calls of routes with media relays, by result: relayed, bypassed (no relay took the call, and it went on without), rejected.',
+    { result: ['relayed', 'bypassed', 'rejected'] },
+  );
+  readonly mediaMoves: Counter<'result'> = this.counter(
+    'rehome_media_legs_moved_total',
+    'Legs whose media moved to another relay, by result: accepted, refused.',
+    { result: ['accepted', 'refused'] },
+  );
+
+  readonly mediaMos: Histogram = this.histogram(
+    'rehome_media_mos',
+    'Mean opinion score (1 to 5) of calls with a media relay, in the worse direction.',
+    { buckets: MOS_BUCKETS, labelNames: [] },
+  );
+
+  readonly challenges: Counter<'target' | 'result'> = this.counter(
+    'rehome_target_challenges_total',
+    'Challenges (401, 407) of targets with credentials, by result: answered, refused (the target had rejected the credentials).',
+    ['target', 'result'],
+  );
+
+  readonly rehomes: Counter<'result' | 'cause'> = this.counter(
+    'rehome_legs_rehomed_total',
+    'Results of re-homing a leg: home, refused, unreached, ended (the call is over). By the cause of the takeover: dead, handover, vacant.',
+    { result: ['home', 'refused', 'unreached', 'ended'], cause: ['dead', 'handover', 'vacant'] },
+  );
+  readonly countLegHome: (cause: string) => void = this.tally((cause, count) => {
+    this.rehomes.inc({ result: 'home', cause }, count);
+  });
+  readonly refusedLegs: Counter<'status'> = this.counter(
+    'rehome_legs_refused_total',
+    'Re-home requests that were refused, by status code.',
+    ['status'],
+  );
+  readonly legsWaiting: Gauge = this.gauge('rehome_legs_waiting', 'Legs waiting to be re-homed.');
+  readonly moves: Counter<'cause' | 'outcome'> = this.counter(
+    'rehome_moves_total',
+    'Planned handovers of shards of this pod, by cause and outcome: moved, returned, refused.',
+    ['cause', 'outcome'],
+  );
+  readonly failoverSeconds: Histogram<'stage'> = this.histogram(
+    'rehome_failover_seconds',
+    'Duration of the stages of a failover. noticed: from the last packet of a member until this pod calls it dead. taken_over: from there until this pod acts ' +
+      'for a shard. first_request, last_answer: from there to the first re-home request and to the last response.',
+    { buckets: FAILOVER_BUCKETS_S, labelNames: ['stage'] },
+  );
+
+  readonly meshMembers: Gauge<'state'> = this.gauge(
+    'rehome_mesh_members',
+    'Members of the roster, this pod included, by state: alive, dead.',
+    ['state'],
+  );
+  readonly meshLinks: Gauge = this.gauge('rehome_mesh_links', 'Open streams to other members.');
+  readonly shards: Gauge<'role'> = this.gauge(
+    'rehome_shards',
+    'Shards by the role of this pod: owner, standby, holder (it has a copy, but is no longer a standby), none.',
+    ['role'],
+  );
+  readonly shardsActing: Gauge = this.gauge('rehome_shards_acting', 'Shards whose lease this pod holds.');
+  readonly meshBytes: Counter = this.counter(
+    'rehome_mesh_sent_bytes_total',
+    'Bytes written to mesh streams.',
+  );
+  readonly meshReceivedBytes: Counter = this.counter(
+    'rehome_mesh_received_bytes_total',
+    'Bytes read from mesh streams.',
+  );
+  readonly meshWaitingBytes: Gauge = this.gauge(
+    'rehome_mesh_waiting_bytes',
+    'Bytes buffered for slow members.',
+  );
+  readonly meshNotes: Counter<'code'> = this.counter(
+    'rehome_mesh_notes_total',
+    'Logged events of the mesh, by code.',
+    ['code'],
+  );
+  readonly unacknowledgedChanges: Gauge = this.gauge(
+    'rehome_replication_unacknowledged_changes',
+    'Replication lag: changes that no standby has acknowledged yet, over all shards of this pod. Those of the last 250 ms are normal.',
+  );
+  readonly eventLoopLag: Gauge<'quantile'> = this.gauge(
+    'rehome_event_loop_lag_seconds',
+    'Delay of the event loop: the highest of the last two intervals of at least 15 s.',
+    ['quantile'],
+  );
+}

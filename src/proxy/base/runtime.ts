@@ -1,0 +1,105 @@
+import { randomFillSync } from 'node:crypto';
+import { systemClock } from '../../runtime/clock.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { ProxyMetrics } from './metrics.ts';
+
+/** Random bytes that are fetched at once, because a large request takes no longer than a small one. */
+const POOL_BYTES = 4096;
+/** When the monotonic clock was 0, in ms since 1970. */
+const START_MS = performance.timeOrigin;
+
+/** Unpredictable values. */
+export interface RandomSource {
+  /** Lower-case hex digits. */
+  hex(digits: number): string;
+  /** Uniform in [0, 1). */
+  next(): number;
+}
+
+/** Time, randomness, log, metrics and output of one process. */
+export interface Runtime {
+  readonly log: Logger;
+  readonly metrics: ProxyMetrics;
+  readonly wheel: TimingWheel;
+  readonly random: RandomSource;
+  /** Milliseconds that never go back, for intervals in this process. */
+  readonly monotonicMs: () => number;
+  /** Milliseconds since 1970, for what other pods read. */
+  readonly wallMs: () => number;
+  /** Writes a line to standard output when the current task has ended, whatever the log level is. */
+  readonly writeLine: (line: string) => void;
+}
+
+/** The runtime of this machine. `writeLine` replaces standard output. */
+export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = writeToOutput): Runtime {
+  return {
+    log,
+    metrics,
+    wheel: new TimingWheel(systemClock),
+    random: new RandomPool(),
+    monotonicMs,
+    wallMs,
+    writeLine,
+  };
+}
+
+// All runtimes share these two functions, so that code which V8 has compiled for the simulated pod also fits the real one.
+function monotonicMs(): number {
+  return systemClock.nowMs();
+}
+
+function wallMs(): number {
+  return START_MS + systemClock.nowMs();
+}
+
+/** Lines for standard output. Those of one task take one system call. */
+let lines = '';
+
+function writeToOutput(line: string): void {
+  if (lines === '') process.nextTick(flushLines);
+  lines += `${line}\n`;
+}
+
+function flushLines(): void {
+  const text = lines;
+  lines = '';
+  process.stdout.write(text);
+}
+
+/** Counts and logs the error that ended the handling of one message or event; everything else goes on (promise 7). */
+export function reportFailure(
+  { log, metrics }: Pick<Runtime, 'log' | 'metrics'>,
+  code: 'MESSAGE_FAILED' | 'UNCAUGHT',
+  error: unknown,
+): void {
+  metrics.drops.inc({ reason: 'internal_error' });
+  const event = code === 'UNCAUGHT' ? 'uncaught error' : 'message handling failed';
+  log.error(event, { code, error: String(error), stack: (error as Error).stack });
+}
+
+/** Randomness of the operating system, drawn in blocks. */
+class RandomPool implements RandomSource {
+  readonly #pool = Buffer.alloc(POOL_BYTES);
+  #at = POOL_BYTES;
+
+  hex(digits: number): string {
+    const bytes = (digits + 1) >> 1;
+    if (this.#at + bytes > POOL_BYTES) this.#refill();
+    const text = this.#pool.toString('hex', this.#at, this.#at + bytes);
+    this.#at += bytes;
+    return text.length === digits ? text : text.slice(0, digits);
+  }
+
+  next(): number {
+    if (this.#at + 4 > POOL_BYTES) this.#refill();
+    const value = this.#pool.readUInt32BE(this.#at);
+    this.#at += 4;
+    return value / 2 ** 32;
+  }
+
+  #refill(): void {
+    randomFillSync(this.#pool);
+    this.#at = 0;
+  }
+}

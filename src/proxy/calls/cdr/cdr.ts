@@ -1,0 +1,151 @@
+import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
+import { podNameOf } from '../../../schema/member-id.ts';
+import { formatHostPort } from '../../../common/host-port.ts';
+import { printableJson } from '../../../common/printable.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import { publicPartOf } from '../../../dialog/token.ts';
+import { H, uriOf, withoutParam, type SipMessage } from '../../../sip/index.ts';
+import type { MediaQuality } from '../../media/media-quality.ts';
+import type { RelayedMedia } from '../../media/media-sessions.ts';
+import type { Flow } from '../../transport/flow.ts';
+
+/** Longer strings from endpoints are cut off. */
+const MAX_TEXT = 256;
+const DAY_MS = 86_400_000;
+const CLOCK = '00:00:00.000Z';
+const PARTIES = { 0: 'caller', 1: 'callee' } as const satisfies Record<LegIndex, Cdr['endedBy']>;
+
+/** How a call ended. */
+export interface CallEnd {
+  readonly cause: CdrCause;
+  /** Status code of the final response to the INVITE. */
+  readonly status: number;
+  /** Reason value of the pod, which counts if no endpoint ended the call. */
+  readonly reason?: string;
+  readonly media?: RelayedMedia | undefined;
+}
+
+/** Where and when a CDR is made. */
+export interface CdrContext {
+  readonly cluster: string;
+  readonly pod: string;
+  readonly nowMs: number;
+}
+
+/** The CDR of a call with a record. */
+export function cdrOfCall(record: DialogRecord, end: CallEnd, { cluster, pod, nowMs }: CdrContext): Cdr {
+  const { formerPods, hangUp, legs } = record;
+  const [caller, callee] = legs;
+  const { start, ring, answer, end: endTime, durationMs } = timesOf(record, hangUp?.atMs ?? nowMs);
+  const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
+  return {
+    cdr: publicPartOf(record.id),
+    cluster,
+    start,
+    ring,
+    answer,
+    end: endTime,
+    durationMs,
+    status: end.status,
+    cause: end.cause,
+    endedBy: hangUp ? PARTIES[hangUp.by] : 'pod',
+    reason: textOf(hangUp?.reason ?? end.reason ?? ''),
+    from: textOf(caller.remote),
+    to: textOf(caller.local),
+    requestUri: textOf(record.requestUri || uriOf(caller.local)),
+    assertedIdentity: textOf(caller.assertedIdentity || caller.remotePartyId),
+    privacy: textOf(caller.privacy),
+    callId: textOf(caller.callId),
+    calleeCallId: textOf(callee.callId),
+    source: firstPeerOf(caller),
+    destination: callee.localCSeq === 0 ? '' : firstPeerOf(callee),
+    listener: caller.listener,
+    target: record.target,
+    via: callee.listener,
+    shard: record.shard,
+    pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
+    mediaRelay,
+    callerPackets,
+    calleePackets,
+    mos,
+  };
+}
+
+/** The CDR of an INVITE that the pod refuses. */
+export function cdrOfRefusal(
+  invite: SipMessage,
+  { address, listener, port }: Flow,
+  { id, status }: { id: string; status: number },
+  { cluster, pod, nowMs }: CdrContext,
+): Cdr {
+  const now = timeText(nowMs);
+  const valueOf = (header: Parameters<SipMessage['all']>[0]): string => textOf(invite.all(header).join(', '));
+  return {
+    cdr: id,
+    cluster,
+    ...{ start: now, ring: '', answer: '', end: now, durationMs: 0 },
+    ...{ status, cause: 'refused', endedBy: 'pod', reason: '' },
+    from: textOf(withoutParam(invite.from, 'tag')),
+    to: textOf(invite.to),
+    requestUri: textOf(invite.requestUri),
+    assertedIdentity: valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId),
+    privacy: valueOf(H.Privacy),
+    callId: textOf(invite.callId),
+    calleeCallId: '',
+    source: formatHostPort(address, port),
+    ...{ destination: '', listener, target: '', via: '', shard: '' },
+    pods: [podNameOf(pod)],
+    ...mediaOf(undefined),
+  };
+}
+
+function mediaOf(media: RelayedMedia | undefined): Pick<Cdr, 'mediaRelay' | keyof MediaQuality> {
+  return {
+    mediaRelay: media?.relay ?? '',
+    ...(media?.quality ?? { callerPackets: 0, calleePackets: 0, mos: 0 }),
+  };
+}
+
+/** The CDR as one line of JSON without control characters. */
+export function cdrLine(cdr: Cdr): string {
+  return printableJson(JSON.stringify(cdr));
+}
+
+function timesOf(
+  { answeredMs, createdMs, ringMs }: DialogRecord,
+  endMs: number,
+): Pick<Cdr, 'start' | 'ring' | 'answer' | 'end' | 'durationMs'> {
+  return {
+    start: timeText(createdMs),
+    ring: ringMs === 0 ? '' : timeText(createdMs + ringMs),
+    answer: answeredMs === 0 ? '' : timeText(answeredMs),
+    end: timeText(endMs),
+    durationMs: answeredMs === 0 ? 0 : Math.max(0, Math.round(endMs - answeredMs)),
+  };
+}
+
+/** The day of the last CDR and how its times start, such as `2026-12-24T`: V8 takes long to write a date. */
+let day = { number: NaN, start: '' };
+
+function timeText(ms: number): string {
+  const number = Math.floor(ms / DAY_MS);
+  if (number !== day.number) day = { number, start: new Date(ms).toISOString().slice(0, -CLOCK.length) };
+  const inDay = Math.floor(ms) - number * DAY_MS;
+  const [hour, minute, second] = [inDay / 3_600_000, (inDay / 60_000) % 60, (inDay / 1000) % 60];
+  return `${day.start}${digits(hour)}:${digits(minute)}:${digits(second)}.${digits(inDay % 1000, 3)}Z`;
+}
+
+function digits(value: number, length = 2): string {
+  return String(Math.floor(value)).padStart(length, '0');
+}
+
+/** A string of an endpoint. SIP messages are read as Latin-1, so that no byte is lost, but their text is UTF-8. */
+function textOf(text: string): string {
+  const bounded = text.slice(0, MAX_TEXT);
+  return /[\u0080-\u00ff]/.test(bounded) ? Buffer.from(bounded, 'latin1').toString() : bounded;
+}
+
+function firstPeerOf({ firstPeer, peer }: Leg): string {
+  const { address, port } = firstPeer ?? peer;
+  return formatHostPort(address, port);
+}

@@ -1,0 +1,64 @@
+import type { ProxyConfig } from '../../../schema/proxy-config.ts';
+import type { SipMessage } from '../../../sip/index.ts';
+import type { LimitReports } from '../../base/limit-reports.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { Flow } from '../../transport/flow.ts';
+import { requestHash } from '../../transactions/request-hash.ts';
+import { cdrLine, cdrOfRefusal } from './cdr.ts';
+
+/** Anyone can cause such CDRs, and they take disk space. */
+const MAX_PER_SECOND = 10;
+/** An INVITE is repeated for 32 s. */
+const REMEMBERED = 32 * MAX_PER_SECOND;
+
+/** Dependencies of `RefusedCalls`. */
+export interface RefusedCallParts {
+  readonly config: Pick<ProxyConfig, 'cluster'>;
+  readonly limitReports: Pick<LimitReports, 'add'>;
+  readonly mesh: Pick<MeshView, 'pod'>;
+}
+
+/** Writes the CDRs of calls that the pod refuses: ten in a second at most. The others are counted. */
+export class RefusedCalls {
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'writeLine'>;
+  readonly #parts: RefusedCallParts;
+  /** Ids of the last CDRs: a repeated INVITE is not a new call. */
+  readonly #ids = new Set<string>();
+  #second = 0;
+  #inSecond = 0;
+
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'writeLine'>, parts: RefusedCallParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** The pod answers a request with this status; only new calls count. */
+  add(request: SipMessage, flow: Flow, status: number): void {
+    if (request.method !== 'INVITE' || request.toTag !== '') return;
+    if (!this.#hasRoom()) {
+      this.#parts.limitReports.add('cdr_limit', flow.address);
+      return;
+    }
+    const id = requestHash(request);
+    if (this.#ids.has(id)) return;
+    this.#inSecond++;
+    this.#remember(id);
+    const { config, mesh } = this.#parts;
+    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: this.#runtime.wallMs() };
+    this.#runtime.writeLine(cdrLine(cdrOfRefusal(request, flow, { id, status }, context)));
+  }
+
+  #hasRoom(): boolean {
+    const second = Math.floor(this.#runtime.monotonicMs() / 1_000);
+    if (second !== this.#second) this.#inSecond = 0;
+    this.#second = second;
+    return this.#inSecond < MAX_PER_SECOND;
+  }
+
+  #remember(id: string): void {
+    const [oldest] = this.#ids;
+    if (oldest !== undefined && this.#ids.size >= REMEMBERED) this.#ids.delete(oldest);
+    this.#ids.add(id);
+  }
+}

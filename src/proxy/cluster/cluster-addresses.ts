@@ -1,0 +1,128 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { tokenOfUri } from '../../dialog/token.ts';
+import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { Peers } from './peers.ts';
+import type { PodMessage } from './pod-message.ts';
+
+/** How often a pod sends the others its addresses, in ms. */
+const ANNOUNCE_MS = 5_000;
+/** How long a pod counts as being at an address after it last sent it, in ms. Later, another host may be there. */
+const TTL_MS = 60_000;
+/** How long URIs may name the pod after that, in ms: a call rings for minutes, and a registrar keeps a Contact for an hour. */
+const NAMED_MS = 3_600_000;
+
+type Announcement = PodMessage & { kind: 'addresses' };
+
+/** Dependencies of `ClusterAddresses`. */
+export interface ClusterAddressParts {
+  readonly listeners: Pick<Listeners, 'addresses' | 'hop' | 'nameOf'>;
+  readonly peers: Pick<Peers, 'broadcast' | 'send'>;
+  readonly tokens: Pick<TokenKeys, 'keyOf'>;
+}
+
+/**
+ * The SIP addresses of all pods of the cluster. Each pod sends the others its own, and those that it knows, so that a pod that has
+ * just started recognises those of pods that died before.
+ */
+export class ClusterAddresses {
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>;
+  readonly #parts: ClusterAddressParts;
+  /** When the pod at each address last sent it, in ms. */
+  readonly #heard = new Map<string, number>();
+  /** The pod that last sent each address as its own. */
+  readonly #pods = new Map<string, string>();
+
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: ClusterAddressParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Sends all known addresses to the other pods, now and at intervals. */
+  start(): void {
+    this.#runtime.wheel.set(ANNOUNCE_MS, () => {
+      this.start();
+    });
+    this.announce();
+  }
+
+  /** Sends all known addresses to the other pods now. */
+  announce(): void {
+    const nowMs = this.#runtime.monotonicMs();
+    // Rounded up, so that no address lives longer by being passed on.
+    const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
+    this.#parts.peers.broadcast({ kind: 'addresses', addresses: this.#own, others });
+  }
+
+  /** Sends this pod's addresses to one pod, before a request that contains them. */
+  announceTo(pod: string): void {
+    this.#parts.peers.send(pod, { kind: 'addresses', addresses: this.#own, others: [] });
+  }
+
+  /** Stores the addresses that another pod has sent. */
+  learn(from: string, { addresses, others }: Pick<Announcement, 'addresses' | 'others'>): void {
+    const nowMs = this.#runtime.monotonicMs();
+    for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others])
+      this.#heard.set(address, Math.max(nowMs - ageMs, this.#heard.get(address) ?? -Infinity));
+    for (const address of addresses) this.#pods.set(address, from);
+    for (const [address, atMs] of this.#heard) {
+      if (nowMs - atMs >= TTL_MS) this.#pods.delete(address);
+      if (nowMs - atMs >= NAMED_MS) this.#heard.delete(address);
+    }
+  }
+
+  /** The other pod that takes SIP messages at this address, unless this pod does so, too. */
+  podAt(host: string, port: number): string | undefined {
+    const address = formatHostPort(host, port);
+    return this.#parts.listeners.addresses.has(address) ? undefined : this.#pods.get(address);
+  }
+
+  /** Whether a pod of the cluster takes SIP messages at this address. */
+  has(host: string, port: number): boolean {
+    return this.#ageOf(host, port) < TTL_MS;
+  }
+
+  /** Whether a request to this URI would reach a pod of the cluster. */
+  isReachedBy(uri: SipUri | undefined): boolean {
+    return uri !== undefined && this.has(uri.host, uriPort(uri));
+  }
+
+  /** Whether a URI names a pod of the cluster, which may be gone. */
+  isNamedBy(uri: SipUri | undefined): boolean {
+    return uri !== undefined && this.#ageOf(uri.host, uriPort(uri)) < NAMED_MS;
+  }
+
+  /** Whether a URI has the token of a call of this cluster, other than the one with this id. */
+  isOtherCall(uri: string, id: string): boolean {
+    const token = tokenOfUri(uri);
+    return token !== undefined && token.id !== id && this.#parts.tokens.keyOf(token.id) !== undefined;
+  }
+
+  /**
+   * Brings a call to the listeners of this pod, which the former owner may have known by other names. Legs whose endpoint is another call of this
+   * cluster are directed to this pod: the one they name may be gone.
+   */
+  redirect({ id, legs }: DialogRecord): void {
+    const { listeners } = this.#parts;
+    for (const leg of legs) {
+      leg.listener = listeners.nameOf(leg.listener);
+      const hop = listeners.hop(leg.listener, leg.transport);
+      if (hop && this.isOtherCall(leg.remoteTarget, id))
+        leg.remoteTarget = withHostPort(leg.remoteTarget, hop.contact);
+    }
+  }
+
+  get #own(): string[] {
+    return [...this.#parts.listeners.addresses];
+  }
+
+  /** How long ago a pod said that it is at this address, in ms; Infinity if none has. */
+  #ageOf(host: string, port: number): number {
+    const address = formatHostPort(host, port);
+    if (this.#parts.listeners.addresses.has(address)) return 0;
+    return this.#runtime.monotonicMs() - (this.#heard.get(address) ?? -Infinity);
+  }
+}

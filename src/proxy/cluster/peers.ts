@@ -1,0 +1,203 @@
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import { buildRequest, H, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Flow } from '../transport/flow.ts';
+import { encodePodMessage, type PodMessage } from './pod-message.ts';
+
+/** How long to wait until a pod takes an offered request, or all decline it, in ms. */
+const OFFER_TIMEOUT_MS = 500;
+/** Anyone can send requests that no pod knows. */
+const MAX_OFFERS_PER_SECOND = 500;
+/** Longest outline of an offered request, in bytes. */
+const MAX_OUTLINE = 2_000;
+/** How long the announcement of a leaving pod is valid, in ms; the pod repeats it more often. */
+const LEAVING_TTL_MS = 5_000;
+
+/** A pod that has what was asked for, and for `findReplaced` the translated value. */
+interface Finder {
+  pod: string;
+  replaces: string;
+}
+
+/** Called if no pod takes an offered request. */
+export interface OfferUser {
+  /** No pod knows it. */
+  declined(): void;
+  /** A pod has not answered in time, and may know it. */
+  unanswered(): void;
+}
+
+/** The first pod that accepts, or why there is none. */
+type Outcome = Finder | 'declined' | 'unanswered';
+
+/** A question to all other pods. */
+interface Question {
+  waitsFor: Set<string>;
+  settle: (outcome: Outcome) => void;
+  timer: TimerEntry;
+}
+
+/** The connections to the other pods. */
+export interface PodLinks {
+  alivePods(): string[];
+  /** False if that pod cannot be reached now. */
+  send(pod: string, payload: Uint8Array): boolean;
+}
+
+/** Sends messages to the other pods. */
+export class Peers {
+  readonly #mesh: PodLinks;
+  readonly #wheel: Runtime['wheel'];
+  readonly #questions = new Map<number, Question>();
+  #lastOffer = 0;
+  #offersThisSecond = 0;
+
+  constructor(mesh: PodLinks, wheel: Runtime['wheel']) {
+    this.#mesh = mesh;
+    this.#wheel = wheel;
+  }
+
+  /** False if that pod cannot be reached now. */
+  send(pod: string, message: PodMessage): boolean {
+    return this.#mesh.send(pod, encodePodMessage(message));
+  }
+
+  /** Sends to all pods that are alive. */
+  broadcast(message: PodMessage): void {
+    const payload = encodePodMessage(message);
+    for (const pod of this.#mesh.alivePods()) this.#mesh.send(pod, payload);
+  }
+
+  /** Sends a SIP message through a socket of another pod; false if that pod cannot be reached now. */
+  emit(pod: string, flow: Flow, text: string): boolean {
+    return this.send(pod, { kind: 'emit', flow: localFlow(flow), text });
+  }
+
+  /** Offers a request to every other pod. False if there are too many offers, or this is too long. */
+  offer(request: SipMessage, flow: Flow, user: OfferUser): boolean {
+    const text = outlineOf(request);
+    const question = (offerId: number): PodMessage => ({ kind: 'offer', offerId, flow, text });
+    return this.#ask(text.length, question, (outcome) => {
+      if (typeof outcome === 'string') user[outcome]();
+      else this.send(outcome.pod, { kind: 'handle', flow, text: request.text });
+    });
+  }
+
+  /** Finds the pod with the call that a Replaces value names. There is none if too much is asked, or the value is too long. */
+  findReplaced(replaces: string, use: (finder?: Finder) => void): void {
+    const question = (offerId: number): PodMessage => ({ kind: 'find', offerId, replaces });
+    const settle = (outcome: Outcome): void => {
+      use(typeof outcome === 'string' ? undefined : outcome);
+    };
+    if (!this.#ask(replaces.length, question, settle)) use();
+  }
+
+  /** Asks whether another pod still has to re-home legs that send to this one. No answer in time counts as yes. */
+  askIfNeeded(use: (isNeeded: boolean) => void): void {
+    const settle = (outcome: Outcome): void => {
+      use(outcome !== 'declined');
+    };
+    if (!this.#ask(0, (offerId) => ({ kind: 'needed', offerId }), settle)) use(true);
+  }
+
+  /** A pod has what was asked for. The first one counts. */
+  accepted(pod: string, offerId: number, replaces = ''): void {
+    this.#settle(offerId, { pod, replaces });
+  }
+
+  /** A pod has nothing that was asked for. */
+  declined(pod: string, offerId: number): void {
+    const question = this.#questions.get(offerId);
+    if (question?.waitsFor.delete(pod) && question.waitsFor.size === 0) this.#settle(offerId, 'declined');
+  }
+
+  /** Asks every other pod; false if there are too many questions, or this is too long. */
+  #ask(length: number, messageOf: (offerId: number) => PodMessage, settle: Question['settle']): boolean {
+    // This includes pods whose stream is not open yet, as after a restart: they may have what is asked for.
+    const waitsFor = new Set(this.#mesh.alivePods());
+    if (waitsFor.size === 0) {
+      settle('declined');
+      return true;
+    }
+    if (length > MAX_OUTLINE || !this.#mayOffer()) return false;
+    const offerId = ++this.#lastOffer;
+    this.broadcast(messageOf(offerId));
+    const timer = this.#wheel.set(OFFER_TIMEOUT_MS, () => {
+      this.#settle(offerId, 'unanswered');
+    });
+    this.#questions.set(offerId, { waitsFor, settle, timer });
+    return true;
+  }
+
+  #mayOffer(): boolean {
+    if (this.#offersThisSecond === 0)
+      this.#wheel.set(1_000, () => {
+        this.#offersThisSecond = 0;
+      });
+    return ++this.#offersThisSecond <= MAX_OFFERS_PER_SECOND;
+  }
+
+  #settle(offerId: number, outcome: Outcome): void {
+    const question = this.#questions.get(offerId);
+    if (!question) return;
+    this.#questions.delete(offerId);
+    this.#wheel.clear(question.timer);
+    question.settle(outcome);
+  }
+}
+
+/** A request of the same transaction and dialog, without anything else that its sender has written. */
+function outlineOf(request: SipMessage): string {
+  const { callId, fromTag, method, requestUri, toTag } = request;
+  const party = (tag: string): string => `<sip:offer.invalid>${tag && `;tag=${tag}`}`;
+  return buildRequest({
+    method,
+    uri: requestUri,
+    headers: [
+      [H.Via, request.vias[0] ?? ''],
+      [H.From, party(fromTag)],
+      [H.To, party(toTag)],
+      [H.CallId, callId],
+      [H.CSeq, request.get(H.CSeq) ?? ''],
+    ],
+  });
+}
+
+/** The flow as the pod that has the socket knows it. */
+export function localFlow({ listener, transport, address, port }: Flow): Flow {
+  return { listener, transport, address, port };
+}
+
+/** The other pods that are shutting down, as they announced it themselves. */
+export class LeavingPods {
+  readonly #pods = new Map<string, { announcedMs: number; hasCalls: boolean }>();
+  readonly #monotonicMs: () => number;
+
+  constructor(monotonicMs: () => number) {
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** `hasCalls`: the pod still has calls, and needs the votes of others to act for them. */
+  add(pod: string, hasCalls: boolean): void {
+    this.#pods.set(pod, { announcedMs: this.#monotonicMs(), hasCalls });
+  }
+
+  /** The pod died; its next process has announced nothing. */
+  remove(pod: string): void {
+    this.#pods.delete(pod);
+  }
+
+  has(pod: string): boolean {
+    return this.#current().some(([name]) => name === pod);
+  }
+
+  /** Whether any of them still has calls. */
+  haveCalls(): boolean {
+    return this.#current().some(([, { hasCalls }]) => hasCalls);
+  }
+
+  #current(): [string, { hasCalls: boolean }][] {
+    const nowMs = this.#monotonicMs();
+    return [...this.#pods].filter(([, { announcedMs }]) => nowMs - announcedMs < LEAVING_TTL_MS);
+  }
+}

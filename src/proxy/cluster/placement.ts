@@ -1,0 +1,170 @@
+import { shardHash } from '../../dialog/token.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from './mesh-view.ts';
+
+/** How long a cordoned pod still takes new calls, in ms: until its callers have noticed (design §8). */
+export const CORDON_GRACE_MS = 3_000;
+
+/** How long after its cordon the calls of a pod may need to go to others, in ms: open exchanges delay them. */
+const HANDED_OVER_MS = 7_000;
+
+/** The group of shards that take any call. */
+export const NO_GROUP = '';
+
+/** A shard and its group. */
+export interface GroupedShard {
+  shard: string;
+  group: string;
+}
+
+/** The shards of the cluster, by group and by their hash in tokens. */
+export class ShardTable {
+  /** Removed shards stay, because their last calls still have tokens with the hash. */
+  readonly #byHash = new Map<string, string>();
+  #groups: ReadonlyMap<string, string> = new Map();
+
+  constructor(shards: readonly GroupedShard[]) {
+    this.replace(shards);
+  }
+
+  /** Replaces the shards that new calls can get. */
+  replace(shards: readonly GroupedShard[]): void {
+    this.#groups = new Map(shards.map(({ shard, group }) => [shard, group]));
+    for (const { shard } of shards) this.#byHash.set(shardHash(shard), shard);
+  }
+
+  /** The shard with this hash; undefined if there never was one. */
+  find(hash: string): string | undefined {
+    return this.#byHash.get(hash);
+  }
+
+  get all(): string[] {
+    return [...this.#groups.keys()];
+  }
+
+  groupOf(shard: string): string {
+    return this.#groups.get(shard) ?? NO_GROUP;
+  }
+
+  /** Shards that take calls of this group. */
+  inGroup(group: string): string[] {
+    return [...this.#groups].filter(([, each]) => each === group).map(([shard]) => shard);
+  }
+}
+
+/** Which pod takes a new call. */
+export type Placement =
+  | { kind: 'here' }
+  /** The pod that owns this shard. */
+  | { kind: 'pod'; pod: string; shard: string }
+  /** Nobody yet: the shard is being taken over. */
+  | { kind: 'later'; shard: string }
+  | { kind: 'nowhere' };
+
+/** Chooses the pod and the shard of each new call. */
+export class NewCallPlacement {
+  /** Refuses all new calls: no pod could continue them. */
+  isClosed = false;
+  readonly #shards: ShardTable;
+  readonly #mesh: MeshView;
+  readonly #monotonicMs: Runtime['monotonicMs'];
+  #cordonedSinceMs = Infinity;
+  /** The shards that this pod owned when it was cordoned; none if it is not. */
+  #leavingShards: readonly string[] = [];
+  /** For each group, the index of the shard that got the last call. */
+  readonly #lastTurns = new Map<string, number>();
+
+  constructor(shards: ShardTable, mesh: MeshView, monotonicMs: Runtime['monotonicMs']) {
+    this.#shards = shards;
+    this.#mesh = mesh;
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** After 3 s, the new calls of a cordoned pod go to others, if there are any. */
+  set isCordoned(isCordoned: boolean) {
+    if (isCordoned === Number.isFinite(this.#cordonedSinceMs)) return;
+    this.#cordonedSinceMs = isCordoned ? this.#monotonicMs() : Infinity;
+    this.#leavingShards = isCordoned ? this.#shards.all.filter((shard) => this.#mesh.owns(shard)) : [];
+  }
+
+  /** Whether this pod has been cordoned long enough for its callers to have noticed. */
+  isPastGrace(): boolean {
+    return this.#monotonicMs() - this.#cordonedSinceMs >= CORDON_GRACE_MS;
+  }
+
+  /** Whether other pods are about to take the calls of this one. */
+  isHandingOver(): boolean {
+    const cordonedMs = this.#monotonicMs() - this.#cordonedSinceMs;
+    return cordonedMs >= 0 && cordonedMs < HANDED_OVER_MS && this.#mesh.alivePods().length > 0;
+  }
+
+  /** Whether callers that probe this pod should use another one. */
+  turnsAway(): boolean {
+    return this.isClosed || (this.isPastGrace() && this.#mesh.alivePods().length > 0);
+  }
+
+  /** Chooses the pod for a call of this group, the same one for a repeated INVITE. `isForwarded`: another pod chose this one. */
+  place(group: string, callId: string, isForwarded: boolean): Placement {
+    if (this.isClosed) return { kind: 'nowhere' };
+    const owns = this.#mesh.takenOverShards().some((shard) => this.#isOwned(shard, group));
+    if (owns && (isForwarded || !this.isPastGrace())) return { kind: 'here' };
+    const others = this.#withoutBusy(this.#othersWith(group));
+    const other = others[parseInt(shardHash(callId), 16) % others.length];
+    if (other !== undefined) return { kind: 'pod', ...other };
+    if (owns) return { kind: 'here' };
+    const shard = this.#unsettled(group);
+    return shard === undefined ? { kind: 'nowhere' } : { kind: 'later', shard };
+  }
+
+  /** The shard of a new call here: this pod's shards of the group in turn, those with a lease first. */
+  nextShard(group: string): string | undefined {
+    if (this.isClosed) return undefined;
+    return this.#takeTurn(group, (shard) => this.#mesh.mayAct(shard)) ?? this.#takeTurn(group, () => true);
+  }
+
+  /** The first accepted shard of the group after the one that was chosen last. */
+  #takeTurn(group: string, accepts: (shard: string) => boolean): string | undefined {
+    const shards = this.#mesh.takenOverShards();
+    const last = this.#lastTurns.get(group) ?? 0;
+    for (let step = 1; step <= shards.length; step++) {
+      const turn = (last + step) % shards.length;
+      const shard = shards[turn] ?? '';
+      if (!this.#isOwned(shard, group) || !accepts(shard)) continue;
+      this.#lastTurns.set(group, turn);
+      return shard;
+    }
+    return undefined;
+  }
+
+  #isOwned(shard: string, group: string): boolean {
+    return this.#shards.groupOf(shard) === group && this.#mesh.owns(shard);
+  }
+
+  /** Shards of the group that other live pods own. */
+  #othersWith(group: string): { pod: string; shard: string }[] {
+    const alive = new Set(this.#mesh.alivePods());
+    return this.#shards.inGroup(group).flatMap((shard) => {
+      const pod = this.#mesh.ownerOf(shard)?.pod;
+      return pod !== undefined && alive.has(pod) ? [{ pod, shard }] : [];
+    });
+  }
+
+  /**
+   * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the caller would repeat its
+   * INVITE, and the Service, which no longer leads here, would start a second call at another pod.
+   */
+  #withoutBusy<Owner extends { pod: string }>(owners: Owner[]): Owner[] {
+    const busy = this.#leavingShards.map((shard) => this.#mesh.ownerOf(shard)?.pod);
+    const calm = owners.filter(({ pod }) => !busy.includes(pod));
+    return calm.length > 0 ? calm : owners;
+  }
+
+  /** A shard of the group that is being handed over, or taken over from a dead pod. */
+  #unsettled(group: string): string | undefined {
+    return this.#shards.inGroup(group).find((shard) => {
+      if (this.#mesh.owns(shard)) return !this.#mesh.isReady(shard);
+      const owner = this.#mesh.ownerOf(shard)?.pod;
+      return owner !== undefined && !this.#mesh.isAlive(owner);
+    });
+  }
+}

@@ -1,0 +1,110 @@
+import { Tally } from '../../common/tally.ts';
+import type { Leg } from '../../dialog/record.ts';
+import { uriOf, userAtHost } from '../../sip/index.ts';
+import type { Peers } from './peers.ts';
+import type { PodMessage } from './pod-message.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import { isSamePhone, type Binding, type NewBinding } from '../phones/binding.ts';
+
+/** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
+const TTL_MS = 600_000;
+/** Maximum number of connections that are remembered; the oldest are forgotten first. */
+const MAX_KNOWN = 20_000;
+/** How often a phone may have changed its connection since its leg was last looked at. */
+const MAX_CHANGES = 10;
+
+type Reconnection = PodMessage & { kind: 'reconnected' };
+
+/**
+ * The connections over which phones have registered again after theirs had ended. Only a phone whose REGISTER a registrar has
+ * accepted gets the requests of its calls over another connection.
+ */
+export class Reconnections {
+  readonly #peers: Pick<Peers, 'broadcast'>;
+  readonly #monotonicMs: () => number;
+  /** By the old connection; the oldest come first. */
+  readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
+  /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
+  readonly #byAddress = new Tally();
+
+  constructor(peers: Pick<Peers, 'broadcast'>, monotonicMs: () => number) {
+    this.#peers = peers;
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** A registrar has accepted a phone; `before` are the bindings of its address of record until now. */
+  registered(phone: NewBinding, before: readonly Binding[]): void {
+    const to = { ...phone.flow, via: phone.pod };
+    for (const each of before) {
+      const from = { ...each.flow, via: each.pod };
+      const isOther = keyOf(from) !== keyOf(to) || from.via !== to.via;
+      if (!isOther || !isSamePhone(each, phone) || (from.transport === 'UDP') !== (to.transport === 'UDP'))
+        continue;
+      const reconnection: Reconnection = { kind: 'reconnected', aor: phone.aor, from, to };
+      this.learn(reconnection);
+      this.#peers.broadcast(reconnection);
+    }
+  }
+
+  /** A phone has another connection, to whichever pod. */
+  learn({ aor, from, to }: Omit<Reconnection, 'kind'>): void {
+    const nowMs = this.#monotonicMs();
+    for (const flow of [from, to]) this.#forget(keyOf(flow));
+    this.#known.set(keyOf(from), { aor, from, to, untilMs: nowMs + TTL_MS });
+    this.#byAddress.add(from.address, 1);
+    for (const [oldest, { untilMs }] of this.#known) {
+      if (untilMs > nowMs && this.#known.size <= MAX_KNOWN) return;
+      this.#forget(oldest);
+    }
+  }
+
+  /** Whether {@link follow} would change a leg. */
+  hasMoved(leg: Leg): boolean {
+    return this.#nextOf(leg) !== undefined;
+  }
+
+  /** Directs a leg to the current connection of its phone; false if it was there already. */
+  follow(leg: Leg): boolean {
+    for (let changes = 0; changes < MAX_CHANGES; changes++) {
+      const next = this.#nextOf(leg);
+      if (next === undefined) return changes > 0;
+      const { address, port, transport, via = '' } = next;
+      leg.firstPeer ??= leg.peer;
+      Object.assign(leg, { connectedTo: via, peer: { address, port }, transport } satisfies Partial<Leg>);
+    }
+    return true;
+  }
+
+  /**
+   * The connection that has replaced the one of a leg. Over UDP, a phone that registers at another pod is still reached from
+   * here, unless its NAT lets in no other: once a request of this pod had no answer.
+   */
+  #nextOf(leg: Leg): Flow | undefined {
+    if (this.#known.size === 0 || this.#byAddress.countOf(leg.peer.address) === 0) return undefined;
+    const key = keyOf(flowTo(leg));
+    const next = this.#known.get(key);
+    if (next === undefined) return undefined;
+    // Behind a NAT, another phone may have got the port of the old connection.
+    if (next.aor !== accountOf(leg) || next.to.listener !== leg.listener) return undefined;
+    const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
+    const isSamePod = next.from.via === next.to.via;
+    const isReached = leg.transport === 'UDP' && !isSamePod && leg.rehomeResult.state !== 'unreached';
+    return isThere || isReached ? undefined : next.to;
+  }
+
+  #forget(key: string): void {
+    const known = this.#known.get(key);
+    if (known) this.#byAddress.add(known.from.address, -1);
+    this.#known.delete(key);
+  }
+}
+
+/** A connection, as it is known in the whole cluster; over UDP, the address of the phone. */
+export function keyOf({ address, port, transport, via = '' }: Flow): string {
+  return [transport === 'UDP' ? '' : via, transport, address, port].join(' ');
+}
+
+/** The address of record that a leg belongs to. */
+function accountOf({ account, remote }: Leg): string {
+  return account || userAtHost(uriOf(remote)).toLowerCase();
+}

@@ -1,0 +1,95 @@
+import { clientKey, type SipMessage } from '../../sip/index.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { keyOf } from './reconnections.ts';
+import type { Connections } from '../routes/next-hop.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Flow, Send } from '../transport/flow.ts';
+import type { Peers } from './peers.ts';
+
+/** How long a response may take, in ms: a re-INVITE may wait for someone to accept video. */
+const ANSWERED_WITHIN_MS = 240_000;
+/** Maximum number of requests that wait for a response; the oldest are forgotten first. */
+const MAX_OPEN = 50_000;
+/** Requests are forgotten in batches, because a Map is slow to find its first entry after many deletions: by age, and to make room. */
+const FORGET = { everyMs: 1_000, count: 500 };
+/** Interval at which the pod checks whether an endpoint has connected again, in ms. */
+const CHECK_MS = 1_000;
+/** How long another pod waits for an endpoint to connect again, in ms. */
+const ABSENT_MS = 300_000;
+/** Maximum number of ended connections that other pods wait for. */
+const MAX_ENDED = 20_000;
+
+/** Dependencies of `SharedConnections`. */
+export interface SharedConnectionParts {
+  readonly connections: Connections & { readonly send: Send };
+  readonly peers: Pick<Peers, 'send'>;
+}
+
+/** The connections of this pod over which other pods send requests: only the endpoint can open another one (design §4). */
+export class SharedConnections {
+  readonly #parts: SharedConnectionParts;
+  readonly #monotonicMs: () => number;
+  /** The pods that wait for responses, by the keys of their client transactions; the oldest come first. */
+  readonly #open = new Map<string, { pod: string; untilMs: number }>();
+  /** Ended connections that another pod needed. */
+  readonly #ended = new Map<string, { pod: string; flow: Flow; untilMs: number }>();
+  readonly #checks: RepeatedTask;
+  #forgetAtMs = -Infinity;
+
+  constructor(parts: SharedConnectionParts, { monotonicMs, wheel }: Pick<Runtime, 'monotonicMs' | 'wheel'>) {
+    this.#parts = parts;
+    this.#monotonicMs = monotonicMs;
+    this.#checks = new RepeatedTask(wheel, CHECK_MS, () => {
+      for (const [key, ended] of this.#ended) if (this.#isOver(ended)) this.#ended.delete(key);
+      return this.#ended.size > 0;
+    });
+  }
+
+  /** Sends a request for another pod, and reports to that pod if this fails. */
+  send(pod: string, flow: Flow, request: SipMessage): void {
+    const { connections, peers } = this.#parts;
+    const key = request.method === 'ACK' ? undefined : clientKey(request);
+    const failed = (): void => {
+      if (key !== undefined) peers.send(pod, { kind: 'unsent', key });
+    };
+    if (flow.transport !== 'UDP' && !connections.hasConnection(flow)) {
+      this.#await(pod, flow);
+      failed();
+      return;
+    }
+    if (key !== undefined) this.#add(key, pod);
+    connections.send(flow, request.text, failed);
+  }
+
+  /** Passes a response on to the pod whose request it answers; false if there is none. */
+  passBack(response: SipMessage, flow: Flow): boolean {
+    if (this.#open.size === 0) return false;
+    const pod = this.#open.get(clientKey(response) ?? '')?.pod;
+    return pod !== undefined && this.#parts.peers.send(pod, { kind: 'handle', flow, text: response.text });
+  }
+
+  /** Tells the pod as soon as the endpoint has opened this connection again, from the same address and port. */
+  #await(pod: string, flow: Flow): void {
+    if (this.#ended.size >= MAX_ENDED) return;
+    this.#ended.set(`${pod} ${keyOf(flow)}`, { pod, flow, untilMs: this.#monotonicMs() + ABSENT_MS });
+    this.#checks.wake();
+  }
+
+  #isOver({ flow, pod, untilMs }: { pod: string; flow: Flow; untilMs: number }): boolean {
+    const { connections, peers } = this.#parts;
+    const isBack = connections.hasConnection(flow);
+    if (isBack) peers.send(pod, { kind: 'connected', flow });
+    return isBack || this.#monotonicMs() >= untilMs;
+  }
+
+  #add(key: string, pod: string): void {
+    const nowMs = this.#monotonicMs();
+    this.#open.set(key, { pod, untilMs: nowMs + ANSWERED_WITHIN_MS });
+    if (nowMs < this.#forgetAtMs && this.#open.size <= MAX_OPEN) return;
+    this.#forgetAtMs = nowMs + FORGET.everyMs;
+    for (const [oldest, { untilMs }] of this.#open) {
+      if (untilMs > nowMs && this.#open.size <= MAX_OPEN - FORGET.count) return;
+      this.#open.delete(oldest);
+    }
+  }
+}

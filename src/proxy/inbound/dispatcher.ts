@@ -1,0 +1,394 @@
+import { beginsSubscription } from '../../dialog/subscription.ts';
+import { H, identifyingPart, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+import type { InDialogRequests } from '../proxying/in-dialog.ts';
+import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
+import type { ReplacedCalls } from '../calls/replaced-calls.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { FlowProbes } from '../phones/flow-probes.ts';
+import type { Phones } from '../phones/phones.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { SharedConnections } from '../cluster/shared-connections.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MisroutedResponses } from './misrouted-responses.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { PodMessage } from '../cluster/pod-message.ts';
+import { responseFlow, type Flow } from '../transport/flow.ts';
+import type { FloodGuard } from '../admission/flood-guard.ts';
+import { acknowledgesStateless, type Answer, type Responder } from '../proxying/responder.ts';
+import type { TransactionLimits } from '../admission/transaction-limits.ts';
+import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
+import type { ServerEntry } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { TrustBoundary } from '../admission/trust-boundary.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import type { Forwarder } from './forwarder.ts';
+import { unknownDialog, type RequestLocator } from './locate-request.ts';
+import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type Location } from './location.ts';
+import type { NewRequests } from '../proxying/new-requests.ts';
+import type { ForwardedRequests } from './forwarded-requests.ts';
+import type { HeldRequests } from './held-requests.ts';
+import type { Addressee } from '../routes/routes.ts';
+
+/** Dependencies of `Dispatcher`. */
+export interface DispatcherParts {
+  readonly backlog: Backlog;
+  readonly callLimits: Pick<CallLimits, 'enter'>;
+  readonly floodGuard: Pick<FloodGuard, 'admits' | 'drops'>;
+  readonly forwarded: ForwardedRequests;
+  readonly forwarder: Pick<Forwarder, 'forward'>;
+  readonly held: HeldRequests;
+  readonly inDialog: Pick<InDialogRequests, 'receive'>;
+  readonly flowProbes: Pick<FlowProbes, 'start'>;
+  readonly sharedConnections: Pick<SharedConnections, 'passBack'>;
+  readonly limitReports: Pick<LimitReports, 'add' | 'forbid' | 'targetFull'>;
+  readonly locator: Pick<RequestLocator, 'locate'>;
+  readonly mesh: Pick<MeshView, 'isBlocked' | 'isUp'>;
+  readonly misrouted: Pick<MisroutedResponses, 'forward'>;
+  readonly newRequests: Pick<NewRequests, 'begin'>;
+  readonly peers: Pick<Peers, 'offer'>;
+  readonly phones: Pick<Phones, 'received'>;
+  readonly refusedCalls: Pick<RefusedCalls, 'add'>;
+  readonly replaced: Pick<ReplacedCalls, 'ask'>;
+  readonly replicator: Pick<Replicator, 'gateFor'>;
+  readonly responder: Responder;
+  readonly subscriptionLimits: Pick<CallLimits, 'enter'>;
+  readonly transactionLimits: Pick<TransactionLimits, 'hasRoom'>;
+  readonly transactions: Transactions;
+  readonly trustBoundary: Pick<TrustBoundary, 'admit'>;
+}
+
+/** A call that is within its limits. */
+interface Entered {
+  addressee: Addressee;
+  /** Called when the call has ended, or has moved to another pod. */
+  left: () => void;
+}
+/** What a pod sends along with a request that it forwards. */
+export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isResumed'>;
+
+/** Requests are held under this name until every pod has said whether it knows them. */
+const UNKNOWN_SHARD = '';
+/** How often held requests are located again, besides after each change of an owner, in ms. */
+const RETRY_HELD_MS = 100;
+
+/** Takes every SIP message that reaches the pod, has each request located, and gives it to the part that handles it. */
+export class Dispatcher {
+  readonly #runtime: Runtime;
+  readonly #parts: DispatcherParts;
+  readonly #retries: RepeatedTask;
+  /** Requests that the far end may have had from a pod that died. */
+  readonly #resumed = new WeakSet<SipMessage>();
+
+  constructor(runtime: Runtime, parts: DispatcherParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    const { backlog, held, mesh } = parts;
+    const retryAll = (): void => {
+      for (const shard of held.shards()) this.retryHeld(shard, mesh.isBlocked(shard));
+    };
+    this.#retries = new RepeatedTask(runtime.wheel, RETRY_HELD_MS, () => {
+      // Each round waits for its turn. Otherwise, rounds that take long would leave no time for other messages.
+      backlog.append(retryAll, 'retry held requests');
+      return held.size > 0;
+    });
+  }
+
+  /** A message from a socket of this pod. */
+  readonly receive = (text: string, flow: Flow): void => {
+    this.#guard(() => {
+      if (this.#parts.floodGuard.drops(text, flow)) return;
+      const message = this.#parse(text, flow);
+      if (!message || (!message.isRequest && this.#parts.sharedConnections.passBack(message, flow))) return;
+      const replyFlow = message.isRequest ? responseFlow(message, flow) : flow;
+      if (this.#parts.backlog.isEmpty) this.#dispatch(message, replyFlow);
+      else this.#dispatchInOrder(message, replyFlow);
+    });
+  };
+
+  /** A message that the pod `from` forwarded, and what that pod knows of it. */
+  receiveForwarded(from: string, text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
+    const message = this.#parse(text);
+    if (!message) return;
+    const nowMs = this.#runtime.monotonicMs();
+    const hasReturned = message.isRequest && flow.via === undefined;
+    if (hasReturned && !this.#parts.forwarded.takeBack(message, from, isResumed === true, nowMs)) {
+      this.#runtime.metrics.drops.inc({ reason: 'returned_late' });
+      return;
+    }
+    if (binding) this.#parts.phones.received(message, binding);
+    if (isResumed === true) this.#resumed.add(message);
+    this.#dispatchInOrder(message, flow);
+  }
+
+  /** Whether a request that another pod offers belongs to something here; undefined while this pod cannot tell. */
+  hasPlaceFor(text: string, flow: Flow): boolean | undefined {
+    const request = this.#parse(text);
+    if (request?.isRequest !== true) return false;
+    const { kind } = this.#parts.locator.locate(request, flow);
+    return kind === 'hold' ? undefined : TAKEN.has(kind);
+  }
+
+  /** Locates the held requests of a shard again. Those that belong to calls keep waiting if the shard `isBlocked`. */
+  retryHeld(shard: string, isBlocked = false): void {
+    const nowMs = this.#runtime.monotonicMs();
+    const released: (() => void)[] = [];
+    for (const held of this.#parts.held.take(shard, nowMs))
+      if (held.request.toTag === '') this.#retry(held.request, held.flow);
+      else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
+      else released.push(this.#dispatch.bind(this, held.request, held.flow));
+    this.#parts.backlog.prepend(released);
+  }
+
+  /** Locates again what was forwarded to a pod that has died. */
+  retryForwarded(pod: string): void {
+    for (const { request, flow } of this.#parts.forwarded.take(pod, this.#runtime.monotonicMs())) {
+      this.#resumed.add(request);
+      this.#retry(request, flow);
+    }
+  }
+
+  /**
+   * Starts the call of an INVITE that rang at a pod that has died. False if its caller gets 503 instead, to try elsewhere:
+   * over TCP, phones have given the call up with their connection, unless they are connected to another pod.
+   */
+  resumeInvite(text: string, flow: Flow): boolean {
+    const request = this.#parse(text);
+    if (request?.isRequest !== true) return false;
+    const location = this.#parts.locator.locate(request, flow);
+    if (location.kind === 'transaction') return true;
+    if (RESUMABLE.has(location.kind) && (flow.transport === 'UDP' || this.#parts.mesh.isUp(flow.via))) {
+      this.#resumed.add(request);
+      this.#act(location, request, flow);
+      return true;
+    }
+    this.#respond(request, flow, { status: 503 });
+    return false;
+  }
+
+  /**
+   * Of a string with unreadable lines, only what identifies it, so that its sender gets 400. `source` is left out for what
+   * another pod has received and marked with its source.
+   */
+  #parse(text: string, source?: Flow): SipMessage | undefined {
+    const message = parseMessage(text, source);
+    if (message instanceof SipMessage)
+      return source ? this.#parts.trustBoundary.admit(message, source.listener) : message;
+    this.#runtime.metrics.drops.inc({ reason: message.code });
+    if (source && !this.#parts.floodGuard.admits(source)) return undefined;
+    const part = parseMessage(identifyingPart(text, message.code) ?? '', source);
+    return part instanceof SipMessage ? part : undefined;
+  }
+
+  /** Runs the handler of one message. An exception must not affect other messages. */
+  #guard(handle: () => void): void {
+    try {
+      handle();
+    } catch (error) {
+      reportFailure(this.#runtime, 'MESSAGE_FAILED', error);
+    }
+  }
+
+  #retry(message: SipMessage, flow: Flow): void {
+    this.#guard(this.#dispatch.bind(this, message, flow));
+  }
+
+  /** Queues a message, except for a request outside dialogs: its sender would repeat it, and a Service may lead the repeat to another pod. */
+  #dispatchInOrder(message: SipMessage, flow: Flow): void {
+    const { backlog } = this.#parts;
+    const run = this.#dispatch.bind(this, message, flow);
+    if (message.isRequest && message.toTag === '') run();
+    else if (isUrgent(message, flow)) backlog.appendUrgent(run, message.text);
+    else backlog.append(run, message.text);
+  }
+
+  #receiveResponse(response: SipMessage, flow: Flow): void {
+    const { misrouted, transactions } = this.#parts;
+    const { drops } = this.#runtime.metrics;
+    // The transaction validates a 2xx to an INVITE, so that its call can be ended.
+    if (!acceptsInvite(response) && !isValidResponse(response)) drops.inc({ reason: 'invalid_response' });
+    else if (!transactions.receiveResponse(response) && !misrouted.forward(response, flow))
+      drops.inc({ reason: 'stray_response' });
+  }
+
+  #dispatch(message: SipMessage, flow: Flow): void {
+    if (!message.isRequest) this.#receiveResponse(message, flow);
+    // Nothing waits for the ACK of a response without a transaction.
+    else if (!acknowledgesStateless(message)) this.#receiveRequest(message, flow);
+  }
+
+  #receiveRequest(request: SipMessage, flow: Flow): void {
+    const location = this.#parts.locator.locate(request, flow);
+    if (mayBeInCall(location, request) || this.#isAdmitted(request, flow)) this.#act(location, request, flow);
+  }
+
+  /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */
+  #isAdmitted(request: SipMessage, flow: Flow): boolean {
+    const { floodGuard, forwarded, held } = this.#parts;
+    if (flow.via !== undefined || held.wasHeld(request) || forwarded.hasReturned(request)) return true;
+    return floodGuard.admits(flow, request.get(H.UserAgent));
+  }
+
+  #act(location: Location, request: SipMessage, flow: Flow): void {
+    switch (location.kind) {
+      case 'transaction':
+        this.#parts.transactions.receiveAgain(location.server, request);
+        return;
+      case 'cancel':
+        this.#cancel(location.invite, request, flow);
+        return;
+      case 'call':
+        this.#handleInCall(location.call, request, flow);
+        return;
+      case 'pod':
+        this.#forward(location, request, flow);
+        return;
+      case 'hold':
+        this.#hold(location.shard, request, flow, location.isUnknown);
+        this.#parts.flowProbes.start(location.lost);
+        return;
+      case 'newCall':
+      case 'standalone':
+        this.#start(location, request, flow);
+        return;
+      case 'offer':
+        this.#askOthers(location, request, flow);
+        return;
+      case 'respond':
+        this.#answer(request, flow, location.answer);
+        return;
+      case 'refuse':
+        this.#refuse(location, request, flow);
+        return;
+      case 'drop':
+        this.#runtime.metrics.drops.inc({ reason: location.reason });
+    }
+  }
+
+  #hold(shard: string, request: SipMessage, flow: Flow, isUnknown = false): void {
+    this.#parts.held.hold(shard, { request, flow, isUnknown }, this.#runtime.monotonicMs());
+    this.#retries.wake();
+  }
+
+  #askOthers({ isTransfer }: Location & { kind: 'offer' }, request: SipMessage, flow: Flow): void {
+    if (isTransfer)
+      this.#parts.replaced.ask(request, () => {
+        this.#retry(request, flow);
+      });
+    else this.#offer(request, flow);
+  }
+
+  #refuse({ answer, reason }: Location & { kind: 'refuse' }, request: SipMessage, flow: Flow): void {
+    if (reason === 'forbidden_source') this.#parts.limitReports.forbid(flow);
+    else this.#runtime.metrics.drops.inc({ reason });
+    this.#parts.responder.respondStateless(request, flow, answer);
+  }
+
+  /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
+  #offer(request: SipMessage, flow: Flow): void {
+    const { limitReports, peers } = this.#parts;
+    const isOffered = peers.offer(request, flow, {
+      declined: () => {
+        if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
+      },
+      unanswered: () => {
+        this.#hold(UNKNOWN_SHARD, request, flow, true);
+      },
+    });
+    if (!isOffered) limitReports.add('offer_limit', flow.address);
+  }
+
+  /** Whether there is room for the transaction of a request. If not, the request gets 503. */
+  #admits(request: SipMessage, flow: Flow, call?: Call): boolean {
+    const { limitReports, transactionLimits } = this.#parts;
+    // An endpoint can hang up, whatever the other one does.
+    const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactions.bytes;
+    if (request.method === 'ACK' || transactionLimits.hasRoom(bytesOfCall)) return true;
+    limitReports.add('transaction_limit', flow.address);
+    this.#answer(request, flow, OVERLOADED);
+    return false;
+  }
+
+  #cancel(invite: ServerEntry, cancel: SipMessage, flow: Flow): void {
+    this.#respond(cancel, flow, { status: 200 });
+    invite.cancel?.(cancel);
+  }
+
+  /** Answers a request that starts nothing here. `isLate`: it may have waited so long that its sender has repeated it. */
+  #answer(request: SipMessage, flow: Flow, answer: Answer, isLate = false): void {
+    const { held, refusedCalls, responder } = this.#parts;
+    if (!isLate && !held.wasHeld(request)) {
+      responder.respondStateless(request, flow, answer);
+      return;
+    }
+    // With a transaction, the repeats of a late or held request start nothing after this response.
+    refusedCalls.add(request, flow, answer.status);
+    this.#respond(request, flow, answer);
+  }
+
+  #respond(request: SipMessage, flow: Flow, { status, headers }: Answer): void {
+    const server = this.#parts.transactions.openServer(request, flow);
+    if (server) this.#parts.responder.respond(server, status, headers);
+  }
+
+  /** While a message of the dialog waits for a standby, or the request itself has to, it is located again after the wait. */
+  #handleInCall(call: Call, request: SipMessage, flow: Flow): void {
+    if (!this.#admits(request, flow, call)) return;
+    const { inDialog, replicator } = this.#parts;
+    const gate = replicator.gateFor(call, request);
+    if (!gate) {
+      inDialog.receive(call, request, flow, this.#hold.bind(this, call.record.shard, request, flow));
+    } else if (gate.isFull) {
+      this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
+    } else {
+      gate.push(this.#retry.bind(this, request, flow));
+    }
+  }
+
+  #forward(to: Location & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
+    const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#resumed.has(request));
+    if (!isSent) this.#act(to.otherwise, request, flow);
+  }
+
+  #start(location: Location & { kind: 'newCall' | 'standalone' }, request: SipMessage, flow: Flow): void {
+    const { newRequests, transactions } = this.#parts;
+    const entered = this.#admits(request, flow) && this.#enter(location.addressee, request, flow);
+    if (entered === false) return;
+    const { addressee, left } = entered;
+    const server = transactions.openServer(request, flow);
+    // A call counts until it ends, any other request only towards the rate.
+    if (!server || location.kind === 'standalone') left();
+    const isResumed = this.#resumed.has(request);
+    if (server) newRequests.begin({ ...location, addressee }, server, { isResumed, left });
+  }
+
+  /**
+   * Counts a call with the first target of its route that has room; `left` ends its count. False if a limit leaves no room
+   * for it, and the request gets 503.
+   */
+  #enter(addressee: Addressee, request: SipMessage, flow: Flow): Entered | false {
+    const { callLimits, limitReports, subscriptionLimits } = this.#parts;
+    const route = addressee.kind === 'route' ? addressee.route : undefined;
+    const limits = beginsSubscription(request) ? subscriptionLimits : callLimits;
+    const left = limits.enter(request.method, flow, route?.meters ?? []);
+    if (typeof left === 'function') return { addressee, left };
+    if (left === 'target_call_limit' && route) {
+      limitReports.targetFull(route.target, route.next?.target);
+      if (route.next) return this.#enter({ kind: 'route', route: route.next }, request, flow);
+    }
+    limitReports.add(left, flow.address);
+    this.#answer(request, flow, OVERLOADED, left === 'overload');
+    return false;
+  }
+}
+
+/**
+ * Whether a response goes ahead of the backlog: over UDP, the pod would retransmit its request meanwhile, and fall further behind. Failures
+ * and responses to BYE keep their place, since they may end the call before earlier requests of their endpoint are handled.
+ */
+function isUrgent({ isRequest, method, status }: SipMessage, { transport }: Flow): boolean {
+  return !isRequest && transport === 'UDP' && status < 300 && method !== 'BYE';
+}

@@ -1,0 +1,115 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { fnv1a } from '../../common/fnv.ts';
+import { beginsSubscription } from '../../dialog/subscription.ts';
+import type { ParsedToken } from '../../dialog/token.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import { aorOf, phoneOf, registeredContact, type Binding } from '../phones/binding.ts';
+import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
+import type { Phones } from '../phones/phones.ts';
+import type { Refreshes } from '../phones/refreshes.ts';
+import type { Registrations } from '../phones/registrations.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Flow } from '../transport/flow.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
+import type { HeldRequests } from './held-requests.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Addressee, RouteTable } from '../routes/routes.ts';
+
+/** Dependencies of `PhoneLocator`. */
+export interface PhoneLocatorParts {
+  readonly config: Pick<ProxyConfig, 'limits'>;
+  readonly held: Pick<HeldRequests, 'waitedMs'>;
+  readonly mesh: Pick<MeshView, 'isReady'>;
+  readonly phones: Pick<Phones, 'find'>;
+  readonly refreshes: Pick<Refreshes, 'covers'>;
+  readonly registrations: Pick<Registrations, 'find' | 'ofAor' | 'size'>;
+  readonly routes: Pick<RouteTable, 'find'>;
+  readonly shards: Pick<ShardTable, 'find' | 'inGroup'>;
+  readonly tokens: Pick<TokenKeys, 'keyOf'>;
+}
+
+/** RFC 3261 §21.4.18. */
+const UNREGISTERED: Location = { kind: 'respond', answer: { status: 480 } };
+const BAD_CONTACT: Location = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
+/** What registrars send to phones outside dialogs, besides calls: the number of voice messages, for example. */
+const TO_PHONES: ReadonlySet<string> = new Set(['MESSAGE', 'NOTIFY', 'OPTIONS']);
+
+/** Longest Contact, Call-ID and address of record of a phone, together. */
+const MAX_NAMES = 1_000;
+/** Maximum number of phones of one address of record. */
+const MAX_PHONES = 50;
+
+/** Decides where registrations, and requests for registered phones, are handled. Changes nothing. */
+export class PhoneLocator {
+  readonly #parts: PhoneLocatorParts;
+  readonly #monotonicMs: Runtime['monotonicMs'];
+  readonly #others: OtherLocations;
+
+  constructor(parts: PhoneLocatorParts, monotonicMs: Runtime['monotonicMs'], others: OtherLocations) {
+    this.#parts = parts;
+    this.#monotonicMs = monotonicMs;
+    this.#others = others;
+  }
+
+  /**
+   * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
+   */
+  register(request: SipMessage, flow: Flow): Location {
+    const { config, mesh, refreshes, registrations, shards } = this.#parts;
+    const route = this.#parts.routes.find(request, flow);
+    if (!route) return NOT_ALLOWED;
+    const aor = aorOf(request);
+    const contact = registeredContact(request) ?? '';
+    if (contact.length + request.callId.length + aor.length > MAX_NAMES) return BAD_CONTACT;
+    const group = shards.inGroup(route.group).sort();
+    const shard = group[fnv1a(aor) % group.length];
+    if (shard === undefined) return UNAVAILABLE;
+    if (!mesh.isReady(shard)) return this.#others.atOwner(request, flow, shard);
+    const known = registrations.find(shard, aor, phoneOf(contact));
+    const hasRoom =
+      registrations.size < config.limits.registrations && registrations.ofAor(aor).length < MAX_PHONES;
+    if (known === undefined && !hasRoom) return UNAVAILABLE;
+    const isRefresh = known !== undefined && refreshes.covers(known, request, flow);
+    const register = { shard, media: route.media, ...(isRefresh && { refreshes: known }) };
+    return { kind: 'standalone', addressee: { kind: 'route', route }, register };
+  }
+
+  /** A request of the registrar for a phone: the pod with the phone's flow relays it. */
+  locate(request: SipMessage, flow: Flow, { id, shardHash }: ParsedToken): Location {
+    const { held, phones, shards, tokens } = this.#parts;
+    const shard = tokens.keyOf(id) === undefined ? undefined : shards.find(shardHash);
+    if (shard === undefined) return UNREGISTERED;
+    const location = phones.find(request, id, shard);
+    switch (location.kind) {
+      case 'here':
+        return this.#atPhone(request, flow, location.binding);
+      case 'pod':
+        return {
+          kind: 'pod',
+          pod: location.binding.pod,
+          call: undefined,
+          binding: location.binding,
+          otherwise: { kind: 'hold', shard },
+        };
+      case 'owner': {
+        const owner = this.#others.atOwner(request, flow, shard);
+        return owner.kind === 'pod' ? { ...owner, binding: location.ended } : owner;
+      }
+      case 'lost': {
+        const hasWaited = held.waitedMs(request, this.#monotonicMs()) > PHONE_WAIT_MS;
+        return hasWaited ? UNREGISTERED : { kind: 'hold', shard, lost: location.binding };
+      }
+      case 'unregistered':
+        return UNREGISTERED;
+    }
+  }
+
+  #atPhone(request: SipMessage, flow: Flow, binding: Binding): Location {
+    const addressee: Addressee = { kind: 'phone', binding };
+    if (request.method === 'INVITE' || beginsSubscription(request))
+      return this.#others.newCallHere(flow, addressee);
+    return TO_PHONES.has(request.method) ? { kind: 'standalone', addressee } : NOT_ALLOWED;
+  }
+}

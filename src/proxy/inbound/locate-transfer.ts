@@ -1,0 +1,56 @@
+import { H, type SipMessage } from '../../sip/index.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { ReplacedCalls } from '../calls/replaced-calls.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Flow } from '../transport/flow.ts';
+import { UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
+import type { ForwardedRequests } from './forwarded-requests.ts';
+import type { Addressee } from '../routes/routes.ts';
+
+/** Dependencies of `TransferLocator`. */
+export interface TransferLocatorParts {
+  readonly calls: Pick<CallTable, 'findReplaced' | 'get'>;
+  readonly forwarded: Pick<ForwardedRequests, 'hasReturned' | 'podOf'>;
+  readonly mesh: Pick<MeshView, 'isReady'>;
+  readonly replaced: Pick<ReplacedCalls, 'podOf'>;
+}
+
+/** Decides where an INVITE that replaces a call is handled (RFC 3891). Changes nothing. */
+export class TransferLocator {
+  readonly #parts: TransferLocatorParts;
+  readonly #others: OtherLocations;
+
+  constructor(parts: TransferLocatorParts, others: OtherLocations) {
+    this.#parts = parts;
+    this.#others = others;
+  }
+
+  /** The INVITE is for the endpoint of the replaced call, wherever its route leads. Undefined if it is located like any other new call. */
+  locate(invite: SipMessage, flow: Flow): Location | undefined {
+    const { calls, forwarded } = this.#parts;
+    const replaces = invite.get(H.Replaces);
+    // A retransmission goes to the same pod as the first INVITE.
+    if (replaces === undefined || forwarded.podOf(invite) !== undefined) return undefined;
+    const found = calls.findReplaced(replaces);
+    return found ? this.#known(invite, flow, { kind: 'endpoint', ...found }) : this.#unknown(invite, flow);
+  }
+
+  /** Only this pod and the owner of the replaced call know its endpoint, and only this pod while it rings. */
+  #known(invite: SipMessage, flow: Flow, endpoint: Addressee & { kind: 'endpoint' }): Location {
+    const { calls, mesh } = this.#parts;
+    const { id, shard } = endpoint.record;
+    const call = calls.get(id);
+    return mesh.isReady(shard) || call?.phase.name === 'ringing' || this.#others.hasWaited(invite)
+      ? this.#others.newCallHere(flow, endpoint)
+      : this.#others.atOwner(invite, flow, shard, call);
+  }
+
+  /** The pod that the INVITE reached first asks the others. If none has the call, it may be in a shard that is being taken over. */
+  #unknown(invite: SipMessage, flow: Flow): Location | undefined {
+    const { forwarded, replaced } = this.#parts;
+    const pod = flow.via !== undefined || forwarded.hasReturned(invite) ? '' : replaced.podOf(invite);
+    if (pod === undefined) return { kind: 'offer', isTransfer: true };
+    if (pod !== '') return { kind: 'pod', pod, call: undefined, otherwise: UNAVAILABLE };
+    return this.#others.hasWaited(invite) ? undefined : this.#others.untilSettled();
+  }
+}

@@ -1,0 +1,93 @@
+import type { LegHop } from '../../dialog/hop.ts';
+import { H, type SipMessage } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+import type { Binding } from '../phones/binding.ts';
+import type { Answer } from '../proxying/responder.ts';
+import type { ServerEntry } from '../transactions/handles.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Addressee } from '../routes/routes.ts';
+
+/** What the owner of a shard knows of a REGISTER. */
+export interface Registering {
+  /** The shard of the phone. */
+  shard: string;
+  /** Name of the target with the media relays of its calls; '' for none. */
+  media: string;
+  /** Set if the REGISTER is only a refresh. */
+  refreshes?: Binding;
+}
+
+/** Whom a request belongs to, and so what this pod does with it. */
+export type Location =
+  /** A retransmission, or the ACK of a final response other than a 2xx. */
+  | { kind: 'transaction'; server: ServerEntry }
+  /** A CANCEL of an INVITE that this pod relays. */
+  | { kind: 'cancel'; invite: ServerEntry }
+  /** A request inside a call that this pod acts for. */
+  | { kind: 'call'; call: Call }
+  /** A request for another pod, which also gets this pod's record of the call; `otherwise` if that pod cannot be reached. */
+  | {
+      kind: 'pod';
+      pod: string;
+      call: Call | undefined;
+      otherwise: Location;
+      /** The binding of the registered phone that the request is for. */
+      binding?: Binding | undefined;
+    }
+  /** Nobody can act for the shard, or reach the phone, now; the request is located again later. `isUnknown`: it matches no known call. */
+  | { kind: 'hold'; shard: string; lost?: Binding; isUnknown?: true }
+  | { kind: 'newCall'; addressee: Addressee; shard: string; callerHop: LegHop }
+  /** Any other request outside dialogs that is relayed. */
+  | { kind: 'standalone'; addressee: Addressee; register?: Registering }
+  /** A request without a token that matches nothing here; if no other pod knows it, it gets 481. */
+  | { kind: 'offer'; isTransfer?: false }
+  /** An INVITE that replaces a call which is not here. When the other pods have been asked for it, it is located again. */
+  | { kind: 'offer'; isTransfer: true }
+  | { kind: 'respond'; answer: Answer }
+  /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
+  | {
+      kind: 'refuse';
+      reason: 'forbidden_source' | 'invalid_request' | 'unknown_source' | 'unrewritable';
+      answer: Answer;
+    }
+  | { kind: 'drop'; reason: 'stray_ack' | 'unknown_forwarded' };
+
+/** How requests of any kind are located. */
+export interface OtherLocations {
+  /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */
+  atOwner(request: SipMessage, flow: Flow, shard: string, call?: Call): Location;
+  /** The request begins a call on this pod. */
+  newCallHere(flow: Flow, addressee: Addressee): Location;
+  /** Whether a new call has been held for as long as it may. */
+  hasWaited(request: SipMessage): boolean;
+  /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
+  untilSettled(): Location | undefined;
+}
+
+/** Seconds after which a caller may try again if the pod can take no call now. */
+const RETRY_AFTER = '5';
+/** The response to a request for which the pod has no room now. */
+export const OVERLOADED: Answer = { status: 503, headers: [[H.RetryAfter, RETRY_AFTER]] };
+
+/** The response to a request that no pod can take now. */
+export const UNAVAILABLE: Location = { kind: 'respond', answer: OVERLOADED };
+/** No route takes the method. */
+export const NOT_ALLOWED: Location = { kind: 'respond', answer: { status: 405 } };
+
+/** Locations that mean that an offered request belongs to this pod. */
+export const TAKEN: ReadonlySet<Location['kind']> = new Set<Location['kind']>([
+  'transaction',
+  'cancel',
+  'call',
+  'hold',
+  'refuse',
+]);
+
+/** Locations of an INVITE whose call can go on after its pod died. A registered phone may be another pod's. */
+export const RESUMABLE: ReadonlySet<Location['kind']> = new Set<Location['kind']>(['hold', 'newCall', 'pod']);
+
+/** Whether a request belongs to a call or a transaction, or another pod may know that it does. */
+export function mayBeInCall({ kind }: Location, { toTag }: SipMessage): boolean {
+  if (kind === 'pod' || kind === 'hold') return toTag !== '';
+  return kind === 'transaction' || kind === 'cancel' || kind === 'call' || kind === 'offer';
+}

@@ -1,0 +1,14 @@
+import { unrewritablePart } from '../../dialog/rewrite.ts';
+import { H, type SipMessage } from '../../sip/index.ts';
+import type { Location } from './location.ts';
+import { rewritesFor } from '../routes/routes.ts';
+
+/** The location of a request, or its refusal if it has an address that the rules of its addressee cannot be applied to. */
+export function unlessUnrewritable(location: Location, request: SipMessage): Location {
+  const part =
+    'addressee' in location ? unrewritablePart(request, rewritesFor(location.addressee)) : undefined;
+  if (part === undefined) return location;
+  const status = part === 'Request-URI' ? 416 : 400;
+  const warning = `399 proxy "${part} needs a valid SIP or tel URI"`;
+  return { kind: 'refuse', reason: 'unrewritable', answer: { status, headers: [[H.Warning, warning]] } };
+}

@@ -1,0 +1,145 @@
+import {
+  decode,
+  encode,
+  optional,
+  record,
+  struct,
+  text,
+  uint,
+  type MessageType,
+} from '../../common/codec.ts';
+import { fnv1a } from '../../common/fnv.ts';
+import {
+  digestIdentity,
+  flat,
+  H,
+  headerParam,
+  parseDeltaSeconds,
+  uriOf,
+  userAtHost,
+  type SipMessage,
+} from '../../sip/index.ts';
+import { flowType } from '../cluster/pod-message.ts';
+import type { Flow } from '../transport/flow.ts';
+
+/** A phone may be late by the time that a REGISTER takes when its first packets are lost, in ms. */
+export const GRACE_MS = 32_000;
+
+/** A phone that a registrar has accepted, and the way to it. */
+export interface Binding {
+  /** The token that names it towards the registrar, without its last letter. */
+  id: string;
+  shard: string;
+  version: number;
+  /** Address of record, as user@host in lower case. */
+  aor: string;
+  /** What tells the phones of one address of record apart. */
+  phone: string;
+  /** Call-ID of its REGISTER. */
+  callId: string;
+  /** {@link loginOf} its REGISTER. */
+  login: number;
+  /** URI in the phone's Contact, as registered. */
+  contact: string;
+  /** The flow over which the accepted REGISTER came, as `pod` knows it. */
+  flow: Flow;
+  /** The pod with that socket or connection. */
+  pod: string;
+  /** Name of the target with the media relays of its calls; '' for none. */
+  media: string;
+  /** When the phone counts as gone, in ms since 1970. */
+  untilMs: number;
+  /** Present if the pod may answer refreshes. */
+  accepted: AcceptedRegister | undefined;
+}
+
+/** What a pod may know of a new binding before it is stored. */
+export type NewBinding = Omit<Binding, 'version'>;
+
+/** What a refresh is compared with, and answered by. */
+export interface AcceptedRegister {
+  /** Hash of what a refresh has in common with it. */
+  proof: string;
+  cseq: number;
+  /** The response, as the phone got it. */
+  response: string;
+  /** How long it lasts for the phone, in seconds. */
+  seconds: number;
+  /** How long it lasts at the registrar, in ms since 1970. */
+  registrarUntilMs: number;
+}
+
+const binding: MessageType<Binding> = record<Binding>({
+  id: [1, text],
+  shard: [2, text],
+  version: [3, uint],
+  aor: [4, text],
+  phone: [5, text],
+  contact: [6, text],
+  flow: [7, flowType],
+  pod: [8, text],
+  untilMs: [9, uint],
+  media: [10, text],
+  accepted: [
+    11,
+    optional(
+      struct<AcceptedRegister>({
+        proof: [1, text],
+        cseq: [2, uint],
+        response: [3, text],
+        seconds: [4, uint],
+        registrarUntilMs: [5, uint],
+      }),
+    ),
+  ],
+  callId: [12, text],
+  login: [13, uint],
+});
+
+/** Encodes a binding for other pods. */
+export function encodeBinding(value: Binding): Uint8Array {
+  return encode(binding, value);
+}
+
+/** Decodes a binding; undefined if it is malformed. */
+export function decodeBinding(bytes: Uint8Array): Binding | undefined {
+  const value = decode(binding, bytes);
+  return typeof value === 'string' || value.id === '' ? undefined : value;
+}
+
+/** The address of record that a REGISTER is for (RFC 3261 §10.2). */
+export function aorOf(register: SipMessage): string {
+  return flat(userAtHost(uriOf(register.to)).toLowerCase());
+}
+
+/** Hash of the user and nonce in the credentials of a REGISTER; 0 if it has none. */
+export function loginOf(register: SipMessage): number {
+  const given = register.all(H.Authorization);
+  return given.length === 0 ? 0 : fnv1a(given.map(digestIdentity).join());
+}
+
+/** The phone that a Contact stands for: its instance and flow (RFC 5626 §4.1), or else its URI. */
+export function phoneOf(contact: string): string {
+  const instance = headerParam(contact, '+sip.instance');
+  if (instance === undefined) return flat(uriOf(contact));
+  return flat(`${instance} ${headerParam(contact, 'reg-id') ?? ''}`);
+}
+
+/**
+ * Whether two registrations of one address of record are those of one phone. Without an instance, its Call-ID tells (RFC 3261
+ * §10.2): the Contacts of phones behind different NATs may be the same.
+ */
+export function isSamePhone(one: NewBinding, other: NewBinding): boolean {
+  const hasInstance = one.phone !== one.contact && other.phone !== other.contact;
+  return hasInstance ? one.phone === other.phone : one.callId === other.callId;
+}
+
+/** The Contact of a REGISTER; undefined if it has none, as a query (RFC 3261 §10.2.3). */
+export function registeredContact(register: SipMessage): string | undefined {
+  return register.list(H.Contact)[0];
+}
+
+/** Seconds until a Contact expires, by itself or by its message; undefined if neither says so. */
+export function expiresIn(contact: string, message: SipMessage): number | undefined {
+  return parseDeltaSeconds(headerParam(contact, 'expires') ?? message.get(H.Expires) ?? '');
+}

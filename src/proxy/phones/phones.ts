@@ -1,0 +1,87 @@
+import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
+import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Connections } from '../routes/next-hop.ts';
+import { decodeBinding, type Binding } from './binding.ts';
+import type { Registrations } from './registrations.ts';
+
+/** Where the flow of a registered phone is, as one pod sees it. */
+export type PhoneLocation =
+  /** This pod has the flow, or sends over that of another pod, `via`, which takes no calls. */
+  | { kind: 'here'; binding: Binding }
+  /** The pod in the binding has it. */
+  | { kind: 'pod'; binding: Binding }
+  /** No pod has the flow any more. The phone may register again. */
+  | { kind: 'lost'; binding: Binding }
+  /** The owner of the shard knows. `ended`: the binding that it sent along, whose flow has ended. */
+  | { kind: 'owner'; ended: Binding | undefined }
+  | { kind: 'unregistered' };
+
+/** Dependencies of `Phones`. */
+export interface PhoneParts {
+  readonly connections: Connections;
+  readonly mesh: Pick<MeshView, 'isAlive' | 'isReady' | 'ownerOf' | 'pod'>;
+  readonly registrations: Pick<Registrations, 'get' | 'save'>;
+  readonly shards: Pick<ShardTable, 'groupOf' | 'inGroup'>;
+}
+
+/** Finds the flow over which a registered phone is reached: the pod that has it sends the requests (RFC 5626 §5.3). */
+export class Phones {
+  readonly #runtime: Pick<Runtime, 'wallMs'>;
+  readonly #parts: PhoneParts;
+  /** Bindings that came with a request from the owner of their shard. */
+  readonly #forwarded = new WeakMap<SipMessage, Binding>();
+
+  constructor(runtime: Pick<Runtime, 'wallMs'>, parts: PhoneParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Another pod has sent a request with a binding: to the phone's flow here, or back because that flow has ended. */
+  received(request: SipMessage, bytes: Uint8Array): void {
+    const binding = decodeBinding(bytes);
+    if (binding?.pod === this.#parts.mesh.pod) this.#forwarded.set(request, binding);
+    else if (binding) this.#lost(binding);
+  }
+
+  find(request: SipMessage, id: string, shard: string): PhoneLocation {
+    const { mesh, registrations } = this.#parts;
+    const forwarded = this.#forwarded.get(request);
+    if (forwarded && this.#isOpen(forwarded)) return { kind: 'here', binding: forwarded };
+    if (!mesh.isReady(shard)) return { kind: 'owner', ended: forwarded };
+    const binding = registrations.get(id);
+    if (binding === undefined || binding.untilMs <= this.#runtime.wallMs()) return { kind: 'unregistered' };
+    if (binding.pod === mesh.pod) return { kind: this.#isOpen(binding) ? 'here' : 'lost', binding };
+    if (!mesh.isAlive(binding.pod)) return { kind: 'lost', binding };
+    if (this.#hasShard(binding.pod, shard)) return { kind: 'pod', binding };
+    return { kind: 'here', binding: { ...binding, flow: { ...binding.flow, via: binding.pod } } };
+  }
+
+  /** A pod that is drained, or has just started, has no shard for a new call. */
+  #hasShard(pod: string, shard: string): boolean {
+    const { mesh, shards } = this.#parts;
+    const group = shards.inGroup(shards.groupOf(shard));
+    return group.some((each) => mesh.ownerOf(each)?.pod === pod);
+  }
+
+  /** Whether this pod can send to the phone. If a connection has ended, only the phone can open another one. */
+  #isOpen({ flow }: Binding): boolean {
+    return flow.transport === 'UDP' || this.#parts.connections.hasConnection(flow);
+  }
+
+  /** Stores that no pod has this flow any more, unless the phone has registered over another one meanwhile. */
+  #lost({ flow, id, pod }: Binding): void {
+    const known = this.#parts.registrations.get(id);
+    if (known?.pod !== pod || known.flow.address !== flow.address || known.flow.port !== flow.port) return;
+    this.#parts.registrations.save({ ...known, pod: '' });
+  }
+}
+
+/** The token of the registered phone that a request outside dialogs is for: in its first Route, or in its Request-URI. */
+export function phoneToken(request: SipMessage): ParsedToken | undefined {
+  const [route] = request.list(H.Route);
+  const token = parseToken(parseUri(uriOf(route ?? ''))?.user ?? '') ?? tokenOfUri(request.requestUri);
+  return token?.side === 'c' ? token : undefined;
+}

@@ -1,0 +1,113 @@
+import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { decodeBinding, encodeBinding, type Binding, type NewBinding } from './binding.ts';
+
+/** How the keys of these records start; no token does. */
+const KEY_PREFIX = 'phone:';
+/** How often bindings are checked for their end, in ms. */
+const EXPIRY_MS = 5_000;
+
+/** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
+export class Registrations {
+  readonly #runtime: Pick<Runtime, 'metrics' | 'wallMs'>;
+  readonly #expiry: RepeatedTask;
+  readonly #mesh: Pick<MeshView, 'end' | 'put'>;
+  readonly #byId = new Map<string, Binding>();
+  readonly #byAor = new Map<string, Set<Binding>>();
+
+  constructor(runtime: Pick<Runtime, 'metrics' | 'wallMs' | 'wheel'>, mesh: Pick<MeshView, 'end' | 'put'>) {
+    this.#runtime = runtime;
+    this.#mesh = mesh;
+    this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
+      const nowMs = runtime.wallMs();
+      for (const binding of this.#byId.values()) if (binding.untilMs <= nowMs) this.end(binding);
+      return this.size > 0;
+    });
+  }
+
+  get size(): number {
+    return this.#byId.size;
+  }
+
+  get(id: string): Binding | undefined {
+    return this.#byId.get(id);
+  }
+
+  /** The binding of one phone in a shard; see `phoneOf`. */
+  find(shard: string, aor: string, phone: string): Binding | undefined {
+    for (const binding of this.#byAor.get(aor) ?? [])
+      if (binding.phone === phone && binding.shard === shard) return binding;
+    return undefined;
+  }
+
+  /** All phones of an address of record. */
+  ofAor(aor: string): Binding[] {
+    return [...(this.#byAor.get(aor) ?? [])];
+  }
+
+  /** Stores a binding instead of the one with its id, and replicates it. */
+  save(binding: NewBinding): void {
+    const version = (this.#byId.get(binding.id)?.version ?? 0) + 1;
+    this.#add({ ...binding, version });
+    this.#mesh.put(binding.shard, keyOf(binding), version, false);
+  }
+
+  /** The phone is not registered any more. */
+  end(binding: Binding): void {
+    this.#remove(binding);
+    this.#mesh.end(binding.shard, keyOf(binding));
+  }
+
+  /** Whether a record of a shard is a binding. */
+  isKey(key: string): boolean {
+    return key.startsWith(KEY_PREFIX);
+  }
+
+  /** The bytes of a binding, for the mesh to send. */
+  read(key: string): Uint8Array | undefined {
+    const binding = this.#byId.get(key.slice(KEY_PREFIX.length));
+    return binding && encodeBinding(binding);
+  }
+
+  /** Takes the copy of a binding whose shard this pod has got, unless it has a newer one. */
+  takeOver({ bytes }: Pick<ReplicatedRecord, 'bytes'>): void {
+    const binding = decodeBinding(bytes);
+    if (binding === undefined) this.#runtime.metrics.drops.inc({ reason: 'binding_record' });
+    else if (binding.version > (this.#byId.get(binding.id)?.version ?? 0)) this.#add(binding);
+  }
+
+  /** Another pod has ended a binding. */
+  ended(key: string): void {
+    const binding = this.#byId.get(key.slice(KEY_PREFIX.length));
+    if (binding) this.#remove(binding);
+  }
+
+  /** Another pod owns the shard. */
+  lost(shard: string): void {
+    for (const binding of this.#byId.values()) if (binding.shard === shard) this.#remove(binding);
+  }
+
+  #add(binding: Binding): void {
+    const known = this.#byId.get(binding.id);
+    if (known) this.#remove(known);
+    this.#byId.set(binding.id, binding);
+    const others = this.#byAor.get(binding.aor) ?? new Set();
+    this.#byAor.set(binding.aor, others.add(binding));
+    this.#runtime.metrics.registrations.set(this.size);
+    this.#expiry.wake();
+  }
+
+  #remove(binding: Binding): void {
+    this.#byId.delete(binding.id);
+    const others = this.#byAor.get(binding.aor);
+    others?.delete(binding);
+    if (others?.size === 0) this.#byAor.delete(binding.aor);
+    this.#runtime.metrics.registrations.set(this.size);
+  }
+}
+
+function keyOf({ id }: Pick<Binding, 'id'>): string {
+  return KEY_PREFIX + id;
+}

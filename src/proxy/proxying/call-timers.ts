@@ -1,0 +1,244 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { isBusy } from '../../dialog/open-request.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
+import { isExpired } from '../../dialog/subscription.ts';
+import { formatReason } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallCloser, EndCause } from '../calls/call-closer.ts';
+import { CallRounds } from '../calls/call-rounds.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Replicator } from '../calls/replicator.ts';
+
+/** Delay before the pod refreshes a session again after a failed attempt, in ms. */
+const REFRESH_RETRY_MS = 33_000;
+const BOTH: readonly LegIndex[] = [0, 1];
+
+/** Why the pod ends a call, and the Reason in its BYE (RFC 3326). */
+interface Ending {
+  readonly cause: EndCause;
+  readonly reason: string;
+}
+
+const SESSION_EXPIRED: Ending = {
+  cause: 'session_expired',
+  reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Session expired' }),
+};
+const MAX_DURATION: Ending = {
+  cause: 'max_duration',
+  reason: formatReason({ protocol: 'Q.850', cause: 16, text: 'Maximum call duration reached' }),
+};
+const KEEP_ALIVE: Ending = {
+  cause: 'keep_alive',
+  reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Endpoint gone' }),
+};
+
+/** Dependencies of `CallTimers`. */
+export interface CallTimerParts {
+  readonly config: Pick<ProxyConfig, 'calls'>;
+  readonly calls: Pick<CallTable, 'size' | 'values'>;
+  readonly closer: Pick<CallCloser, 'close'>;
+  readonly mesh: Pick<MeshView, 'mayAct' | 'ownedShards' | 'ownerOf' | 'pod'>;
+  readonly nextHops: Pick<NextHops, 'hasLostPod'>;
+  readonly reconnections: Pick<Reconnections, 'follow' | 'hasMoved'>;
+  readonly rehoming: Pick<
+    Rehoming,
+    'begin' | 'isActive' | 'isAsking' | 'isRehoming' | 'pace' | 'refresh' | 'stop'
+  >;
+  readonly replicator: Pick<Replicator, 'prepareCSeq' | 'replicate'>;
+  readonly requests: Pick<OwnRequests, 'hangUp' | 'ping'>;
+}
+
+/**
+ * Refreshes sessions where the pod is the refresher, and ends calls that are over: by session timer, maximum duration or
+ * keep-alive; subscriptions too. All deadlines follow from the records, so no call has a timer of its own: rounds over all calls find what is due.
+ */
+export class CallTimers {
+  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>;
+  readonly #parts: CallTimerParts;
+  readonly #keepAlive: KeepAlive | undefined;
+  /** Since when this pod has owned each shard, by its wall clock. */
+  readonly #owned = new Map<string, { epoch: number; sinceMs: number }>();
+  /** When the pod last began to refresh a session of the call, unless the endpoint has accepted. */
+  readonly #attemptMs = new WeakMap<Call, number>();
+  readonly #deadlines: CallRounds;
+  /** Keep-alive has rounds of its own: with many calls they take minutes, and no session may expire meanwhile. */
+  readonly #keepAliveRounds: CallRounds;
+  /** Counts the results of refreshes. */
+  readonly #observer: RehomeObserver = {
+    requestSent: () => undefined,
+    leg: (call, effect) => {
+      if (effect.type === 'home' && effect.by === 'endpoint') return;
+      if (effect.type === 'home') this.#attemptMs.delete(call);
+      const result = effect.type === 'home' ? 'accepted' : effect.rehomeResult.state;
+      this.#runtime.metrics.sessionRefreshes.inc({ result });
+    },
+    ended: () => undefined,
+    settled: () => undefined,
+  };
+
+  constructor(
+    runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>,
+    parts: CallTimerParts,
+  ) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    const { calls, rehoming } = parts;
+    this.#deadlines = new CallRounds(runtime, {
+      calls,
+      rehoming,
+      begin: this.#newRound.bind(this),
+      visit: this.#check.bind(this),
+    });
+    this.#keepAliveRounds = new CallRounds(runtime, {
+      calls,
+      rehoming,
+      begin: () => calls.values(),
+      visit: this.#checkAlive.bind(this),
+    });
+    const { keepAlive } = parts.config.calls;
+    const lost = (call: Call, legs: readonly LegIndex[]): void => {
+      this.#keepAliveRounds.spend(this.#end(call, KEEP_ALIVE, legs));
+    };
+    const refresh: KeepAliveParts['refresh'] = (call, leg, done) =>
+      this.#refresh(call, leg, {
+        ...this.#observer,
+        leg: (_call, effect) => {
+          this.#observer.leg(call, effect);
+          const hasResponded = effect.type === 'home' || effect.rehomeResult.state !== 'unreached';
+          runtime.wheel.set(0, () => {
+            if (call.phase.name === 'up') done(hasResponded);
+          });
+        },
+      });
+    this.#keepAlive = keepAlive && new KeepAlive(runtime, { ...parts, lost, refresh }, keepAlive);
+  }
+
+  /** Starts to check all calls at intervals. */
+  start(): void {
+    this.#deadlines.start();
+    if (this.#keepAlive) this.#keepAliveRounds.start();
+  }
+
+  /** To be called for each new call, because the checks pause while there is none. */
+  wake(): void {
+    this.#deadlines.wake();
+    this.#keepAliveRounds.wake();
+  }
+
+  #newRound(): Iterator<Call> {
+    const { calls, mesh } = this.#parts;
+    for (const shard of mesh.ownedShards()) {
+      const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
+      if (this.#owned.get(shard)?.epoch !== epoch)
+        this.#owned.set(shard, { epoch, sinceMs: this.#runtime.wallMs() });
+    }
+    return calls.values();
+  }
+
+  /** Whether anything may be due for a call. This is asked for every call in every round, so it reads neither a clock nor the lease. */
+  #mayBeDue(record: DialogRecord, nowMs: number): boolean {
+    const { legs, subscription } = record;
+    const { reconnections } = this.#parts;
+    if (reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1])) return true;
+    if (subscription) return isExpired(subscription, nowMs);
+    if (this.#endingOf(record, 0, nowMs)) return true;
+    return this.#needsRefresh(record, 0, nowMs) || this.#needsRefresh(record, 1, nowMs);
+  }
+
+  #check(call: Call, nowMs: number): void {
+    const { mesh } = this.#parts;
+    const { phase, record } = call;
+    if (!this.#mayBeDue(record, nowMs)) return;
+    const owned = this.#owned.get(record.shard);
+    // A call that was taken over after the round began waits for the next one.
+    if (owned === undefined || owned.epoch < record.epoch) return;
+    if (phase.name !== 'up' || !mesh.mayAct(record.shard)) return;
+    this.#follow(call);
+    if (record.subscription) {
+      if (isExpired(record.subscription, nowMs)) this.#endSubscription(call);
+      return;
+    }
+    const ending = this.#endingOf(record, owned.sinceMs, nowMs);
+    if (ending) this.#deadlines.spend(this.#end(call, ending, BOTH));
+    else this.#refreshDue(call, nowMs);
+  }
+
+  #checkAlive(call: Call): void {
+    const { phase, record } = call;
+    if (phase.name !== 'up' || record.subscription) return;
+    this.#keepAliveRounds.spend(this.#keepAlive?.check(call) ?? 0);
+  }
+
+  /** The next owner may have started after the phone had connected again, so it learns that from the record. */
+  #follow(call: Call): void {
+    const { reconnections, replicator } = this.#parts;
+    if (call.record.legs.filter((leg) => reconnections.follow(leg)).length === 0) return;
+    call.record.version++;
+    replicator.replicate(call, false);
+  }
+
+  #endSubscription(call: Call): void {
+    this.#parts.rehoming.stop(call);
+    this.#parts.closer.close(call, 'lost');
+  }
+
+  /**
+   * Why a call is over now. A takeover restarts the session timers in full: the endpoints may have sent their refreshes to the
+   * dead pod, and the clocks of two pods may differ.
+   */
+  #endingOf({ answeredMs, legs }: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
+    const { maxDurationMs } = this.#parts.config.calls;
+    if (maxDurationMs > 0 && nowMs - answeredMs >= maxDurationMs) return MAX_DURATION;
+    return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
+  }
+
+  /** Returns the number of BYEs. Without a CSeq that the standbys allow, the next round tries again. */
+  #end(call: Call, { cause, reason }: Ending, legs: readonly LegIndex[]): number {
+    const { closer, rehoming, replicator, requests } = this.#parts;
+    if (!legs.every((leg) => replicator.prepareCSeq(call, leg))) return 0;
+    for (const leg of legs) requests.hangUp(call.record, leg, { reasons: [reason] });
+    rehoming.stop(call);
+    closer.close(call, cause, reason);
+    return legs.length;
+  }
+
+  /** Whether the session of a leg is due, or its endpoint has to connect again. */
+  #needsRefresh(record: DialogRecord, leg: LegIndex, nowMs: number): boolean {
+    return refreshDueAtMs(record, leg) <= nowMs || this.#parts.nextHops.hasLostPod(record.legs[leg]);
+  }
+
+  /** Starts to refresh one leg that needs it; the other one follows in a later round. */
+  #refreshDue(call: Call, nowMs: number): void {
+    const { rehoming } = this.#parts;
+    const due = BOTH.find(
+      (leg) => this.#needsRefresh(call.record, leg, nowMs) && !rehoming.isRehoming(call, leg),
+    );
+    if (due !== undefined) this.#refresh(call, due);
+  }
+
+  /** False if it has to wait, or is part of re-homing the call, which ends the call if the endpoint does not respond. */
+  #refresh(call: Call, refresh: LegIndex, observer = this.#observer): boolean {
+    const { monotonicMs } = this.#runtime;
+    const { mesh, rehoming } = this.#parts;
+    // An exchange that is open here must not be taken for one that a dead pod has left.
+    if (isBusy(call.record) || rehoming.isAsking(call)) return false;
+    if (monotonicMs() - (this.#attemptMs.get(call) ?? -Infinity) < REFRESH_RETRY_MS) return false;
+    this.#attemptMs.set(call, monotonicMs());
+    if (rehoming.isActive(call)) {
+      rehoming.refresh(call, refresh);
+      return false;
+    }
+    const { epoch } = call.record;
+    const owner = { pod: mesh.pod, epoch, homeSince: 0, inSync: true, doubtful: false, refresh };
+    return rehoming.begin(call, owner, observer);
+  }
+}

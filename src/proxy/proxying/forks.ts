@@ -1,0 +1,29 @@
+import { forkOf } from '../../dialog/early-dialogs.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { flat, type SipMessage } from '../../sip/index.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+
+/** More phones than answer one call. A callee that invents them would have the pod repeat a BYE to each. */
+const MAX_FORKS = 50;
+
+/** The branches of one INVITE that have answered after the call was answered, given up or sent elsewhere. */
+export class Forks {
+  readonly #requests: Pick<OwnRequests, 'acknowledge' | 'endFork'>;
+  /** To tags of those that have got a BYE. */
+  readonly #ended: string[] = [];
+
+  constructor(requests: Pick<OwnRequests, 'acknowledge' | 'endFork'>) {
+    this.#requests = requests;
+  }
+
+  /** Ends the dialog of a 2xx that no caller waits for (RFC 3261 §13.2.2.4). A repeated one gets its ACK. */
+  end(record: DialogRecord, success: SipMessage): void {
+    const { cseq, toTag } = success;
+    if (this.#ended.includes(toTag)) {
+      this.#requests.acknowledge(forkOf(record, success), 1, { cseq });
+    } else if (this.#ended.length < MAX_FORKS) {
+      this.#ended.push(flat(toTag));
+      this.#requests.endFork(forkOf(record, success), cseq);
+    }
+  }
+}

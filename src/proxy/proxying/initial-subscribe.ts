@@ -1,0 +1,161 @@
+import { applyRequest, applyResponse } from '../../dialog/apply.ts';
+import { retargetCall, type LegStart } from '../../dialog/call-start.ts';
+import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { forwardInvite } from '../../dialog/forward-request.ts';
+import { forwardResponse } from '../../dialog/forward-response.ts';
+import { confirmSubscription, newSubscription } from '../../dialog/subscription.ts';
+import { H, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { Responder } from './responder.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
+import type { Replicator } from '../calls/replicator.ts';
+
+/** Dependencies of `InitialSubscribe`. */
+export interface InitialSubscribeParts extends NewRecordParts {
+  readonly calls: Pick<CallTable, 'add' | 'end'>;
+  readonly closer: Pick<CallCloser, 'close'>;
+  readonly credentials: Pick<Credentials, 'answer'>;
+  readonly listeners: Pick<Listeners, 'newHop'>;
+  readonly replicator: Pick<Replicator, 'replicate'>;
+  readonly responder: Pick<Responder, 'respond'>;
+  readonly transactions: Pick<Transactions, 'openClient' | 'respond'>;
+}
+
+/**
+ * A SUBSCRIBE or REFER outside dialogs (RFC 6665, RFC 3515): relayed to the first target that takes it. Its dialog is one of
+ * the pod's calls from the start, since the first NOTIFY may come before the 2xx.
+ */
+export class InitialSubscribe {
+  readonly #runtime: Pick<Runtime, 'wallMs'>;
+  readonly #parts: InitialSubscribeParts;
+  readonly #server: ServerHandle;
+  readonly #start: NewCall;
+  readonly #call: Call;
+
+  constructor(
+    runtime: Pick<Runtime, 'random' | 'wallMs'>,
+    parts: InitialSubscribeParts,
+    server: ServerHandle,
+    start: NewCall,
+  ) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#server = server;
+    this.#start = start;
+    const record = newRecord(runtime, parts, server, start);
+    record.subscription = newSubscription(server.request, runtime.wallMs());
+    this.#call = parts.calls.add(record, { name: 'up' });
+    this.#call.left = start.left;
+  }
+
+  start(): void {
+    this.#start.targets.avoidDown();
+    this.#tryNext(this.#start.targets.current.refusal);
+  }
+
+  /** Sends the SUBSCRIBE to the next address; without one, the subscriber gets `status`. */
+  #tryNext(status = 503): void {
+    const { targets } = this.#start;
+    const address = this.#mayGoOn ? targets.nextAddress() : undefined;
+    if (address) {
+      this.#send(address, new LogIn(this.#parts.credentials));
+    } else if (this.#mayGoOn && targets.turn()) {
+      this.#tryNext(status);
+    } else {
+      this.#end();
+      this.#parts.responder.respond(this.#server, status);
+    }
+  }
+
+  /** A NOTIFY creates the dialog with the target that sends it. */
+  get #mayGoOn(): boolean {
+    return this.#call.record.state === 'early';
+  }
+
+  #send(target: LegStart, logIn: LogIn): void {
+    const hop = this.#parts.listeners.newHop(target.listener, target.transport);
+    if (!hop) {
+      this.#tryNext();
+      return;
+    }
+    const { record } = this.#call;
+    const { request } = this.#server;
+    const { targets } = this.#start;
+    retargetCall(record, targets.current, target);
+    const forwarded = forwardInvite(record, request, {
+      ...hop,
+      credentials: logIn.credentials,
+      mayRepeat: targets.current.hasCredentials,
+    });
+    applyRequest(record, 0, request, { ...forwarded, vias: [], peer: record.legs[0].peer });
+    const { branch, text } = forwarded;
+    const flow = flowTo(target);
+    this.#parts.transactions.openClient(
+      { text, method: request.method, branch, flow, hasNext: targets.hasNext },
+      {
+        response: (response) => {
+          const sent = { text, flow, target: record.target };
+          if (response.status >= 200) this.#receive(response, sent, { logIn, target });
+        },
+        failed: () => {
+          this.#tryNext();
+        },
+      },
+    );
+  }
+
+  #receive(
+    response: SipMessage,
+    sent: SentRequest,
+    { logIn, target }: { logIn: LogIn; target: LegStart },
+  ): void {
+    const { record } = this.#call;
+    const step = logIn.next(response, sent);
+    if (step === 'repeat') {
+      takeCSeq(record.legs[1], record.epoch);
+      this.#send(target, logIn);
+    } else if (step === 'refused') {
+      this.#tryNext(403);
+    } else if (this.#mayGoOn && this.#start.targets.goesOnAfter(response.status)) {
+      this.#tryNext(response.status);
+    } else {
+      this.#answer(response);
+    }
+  }
+
+  /** Nobody has a copy before a NOTIFY has come. */
+  #end(): void {
+    const { calls, closer } = this.#parts;
+    if (this.#call.record.state === 'early') calls.end(this.#call);
+    else closer.close(this.#call, 'lost');
+  }
+
+  #answer(response: SipMessage): void {
+    const { replicator, transactions } = this.#parts;
+    const call = this.#call;
+    const { record } = call;
+    const { request } = this.#server;
+    const isAccepted = response.status < 300;
+    if (isAccepted && record.state === 'early') confirmSubscription(record, response);
+    const exchange = { request, response, vias: request.vias };
+    const text = forwardResponse(record, 1, exchange, this.#start.callerHop);
+    // RFC 4488 §4: no NOTIFY follows.
+    const isWithoutNotify = /^false\b/i.test(response.get(H.ReferSub) ?? '');
+    if (!isAccepted || isWithoutNotify) {
+      this.#end();
+    } else if (call.phase.name !== 'ended') {
+      applyResponse(record, 1, exchange, { text, nowMs: this.#runtime.wallMs() });
+      replicator.replicate(call, false);
+    }
+    transactions.respond(this.#server, response.status, text);
+  }
+}

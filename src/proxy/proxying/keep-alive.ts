@@ -1,0 +1,121 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { giveUpAcks } from '../../dialog/open-request.ts';
+import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Call, KeepAliveState } from '../calls/call.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Replicator } from '../calls/replicator.ts';
+
+const BOTH: readonly LegIndex[] = [0, 1];
+/** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
+const ACK_LIMIT_MS = 32_000;
+
+/** Dependencies of `KeepAlive`. */
+export interface KeepAliveParts {
+  readonly mesh: Pick<MeshView, 'mayAct'>;
+  readonly rehoming: Pick<Rehoming, 'isRehoming'>;
+  readonly replicator: Pick<Replicator, 'prepareCSeq'>;
+  readonly requests: Pick<OwnRequests, 'ping'>;
+  /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
+  readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
+  /** The call is over; `legs` are the sides that may still know it. */
+  readonly lost: (call: Call, legs: readonly LegIndex[]) => void;
+}
+
+/** Asks endpoints that have been silent for a response, and finds calls whose endpoints are gone (RFC 5057 §5.1). */
+export class KeepAlive {
+  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'random'>;
+  readonly #parts: KeepAliveParts;
+  readonly #settings: NonNullable<ProxyConfig['calls']['keepAlive']>;
+
+  constructor(
+    runtime: Pick<Runtime, 'monotonicMs' | 'random'>,
+    parts: KeepAliveParts,
+    settings: NonNullable<ProxyConfig['calls']['keepAlive']>,
+  ) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#settings = settings;
+  }
+
+  /**
+   * Sends a request to each endpoint that is due; returns how many. To be called repeatedly for each call. An endpoint that is being re-homed
+   * gets other requests.
+   */
+  check(call: Call): number {
+    const states = (call.keepAlive ??= this.#newStates());
+    const nowMs = this.#runtime.monotonicMs();
+    return BOTH.filter((leg) => {
+      const state = states[leg];
+      if (!this.#isDue(state, nowMs) || this.#parts.rehoming.isRehoming(call, leg)) return false;
+      if (!this.#parts.mesh.mayAct(call.record.shard)) return false;
+      return state.answers === false ? this.#refresh(call, leg, state) : this.#sendOptions(call, leg, state);
+    }).length;
+  }
+
+  /** The first OPTIONS come at a random time within the interval, so that the calls of a takeover do not get them at once. */
+  #newStates(): readonly [KeepAliveState, KeepAliveState] {
+    const atMs = this.#runtime.monotonicMs() - this.#runtime.random.next() * this.#settings.everyMs;
+    const state: KeepAliveState = { isHeard: false, atMs, isAsked: false, misses: 0, answers: undefined };
+    return [state, { ...state }];
+  }
+
+  /** An endpoint that ignores OPTIONS is due when another one would count as gone. */
+  #isDue(state: KeepAliveState, nowMs: number): boolean {
+    if (state.isAsked) return false;
+    if (state.isHeard) noteAlive(state, nowMs);
+    const { everyMs, misses } = this.#settings;
+    return nowMs - state.atMs >= (state.answers === false ? misses * everyMs : everyMs);
+  }
+
+  /** False if the OPTIONS has to wait for the standbys. Their copies need not have each CSeq, only a recent one (protocol §8). */
+  #sendOptions(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
+    const { replicator, requests } = this.#parts;
+    if (!replicator.prepareCSeq(call, leg)) return false;
+    const atMs = this.#runtime.monotonicMs();
+    Object.assign(state, { isAsked: true, isHeard: false, atMs } satisfies Partial<KeepAliveState>);
+    requests.ping(call.record, leg, (status) => {
+      state.isAsked = false;
+      if (call.phase.name === 'up') this.#answered(call, leg, state, status);
+    });
+    return true;
+  }
+
+  #answered(call: Call, leg: LegIndex, state: KeepAliveState, status: number): void {
+    const { lost, mesh } = this.#parts;
+    if (status === 481) {
+      lost(call, [otherLeg(leg)]);
+    } else if (status !== 408) {
+      state.answers = true;
+      noteAlive(state, state.atMs);
+    } else if (mesh.mayAct(call.record.shard)) {
+      // Silence towards a pod without the lease proves nothing about the endpoint.
+      state.misses++;
+      if (state.isHeard) noteAlive(state, this.#runtime.monotonicMs());
+      else if (state.misses < this.#settings.misses) return;
+      else if (state.answers) lost(call, BOTH);
+      else if (!this.#refresh(call, leg, state)) state.misses--;
+    }
+  }
+
+  /**
+   * Some endpoints ignore OPTIONS within calls, such as Asterisk without res_pjsip_dlg_options, but none a re-INVITE. False if that has to wait.
+   */
+  #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
+    const { lost, mesh, refresh } = this.#parts;
+    // An endpoint that has vanished before its ACK would seem to be in an exchange for good.
+    if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS) giveUpAcks(call.record, leg);
+    return refresh(call, leg, (hasResponded) => {
+      if (hasResponded) noteAlive(state, this.#runtime.monotonicMs());
+      else if (mesh.mayAct(call.record.shard)) lost(call, BOTH);
+    });
+  }
+}
+
+/** The endpoint has sent something. If it has ignored every OPTIONS so far, it gets re-INVITEs instead. */
+function noteAlive(state: KeepAliveState, atMs: number): void {
+  if (state.misses > 0) state.answers ??= false;
+  Object.assign(state, { isHeard: false, atMs, misses: 0 } satisfies Partial<KeepAliveState>);
+}

@@ -1,0 +1,56 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { startCall } from '../../dialog/call-start.ts';
+import type { LegHop } from '../../dialog/hop.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { SECRET_DIGITS } from '../../dialog/token.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { legAt } from '../transport/flow.ts';
+import type { RequestTargets } from './request-targets.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+
+/** How a call or subscription starts, besides its request. */
+export interface NewCall {
+  targets: RequestTargets;
+  shard: string;
+  /** Id of the new dialog, from `mintToken`. */
+  id: string;
+  /** This pod's address as the caller sees it. */
+  callerHop: LegHop;
+  /** The callee may have had an INVITE with this Call-ID from a pod that died, and would reject another one (RFC 3261 §8.2.2.2). */
+  isResumed: boolean;
+  /** Called when the call has ended, or has moved to another pod. */
+  left: () => void;
+}
+
+/** Dependencies of `newRecord`. */
+export interface NewRecordParts {
+  readonly config: Pick<ProxyConfig, 'topologyHiding'>;
+  readonly mesh: Pick<MeshView, 'mayAct' | 'ownerOf' | 'pod'>;
+}
+
+/** Creates the record of the dialog that a request begins. */
+export function newRecord(
+  { random, wallMs }: Pick<Runtime, 'random' | 'wallMs'>,
+  { config, mesh }: NewRecordParts,
+  { flow, request }: ServerHandle,
+  { id, shard, targets, isResumed }: NewCall,
+): DialogRecord {
+  const destination = targets.current;
+  const callerLeg = legAt(flow, mesh.pod);
+  // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
+  const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
+  return startCall({
+    ...destination,
+    invite: request,
+    id,
+    secrets: [random.hex(SECRET_DIGITS), random.hex(SECRET_DIGITS)],
+    shard,
+    epoch: mesh.ownerOf(shard)?.epoch ?? 0,
+    pod: mesh.pod,
+    callerLeg,
+    calleeLeg: destination.hops[0] ?? callerLeg,
+    nowMs: wallMs(),
+    mask: isMasked ? { callId: random.hex(32), tag: random.hex(16) } : undefined,
+  });
+}

@@ -1,0 +1,67 @@
+import { buildResponse, H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
+import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
+import type { RandomSource } from '../base/runtime.ts';
+import type { Flow, Send } from '../transport/flow.ts';
+import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+
+/** Methods that the pod relays inside a dialog, as Allow names them (RFC 3261 §20.5). */
+export const ALLOW =
+  'INVITE, ACK, CANCEL, BYE, OPTIONS, PRACK, UPDATE, INFO, REFER, SUBSCRIBE, NOTIFY, MESSAGE';
+
+/** A response of the pod's own: its status, and headers besides those that every response copies. */
+export interface Answer {
+  readonly status: number;
+  readonly headers?: readonly HeaderLine[];
+}
+
+/** Dependencies of `Responder`. */
+export interface ResponderParts {
+  readonly random: Pick<RandomSource, 'hex'>;
+  readonly refusedCalls: Pick<RefusedCalls, 'add'>;
+  readonly send: Send;
+  readonly transactions: Pick<Transactions, 'respond'>;
+}
+
+/** Answers requests with responses of the pod's own. */
+export class Responder {
+  readonly #parts: ResponderParts;
+
+  constructor(parts: ResponderParts) {
+    this.#parts = parts;
+  }
+
+  /** Does nothing if a final response was sent before. */
+  respond(server: ServerHandle, status: number, headers: readonly HeaderLine[] = []): void {
+    const newTag = (): string => this.#parts.random.hex(HASH_DIGITS);
+    const text = writeAnswer(server.request, { status, headers }, newTag);
+    this.#parts.transactions.respond(server, status, text);
+  }
+
+  /** Responds without a transaction (RFC 3261 §8.2.7); an ACK is never answered. */
+  respondStateless(request: SipMessage, flow: Flow, answer: Answer): void {
+    if (request.method === 'ACK') return;
+    const { refusedCalls, send } = this.#parts;
+    refusedCalls.add(request, flow, answer.status);
+    send(flow, writeAnswer(request, answer, requestHash));
+  }
+}
+
+/** Whether a request is the ACK of a response that this pod or another one sent without a transaction. */
+export function acknowledgesStateless(request: SipMessage): boolean {
+  if (request.method !== 'ACK' || request.toTag.length !== HASH_DIGITS) return false;
+  return request.toTag === requestHash(request);
+}
+
+function writeAnswer(
+  request: SipMessage,
+  { status, headers = [] }: Answer,
+  tagFor: (request: SipMessage) => string,
+): string {
+  const lacksAllow = status === 405 && !headers.some(([name]) => name === H.Allow);
+  const all = lacksAllow ? [[H.Allow, ALLOW] as const, ...headers] : headers;
+  // RFC 3261 §8.2.6.2: a tag of its own, unless the request names the dialog.
+  const isUntagged = request.toTag === '' && status !== 100;
+  return buildResponse(request, status, { headers: all, toTag: isUntagged ? tagFor(request) : '' });
+}

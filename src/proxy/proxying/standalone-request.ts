@@ -1,0 +1,151 @@
+import type { LegStart } from '../../dialog/call-start.ts';
+import { initialCSeq } from '../../dialog/epoch-cseq.ts';
+import { addCredentials, nextMaxForwards } from '../../dialog/forward-request.ts';
+import { viaOf, type Hop } from '../../dialog/hop.ts';
+import { rewriteAddress, rewriteHeaders, withoutRemoved } from '../../dialog/rewrite.ts';
+import { hideIdentities } from '../../dialog/withheld-identity.ts';
+import { H, MessageEdit, withTag, type SipMessage } from '../../sip/index.ts';
+import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { RequestTargets } from './request-targets.ts';
+import type { Responder } from './responder.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+
+/** Dependencies of `StandaloneRequest`. */
+export interface StandaloneRequestParts {
+  readonly credentials: Pick<Credentials, 'answer'>;
+  readonly listeners: Pick<Listeners, 'newHop'>;
+  readonly responder: Pick<Responder, 'respond'>;
+  readonly transactions: Pick<Transactions, 'openClient' | 'respond'>;
+}
+
+/** What a method changes in its request and final response, besides what every relayed message needs. */
+export interface Translation {
+  request(edit: MessageEdit, hop: Hop): void;
+  response(edit: MessageEdit, response: SipMessage): void;
+}
+
+/** An address that gets the request, and the credentials for it. */
+interface Attempt {
+  address: LegStart;
+  logIn: LogIn;
+}
+
+/** Neither side has a use for the address of the other. */
+const WITHOUT_CONTACT: Translation = {
+  request: (edit) => edit.remove(H.Contact),
+  response: (edit) => edit.remove(H.Contact),
+};
+
+/** A request that neither belongs to a dialog nor creates one, such as MESSAGE (RFC 3428): relayed to the first target that takes it. */
+export class StandaloneRequest {
+  readonly #parts: StandaloneRequestParts;
+  readonly #server: ServerHandle;
+  readonly #targets: RequestTargets;
+  readonly #translation: Translation;
+  /** How often the request was sent again with credentials. */
+  #repeats = 0;
+
+  constructor(
+    parts: StandaloneRequestParts,
+    server: ServerHandle,
+    targets: RequestTargets,
+    translation: Translation = WITHOUT_CONTACT,
+  ) {
+    this.#parts = parts;
+    this.#server = server;
+    this.#targets = targets;
+    this.#translation = translation;
+  }
+
+  start(): void {
+    this.#targets.avoidDown();
+    this.#tryNext(this.#targets.current.refusal ?? 503);
+  }
+
+  /** Answers with `status` if there is no other address. */
+  #tryNext(status: number): void {
+    const address = this.#targets.nextAddress();
+    if (address) this.#send({ address, logIn: new LogIn(this.#parts.credentials) }, status);
+    else if (this.#targets.turn()) this.#tryNext(status);
+    else this.#parts.responder.respond(this.#server, status);
+  }
+
+  #send(attempt: Attempt, status: number): void {
+    const { address, logIn } = attempt;
+    const hop = this.#parts.listeners.newHop(address.listener, address.transport);
+    if (!hop) {
+      this.#tryNext(status);
+      return;
+    }
+    const text = this.#forward({ ...hop, credentials: logIn.credentials });
+    const sent = { text, flow: flowTo(address), target: this.#targets.current.target };
+    const { method } = this.#server.request;
+    this.#parts.transactions.openClient(
+      { ...sent, method, branch: hop.branch, hasNext: this.#targets.hasNext },
+      {
+        response: (message) => {
+          if (message.status >= 200) this.#receive(message, attempt, sent);
+        },
+        failed: () => {
+          this.#tryNext(status);
+        },
+      },
+    );
+  }
+
+  #forward(hop: Hop): string {
+    const { hasCredentials, requestUri, rewrites } = this.#targets.current;
+    const request = withoutRemoved(this.#server.request, rewrites);
+    const edit = new MessageEdit(request);
+    rewriteHeaders(edit, request, rewrites);
+    edit.requestLine(request.method, requestUri);
+    edit.set(H.From, rewriteAddress(request.from, rewrites, 'from'));
+    edit.set(H.To, rewriteAddress(request.to, rewrites, 'to'));
+    edit.setAll(H.Via, [viaOf(hop)]);
+    edit.set(H.MaxForwards, String(nextMaxForwards(request)));
+    for (const header of [H.RecordRoute, H.Route, H.ProxyRequire]) edit.remove(header);
+    this.#translation.request(edit, hop);
+    hideIdentities(edit, request, hop);
+    const mayRepeat = hasCredentials === true && logsIn(request);
+    const cseq = (mayRepeat ? initialCSeq(request.cseq, true) : request.cseq) + this.#repeats;
+    if (cseq !== request.cseq) edit.set(H.CSeq, `${String(cseq)} ${request.method}`);
+    if (hop.credentials) addCredentials(edit, hop.credentials);
+    return edit.toString();
+  }
+
+  #receive(response: SipMessage, attempt: Attempt, sent: SentRequest): void {
+    const step = logsIn(response) ? attempt.logIn.next(response, sent) : 'relay';
+    if (step === 'repeat') {
+      // RFC 3261 §22.2: with the next CSeq number.
+      this.#repeats++;
+      this.#send(attempt, 503);
+    } else if (step === 'refused') {
+      this.#tryNext(403);
+    } else if (this.#targets.goesOnAfter(response.status)) {
+      this.#tryNext(response.status);
+    } else {
+      this.#answer(response);
+    }
+  }
+
+  #answer(response: SipMessage): void {
+    const { request } = this.#server;
+    const edit = new MessageEdit(response);
+    edit.setAll(H.Via, request.vias);
+    edit.set(H.From, request.from);
+    edit.set(H.CSeq, request.get(H.CSeq) ?? '');
+    edit.set(H.To, withTag(request.to, response.toTag));
+    edit.remove(H.RecordRoute);
+    this.#translation.response(edit, response);
+    this.#parts.transactions.respond(this.#server, response.status, edit.toString());
+  }
+}
+
+/** Whether the pod answers the challenges to a request. A phone logs in at its registrar itself. */
+function logsIn({ method }: SipMessage): boolean {
+  return method !== 'REGISTER';
+}

@@ -1,0 +1,331 @@
+import { isBusy } from '../../dialog/open-request.ts';
+import type { DialogRecord, LegIndex, MediaSession, PeerAddress } from '../../dialog/record.ts';
+import { asOffer, nextDescription } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { RehomeObserver } from './rehome-observer.ts';
+import type { Rehoming } from './rehoming.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import { LostSessions } from './lost-sessions.ts';
+import { nameOfRelay } from '../media/relay-client.ts';
+import type { MediaRelays } from '../media/relays.ts';
+
+/** Dependencies of `MediaMoves`. */
+export interface MediaMoveParts {
+  readonly calls: Pick<CallTable, 'get' | 'size' | 'values'>;
+  readonly media: Pick<MediaSessions, 'describe' | 'endAt' | 'find' | 'losses' | 'noteLost'>;
+  readonly mesh: Pick<MeshView, 'mayAct'>;
+  readonly rehoming: Pick<Rehoming, 'isActive' | 'isAsking' | 'keepRelay' | 'reoffer'>;
+  readonly relays: Pick<
+    MediaRelays,
+    'avoid' | 'changes' | 'confirm' | 'inOrder' | 'isAnswering' | 'isListed' | 'isUsable'
+  >;
+  readonly replicator: Pick<Replicator, 'replicate'>;
+}
+
+/**
+ * How a move ended. `failed`: the call stays at its relay, or goes back to it; `interrupted`: the call has ended or changed, or another pod
+ * acts for it.
+ */
+export type MediaMoveResult = 'moved' | 'failed' | 'interrupted';
+
+type Settled = (result: MediaMoveResult, reason: string) => void;
+
+/** A move of one call. */
+interface Move extends MediaSession {
+  /** Relays to try if this one does not take the call. */
+  readonly others: readonly PeerAddress[];
+  /** The endpoints that get a re-INVITE. */
+  readonly legs: ReadonlySet<LegIndex>;
+  /** Whether the call has no other relay to go back to if an endpoint refuses. */
+  readonly isFinal: boolean;
+  readonly settled: Settled;
+}
+
+/** Maximum number of calls that a pod describes to new relays concurrently. With many more, a busy relay would answer none in time. */
+const MAX_OPEN = 20;
+/** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
+const FORMER_MS = 5_000;
+const BOTH_LEGS: ReadonlySet<LegIndex> = new Set([0, 1]);
+/** What moves have in common that nobody has requested. */
+const AUTOMATIC = { others: [], legs: BOTH_LEGS, isFinal: true, settled: (): void => undefined };
+/** How long a call stays as it is after all relays have refused it, or one has lost it, in ms: twice as long each time. */
+const PAUSE_MS = { first: 1_000, longest: 60_000 };
+/** How long after a pause a further failure counts as the first one again, in ms. */
+const FORGOTTEN_MS = 10_000;
+/** Interval of the searches through all calls while nothing changes, in ms. They find calls whose relay was removed just as it accepted them. */
+const SEARCH_MS = 5_000;
+
+/**
+ * Moves the media of calls to other relays (RFC 3264 §8.3.1), by itself if theirs is silent, no longer in the config, or has lost them.
+ */
+export class MediaMoves {
+  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>;
+  readonly #parts: MediaMoveParts;
+  readonly #open = new Set<Call>();
+  /** Calls whose turn comes when others have been described. */
+  readonly #waiting: Call[] = [];
+  readonly #lost: LostSessions;
+  /** Calls that have come to this pod and are to be described to a relay again, with the targets of their relays. */
+  readonly #renewals = new Map<Call, string>();
+  readonly #returns = new Map<Call, Move>();
+  readonly #pauses = new WeakMap<Call, { lengthMs: number; untilMs: number }>();
+  #isHandingOver = false;
+  /** Changes of relays and lost sessions until the last search. */
+  #changesSeen = 0;
+  #nextSearchMs = -Infinity;
+
+  constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>, parts: MediaMoveParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#lost = new LostSessions(parts);
+  }
+
+  /**
+   * Starts the moves that are needed; to be called repeatedly. While the pod is handing its calls over, those whose relay is being removed wait for the next
+   * owner, so that one re-INVITE tells an endpoint both.
+   */
+  check(isHandingOver: boolean): void {
+    this.#isHandingOver = isHandingOver;
+    this.#lost.check();
+    this.#sendBack();
+    if (this.#waiting.length === 0) {
+      this.#search();
+      for (const call of this.#renewals.keys()) this.#waiting.push(call);
+    }
+    this.#moveNext();
+  }
+
+  /**
+   * Whether a call that has just come to this pod needs another relay, or may need one because its relay may have died with its former pod. It is
+   * re-homed when it has one, or its own relay answers. With a `target`, one of its relays gets the descriptions again in any case.
+   */
+  mayNeedRelay(call: Call, target: string, isPodDead: boolean): boolean {
+    const { rehoming, relays } = this.#parts;
+    const { id, legs, media } = call.record;
+    this.#nextSearchMs = -Infinity;
+    const isDescribed = legs.every(({ sdpReceived }) => sdpReceived !== '');
+    if (isDescribed && relays.inOrder(target, id).length > 0) {
+      this.#renewals.set(call, target);
+      return true;
+    }
+    if (!media) return false;
+    if (!relays.isUsable(media.target, media.relay))
+      return this.mayMove(call) && relays.inOrder(media.target, id).length > 0;
+    if (isPodDead)
+      relays.confirm(media.relay, () => {
+        rehoming.keepRelay(call);
+      });
+    return isPodDead;
+  }
+
+  /** Queues the calls that must move. While none lacks a relay, a search waits for a change, since it visits all calls. */
+  #search(): void {
+    const { calls, media, relays } = this.#parts;
+    const changes = relays.changes + media.losses;
+    const nowMs = this.#runtime.monotonicMs();
+    if (changes === this.#changesSeen && nowMs < this.#nextSearchMs) return;
+    this.#changesSeen = changes;
+    this.#nextSearchMs = nowMs + SEARCH_MS;
+    for (const call of calls.values()) {
+      if (!this.#lacksRelay(call)) continue;
+      this.#nextSearchMs = -Infinity;
+      if (this.#mustMove(call)) this.#waiting.push(call);
+    }
+  }
+
+  #lacksRelay({ hasLostMedia, record: { media } }: Call): boolean {
+    return hasLostMedia || (media !== undefined && !this.#parts.relays.isUsable(media.target, media.relay));
+  }
+
+  #mustMove(call: Call): boolean {
+    const { media } = call.record;
+    const isRemoved = media !== undefined && !this.#parts.relays.isListed(media.target, media.relay);
+    if (this.#isHandingOver && isRemoved && !call.hasLostMedia) return false;
+    return this.#lacksRelay(call) && !this.#isPaused(call) && this.mayMove(call);
+  }
+
+  #isPaused(call: Call): boolean {
+    return (this.#pauses.get(call)?.untilMs ?? 0) > this.#runtime.monotonicMs();
+  }
+
+  #pause(call: Call): void {
+    const nowMs = this.#runtime.monotonicMs();
+    const last = this.#pauses.get(call);
+    const isFurther = last !== undefined && nowMs < last.untilMs + FORGOTTEN_MS;
+    const lengthMs = isFurther ? Math.min(PAUSE_MS.longest, 2 * last.lengthMs) : PAUSE_MS.first;
+    this.#pauses.set(call, { lengthMs, untilMs: nowMs + lengthMs });
+  }
+
+  #moveNext(): void {
+    while (this.#open.size < MAX_OPEN) {
+      const call = this.#waiting.pop();
+      if (!call) return;
+      const { id, media } = call.record;
+      const target = this.#renewals.get(call);
+      if (target !== undefined) {
+        this.#renew(call, target);
+        continue;
+      }
+      const [relay, ...others] =
+        media && this.#mustMove(call) ? this.#parts.relays.inOrder(media.target, id) : [];
+      if (relay) this.#begin(call, { ...AUTOMATIC, relay, others, target: media?.target ?? '' });
+    }
+  }
+
+  /** Describes a call that is being re-homed to its relay again, or to another one if it has none that works. */
+  #renew(call: Call, target: string): void {
+    const { rehoming, relays } = this.#parts;
+    const isActive = rehoming.isActive(call);
+    const { id, media } = call.record;
+    const isCarried = media && relays.isUsable(target, media.relay);
+    // Its death would be noticed before a command to it fails.
+    const isSilent = isCarried && !relays.isAnswering(media.relay);
+    if (isActive && (isSilent || !this.mayMove(call))) return;
+    this.#renewals.delete(call);
+    const relay = isCarried ? media.relay : relays.inOrder(target, id)[0];
+    if (!isActive || !relay) return;
+    const settled: Settled = (result) => {
+      if (result === 'interrupted') rehoming.keepRelay(call);
+    };
+    this.#begin(call, { ...AUTOMATIC, relay, target, settled });
+  }
+
+  /** Whether a call is up, and nothing is under way that a re-INVITE would disturb. */
+  mayMove(call: Call): boolean {
+    const { mesh, rehoming } = this.#parts;
+    const { phase, record, replication } = call;
+    if (phase.name !== 'up' || replication.gate || isBusy(record) || this.#open.has(call)) return false;
+    return mesh.mayAct(record.shard) && !rehoming.isAsking(call);
+  }
+
+  /**
+   * Moves a call that may move to another relay. If an endpoint refuses, the call goes back to the relay that it has, as long as that
+   * works. `settled` may be called again; only the first time counts.
+   */
+  move(call: Call, relay: PeerAddress, settled: Settled): void {
+    const target = call.record.media?.target ?? '';
+    this.#begin(call, { ...AUTOMATIC, relay, target, isFinal: false, settled });
+  }
+
+  #begin(call: Call, move: Move): void {
+    const { record } = call;
+    const former = record.media?.relay;
+    const relayed = asRelayed(record, move);
+    const described = relayed.legs.map(({ sdpOriginal }) => sdpOriginal);
+    if (described.includes('')) {
+      move.settled('failed', 'an endpoint has sent no session description');
+      return;
+    }
+    this.#open.add(call);
+    this.#parts.media.describe(relayed, move.relay, (descriptions) => {
+      this.#open.delete(call);
+      const isSame =
+        call.record === record &&
+        record.media?.relay === former &&
+        asRelayed(record, move).legs.every(({ sdpOriginal }, index) => sdpOriginal === described[index]) &&
+        this.mayMove(call);
+      if (!isSame) move.settled('interrupted', '');
+      else if (descriptions) this.#offer(call, move, descriptions);
+      else this.#refused(call, move);
+      this.#endAt(move.relay, call);
+      this.#moveNext();
+    });
+  }
+
+  #refused(call: Call, move: Move): void {
+    const [relay, ...others] = move.others;
+    if (relay) {
+      this.#begin(call, { ...move, relay, others });
+      return;
+    }
+    this.#pause(call);
+    move.settled('failed', `${nameOfRelay(move.relay)} did not take the call`);
+  }
+
+  /** Offers the endpoints what the new relay has for them. */
+  #offer(call: Call, move: Move, [forCaller, forCallee]: readonly [string, string]): void {
+    const { rehoming, replicator } = this.#parts;
+    const { record } = call;
+    const [caller, callee] = record.legs;
+    const { relay, target } = move;
+    const former = record.media ?? { relay, target };
+    for (const leg of record.legs) leg.sdpOriginal ||= leg.sdpReceived;
+    caller.sdpSent = callee.sdpReceived = nextDescription(asOffer(forCaller), caller.sdpSent);
+    callee.sdpSent = caller.sdpReceived = nextDescription(asOffer(forCallee), callee.sdpSent);
+    record.media = { target, relay };
+    // The next relay may lose the call, too, and the endpoints would get one re-INVITE after the other.
+    if (call.hasLostMedia) this.#pause(call);
+    call.hasLostMedia = false;
+    record.version++;
+    replicator.replicate(call, false);
+    rehoming.reoffer(call, [...move.legs], this.#observerOf(move, former));
+  }
+
+  /** The observer of a move. The former relay keeps its session until the endpoints have answered. */
+  #observerOf({ isFinal, relay, settled }: Move, former: MediaSession): RehomeObserver {
+    const accepted = new Set<LegIndex>();
+    return {
+      requestSent: () => undefined,
+      leg: (call, effect) => {
+        if (relay === former.relay) return;
+        this.#runtime.metrics.mediaMoves.inc({ result: effect.type === 'home' ? 'accepted' : 'refused' });
+        if (effect.type === 'home') {
+          if (effect.by !== 'endpoint') accepted.add(effect.leg);
+          return;
+        }
+        if (isFinal || !this.#parts.relays.isUsable(former.target, former.relay)) return;
+        this.#returns.set(call, { ...AUTOMATIC, ...former, legs: accepted, settled });
+        settled('failed', `${effect.leg === 0 ? 'caller' : 'callee'}: ${effect.reason}`);
+      },
+      ended: (call, { reason }) => {
+        settled('failed', reason);
+        this.#endLater(call, former.relay);
+      },
+      settled: (call, result) => {
+        settled(result === 'rehomed' ? 'moved' : 'interrupted', '');
+        this.#endLater(call, former.relay);
+      },
+    };
+  }
+
+  /** Moves calls back to their former relay if an endpoint has refused the new one. */
+  #sendBack(): void {
+    for (const [call, move] of this.#returns) {
+      const isFree = this.mayMove(call);
+      if (!isFree && call.phase.name === 'up') continue;
+      this.#returns.delete(call);
+      if (isFree) this.#begin(call, move);
+    }
+  }
+
+  #endLater(call: Call, former: PeerAddress): void {
+    this.#runtime.wheel.set(FORMER_MS, () => {
+      this.#endAt(former, call);
+    });
+  }
+
+  /** Ends the session of a call at a relay, unless the call is there or belongs to another pod. */
+  #endAt(relay: PeerAddress, { record }: Call): void {
+    const { media, mesh } = this.#parts;
+    const isThere = record.media !== undefined && nameOfRelay(record.media.relay) === nameOfRelay(relay);
+    if (!isThere && mesh.mayAct(record.shard)) media.endAt(relay, record);
+  }
+}
+
+/** The record as if a relay had carried the call from its start. */
+function asRelayed(record: DialogRecord, { relay, target }: MediaSession): DialogRecord {
+  if (record.media) return record;
+  const [caller, callee] = record.legs;
+  return {
+    ...record,
+    media: { relay, target },
+    legs: [
+      { ...caller, sdpOriginal: caller.sdpReceived },
+      { ...callee, sdpOriginal: callee.sdpReceived },
+    ],
+  };
+}

@@ -1,0 +1,14 @@
+import type { RehomeEffect } from '../../rehoming/index.ts';
+import type { Call } from '../calls/call.ts';
+
+/** Observes how the calls of one shard are re-homed. */
+export interface RehomeObserver {
+  /** A request leaves. */
+  requestSent(): void;
+  /** A leg has a new home, or keeps the old one. */
+  leg(call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void;
+  /** The call turned out to be over. */
+  ended(call: Call, effect: RehomeEffect & { type: 'ended' }): void;
+  /** The call needs nothing more. */
+  settled(call: Call, result: 'rehomed' | 'stopped'): void;
+}

@@ -1,0 +1,400 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import {
+  bringsOffer,
+  createJob,
+  legsAway,
+  next,
+  Pacing,
+  type PacedLeg,
+  type PacingPolicy,
+  refusesPeer,
+  type NewOwner,
+  type RehomeEffect,
+  type RehomeEvent,
+  type RehomeJob,
+  type RehomePolicy,
+} from '../../rehoming/index.ts';
+import { formatReason, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallCloser } from '../calls/call-closer.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import { PaceTimer } from './pace-timer.ts';
+import { ReachedPeers } from './reached-peers.ts';
+import type { RehomeObserver } from './rehome-observer.ts';
+import type { Replicator } from '../calls/replicator.ts';
+
+/** Dependencies of `Rehoming`. */
+export interface RehomingParts {
+  readonly absent: Pick<AbsentEndpoints, 'add' | 'forget' | 'has' | 'over'>;
+  readonly backlog: Pick<Backlog, 'append' | 'isEmpty'>;
+  readonly config: Pick<ProxyConfig, 'rehoming' | 'sip'>;
+  readonly calls: Pick<CallTable, 'get'>;
+  readonly closer: Pick<CallCloser, 'close'>;
+  readonly listeners: Pick<Listeners, 'hop' | 'isOwnUri'>;
+  readonly media: Pick<MediaSessions, 'answerOffer' | 'restore' | 'translate'>;
+  readonly mesh: Pick<MeshView, 'isBlocked' | 'mayAct' | 'pod'>;
+  readonly replicator: Pick<Replicator, 'replicate'>;
+  readonly requests: Pick<OwnRequests, 'acknowledge' | 'acknowledgeRepeats' | 'hangUp' | 'open'>;
+  readonly send: Send;
+}
+
+/** The re-homing of one call. */
+interface Work {
+  readonly job: RehomeJob;
+  /** Absent if both endpoints send to this pod already, and only the media relay changes. */
+  readonly observer: RehomeObserver | undefined;
+  /** Observes the last change of the media relay. */
+  relayObserver: RehomeObserver | undefined;
+  /** Runs when the job is due. */
+  wake: TimerEntry | undefined;
+}
+
+/** Interval at which a job is checked that waits for the lease, or for the end of a BYE, in ms. */
+const RETRY_MS = 100;
+/** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
+const LATE_BYE_MS = 500;
+/** Methods that re-home a leg. */
+const REHOMES: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE']);
+
+/** Re-homes the calls of this pod: paces it, sends the requests, and passes responses to the jobs. */
+export class Rehoming {
+  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>;
+  readonly #parts: RehomingParts;
+  readonly #pacing: Pacing;
+  readonly #paceTimer: PaceTimer;
+  readonly #work = new Map<Call, Work>();
+  readonly #peers = new ReachedPeers();
+  #policy: RehomePolicy;
+  #pace: PacingPolicy;
+
+  constructor(
+    runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>,
+    parts: RehomingParts,
+  ) {
+    const { rehoming, sip } = parts.config;
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#policy = { method: rehoming.method, body: rehoming.body, t1Ms: sip.t1Ms, t2Ms: sip.t2Ms };
+    this.#pace = rehoming;
+    this.#pacing = new Pacing(rehoming, runtime.wallMs());
+    this.#paceTimer = new PaceTimer(runtime, { backlog: parts.backlog, pacing: this.#pacing }, (paced) => {
+      this.#start(paced);
+    });
+    const endWait: AbsentEndpoints['over'] = (call, leg, isBack) => {
+      this.#notify(call, { type: 'awaited', leg, isBack });
+    };
+    parts.absent.over = endWait;
+  }
+
+  /** Changes the requests and their pace. Jobs that have begun keep their requests. */
+  adjust(rehoming: ProxyConfig['rehoming']): void {
+    this.#policy = { ...this.#policy, method: rehoming.method, body: rehoming.body };
+    this.#pace = rehoming;
+    this.#pacing.adjust(rehoming, this.#runtime.wallMs());
+    this.#paceTimer.update();
+  }
+
+  /** Which requests are sent. */
+  get policy(): RehomePolicy {
+    return this.#policy;
+  }
+
+  /** The limits on requests to endpoints. */
+  get pace(): PacingPolicy {
+    return this.#pace;
+  }
+
+  /** Whether a media relay translates the descriptions of the endpoints again when a call comes to this pod. */
+  get renewsMedia(): boolean {
+    return this.#policy.body === 'Inbound';
+  }
+
+  /** The number of legs that wait for their turn. */
+  get waiting(): number {
+    return this.#pacing.waiting;
+  }
+
+  /** Whether a call is being re-homed. */
+  isActive(call: Call): boolean {
+    return this.#work.has(call);
+  }
+
+  /** Whether a leg is being re-homed. */
+  isRehoming(call: Call, leg: LegIndex): boolean {
+    return (this.#work.get(call)?.job.legs[leg].phase ?? 'home') !== 'home';
+  }
+
+  /** Whether a leg is being re-homed, and its endpoint has neither refused for good nor let a request time out. */
+  isPending(call: Call, leg: LegIndex): boolean {
+    const progress = this.#work.get(call)?.job.legs[leg];
+    return progress !== undefined && progress.phase !== 'home' && progress.refusals + progress.silences === 0;
+  }
+
+  /** Whether a call waits for an endpoint to connect again. */
+  isAwaiting(call: Call, leg: LegIndex): boolean {
+    return this.#parts.absent.has(call, leg);
+  }
+
+  /** Whether a request to one of the call's endpoints is open. */
+  isAsking(call: Call): boolean {
+    return this.#work.get(call)?.job.legs.some(({ phase }) => phase === 'inFlight') ?? false;
+  }
+
+  /** Starts re-homing a call that this pod acts for; false if both endpoints send here already. */
+  begin(call: Call, owner: Omit<NewOwner, 'hops'>, observer: RehomeObserver): boolean {
+    const { record } = call;
+    const hops = this.#hopsOf(record);
+    if (!hops) return false;
+    const newOwner = { ...owner, hops };
+    if (legsAway(record, newOwner).length === 0 && record.open.every((open) => open.acked)) return false;
+    const job = createJob(record, newOwner, this.#policy, this.#runtime.wallMs());
+    this.#work.set(call, { job, observer, relayObserver: undefined, wake: undefined });
+    // The former owner may have given the media relay an offer that is refused now.
+    if (job.inherited.some(({ kind }) => kind === 'refusal')) this.#parts.media.restore(call);
+    this.#notify(call, { type: 'begin' });
+    return true;
+  }
+
+  /** Sends these legs a re-INVITE, because another media relay has changed what they are offered. */
+  reoffer(call: Call, legs: readonly LegIndex[], observer: RehomeObserver): void {
+    const work = this.#work.get(call) ?? this.#stay(call);
+    if (!work) return;
+    work.relayObserver?.settled(call, 'stopped');
+    work.relayObserver = observer;
+    this.#notify(call, { type: 'relay', reoffers: legs });
+  }
+
+  /** Refreshes the session of a leg that is home while the other one is re-homed, which may be tried for as long as the call lasts. */
+  refresh(call: Call, leg: LegIndex): void {
+    this.#notify(call, { type: 'refresh', leg });
+  }
+
+  /** The call stays at its media relay, so re-homing it need not wait for another one. */
+  keepRelay(call: Call): void {
+    this.#notify(call, { type: 'relay' });
+  }
+
+  /** The work for a call whose endpoints send to this pod already. */
+  #stay(call: Call): Work | undefined {
+    const { mesh } = this.#parts;
+    const { record } = call;
+    const hops = this.#hopsOf(record);
+    if (!hops) return undefined;
+    const owner = { pod: mesh.pod, epoch: record.epoch, homeSince: 0, inSync: true, doubtful: false, hops };
+    const job = createJob(record, owner, this.#policy, this.#runtime.wallMs());
+    const work = { job, observer: undefined, relayObserver: undefined, wake: undefined };
+    this.#work.set(call, work);
+    return work;
+  }
+
+  /** Stops re-homing a call that has ended, or that another pod acts for. */
+  stop(call: Call): void {
+    this.#notify(call, { type: 'stop' });
+    for (const observer of this.#observersOf(call)) observer.settled(call, 'stopped');
+    this.#forget(call);
+  }
+
+  /** The status with which an endpoint's request is rejected because a request of the pod itself is open; undefined if it may pass. */
+  refusal(call: Call, from: LegIndex, request: SipMessage): number | undefined {
+    const job = this.#work.get(call)?.job;
+    return job && refusesPeer(job, from, request.method);
+  }
+
+  /**
+   * A request of this leg's endpoint reached the pod. If the endpoint was sent this pod's address and uses it, its leg is home. Before that,
+   * the request may be a late one from an earlier time when this pod owned the call.
+   */
+  reached(call: Call, from: LegIndex, request: SipMessage): void {
+    const hasRequest = (this.#work.get(call)?.job.legs[from].cseq ?? 0) > 0;
+    if (hasRequest && this.#parts.listeners.isOwnUri(request.requestUri))
+      this.#notify(call, { type: 'proved', leg: from });
+  }
+
+  /** The endpoint of this leg accepted an INVITE that showed it this pod's Contact. */
+  answered(call: Call, leg: LegIndex): void {
+    this.#notify(call, { type: 'proved', leg });
+  }
+
+  #hopsOf({ legs }: DialogRecord): NewOwner['hops'] | undefined {
+    const { listeners } = this.#parts;
+    const caller = listeners.hop(legs[0].listener, legs[0].transport);
+    const callee = listeners.hop(legs[1].listener, legs[1].transport);
+    return caller && callee ? [caller, callee] : undefined;
+  }
+
+  /** Gives an event to a call's job, or to an earlier `job` of it: one that is done still acknowledges a late 2xx. */
+  #notify(call: Call, event: RehomeEvent, job: RehomeJob | undefined = this.#work.get(call)?.job): void {
+    if (!job) return;
+    const { random, wallMs } = this.#runtime;
+    for (const effect of next(job, event, wallMs(), () => random.next())) this.#perform(call, job, effect);
+    this.#wakeLater(call, job);
+    this.#paceTimer.update();
+  }
+
+  #perform(call: Call, job: RehomeJob, effect: RehomeEffect): void {
+    switch (effect.type) {
+      case 'request':
+        this.#sendRequest(call, job, effect);
+        return;
+      case 'ack':
+        this.#parts.requests.acknowledge(call.record, effect.leg, effect.text);
+        return;
+      case 'reply':
+        this.#parts.send({ ...flowTo(call.record.legs[effect.leg]), ...effect.peer }, effect.text);
+        return;
+      case 'queue': {
+        const { leg, peer, dueAtMs } = effect;
+        this.#pacing.queue({ id: call.record.id, leg, peer, notBeforeMs: 0, dueAtMs });
+        return;
+      }
+      case 'release':
+        this.#pacing.release(effect.peer);
+        return;
+      case 'changed':
+        this.#parts.replicator.replicate(call, false);
+        return;
+      case 'home':
+      case 'kept':
+        for (const observer of this.#observersOf(call)) observer.leg(call, effect);
+        return;
+      case 'ended':
+        this.#end(call, effect);
+        return;
+      case 'done':
+        this.#finish(call);
+    }
+  }
+
+  #finish(call: Call): void {
+    for (const observer of this.#observersOf(call)) observer.settled(call, 'rehomed');
+    this.#forget(call);
+  }
+
+  #end(call: Call, effect: RehomeEffect & { type: 'ended' }): void {
+    // An endpoint that has just hung up no longer knows the call: nothing was lost.
+    const isHungUp = call.phase.name === 'ending';
+    for (const observer of this.#observersOf(call)) {
+      if (isHungUp || call.record.subscription) observer.settled(call, 'stopped');
+      else observer.ended(call, effect);
+    }
+    const reason = formatReason({ protocol: 'SIP', cause: effect.status, text: effect.reason });
+    this.#parts.closer.close(call, isHungUp ? 'bye' : 'lost', reason);
+    this.#forget(call);
+  }
+
+  #observersOf(call: Call): RehomeObserver[] {
+    const { observer, relayObserver } = this.#work.get(call) ?? {};
+    return [observer, relayObserver].filter((each) => each !== undefined);
+  }
+
+  #forget(call: Call): void {
+    const wake = this.#work.get(call)?.wake;
+    if (wake) this.#runtime.wheel.clear(wake);
+    this.#work.delete(call);
+    this.#parts.absent.forget(call);
+  }
+
+  #sendRequest(call: Call, job: RehomeJob, effect: RehomeEffect & { type: 'request' }): void {
+    const { leg, method, cseq } = effect;
+    if (REHOMES.has(method)) for (const observer of this.#observersOf(call)) observer.requestSent();
+    this.#parts.requests.open(call.record, leg, effect, {
+      response: (message, flow, credentials) => {
+        this.#peers.add(flow, this.#runtime.monotonicMs());
+        if (method === 'BYE') this.#repeatBye(call, leg, effect.text, credentials);
+        const othersReached = this.#reachesOthers(flow);
+        const translate = bringsOffer(job.legs[leg], message) ? 'answerOffer' : 'translate';
+        this.#parts.media[translate](call, leg, message, (translated) => {
+          this.#judge(call, job, { type: 'response', leg, message: translated, othersReached, credentials });
+          // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
+          const { ack } = job.legs[leg];
+          if (method === 'INVITE' && ack?.cseq === cseq)
+            this.#parts.requests.acknowledgeRepeats(call.record, leg, effect.branch, ack.text);
+        });
+      },
+      failed: (flow, cause) => {
+        const isAwaited = cause === 'transport' && this.#work.has(call) && this.#parts.absent.add(call, leg);
+        // Silence towards a pod without the lease proves nothing about the endpoint.
+        const mayJudge = !isAwaited && this.#parts.mesh.mayAct(call.record.shard);
+        const othersReached = mayJudge && this.#reachesOthers(flow);
+        this.#notify(call, { type: 'silence', leg, cseq, othersReached }, job);
+      },
+    });
+  }
+
+  /** Repeats a BYE that was challenged; the job that sent it is over. */
+  #repeatBye(call: Call, leg: LegIndex, text: string, credentials: HeaderLine | undefined): void {
+    if (credentials === undefined) return;
+    const bye = parseMessage(text);
+    const reasons = bye instanceof SipMessage ? bye.all(H.Reason) : [];
+    this.#parts.requests.hangUp(call.record, leg, { reasons, credentials: [credentials] });
+  }
+
+  /** Passes on a response. After a 481 it waits first: the endpoint's BYE may be on its way here by the former owner, held, or in the backlog. */
+  #judge(call: Call, job: RehomeJob, event: RehomeEvent & { type: 'response' }): void {
+    if (event.message.status !== 481) {
+      this.#notify(call, event, job);
+      return;
+    }
+    const { backlog, mesh } = this.#parts;
+    const wasBlocked = mesh.isBlocked(call.record.shard);
+    this.#runtime.wheel.set(LATE_BYE_MS, () => {
+      backlog.append(() => {
+        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
+        if (mayHaveBye) this.#judge(call, job, event);
+        else this.#notify(call, event, job);
+      });
+    });
+  }
+
+  #wakeLater(call: Call, job: RehomeJob): void {
+    const work = this.#work.get(call);
+    // An event of an earlier job does not change when the current one is due.
+    if (work?.job !== job) return;
+    const delayMs = job.wakeAtMs - this.#runtime.wallMs();
+    this.#setWake(call, work, Number.isFinite(delayMs) ? Math.max(0, delayMs) : undefined);
+  }
+
+  #setWake(call: Call, work: Work, delayMs: number | undefined): void {
+    const { wheel } = this.#runtime;
+    if (work.wake) wheel.clear(work.wake);
+    work.wake =
+      delayMs === undefined
+        ? undefined
+        : wheel.set(delayMs, () => {
+            this.#wake(call, work);
+          });
+  }
+
+  /** Timers of a call act only under the lease (protocol §4). */
+  #wake(call: Call, work: Work): void {
+    if (this.#parts.mesh.mayAct(call.record.shard)) this.#notify(call, { type: 'time' });
+    else this.#setWake(call, work, RETRY_MS);
+  }
+
+  /** Lets a leg whose turn it is send its request, or queues it again if this pod may not act for the call now. */
+  #start(paced: PacedLeg): void {
+    const { calls, mesh } = this.#parts;
+    const call = calls.get(paced.id);
+    const isActive = call !== undefined && this.#work.has(call);
+    if (isActive && call.phase.name !== 'ending' && mesh.mayAct(call.record.shard)) {
+      this.#notify(call, { type: 'go', leg: paced.leg });
+    } else {
+      this.#pacing.release(paced.peer);
+      if (isActive) this.#pacing.queue({ ...paced, notBeforeMs: this.#runtime.wallMs() + RETRY_MS });
+    }
+  }
+
+  #reachesOthers(flow: Flow): boolean {
+    return this.#peers.hasOthers(flow, this.#runtime.monotonicMs());
+  }
+}

@@ -1,0 +1,187 @@
+import { isIP, isIPv6 } from 'node:net';
+import { isLocalAddress, isPrivateAddress } from '../../common/ip-address.ts';
+import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
+import type { LegStart, TargetStart } from '../../dialog/call-start.ts';
+import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
+import { nextHopUri } from '../../dialog/route-set.ts';
+import { parseUri, uriTransport } from '../../sip/index.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
+import type { TargetHosts } from '../transport/dns/target-hosts.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+
+/** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
+const INVALID = /(?:^|\.)invalid$/;
+
+/** Port of an endpoint that nobody can connect to, such as a browser: sending there fails. */
+const NOWHERE = 0;
+
+/** Where a new request goes. */
+export interface Destination extends TargetStart {
+  /** The addresses to try, in this order. */
+  hops: readonly LegStart[];
+  /** Name of the target with the media relays of the call; '' for none. */
+  media: string;
+  /** The probes of all these addresses fail. */
+  isDown?: boolean;
+  /** Response to the request if there is no address to try; 503 by default. */
+  refusal?: number;
+  /** Value of Replaces as the endpoint there knows that dialog, if the INVITE has the header. */
+  replaces?: string;
+}
+
+/** The open connections of the pod. */
+export interface Connections {
+  /** Whether this pod has a live connection for a flow. */
+  hasConnection(flow: Flow): boolean;
+}
+
+/** Dependencies of `NextHops`. */
+export interface NextHopParts {
+  readonly addresses: Pick<ClusterAddresses, 'has' | 'isOtherCall'>;
+  readonly connections: Connections;
+  readonly listeners: Pick<Listeners, 'has' | 'reachOf'>;
+  readonly mesh: Pick<MeshView, 'isAlive' | 'pod'>;
+  readonly names: Pick<EndpointNames, 'find'>;
+  readonly reconnections: Pick<Reconnections, 'follow'>;
+  readonly targetHosts: Pick<TargetHosts, 'hostsAt'>;
+}
+
+/** Finds where a request to a leg's endpoint is sent (design §5). */
+export class NextHops {
+  readonly #parts: NextHopParts;
+
+  constructor(parts: NextHopParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Calls `use` with the flow to a leg's endpoint, at once unless a name has to be resolved. That is, in this order, the
+   * connection that the endpoint opened, to whichever pod, the first Route, the source of its requests, or its remote
+   * target. A pod of this cluster is a next hop only for another call; otherwise the flow leads nowhere, and sending fails.
+   */
+  ofLeg({ id, legs }: DialogRecord, index: LegIndex, use: (flow: Flow) => void): void {
+    const { addresses, connections, mesh, reconnections } = this.#parts;
+    const leg = legs[index];
+    reconnections.follow(leg);
+    const connection = flowTo(leg);
+    const { transport, via = mesh.pod } = connection;
+    // A phone over UDP is `connectedTo` a pod only if its NAT lets in no other.
+    const isBound = transport !== 'UDP' || leg.connectedTo !== '';
+    if (isBound && via === mesh.pod && (transport === 'UDP' || connections.hasConnection(connection))) {
+      use(connection);
+      return;
+    }
+    this.#findByUri(leg, (flow) => {
+      const isLoop = addresses.has(flow.address, flow.port) && !addresses.isOtherCall(leg.remoteTarget, id);
+      const otherwise = isLoop ? { ...flow, address: '' } : flow;
+      use(isBound && mesh.isAlive(via) ? { ...connection, otherwise } : otherwise);
+    });
+  }
+
+  /** Whether a request that could not be sent to an endpoint has to wait until the endpoint connects again. */
+  isAwaited(leg: Leg): boolean {
+    return leg.transport !== 'UDP' && this.#isAtSource(leg, parseUri(leg.remoteTarget)?.host ?? '');
+  }
+
+  /** Whether an endpoint has to connect again because the pod with its connection has died. */
+  hasLostPod(leg: Leg): boolean {
+    if (leg.connectedTo === '') return false;
+    const { mesh } = this.#parts;
+    return leg.connectedTo !== mesh.pod && !mesh.isAlive(leg.connectedTo) && this.isAwaited(leg);
+  }
+
+  #findByUri(leg: Leg, use: (flow: Flow) => void): void {
+    const uri = nextHopUri(leg);
+    const { host = '', port: named } = parseUri(uri) ?? {};
+    if (host === '' || this.#isAtSource(leg, host)) {
+      use(sourceFlow(leg, named));
+      return;
+    }
+    const { listener, peer } = leg;
+    const isAddress = isIP(host) !== 0;
+    const transport = this.#transportTo(leg, uri, isAddress);
+    const serverName = isAddress ? undefined : host;
+    // The name of a target may be in /etc/hosts only.
+    if (isAddress || this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
+      const server = { address: isAddress ? host : peer.address, port: named ?? defaultPort(transport) };
+      const isUsable = mayDirect(peer, server);
+      use(isUsable ? this.#flow(listener, transport, server, serverName) : sourceFlow(leg, named));
+      return;
+    }
+    const lookup = { callId: leg.callId, family: familyOf(leg), port: named, transport };
+    this.#parts.names.find(host, lookup, (found) => {
+      const [first, ...others] = this.#usable(found, peer);
+      const flow = first && this.#flow(listener, transport, first, serverName);
+      use(flow && others.length > 0 ? { ...flow, others } : (flow ?? sourceFlow(leg, named)));
+    });
+  }
+
+  /** Only the first address may be a pod. */
+  #usable(found: readonly PeerAddress[], peer: PeerAddress): PeerAddress[] {
+    const { addresses } = this.#parts;
+    return found
+      .filter((server) => mayDirect(peer, server))
+      .filter(({ address, port }, at) => at === 0 || !addresses.has(address, port));
+  }
+
+  /** The transport that the URI names, if the listener has it. */
+  #transportTo({ listener, transport }: Leg, uri: string, isAddress: boolean): Transport {
+    // RFC 3263 §4.1: UDP for a literal address. But what came encrypted is not answered in the clear.
+    const implied = !isAddress || isSecure(transport) ? transport : 'UDP';
+    const named = uriTransport(uri) ?? implied;
+    // RFC 7118 §5.2: WS stands for both.
+    const isWss = named === 'WS' && isSecure(transport);
+    const toTransport = isWss ? 'WSS' : (TRANSPORTS.find((each) => each === named) ?? transport);
+    return this.#parts.listeners.has(listener, toTransport) ? toTransport : transport;
+  }
+
+  #flow(
+    listener: string,
+    transport: Transport,
+    { address, port }: PeerAddress,
+    serverName: string | undefined,
+  ): Flow {
+    const flow: Flow = { listener, transport, address, port };
+    if (transport === 'TCP' && this.#parts.listeners.has(listener, 'UDP')) flow.orUdp = true;
+    if (isSecure(transport) && serverName !== undefined) flow.serverName = serverName;
+    return flow;
+  }
+
+  /** Whether an endpoint is reached by the source of its requests instead of the host in its Contact. */
+  #isAtSource({ isDirect, listener, peer, routeSet }: Leg, host: string): boolean {
+    if (routeSet.length > 0) return false;
+    const reach = this.#parts.listeners.reachOf(listener);
+    if (reach !== 'Auto') return reach === 'Source';
+    if (host === peer.address) return false;
+    // A target may be known by its name only.
+    const isHidden = isPrivateAddress(host) && isIP(peer.address) !== 0 && !isPrivateAddress(peer.address);
+    return isDirect || isHidden || INVALID.test(host);
+  }
+}
+
+function familyOf({ peer }: Leg): 4 | 6 {
+  return isIPv6(peer.address) ? 6 : 4;
+}
+
+/**
+ * Where an endpoint is reached as far as the source of its requests says. It takes new connections, if any, at the port of its
+ * Contact, `named`.
+ */
+function sourceFlow({ listener, peer: { address, port }, transport }: Leg, named: number | undefined): Flow {
+  if (transport === 'UDP') return { listener, transport, address, port };
+  return {
+    listener,
+    transport,
+    address,
+    port: isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport)),
+  };
+}
+
+/** An endpoint elsewhere must not direct requests to services of this machine. */
+function mayDirect(endpoint: PeerAddress, { address }: PeerAddress): boolean {
+  return address === endpoint.address || !isLocalAddress(address) || isLocalAddress(endpoint.address);
+}

@@ -1,0 +1,67 @@
+import type { RouteConfig, TargetConfig } from '../../schema/proxy-config.ts';
+import { startCall } from '../../dialog/call-start.ts';
+import { forwardInvite } from '../../dialog/forward-request.ts';
+import { unrewritablePart } from '../../dialog/rewrite.ts';
+import { parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Flow } from '../transport/flow.ts';
+import { withoutServers } from '../transport/dns/target-hosts.ts';
+import { Destinations, RouteTable } from './routes.ts';
+
+/** A pod that does not exist yet. */
+const POD = 'pod.invalid:5060';
+const ENDPOINT = { listener: '', transport: 'UDP', peer: { address: '', port: 0 } } as const;
+
+/** What would become of an INVITE. */
+export interface Preview {
+  target: string;
+  /** The INVITE as the target gets it; the host `pod.invalid` stands for the pod. */
+  invite: string;
+}
+
+/** The routes and targets that requests follow. */
+export interface Routing {
+  routes: readonly RouteConfig[];
+  targets: readonly Omit<TargetConfig, 'credentials'>[];
+}
+
+/**
+ * Routes an INVITE without sending it, as if its Request-URI named a pod. Returns why that is impossible, if it is. `from`:
+ * the listener that receives it, and the address that it comes from.
+ */
+export function previewInvite(
+  text: string,
+  routing: Routing,
+  from: Pick<Flow, 'address' | 'listener'>,
+): Preview | string {
+  // Editors end lines without CR, and files often lack the empty line after the headers.
+  const invite = parseMessage(`${text.replace(/\r?\n/g, '\r\n').trimEnd()}\r\n\r\n`);
+  if (!(invite instanceof SipMessage)) return `this is not a SIP message: ${invite.code}`;
+  if (!invite.isRequest || invite.method !== 'INVITE') return 'this is not an INVITE';
+  const route = new RouteTable(routing).find(invite, { ...from, transport: 'UDP', port: 5060 });
+  if (!route) return `no route takes it from listener ${from.listener}`;
+  const part = unrewritablePart(invite, route.rewrites);
+  if (part !== undefined) return `it is refused, because "rewrite" cannot be applied to its ${part}`;
+  const destinations = new Destinations({
+    // A tel URI names no host.
+    addresses: { isNamedBy: (uri) => uri?.scheme !== 'tel' },
+    nextHops: { ofLeg: () => undefined },
+    targets: {
+      isDown: () => false,
+      inOrder: ({ addresses }) =>
+        addresses.map((each) => (each.byDns === undefined ? each : withoutServers(each, each.byDns))),
+    },
+  });
+  let preview: Preview | undefined;
+  destinations.find({ kind: 'route', route }, invite, (destination) => {
+    const legs = { callerLeg: ENDPOINT, calleeLeg: destination.hops[0] ?? ENDPOINT };
+    const call = { ...legs, id: 'token', shard: '', epoch: 0, pod: '', nowMs: 0 };
+    const record = startCall({ ...destination, ...call, invite });
+    const { transport } = legs.calleeLeg;
+    const hop = {
+      ...{ transport, sentBy: POD, contact: POD, branch: 'z9hG4bKpreview' },
+      mayRepeat: destination.hasCredentials,
+    };
+    preview = { target: destination.target, invite: forwardInvite(record, invite, hop).text };
+  });
+  return preview ?? 'its target is not known yet';
+}

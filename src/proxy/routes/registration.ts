@@ -1,0 +1,299 @@
+import type { TargetConfig } from '../../schema/proxy-config.ts';
+import { formatHostPort } from '../../common/host-port.ts';
+import type { Transport } from '../../common/transport.ts';
+import type { Hop } from '../../dialog/hop.ts';
+import { tokenOfUri } from '../../dialog/token.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import {
+  H,
+  isSameDestination,
+  parseDeltaSeconds,
+  parseUri,
+  reasonPhrase,
+  uriOf,
+  uriPort,
+  type SipMessage,
+} from '../../sip/index.ts';
+import type { Credentials } from './credentials.ts';
+import { LogIn } from './log-in.ts';
+import { expiresIn } from '../phones/binding.ts';
+import { listedWithUri } from '../phones/listed-contact.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Transports } from '../transport/transports.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
+import type { ClientHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { contactOfPod, writeRegister } from './register-request.ts';
+
+/** A target that wants a REGISTER. */
+export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
+
+/** Dependencies of `Registration`. */
+export interface RegistrationParts {
+  readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
+  readonly connections: Pick<Transports, 'connectionTo' | 'tlsFailureOf'>;
+  readonly credentials: Pick<Credentials, 'answer'>;
+  readonly listeners: Pick<Listeners, 'addresses' | 'familyOf' | 'has' | 'newHop'>;
+  readonly targetHosts: Pick<TargetHosts, 'serversAt'>;
+  readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
+}
+
+/** Callbacks of a registration. */
+export interface RegistrationUser {
+  /** Whether this pod may still speak for the cluster. */
+  mayAct(): boolean;
+  changed(): void;
+}
+
+/** How long an address may stay silent before the next one is tried, in ms. */
+const SILENCE_LIMIT_MS = 4_000;
+/** First delay after a failure, in ms: of an address that may work again soon, and of a target that has refused. */
+const FIRST_DELAY_MS = { unavailable: 1_000, refused: 15_000 };
+const MAX_DELAY_MS = 300_000;
+/** Interval at which a pod without a lease checks whether it has one again, in ms. */
+const LEASE_RETRY_MS = 1_000;
+const UNAVAILABLE: ReadonlySet<number> = new Set([408, 480, 500, 502, 503, 504]);
+/** How often the connection to a registrar is checked, in ms. */
+const CONNECTION_CHECK_MS = 5_000;
+/** Bounds for what a registrar chooses, in seconds. */
+const SHORTEST_S = 10;
+const LONGEST_S = 86_400;
+/** Maximum number of Contacts of other pods that one REGISTER removes. */
+const MAX_REMOVED = 16;
+
+/** A REGISTER and its repetitions for a challenge or a longer duration. */
+interface Attempt {
+  logIn: LogIn;
+  /** Contacts of other pods that it removes. */
+  removed: readonly string[];
+  /** The registrar has asked for a longer duration. */
+  isLonger: boolean;
+}
+
+/** One such request on its way. */
+interface Sent {
+  attempt: Attempt;
+  contact: string;
+  flow: Flow;
+  text: string;
+}
+
+/** Keeps this pod registered at one target (RFC 3261 §10.2). */
+export class Registration {
+  readonly #runtime: Runtime;
+  readonly #parts: RegistrationParts;
+  readonly #target: RegisteringTarget;
+  readonly #user: RegistrationUser;
+  readonly #ids: { callId: string; fromTag: string };
+  #expiresSeconds: number;
+  #cseq = 0;
+  #failures = 0;
+  #untilMs = -Infinity;
+  #why = 'no answer yet';
+  #timer: TimerEntry | undefined;
+  #client: ClientHandle | undefined;
+  #isStopped = false;
+  /** False once the registrar has dropped this pod's Contact along with another one. */
+  #removesOthers = true;
+
+  constructor(runtime: Runtime, parts: RegistrationParts, target: RegisteringTarget, user: RegistrationUser) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#target = target;
+    this.#user = user;
+    this.#ids = { callId: runtime.random.hex(32), fromTag: runtime.random.hex(16) };
+    this.#expiresSeconds = target.register.expiresSeconds;
+  }
+
+  get isRegistered(): boolean {
+    return this.#untilMs > this.#runtime.monotonicMs();
+  }
+
+  /** Why the last attempt failed; '' if it did not. */
+  get why(): string {
+    return this.#why;
+  }
+
+  readonly start = (): void => {
+    if (this.#user.mayAct()) this.#begin([]);
+    else this.#wait(LEASE_RETRY_MS, this.start);
+  };
+
+  /** Leaves the registration to the next owner of the shard, which removes this pod's Contact. */
+  stop(): void {
+    this.#isStopped = true;
+    if (this.#timer) this.#runtime.wheel.clear(this.#timer);
+    if (this.#client) this.#parts.transactions.giveUp(this.#client);
+    this.#runtime.metrics.targetRegistered.remove({ target: this.#target.name });
+  }
+
+  #begin(removed: readonly string[]): void {
+    this.#send({ logIn: new LogIn(this.#parts.credentials), removed, isLonger: false });
+  }
+
+  #send(attempt: Attempt): void {
+    const { register } = this.#target;
+    const servers = this.#servers();
+    const address = servers[this.#failures % Math.max(1, servers.length)];
+    const hop = address && this.#parts.listeners.newHop(register.via, address.transport);
+    if (!hop) {
+      this.#fail(address ? `listener ${register.via} has no ${address.transport}` : 'it has no address');
+      return;
+    }
+    const flow = { listener: register.via, ...address };
+    const sent = { ...this.#write(hop, attempt), attempt, flow };
+    this.#wait(SILENCE_LIMIT_MS, () => {
+      if (this.#client) this.#parts.transactions.giveUp(this.#client);
+    });
+    this.#client = this.#parts.transactions.openClient(
+      { text: sent.text, method: 'REGISTER', branch: hop.branch, flow, mayAct: () => this.#user.mayAct() },
+      {
+        response: (response) => {
+          if (response.status >= 200 && !this.#isStopped) this.#receive(response, sent);
+        },
+        failed: () => {
+          if (!this.#isStopped) this.#fail(this.#whyUnanswered(flow));
+        },
+      },
+    );
+  }
+
+  #whyUnanswered(flow: Flow): string {
+    const where = formatHostPort(flow.address, flow.port);
+    const failure = this.#parts.connections.tlsFailureOf(flow);
+    return failure === undefined ? `it does not answer at ${where}` : `TLS to ${where} fails: ${failure}`;
+  }
+
+  #servers(): readonly TargetServer[] {
+    const { listeners, targetHosts } = this.#parts;
+    const { addresses, register } = this.#target;
+    const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
+    const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
+    return addresses.flatMap((each) => targetHosts.serversAt(each, choice));
+  }
+
+  #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
+    const { address } = this.#target.register;
+    const contact = contactOfPod(address, hop);
+    const expiresSeconds = this.#expiresSeconds;
+    const request = { ...this.#ids, address, contact, cseq: ++this.#cseq, expiresSeconds, removed };
+    return { contact, text: writeRegister({ ...hop, credentials: logIn.credentials }, request) };
+  }
+
+  #receive(response: SipMessage, sent: Sent): void {
+    const { status } = response;
+    if (status < 300) {
+      this.#accepted(response, sent);
+      return;
+    }
+    const { attempt } = sent;
+    const step = attempt.logIn.next(response, { ...sent, target: this.#target.name });
+    if (step === 'repeat') this.#send(attempt);
+    else if (!attempt.isLonger && this.#isTooBrief(response)) this.#send({ ...attempt, isLonger: true });
+    else if (step === 'refused') this.#fail('it refuses the credentials', FIRST_DELAY_MS.refused);
+    else {
+      const firstMs = UNAVAILABLE.has(status) ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused;
+      const afterMs = 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0);
+      this.#fail(`it answers ${String(status)} ${reasonPhrase(status)}`, firstMs, afterMs);
+    }
+  }
+
+  /** Whether the registrar wants a longer registration, which it then gets (RFC 3261 §10.2.8). */
+  #isTooBrief(response: SipMessage): boolean {
+    const minimum = response.status === 423 ? parseDeltaSeconds(response.get(H.MinExpires) ?? '') : undefined;
+    if (minimum === undefined || minimum <= this.#expiresSeconds || minimum > LONGEST_S) return false;
+    this.#expiresSeconds = minimum;
+    return true;
+  }
+
+  #accepted(response: SipMessage, { attempt, contact, flow }: Sent): void {
+    // A Contact with a token leads to a phone that has the same account.
+    const contacts = response.list(H.Contact).filter((each) => tokenOfUri(uriOf(each)) === undefined);
+    const listed = listedWithUri(contacts, contact);
+    // Some registrars list the address that the request came from.
+    const own = listed ?? contacts.find((each) => this.#isOfThisPod(uriOf(each)));
+    const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
+    if (attempt.removed.length > 0 && (own === undefined || seconds === 0)) {
+      this.#removesOthers = false;
+      this.#untilMs = -Infinity;
+      this.#fail('it lists no Contact of this pod after the removal of others');
+      return;
+    }
+    const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
+    const { log, monotonicMs, random } = this.#runtime;
+    if (!this.isRegistered)
+      log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
+    this.#untilMs = monotonicMs() + grantedMs;
+    this.#failures = 0;
+    this.#settle('');
+    this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
+    if (attempt.removed.length > 0 || !this.#removesOthers) return;
+    const stale = contacts.map(uriOf).filter((uri) => this.#isStale(uri, contact, listed !== undefined));
+    if (stale.length > 0) this.#begin(stale.slice(0, MAX_REMOVED));
+  }
+
+  /** Renews the registration in time, or when its connection has ended: some carriers send their calls only there. */
+  #renew(flow: Flow, atMs: number): void {
+    const { connections } = this.#parts;
+    const connection = connections.connectionTo(flow);
+    // Carriers that close the connection after each request have done so by then.
+    this.#wait(CONNECTION_CHECK_MS, () => {
+      this.#check(flow, atMs, connections.connectionTo(flow) && connection);
+    });
+  }
+
+  #check(flow: Flow, atMs: number, connection: object | undefined): void {
+    const leftMs = atMs - this.#runtime.monotonicMs();
+    const current = this.#parts.connections.connectionTo(flow);
+    if (leftMs <= 0 || (connection && current !== connection)) {
+      this.start();
+      return;
+    }
+    this.#wait(Math.min(leftMs, CONNECTION_CHECK_MS), () => {
+      this.#check(flow, atMs, current);
+    });
+  }
+
+  /**
+   * Whether a listed URI is left from an earlier registration of the cluster. One with an address of this pod may be another
+   * spelling of its `contact`, unless that `isListed` beside it.
+   */
+  #isStale(uri: string, contact: string, isListed: boolean): boolean {
+    if (isSameDestination(uri, contact)) return false;
+    return this.#isOfThisPod(uri) ? isListed : this.#parts.addresses.isNamedBy(parseUri(uri));
+  }
+
+  #isOfThisPod(text: string): boolean {
+    const uri = parseUri(text);
+    return uri !== undefined && this.#parts.listeners.addresses.has(formatHostPort(uri.host, uriPort(uri)));
+  }
+
+  /** Tries again, with the next address, after a delay that doubles with each failure. */
+  #fail(why: string, firstMs: number = FIRST_DELAY_MS.unavailable, atLeastMs = 0): void {
+    const { log, random } = this.#runtime;
+    const backOffMs = firstMs * 2 ** this.#failures * (0.5 + random.next() / 2);
+    const delayMs = Math.min(MAX_DELAY_MS, Math.max(atLeastMs, backOffMs));
+    this.#failures++;
+    const retrySeconds = Math.round(delayMs / 1_000);
+    const { name: target } = this.#target;
+    log.warn('registration failed', { code: 'REGISTRATION_FAILED', target, why, retrySeconds });
+    this.#settle(why);
+    this.#wait(delayMs, this.start);
+  }
+
+  #settle(why: string): void {
+    this.#client = undefined;
+    this.#why = why;
+    this.#runtime.metrics.targetRegistered.set({ target: this.#target.name }, this.isRegistered ? 1 : 0);
+    this.#user.changed();
+  }
+
+  #wait(delayMs: number, then: () => void): void {
+    const { wheel } = this.#runtime;
+    if (this.#timer) wheel.clear(this.#timer);
+    this.#timer = wheel.set(delayMs, then);
+  }
+}

@@ -1,0 +1,90 @@
+import { changeShard } from '../../dialog/epoch-cseq.ts';
+import type { Call } from '../calls/call.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { MediaMoves } from '../rehoming/media-moves.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MovedCalls } from './moved-calls.ts';
+
+/** Dependencies of `CallMoves`. */
+export interface CallMoveParts {
+  readonly mediaMoves: Pick<MediaMoves, 'mayMove'>;
+  readonly mesh: Pick<MeshView, 'inSyncStandbys' | 'isAlive' | 'mayAct' | 'ownerOf' | 'put'>;
+  readonly moved: Pick<MovedCalls, 'leave' | 'offer' | 'withdraw'>;
+  readonly rehoming: Pick<Rehoming, 'isAsking'>;
+  readonly replicator: Pick<Replicator, 'hold' | 'replicate'>;
+  readonly shards: Pick<ShardTable, 'groupOf' | 'inGroup'>;
+}
+
+/** How a move ended. `interrupted`: it can be tried again, unless the call has ended or another pod acts for it. */
+export type MoveResult = 'moved' | 'failed' | 'interrupted';
+
+/** Moves single calls to other pods: each changes to a shard of that pod (protocol §5). */
+export class CallMoves {
+  readonly #parts: CallMoveParts;
+
+  constructor(parts: CallMoveParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Whether nothing is under way in a call that a move would disturb, the next owner of its shard would learn of the move, and the pod has shards. A
+   * pod that has just started has none.
+   */
+  mayMove(call: Call, pod: string): boolean {
+    const { mediaMoves, mesh } = this.#parts;
+    const { shard } = call.record;
+    const isReady = mediaMoves.mayMove(call) && mesh.isAlive(pod) && mesh.inSyncStandbys(shard) > 0;
+    return isReady && this.#shardsAt(pod, shard).length > 0;
+  }
+
+  /** Moves a call that may move. */
+  move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
+    const { mesh, moved, replicator } = this.#parts;
+    const { record } = call;
+    const { id, shard, version } = record;
+    const to = this.#shardFor(call, pod);
+    if (to === undefined) {
+      settled('failed', 'the call has been in all shards of the pod before');
+      return;
+    }
+    const next = changeShard(record, to, mesh.ownerOf(to)?.epoch ?? 0);
+    moved.offer(shard, next);
+    const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
+    replicator.hold(call, sequence, (isAcknowledged) => {
+      const isOffered = moved.withdraw(shard, id);
+      const isUnchanged = call.phase.name === 'up' && call.record === record && record.version === version;
+      if (isAcknowledged && isOffered && isUnchanged && this.#mayLeave(call, pod, to)) {
+        moved.leave(shard, next, next.version);
+        settled('moved', '');
+        return;
+      }
+      if (isOffered && call.phase.name !== 'ended') {
+        record.version = Math.max(record.version, next.version) + 1;
+        replicator.replicate(call, true);
+      }
+      settled('interrupted', '');
+    });
+  }
+
+  /** Only the owner of its shard decides where a call goes, and only under the lease. */
+  #mayLeave(call: Call, pod: string, to: string): boolean {
+    const { mesh, rehoming } = this.#parts;
+    return mesh.mayAct(call.record.shard) && !rehoming.isAsking(call) && mesh.ownerOf(to)?.pod === pod;
+  }
+
+  /** None of its former shards gets a call back: they have copies that say that the call has left. */
+  #shardFor({ record }: Call, pod: string): string | undefined {
+    const { formerShards, id, shard } = record;
+    const free = this.#shardsAt(pod, shard).filter((each) => !formerShards.includes(each));
+    // The ids are random, so the calls spread over all of them.
+    return free[parseInt(id.slice(-4), 16) % free.length];
+  }
+
+  /** The pod's shards of the same group. */
+  #shardsAt(pod: string, shard: string): string[] {
+    const { mesh, shards } = this.#parts;
+    return shards.inGroup(shards.groupOf(shard)).filter((each) => mesh.ownerOf(each)?.pod === pod);
+  }
+}

@@ -1,0 +1,263 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
+import type { HeldRequests } from '../inbound/held-requests.ts';
+import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { LeavingPods, Peers } from '../cluster/peers.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import type { FinalByes } from './final-byes.ts';
+import type { Handovers, PlannedMove } from './handovers.ts';
+import { RehomingWatch } from './rehoming-watch.ts';
+
+/** How long calls may ring on before they get 503, in ms. */
+const RINGING_GRACE_MS = 60_000;
+/** How long a shard waits for a standby in sync, in ms. After that, this pod stops anyway, and a standby takes the shard over. */
+const HANDOVER_LIMIT_MS = 10_000;
+/** How long shards go only to the pods that an operator has chosen, in ms. */
+const OPERATOR_CHOICE_MS = 5_000;
+/** How long final BYEs may make no progress, in ms: the lease is missing, or endpoints are silent (64*T1). */
+const STUCK_MS = 33_000;
+/** How much longer than `drain.deletionWait` this pod stays for the votes that other leaving pods need, in ms. */
+const VOTE_STAY_MS = 40_000;
+/** How long after its handovers this pod waits for re-homing and for responses, in ms. It overlaps the wait for ringing calls, so the grace period covers it. */
+const STAY_LIMIT_MS = RINGING_GRACE_MS;
+/** How long this pod relays at least after the last leg has moved, in ms: a request is sent four times by then (RFC 3261 §17.1.2.2). */
+const LAST_REQUESTS_MS = 4_000;
+const ANNOUNCE_INTERVAL_MS = 500;
+const POLL_MS = 50;
+const CAUSE = 'PodDeleted';
+const REASON = 'the pod is shutting down';
+
+/** Dependencies of `Drain`. */
+export interface DrainParts {
+  readonly backlog: Pick<Backlog, 'isEmpty'>;
+  readonly config: Pick<ProxyConfig, 'drain'>;
+  readonly calls: Pick<CallTable, 'size' | 'values'>;
+  readonly finalByes: Pick<FinalByes, 'add' | 'left' | 'progressMs' | 'step'>;
+  readonly forwarded: Pick<ForwardedRequests, 'isAwaited'>;
+  readonly handovers: Pick<Handovers, 'plan'>;
+  readonly held: Pick<HeldRequests, 'size'>;
+  readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
+  readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
+  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast'>;
+  readonly placement: Pick<NewCallPlacement, 'isClosed' | 'isCordoned' | 'isPastGrace'>;
+  readonly shards: Pick<ShardTable, 'all'>;
+  readonly transactions: Pick<Transactions, 'count'>;
+}
+
+/**
+ * Drains a pod that shuts down (design §8). It accepts new calls until its callers have noticed, hands over its shards, lets
+ * ringing calls finish, and relays late messages. If no pod can take its calls, it keeps them for `drain.deletionWait` and
+ * then ends them on both sides, unless other pods may have taken them over.
+ */
+export class Drain {
+  readonly #runtime: Runtime;
+  readonly #parts: DrainParts;
+  /** The moves that an operator has planned. */
+  readonly #planned: () => readonly PlannedMove[];
+  #beganMs = 0;
+  #handoverBeganMs = 0;
+  #handoverEndedMs = 0;
+  /** Since when there has been a pod that stays; undefined if there is none. */
+  #successorSinceMs: number | undefined;
+  #announcedMs = -Infinity;
+
+  constructor(runtime: Runtime, parts: DrainParts, planned: () => readonly PlannedMove[]) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#planned = planned;
+  }
+
+  /** Resolves when nothing needs this pod any more. */
+  async run(): Promise<void> {
+    const { calls, leaving, mesh, placement } = this.#parts;
+    placement.isCordoned = true;
+    this.#beganMs = this.#runtime.monotonicMs();
+    const owned = mesh.ownedShards();
+    if (owned.length > 0)
+      await this.#until(CORDON_GRACE_MS, () => placement.isPastGrace() || !this.#hasSuccessor());
+    this.#handoverBeganMs = this.#runtime.monotonicMs();
+    const hadCalls = calls.size > 0;
+    await this.#until(Infinity, () => this.#isSettled());
+    this.#handoverEndedMs = this.#runtime.monotonicMs();
+    const isLast = !mesh.isRemoved && !this.#hasSuccessor() && this.#ownsCalls();
+    if (isLast) await this.#endCalls();
+    else await this.#finishRinging();
+    await this.#relay(owned, hadCalls, isLast);
+    const stayMs = this.#beganMs + this.#parts.config.drain.deletionWaitMs + VOTE_STAY_MS;
+    await this.#until(stayMs - this.#runtime.monotonicMs(), () => mesh.isRemoved || !leaving.haveCalls());
+  }
+
+  /**
+   * Relays late messages until no shard has needed this pod for `drain.relayWait`: one comes back, and is handed over again, when its new
+   * owner falls silent. It stays longer while other pods still re-home its calls, and while requests that it holds or has forwarded await responses: these
+   * leave through its sockets. A pod without calls waits only for such responses.
+   */
+  async #relay(owned: readonly string[], hadCalls: boolean, isLast: boolean): Promise<void> {
+    const { config, peers } = this.#parts;
+    const { relayWaitMs } = config.drain;
+    const rehoming = new RehomingWatch(peers, this.#runtime.monotonicMs);
+    let isNeeded = hadCalls && (this.#hasHandedOver(owned) || (!isLast && this.#ownsCalls()));
+    let endMs = this.#runtime.monotonicMs() + relayWaitMs;
+    await this.#until(Infinity, () => {
+      const nowMs = this.#runtime.monotonicMs();
+      if (!this.#isSettled()) {
+        endMs = nowMs + relayWaitMs;
+        isNeeded ||= this.#ownsCalls();
+        rehoming.reset();
+      } else if (this.#mayStayLonger() && !rehoming.poll()) {
+        endMs = Math.max(endMs, nowMs + Math.min(relayWaitMs, LAST_REQUESTS_MS));
+        return false;
+      }
+      if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
+      return !isNeeded && (hadCalls || this.#isIdle(nowMs));
+    });
+  }
+
+  #isIdle(nowMs: number): boolean {
+    const { calls, transactions } = this.#parts;
+    return calls.size === 0 && transactions.count === 0 && !this.#owesResponses(nowMs);
+  }
+
+  #owesResponses(nowMs: number): boolean {
+    const { backlog, forwarded, held } = this.#parts;
+    return held.size > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
+  }
+
+  #mayStayLonger(): boolean {
+    const waitedMs = this.#runtime.monotonicMs() - this.#handoverEndedMs;
+    return waitedMs < STAY_LIMIT_MS && !this.#parts.mesh.isRemoved;
+  }
+
+  /** Whether no shard delays the shutdown any longer: all are gone, nobody can take them, or they have waited long enough. */
+  #isSettled(): boolean {
+    if (this.#handOver()) {
+      this.#successorSinceMs = undefined;
+      return true;
+    }
+    const nowMs = this.#runtime.monotonicMs();
+    if (!this.#hasSuccessor()) {
+      this.#successorSinceMs = undefined;
+      if (this.#parts.mesh.isRemoved) return true;
+      return !this.#ownsCalls() || nowMs - this.#beganMs >= this.#parts.config.drain.deletionWaitMs;
+    }
+    this.#successorSinceMs ??= nowMs;
+    return nowMs - this.#successorSinceMs >= HANDOVER_LIMIT_MS;
+  }
+
+  /** Plans to hand over all shards; true if none is left. */
+  #handOver(): boolean {
+    const { handovers, mesh, shards } = this.#parts;
+    // A shard that was removed from the cluster may still have calls.
+    const known = new Set([...shards.all, ...mesh.ownedShards()]);
+    const owned = [...known].filter((shard) => mesh.owns(shard));
+    const chosen = new Map(this.#chosenMoves().map((move) => [move.shard, move]));
+    const moves = owned.map((shard) => chosen.get(shard) ?? { shard, cause: CAUSE, reason: REASON });
+    handovers.plan(this.#hasSuccessor() ? moves : []);
+    return owned.length === 0;
+  }
+
+  #chosenMoves(): readonly PlannedMove[] {
+    const sinceMs = this.#successorSinceMs ?? this.#handoverBeganMs;
+    return this.#runtime.monotonicMs() - sinceMs < OPERATOR_CHOICE_MS ? this.#planned() : [];
+  }
+
+  /** Whether another pod is alive and not shutting down. */
+  #hasSuccessor(): boolean {
+    const { leaving, mesh } = this.#parts;
+    return mesh.alivePods().some((pod) => !leaving.has(pod));
+  }
+
+  #ownsCalls(): boolean {
+    for (const { record } of this.#parts.calls.values()) if (this.#isCallHere(record)) return true;
+    return false;
+  }
+
+  /** Subscriptions are not ended: their endpoints subscribe again elsewhere. */
+  #isCallHere({ shard, subscription }: DialogRecord): boolean {
+    return !subscription && this.#parts.mesh.owns(shard);
+  }
+
+  /** Whether another pod got shards of this one: late messages of their calls may come here. */
+  #hasHandedOver(before: readonly string[]): boolean {
+    const { calls, mesh } = this.#parts;
+    if (before.some((shard) => !mesh.owns(shard))) return true;
+    for (const { record } of calls.values()) if (!mesh.owns(record.shard)) return true;
+    return false;
+  }
+
+  async #finishRinging(): Promise<void> {
+    await this.#until(RINGING_GRACE_MS, () => this.#isSettled() && !this.#hasRinging());
+    this.#stopRinging();
+  }
+
+  /** Sends BYE to both sides of every call of this pod, unless other pods may have taken them over. */
+  async #endCalls(): Promise<void> {
+    const { calls, finalByes, handovers, placement } = this.#parts;
+    const { log, metrics } = this.#runtime;
+    placement.isClosed = true;
+    handovers.plan([]);
+    this.#stopRinging();
+    if (this.#leavesCallsUp()) return;
+    for (const call of calls.values()) if (this.#isCallHere(call.record)) finalByes.add(call);
+    log.warn('no successor; terminating calls', { code: 'CALLS_ENDED', calls: finalByes.left });
+    await this.#until(Infinity, () => {
+      if (this.#mayLiveElsewhere()) return true;
+      finalByes.step();
+      return finalByes.left === 0 || this.#runtime.monotonicMs() - finalByes.progressMs > STUCK_MS;
+    });
+    if (finalByes.left === 0 || this.#leavesCallsUp()) return;
+    metrics.callsLost.inc({ reason: 'shutdown' }, finalByes.left);
+    log.error('some calls could not be terminated', { code: 'CALLS_LEFT', calls: finalByes.left });
+  }
+
+  /** Whether other pods may act for the calls of this one: they are silent, which proves nothing, or have given it up. */
+  #mayLiveElsewhere(): boolean {
+    const { mesh } = this.#parts;
+    return mesh.isRemoved || mesh.silentPods().length > 0;
+  }
+
+  #leavesCallsUp(): boolean {
+    if (!this.#mayLiveElsewhere()) return false;
+    const silent = this.#parts.mesh.silentPods();
+    const event = 'calls left up; other pods may have taken them over';
+    this.#runtime.log.warn(event, { code: 'CALLS_LEFT_ALONE', silent });
+    return true;
+  }
+
+  #stopRinging(): void {
+    for (const { phase } of [...this.#parts.calls.values()]) {
+      if (phase.name !== 'ringing') continue;
+      this.#runtime.metrics.callsLost.inc({ reason: 'drain' });
+      phase.setup.stop(503);
+    }
+  }
+
+  #hasRinging(): boolean {
+    for (const { phase } of this.#parts.calls.values()) if (phase.name === 'ringing') return true;
+    return false;
+  }
+
+  /** Tells the other pods that this one is shutting down. */
+  #announce(): void {
+    const nowMs = this.#runtime.monotonicMs();
+    if (nowMs - this.#announcedMs < ANNOUNCE_INTERVAL_MS) return;
+    this.#announcedMs = nowMs;
+    this.#parts.peers.broadcast({ kind: 'leaving', hasCalls: this.#ownsCalls() });
+  }
+
+  async #until(limitMs: number, done: () => boolean): Promise<void> {
+    const endMs = this.#runtime.monotonicMs() + limitMs;
+    this.#announce();
+    while (!done() && this.#runtime.monotonicMs() < endMs) {
+      await new Promise<void>((resolve) => {
+        this.#runtime.wheel.set(POLL_MS, resolve);
+      });
+      this.#announce();
+    }
+  }
+}

@@ -1,0 +1,165 @@
+import { isBusy } from '../../dialog/open-request.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { LeavingPods } from '../cluster/peers.ts';
+
+/** How long open exchanges may delay a handover, in ms. */
+const BUSY_LIMIT_MS = 4_000;
+/** When a handover that did not happen is tried again, in ms. */
+const RETRY_MS = 2_000;
+const CHECK_INTERVAL_MS = 50;
+
+/** A shard that this pod has to hand over while it owns it. */
+export interface PlannedMove {
+  shard: string;
+  /** The next owner; any standby in sync if left out. */
+  to?: string;
+  /** Name of the cause in metrics and log. */
+  cause: string;
+  reason: string;
+}
+
+/** A handover that has not begun, and why. */
+export interface RefusedMove {
+  shard: string;
+  to: string;
+  why: string;
+}
+
+/** Dependencies of `Handovers`. */
+export interface HandoverParts {
+  readonly calls: Pick<CallTable, 'values'>;
+  readonly leaving: Pick<LeavingPods, 'has'>;
+  readonly mesh: Pick<MeshView, 'handOver' | 'ownedShards' | 'successor'>;
+  readonly rehoming: Pick<Rehoming, 'isAsking'>;
+  /** Called when a handover is refused, or no longer refused. */
+  readonly changed: () => void;
+}
+
+interface Work extends PlannedMove {
+  sinceMs: number;
+  /** When the mesh was last told to hand over; -Infinity before that. */
+  triedMs: number;
+  hasBegun: boolean;
+}
+
+/**
+ * Hands over shards when none of their calls is in the middle of an exchange, and again every 2 s until another pod owns
+ * them. The mesh finishes a handover that has begun, even if it is no longer planned.
+ */
+export class Handovers {
+  readonly #runtime: Runtime;
+  readonly #parts: HandoverParts;
+  readonly #work = new Map<string, Work>();
+  readonly #refused = new Map<string, RefusedMove>();
+  #timer: TimerEntry | undefined;
+
+  constructor(runtime: Runtime, parts: HandoverParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  get refused(): RefusedMove[] {
+    return [...this.#refused.values()];
+  }
+
+  /** Replaces all planned moves. */
+  plan(moves: readonly PlannedMove[]): void {
+    const sinceMs = this.#runtime.monotonicMs();
+    const planned = new Map(moves.map((move) => [move.shard, move]));
+    for (const shard of this.#work.keys()) {
+      if (planned.has(shard)) continue;
+      this.#work.delete(shard);
+      this.#accept(shard);
+    }
+    for (const [shard, move] of planned) {
+      const known = this.#work.get(shard);
+      if (known && known.to === move.to) Object.assign(known, move);
+      else this.#work.set(shard, { ...move, sinceMs, triedMs: -Infinity, hasBegun: false });
+    }
+    this.#check();
+  }
+
+  /** A handover has ended: `owner` has the shard now, or this pod again if left out. */
+  settled(shard: string, owner: string | undefined): void {
+    const work = this.#work.get(shard);
+    if (!work?.hasBegun) return;
+    work.hasBegun = false;
+    const { cause } = work;
+    const { log, metrics } = this.#runtime;
+    metrics.moves.inc({ cause, outcome: owner === undefined ? 'returned' : 'moved' });
+    if (owner === undefined) log.info('handover failed; kept shard', { shard, to: work.to, cause });
+    else log.info('handed over shard', { shard, to: owner, cause });
+  }
+
+  #check(): void {
+    const { wheel } = this.#runtime;
+    if (this.#timer) wheel.clear(this.#timer);
+    this.#timer = undefined;
+    if (this.#work.size === 0) return;
+    this.#timer = wheel.set(CHECK_INTERVAL_MS, () => {
+      this.#check();
+    });
+    const owned = new Set(this.#parts.mesh.ownedShards());
+    const due = [...this.#work.values()].filter((work) => owned.has(work.shard) && this.#isDue(work));
+    const busy = due.length > 0 ? this.#busyShards() : new Set<string>();
+    for (const work of due) if (!busy.has(work.shard) || this.#isLate(work)) this.#begin(work);
+  }
+
+  #begin(work: Work): void {
+    const { leaving, mesh } = this.#parts;
+    const { shard, cause, reason } = work;
+    const to = work.to ?? mesh.successor(shard, (pod) => !leaving.has(pod));
+    if (to === undefined) {
+      this.#refuse(work, '', 'no standby in sync that stays');
+      return;
+    }
+    work.triedMs = this.#runtime.monotonicMs();
+    const why = mesh.handOver(shard, to);
+    if (why !== undefined) {
+      this.#refuse(work, to, why);
+      return;
+    }
+    work.hasBegun = true;
+    this.#accept(shard);
+    this.#runtime.log.info('handing over shard', { shard, to, cause, why: reason });
+  }
+
+  #refuse({ shard, cause }: Work, to: string, why: string): void {
+    const known = this.#refused.get(shard);
+    if (known?.why === why && known.to === to) return;
+    this.#refused.set(shard, { shard, to, why });
+    this.#runtime.metrics.moves.inc({ cause, outcome: 'refused' });
+    this.#runtime.log.info('handover refused; retrying', { shard, to, cause, why });
+    this.#parts.changed();
+  }
+
+  #accept(shard: string): void {
+    if (this.#refused.delete(shard)) this.#parts.changed();
+  }
+
+  #isDue({ triedMs }: Work): boolean {
+    return this.#runtime.monotonicMs() - triedMs >= RETRY_MS;
+  }
+
+  #isLate({ sinceMs }: Work): boolean {
+    return this.#runtime.monotonicMs() - sinceMs > BUSY_LIMIT_MS;
+  }
+
+  /** Shards with a call in the middle of an exchange. */
+  #busyShards(): Set<string> {
+    const busy = new Set<string>();
+    for (const call of this.#parts.calls.values()) if (this.#isInExchange(call)) busy.add(call.record.shard);
+    return busy;
+  }
+
+  /** Whether an offer waits for its answer, a 2xx for its ACK, or a BYE or a request of the pod's own for its response. */
+  #isInExchange(call: Call): boolean {
+    if (call.phase.name === 'ringing') return false;
+    return call.phase.name === 'ending' || isBusy(call.record) || this.#parts.rehoming.isAsking(call);
+  }
+}

@@ -1,0 +1,37 @@
+import type { LegIndex } from '../../dialog/record.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+
+/** Dependencies of `PendingLegs`. */
+export interface PendingLegsParts {
+  readonly calls: Pick<CallTable, 'values'>;
+  readonly mesh: Pick<MeshView, 'isBlocked'>;
+  readonly rehoming: Pick<Rehoming, 'isPending'>;
+  readonly shards: Pick<ShardTable, 'all'>;
+}
+
+/** The legs that this pod has yet to re-home. Until it has, their endpoints send to a former owner, which has to relay. */
+export class PendingLegs {
+  readonly #parts: PendingLegsParts;
+
+  constructor(parts: PendingLegsParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether the endpoint of such a leg may send to `pod`. While a shard is changing its owner, its calls are unknown and the answer is yes. */
+  need(pod: string): boolean {
+    const { calls, mesh, shards } = this.#parts;
+    if (shards.all.some((shard) => mesh.isBlocked(shard))) return true;
+    for (const call of calls.values())
+      if (this.#sendsTo(pod, call, 0) || this.#sendsTo(pod, call, 1)) return true;
+    return false;
+  }
+
+  #sendsTo(pod: string, call: Call, leg: LegIndex): boolean {
+    if (call.record.legs[leg].home.pod !== pod) return false;
+    return call.phase.name === 'awaited' || this.#parts.rehoming.isPending(call, leg);
+  }
+}

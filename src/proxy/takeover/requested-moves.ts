@@ -1,0 +1,202 @@
+import type { CallMoveReport, StartedCallMove } from '../../schema/control.ts';
+import { isPodName, podNameOf } from '../../schema/member-id.ts';
+import { splitHostPort } from '../../common/host-port.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import { matches, readDialogFilter, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
+import type { MediaMoves } from '../rehoming/media-moves.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { CallMoves, MoveResult } from './call-moves.ts';
+
+/** Dependencies of `RequestedMoves`. */
+export interface RequestedMoveParts {
+  readonly calls: Pick<CallTable, 'values'>;
+  readonly callMoves: Pick<CallMoves, 'mayMove' | 'move'>;
+  readonly mediaMoves: Pick<MediaMoves, 'mayMove' | 'move'>;
+  readonly mesh: Pick<MeshView, 'alivePods' | 'owns' | 'pod'>;
+  readonly relays: Pick<MediaRelays, 'isListed' | 'isUsable'>;
+}
+
+type Settled = (result: MoveResult, reason: string) => void;
+
+/** Where calls move to. */
+interface Destination {
+  /** Whether the call is somewhere else, and can go there in principle. */
+  isAway(record: DialogRecord): boolean;
+  /** Whether it can go there now. */
+  mayMove(call: Call): boolean;
+  move(call: Call, settled: Settled): void;
+}
+
+/** Maximum number of calls that move concurrently. */
+const MAX_MOVING = 200;
+/** How often the next calls are moved, in ms. */
+const CHECK_MS = 250;
+/** How long a list of the selected calls is used, in ms. */
+const SELECTION_MS = 1_000;
+/** Longer than the time between two checks, so that they reach the full rate. */
+const BURST_MS = 500;
+const MAX_FAILURES = 20;
+
+/** The move of calls that an operator has requested last. */
+export class RequestedMoves {
+  readonly #runtime: Pick<Runtime, 'monotonicMs'>;
+  readonly #parts: RequestedMoveParts;
+  readonly #checks: RepeatedTask;
+  #current: RequestedMove | undefined;
+
+  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: RequestedMoveParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#checks = new RepeatedTask(runtime.wheel, CHECK_MS, () => {
+      this.#current?.check();
+      return this.#current !== undefined;
+    });
+  }
+
+  /** Undefined ends the move; calls that are moving go on. */
+  replace(request: StartedCallMove | undefined): void {
+    if (request === undefined) this.#current = undefined;
+    else if (this.#current?.id === request.id) this.#current.adjust(request);
+    else this.#current = new RequestedMove(this.#runtime, this.#parts, request);
+    this.#checks.wake();
+  }
+
+  /** The progress. With `isFresh`, calls that have just come to this pod are included. */
+  report(isFresh: boolean): CallMoveReport | undefined {
+    return this.#current?.report(isFresh);
+  }
+}
+
+/**
+ * Moves selected calls to one pod, or their media to one relay. What is left to do follows from the records of the calls, so the next owner of a
+ * call goes on.
+ */
+class RequestedMove {
+  readonly id: string;
+  readonly #startedAtMs: number;
+  readonly #runtime: Pick<Runtime, 'monotonicMs'>;
+  readonly #parts: RequestedMoveParts;
+  readonly #to: Destination;
+  readonly #filter: DialogFilter | string;
+  readonly #moving = new Set<Call>();
+  readonly #failed = new WeakSet<Call>();
+  readonly #failures: { callId: string; reason: string }[] = [];
+  readonly #counts = { moved: 0, failed: 0 };
+  #isPaused: boolean;
+  #bucket: TokenBucket;
+  #selected: Call[] = [];
+  #selectedMs = -Infinity;
+  #waiting = 0;
+
+  constructor(
+    runtime: Pick<Runtime, 'monotonicMs'>,
+    parts: RequestedMoveParts,
+    { id, calls, paused = false, rate, startedAtMs, to }: StartedCallMove,
+  ) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.id = id;
+    this.#startedAtMs = startedAtMs;
+    this.#to = isPodName(to) ? podNamed(to, parts) : relayNamed(to, parts);
+    this.#filter = readDialogFilter(new URLSearchParams(calls));
+    this.#isPaused = paused;
+    this.#bucket = new TokenBucket(rate ?? Infinity, runtime.monotonicMs(), BURST_MS);
+  }
+
+  /** Changes the pace. */
+  adjust({ paused = false, rate }: StartedCallMove): void {
+    this.#isPaused = paused;
+    this.#bucket = new TokenBucket(rate ?? Infinity, this.#runtime.monotonicMs(), BURST_MS);
+  }
+
+  check(): void {
+    const nowMs = this.#runtime.monotonicMs();
+    if (nowMs - this.#selectedMs >= SELECTION_MS) this.#select();
+    if (this.#isPaused) return;
+    const busy: Call[] = [];
+    while (this.#moving.size < MAX_MOVING && this.#bucket.has(nowMs)) {
+      const call = this.#selected.pop();
+      if (!call) break;
+      if (!this.#to.mayMove(call)) {
+        busy.push(call);
+        continue;
+      }
+      this.#bucket.take(nowMs);
+      this.#moving.add(call);
+      this.#to.move(call, (result, reason) => {
+        this.#settle(call, result, reason);
+      });
+    }
+    for (const call of busy) this.#selected.push(call);
+  }
+
+  report(isFresh: boolean): CallMoveReport {
+    if (isFresh) this.#select();
+    return {
+      ...{
+        id: this.id,
+        waiting: this.#waiting,
+        ...this.#counts,
+        failures: [...this.#failures],
+      },
+      ...(typeof this.#filter === 'string' && { problem: this.#filter }),
+    };
+  }
+
+  /** Lists the calls that have to move, the oldest last. */
+  #select(): void {
+    this.#selectedMs = this.#runtime.monotonicMs();
+    this.#selected = [...this.#parts.calls.values()].filter((call) => this.#mustMove(call)).reverse();
+    this.#waiting = this.#selected.length + this.#moving.size;
+  }
+
+  #mustMove(call: Call): boolean {
+    const { mesh } = this.#parts;
+    const { record } = call;
+    if (record.createdMs > this.#startedAtMs || record.state === 'ended') return false;
+    if (this.#moving.has(call) || this.#failed.has(call) || !mesh.owns(record.shard)) return false;
+    if (typeof this.#filter === 'string' || !this.#to.isAway(record)) return false;
+    return matches(record, this.#filter, mesh.pod, this.#startedAtMs);
+  }
+
+  #settle(call: Call, result: MoveResult, reason: string): void {
+    if (!this.#moving.delete(call) || result === 'interrupted') return;
+    this.#counts[result]++;
+    if (result === 'moved') return;
+    this.#failed.add(call);
+    const [{ callId }] = call.record.legs;
+    if (this.#failures.length < MAX_FAILURES) this.#failures.push({ callId, reason });
+  }
+}
+
+/** The pod with this name. */
+function podNamed(name: string, { callMoves, mesh }: RequestedMoveParts): Destination {
+  const member = (): string => mesh.alivePods().find((pod) => podNameOf(pod) === name) ?? '';
+  return {
+    isAway: ({ subscription }) => subscription === undefined && podNameOf(mesh.pod) !== name,
+    mayMove: (call) => callMoves.mayMove(call, member()),
+    move: (call, settled) => {
+      callMoves.move(call, member(), settled);
+    },
+  };
+}
+
+/** The media relay at this host:port. */
+function relayNamed(name: string, { mediaMoves, relays }: RequestedMoveParts): Destination {
+  const { host: address = '', port = 0 } = splitHostPort(name) ?? {};
+  const relay = { address, port };
+  return {
+    isAway: (record) =>
+      record.media !== undefined && relays.isListed(record.media.target, relay) && relayOf(record) !== name,
+    mayMove: (call) => relays.isUsable(call.record.media?.target ?? '', relay) && mediaMoves.mayMove(call),
+    move: (call, settled) => {
+      mediaMoves.move(call, relay, settled);
+    },
+  };
+}

@@ -1,0 +1,168 @@
+import { isIP } from 'node:net';
+import { defaultPort, type Transport } from '../../../common/transport.ts';
+import type { PeerAddress } from '../../../dialog/record.ts';
+import {
+  addressesInOrder,
+  findServers,
+  type Dns,
+  type DomainServer,
+  type DomainServers,
+} from './domain-servers.ts';
+
+/** How long an answer counts before the name server is asked again, in ms. "No address" is an answer, too. */
+const TTL_MS = 30_000;
+/** How long an older answer is used while the name server is asked again, in ms: a slow one must not delay the requests of calls. */
+const SERVES_MS = 300_000;
+/** Endpoints choose the names, so the numbers of known and open ones, and of their servers, are bounded. */
+const MAX_KNOWN = 1000;
+const MAX_OPEN = 100;
+const MAX_TRIED = 8;
+
+/** What the addresses of a host depend on, besides its name. */
+export interface HostLookup {
+  callId: string;
+  family: 4 | 6;
+  /** Undefined if the URI names none. */
+  port?: number | undefined;
+  transport: Transport;
+}
+
+/** Remembers values for `lastsMs`. A new one replaces the oldest if there are too many. */
+class Recent<T> {
+  readonly #lastsMs: number;
+  readonly #nowMs: () => number;
+  readonly #entries = new Map<string, { value: T; untilMs: number }>();
+
+  constructor(lastsMs: number, nowMs: () => number) {
+    this.#lastsMs = lastsMs;
+    this.#nowMs = nowMs;
+  }
+
+  get(key: string): T | undefined {
+    const entry = this.#entries.get(key);
+    return entry && entry.untilMs > this.#nowMs() ? entry.value : undefined;
+  }
+
+  set(key: string, value: T): void {
+    this.#entries.delete(key);
+    const [oldest] = this.#entries.keys();
+    if (oldest !== undefined && this.#entries.size >= MAX_KNOWN) this.#entries.delete(oldest);
+    this.#entries.set(key, { value, untilMs: this.#nowMs() + this.#lastsMs });
+  }
+}
+
+type Use<T> = (answer: T | undefined) => void;
+
+/** Queries to name servers, with their answers. Callers with the same question share one query. */
+class Questions<T> {
+  readonly #nowMs: () => number;
+  readonly #known: Recent<{ answer: T | undefined; askAgainMs: number }>;
+  /** Callbacks that wait for an answer. */
+  readonly #open = new Map<string, Use<T>[]>();
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+    this.#known = new Recent(SERVES_MS, nowMs);
+  }
+
+  /** Calls `use` with the answer, at once if there has been one; with undefined if there is none. */
+  ask(key: string, question: () => Promise<T>, use: Use<T>): void {
+    const known = this.#known.get(key);
+    if (known) use(known.answer);
+    if (known && known.askAgainMs > this.#nowMs()) return;
+    const users = known ? [] : [use];
+    const waiting = this.#open.get(key);
+    if (waiting) waiting.push(...users);
+    else if (this.#open.size >= MAX_OPEN) for (const user of users) user(undefined);
+    else this.#send(key, question, users);
+  }
+
+  #send(key: string, question: () => Promise<T>, users: Use<T>[]): void {
+    this.#open.set(key, users);
+    question().then(
+      (answer) => {
+        this.#known.set(key, { answer, askAgainMs: this.#nowMs() + TTL_MS });
+        this.#settle(key, answer);
+      },
+      () => {
+        const former = this.#known.get(key);
+        const askAgainMs = this.#nowMs() + TTL_MS;
+        if (former) former.askAgainMs = askAgainMs;
+        else this.#known.set(key, { answer: undefined, askAgainMs });
+        this.#settle(key, former?.answer);
+      },
+    );
+  }
+
+  #settle(key: string, answer: T | undefined): void {
+    const waiting = this.#open.get(key) ?? [];
+    this.#open.delete(key);
+    // Each in a turn of its own, so that an error of one does not reach the others.
+    for (const use of waiting) process.nextTick(use, answer);
+  }
+}
+
+/** The names that endpoints write into Contact and Record-Route. */
+export class EndpointNames {
+  readonly #dns: Dns;
+  readonly #addresses: Questions<readonly string[]>;
+  readonly #servers: Questions<DomainServers>;
+  readonly #failed: Recent<true>;
+
+  constructor(dns: Dns, nowMs: () => number) {
+    this.#dns = dns;
+    this.#addresses = new Questions(nowMs);
+    this.#servers = new Questions(nowMs);
+    this.#failed = new Recent(TTL_MS, nowMs);
+  }
+
+  /**
+   * Calls `use` with the addresses of a host in the order in which a call tries them (RFC 3263 §4), at once if there has
+   * been an answer: those of its servers, or its own if it has none or the URI names a port.
+   */
+  find(host: string, { port, ...lookup }: HostLookup, use: (found: readonly PeerAddress[]) => void): void {
+    const { transport } = lookup;
+    const findAddresses = (then: (found: readonly PeerAddress[]) => void): void => {
+      const question = (): Promise<readonly string[]> =>
+        lookup.family === 6 ? this.#dns.resolve6(host) : this.#dns.resolve4(host);
+      this.#addresses.ask(`${String(lookup.family)} ${host}`, question, (addresses = []) => {
+        then(this.#inOrder(asServers(addresses, port ?? defaultPort(transport)), lookup));
+      });
+    };
+    if (port !== undefined) {
+      findAddresses(use);
+      return;
+    }
+    // Most hosts are not domains with servers, so their address is asked for at the same time.
+    findAddresses(() => undefined);
+    const question = (): Promise<DomainServers> => findServers(this.#dns, host, transport);
+    this.#servers.ask(`${transport} ${host}`, question, (servers) => {
+      const found = this.#inOrder(servers?.get(transport) ?? [], lookup);
+      if (found.length > 0) use(found);
+      else findAddresses(use);
+    });
+  }
+
+  #inOrder(servers: readonly DomainServer[], { callId, family }: HostLookup): readonly PeerAddress[] {
+    const inOrder = addressesInOrder(servers, callId).filter(({ address }) => isIP(address) === family);
+    const hasFailed = (server: PeerAddress): boolean => this.#failed.get(keyOf(server)) !== undefined;
+    return [...inOrder.filter((server) => !hasFailed(server)), ...inOrder.filter(hasFailed)].slice(
+      0,
+      MAX_TRIED,
+    );
+  }
+
+  /** A request to this address has failed. For 30 s, other servers of the same domain come first (RFC 3263 §4.3). */
+  readonly noteFailure = (server: PeerAddress): void => {
+    this.#failed.set(keyOf(server), true);
+  };
+}
+
+/** The addresses of a host without SRV records: each call has its own order, and keeps it. */
+function asServers(addresses: readonly string[], port: number): DomainServer[] {
+  return addresses.map((address) => ({ host: address, port, priority: 0, weight: 0, addresses: [address] }));
+}
+
+function keyOf({ address, port }: PeerAddress): string {
+  return `${address} ${String(port)}`;
+}

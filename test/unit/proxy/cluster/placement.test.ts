@@ -1,0 +1,118 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { shardHash } from '../../../../src/dialog/token.ts';
+import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
+import { FakeMesh } from '../fakes.ts';
+
+let nowMs: number;
+let mesh: FakeMesh;
+let placement: NewCallPlacement;
+
+beforeEach(() => {
+  nowMs = 0;
+  mesh = new FakeMesh();
+  for (const shard of ['plain', 'more']) mesh.own(shard);
+  mesh.owners.set('gold', 'b');
+  for (const pod of ['b', 'c']) mesh.setAlive(pod);
+  const shards = new ShardTable([
+    { shard: 'plain', group: '' },
+    { shard: 'more', group: '' },
+    { shard: 'gold', group: 'premium' },
+  ]);
+  placement = new NewCallPlacement(shards, mesh.view, () => nowMs);
+});
+
+describe('a new call', () => {
+  test('goes to the pod that owns a shard of its group', () => {
+    expect(placement.place('', 'x', false)).toEqual({ kind: 'here' });
+    expect(placement.place('premium', 'x', false)).toEqual({ kind: 'pod', pod: 'b', shard: 'gold' });
+    expect(placement.place('unknown', 'x', false)).toEqual({ kind: 'nowhere' });
+  });
+
+  test('gets the shards of its group in turn, even between calls of another group', () => {
+    mesh.own('gold');
+    const chosen = ['', 'premium', '', 'premium', ''].map((group) => placement.nextShard(group));
+    expect(chosen).toEqual(['more', 'gold', 'plain', 'gold', 'more']);
+  });
+
+  test('waits for the successor if the owner of the shard is dead', () => {
+    mesh.setAlive('b', false);
+    expect(placement.place('premium', 'x', false)).toEqual({ kind: 'later', shard: 'gold' });
+    mesh.owners.clear();
+    expect(placement.place('premium', 'x', false)).toEqual({ kind: 'nowhere' });
+  });
+
+  test('waits while the only shard for it is being handed over', () => {
+    mesh.own('gold');
+    mesh.view.update({ kind: 'paused', shard: 'gold', epoch: 9, to: 'b' });
+    expect(placement.place('premium', 'x', false)).toEqual({ kind: 'later', shard: 'gold' });
+  });
+
+  test('goes to the same pod each time, and all calls together use all pods', () => {
+    mesh.owners.set('plain', 'b').set('more', 'c');
+    const placeAll = (): unknown[] =>
+      Array.from({ length: 20 }, (_, call) => placement.place('', String(call), false));
+    const first = placeAll();
+    expect(placeAll()).toEqual(first);
+    expect(first).toContainEqual({ kind: 'pod', pod: 'b', shard: 'plain' });
+    expect(first).toContainEqual({ kind: 'pod', pod: 'c', shard: 'more' });
+  });
+
+  test('gets the shards of its group in turn, those with a lease first', () => {
+    expect(new Set([placement.nextShard(''), placement.nextShard('')])).toEqual(new Set(['plain', 'more']));
+    mesh.hasLease = false;
+    expect(new Set([placement.nextShard(''), placement.nextShard('')])).toEqual(new Set(['plain', 'more']));
+    expect(placement.nextShard('premium')).toBeUndefined();
+  });
+});
+
+describe('a cordoned pod', () => {
+  beforeEach(() => {
+    mesh.owners.set('more', 'c');
+    placement.isCordoned = true;
+  });
+
+  test('gives new calls to the pod that takes over its own only if there is no other', () => {
+    mesh.lose('plain', 'b');
+    const pods = (): unknown[] =>
+      Array.from({ length: 20 }, (_, call) => placement.place('', String(call), false));
+    expect(pods()).toEqual(Array(20).fill({ kind: 'pod', pod: 'c', shard: 'more' }));
+    mesh.setAlive('c', false);
+    expect(pods()).toEqual(Array(20).fill({ kind: 'pod', pod: 'b', shard: 'plain' }));
+  });
+
+  test('takes new calls for another three seconds; then other pods do', () => {
+    nowMs = 2999;
+    placement.isCordoned = true;
+    expect(placement.place('', 'x', false)).toEqual({ kind: 'here' });
+    nowMs = 3000;
+    expect(placement.place('', 'x', false)).toEqual({ kind: 'pod', pod: 'c', shard: 'more' });
+    placement.isCordoned = false;
+    expect(placement.place('', 'x', false)).toEqual({ kind: 'here' });
+  });
+
+  test('takes calls that another pod forwards, and those that no other pod can take', () => {
+    nowMs = 3000;
+    expect(placement.place('', 'x', true)).toEqual({ kind: 'here' });
+    for (const pod of ['b', 'c']) mesh.setAlive(pod, false);
+    expect(placement.place('', 'x', false)).toEqual({ kind: 'here' });
+  });
+});
+
+describe('ShardTable', () => {
+  test('finds shards by their hash and by their group', () => {
+    const shards = new ShardTable([
+      { shard: 'a', group: '' },
+      { shard: 'b', group: 'gold' },
+    ]);
+    expect(shards.find(shardHash('b'))).toBe('b');
+    expect(shards.find(shardHash('c'))).toBeUndefined();
+    expect([shards.inGroup(''), shards.inGroup('gold'), shards.groupOf('b')]).toEqual([['a'], ['b'], 'gold']);
+  });
+
+  test('gives a removed shard no new calls, but still understands its tokens', () => {
+    const shards = new ShardTable([{ shard: 'a', group: '' }]);
+    shards.replace([{ shard: 'b', group: '' }]);
+    expect([shards.inGroup(''), shards.all]).toEqual([['b'], ['b']]);
+    expect(shards.find(shardHash('a'))).toBe('a');
+  });
+});

@@ -1,0 +1,148 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ForwardedRequests } from '../../../../src/proxy/inbound/forwarded-requests.ts';
+import { HeldRequests } from '../../../../src/proxy/inbound/held-requests.ts';
+import type { PendingRequest } from '../../../../src/proxy/inbound/pending-request.ts';
+import { buildResponse, clientKey } from '../../../../src/sip/index.ts';
+import { CALLER as flow, message, requestText } from '../test-pod.ts';
+
+const TIMEOUT_MS = 32_000;
+
+function pending(branch: string, method = 'INFO'): PendingRequest {
+  return { request: message(requestText(method, 'sip:c@d', { toTag: '2', branch })), flow };
+}
+
+/** A request of 60 kB. */
+function long(branch: string): PendingRequest {
+  const text = requestText('INFO', 'sip:c@d', { toTag: '2', branch });
+  const body = 'x'.repeat(60_000);
+  return { request: message(`${text.replace('Content-Length: 0', 'Content-Length: 60000')}${body}`), flow };
+}
+
+describe('HeldRequests', () => {
+  let dropped: number;
+  let held: HeldRequests;
+
+  beforeEach(() => {
+    dropped = 0;
+    held = new HeldRequests(3, () => {
+      dropped++;
+    });
+  });
+
+  test('returns the requests of a shard once, in order of arrival', () => {
+    const [first, other, second] = [pending('1'), pending('2'), pending('3')];
+    held.hold('t1', first, 0);
+    held.hold('t2', other, 0);
+    held.hold('t1', second, 1);
+    expect([held.size, held.shards()]).toEqual([3, ['t1', 't2']]);
+    expect(held.take('t1', 2)).toEqual([first, second]);
+    expect(held.take('t1', 2)).toEqual([]);
+    expect([held.size, held.shards()]).toEqual([1, ['t2']]);
+  });
+
+  test('holds a request once, however often its sender repeats it', () => {
+    const first = pending('1');
+    for (const each of [first, pending('1'), pending('1'), pending('1')]) held.hold('t', each, 0);
+    expect([held.size, dropped]).toEqual([1, 0]);
+    expect(held.take('t', 1)[0]).toBe(first);
+  });
+
+  test('drops a request after 32 s, however often it was held again', () => {
+    held.hold('t', pending('1'), 0);
+    for (let nowMs = 100; nowMs < TIMEOUT_MS; nowMs += 100)
+      for (const entry of held.take('t', nowMs)) held.hold('t', entry, nowMs);
+    expect(held.size).toBe(1);
+    expect(held.take('t', TIMEOUT_MS)).toEqual([]);
+    expect([held.size, dropped]).toEqual([0, 1]);
+  });
+
+  test('drops what exceeds 16 MiB, until others have left', () => {
+    held = new HeldRequests(1_000, () => {
+      dropped++;
+    });
+    for (let time = 0; time < 300; time++) held.hold('t', long(String(time)), 0);
+    expect([held.size, dropped]).toEqual([279, 21]);
+    held.take('t', 1);
+    held.hold('t', long('next'), 1);
+    expect(held.size).toBe(1);
+  });
+
+  test('drops what exceeds its limit', () => {
+    for (const branch of ['1', '2', '3', '4']) held.hold('t', pending(branch), 0);
+    expect([held.size, dropped]).toEqual([3, 1]);
+    held.take('t', 1);
+    held.hold('t', pending('5'), 1);
+    expect(held.size).toBe(1);
+  });
+
+  test('knows how long a request has waited since it was first held', () => {
+    const entry = pending('1');
+    expect([held.wasHeld(entry.request), held.waitedMs(entry.request, 500)]).toEqual([false, 0]);
+    held.hold('t', entry, 100);
+    expect([held.wasHeld(entry.request), held.waitedMs(entry.request, 500)]).toEqual([true, 400]);
+  });
+});
+
+describe('ForwardedRequests', () => {
+  let forwarded: ForwardedRequests;
+
+  beforeEach(() => {
+    forwarded = new ForwardedRequests(3);
+  });
+
+  test('forgets the oldest beyond 16 MiB', () => {
+    forwarded = new ForwardedRequests(1_000);
+    for (let time = 0; time < 300; time++) forwarded.add('b', long(String(time)), 0);
+    expect(forwarded.size).toBe(278);
+    expect(forwarded.podOf(long('0').request)).toBeUndefined();
+    forwarded.take('b', 1);
+    forwarded.add('b', long('next'), 1);
+    expect(forwarded.size).toBe(1);
+  });
+
+  test('sends a repeated request to the same pod', () => {
+    forwarded.add('b', pending('1'), 0);
+    expect(forwarded.podOf(pending('1').request)).toBe('b');
+    expect(forwarded.podOf(pending('2').request)).toBeUndefined();
+  });
+
+  test('keeps an INVITE whose call has been copied, but leaves it to the next owner when that pod dies', () => {
+    const request = message(requestText('INVITE', 'sip:c@d'));
+    forwarded.add('b', { request, flow }, 0);
+    forwarded.answered(message(buildResponse(request, 180, { toTag: '3' })));
+    expect(forwarded.take('b', 10)).toHaveLength(1);
+    forwarded.add('b', { request, flow }, 10);
+    forwarded.copied(clientKey(request) ?? '');
+    expect([forwarded.isAwaited(20), forwarded.take('b', 20)]).toEqual([true, []]);
+  });
+
+  test('returns the unanswered requests of a pod when it dies', () => {
+    const entry = pending('1');
+    forwarded.add('b', entry, 0);
+    forwarded.add('c', pending('2'), 0);
+    expect(forwarded.take('b', 10)).toMatchObject([entry]);
+    expect(forwarded.take('b', 10)).toEqual([]);
+    expect(forwarded.take('c', TIMEOUT_MS)).toEqual([]);
+  });
+
+  test('forgets a request with its final response', () => {
+    const { request } = pending('1');
+    forwarded.add('b', { request, flow }, 0);
+    forwarded.answered(message(request.text.replace(/^.*\r\n/, 'SIP/2.0 180 Ringing\r\n')));
+    expect(forwarded.size).toBe(1);
+    forwarded.answered(message(request.text.replace(/^.*\r\n/, 'SIP/2.0 200 OK\r\n')));
+    expect(forwarded.size).toBe(0);
+  });
+
+  test('awaits a response until the sender of the request has given up', () => {
+    forwarded.add('b', pending('1'), 0);
+    expect([forwarded.isAwaited(TIMEOUT_MS - 1), forwarded.isAwaited(TIMEOUT_MS)]).toEqual([true, false]);
+  });
+
+  test('adds no ACK, and forgets the oldest beyond its limit', () => {
+    forwarded.add('b', pending('1', 'ACK'), 0);
+    expect(forwarded.size).toBe(0);
+    for (const branch of ['1', '2', '3', '4']) forwarded.add('b', pending(branch), 0);
+    expect([forwarded.size, forwarded.podOf(pending('1').request)]).toEqual([3, undefined]);
+  });
+});

@@ -1,0 +1,52 @@
+import { expect, test } from '@jest/globals';
+import { previewInvite } from '../../../../src/proxy/routes/preview.ts';
+import { proxyConfig } from '../fakes.ts';
+import { requestText } from '../test-pod.ts';
+
+const config = proxyConfig({
+  routes: [
+    {
+      ...{ from: 'public', to: 'pbx', via: 'trunk' },
+      match: { requestUri: '0*@*', source: ['192.0.2.0/24'] },
+      rewrite: { requestUri: { prefixes: [{ strip: '0', add: '+49' }] } },
+    },
+  ],
+  targets: [{ name: 'pbx', addresses: ['10.0.0.9:5070'], rewrite: { from: { user: 'account' } } }],
+});
+const INVITE = requestText('INVITE', 'sip:030123@edge.example');
+
+test('shows what the target gets, also for a file with the line ends of an editor', () => {
+  const from = { listener: 'public', address: '192.0.2.1' };
+  const preview = previewInvite(INVITE.replaceAll('\r\n', '\n').trimEnd(), config, from);
+  if (typeof preview === 'string') throw new Error(preview);
+  expect(preview.target).toBe('pbx');
+  expect(preview.invite).toMatch(/^INVITE sip:\+4930123@10\.0\.0\.9:5070 SIP\/2\.0\r\n/);
+  expect(preview.invite).toContain('\r\nFrom: <sip:account@b>;tag=1\r\n');
+});
+
+test('leaves the tel URI of an INVITE as it is, or turns it into a SIP URI for a target with a domain', () => {
+  const invite = requestText('INVITE', 'tel:+4930123');
+  const from = { listener: 'public', address: '192.0.2.1' };
+  const toTarget = (rewrite: object): unknown => {
+    const routing = proxyConfig({
+      routes: [{ from: 'public', to: 'carrier', via: 'trunk' }],
+      targets: [{ name: 'carrier', addresses: ['10.0.0.9:5070'], rewrite }],
+    });
+    return previewInvite(invite, routing, from);
+  };
+  const starting = (line: string): unknown => ({
+    target: 'carrier',
+    invite: expect.stringContaining(`INVITE ${line} SIP/2.0\r\n`),
+  });
+  expect(toTarget({})).toEqual(starting('tel:+4930123'));
+  const requestUri = { domain: 'carrier.example' };
+  expect(toTarget({ requestUri })).toEqual(starting('sip:+4930123@carrier.example;user=phone'));
+});
+
+test.each([
+  ['nonsense', 'public', 'this is not a SIP message: no-start-line'],
+  [requestText('BYE', 'sip:030123@edge.example'), 'public', 'this is not an INVITE'],
+  [INVITE, 'trunk', 'no route takes it from listener trunk'],
+])('says why there is nothing to show', (text, listener, reason) => {
+  expect(previewInvite(text, config, { listener, address: '192.0.2.1' })).toBe(reason);
+});

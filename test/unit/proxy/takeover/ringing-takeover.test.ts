@@ -1,0 +1,279 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
+import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import type { SipMessage } from '../../../../src/sip/index.ts';
+import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
+import { CALLER, requestText, TestPod } from '../test-pod.ts';
+
+const OWN_URI = 'sip:c@203.0.113.1';
+const INVITE = requestText('INVITE', OWN_URI);
+const PBX = '10.0.0.9';
+const COPIED_MS = 550;
+
+/** The pod that dies, and the next owner of its shard. */
+let dead: TestPod;
+let next: TestPod;
+
+beforeEach(() => {
+  dead = new TestPod();
+  next = new TestPod();
+});
+
+function ring(invite: string = INVITE, flow = CALLER): void {
+  dead.receive(invite, flow);
+  dead.answer(dead.sentTo(PBX, 'INVITE').at(-1), 180, 'ringing');
+  dead.clock.advance(COPIED_MS);
+}
+
+/** The next owner gets the copies that the dead pod has made. */
+function takeOver(reason: TakenOver['reason'] = 'dead'): void {
+  const keys = new Set(dead.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []));
+  const records = [...keys].map((id) => {
+    const bytes = dead.events.read(SHARD, id) ?? new Uint8Array();
+    return { shard: SHARD, id, epoch: 1, version: 1, bytes };
+  });
+  next.events.dispatch(takenOver(records, { reason }));
+  next.clock.advance(10);
+}
+
+function callee(start: string): SipMessage | undefined {
+  return next.sentTo(PBX, start)[0];
+}
+
+/** Status of each response that the next owner sent to the caller. */
+function statuses(): number[] {
+  return next.sentTo(CALLER.address, 'SIP/2.0 ').map(({ status }) => status);
+}
+
+describe('a call that rang when its pod died', () => {
+  test('rings again from the next owner, and caller and callee talk', async () => {
+    ring();
+    takeOver();
+    const [former] = dead.sentTo(PBX, 'INVITE');
+    expect(callee('CANCEL')?.branch).toBe(former?.branch);
+    expect(callee('INVITE')).toBeUndefined();
+    next.answer(callee('CANCEL'), 200);
+    next.answer(callee('INVITE'), 180);
+    next.answer(callee('INVITE'), 200);
+    expect(statuses()).toEqual([100, 180, 200]);
+    const [answer] = next.sentTo(CALLER.address, 'SIP/2.0 200');
+    expect([answer?.branch, answer?.callId]).toEqual(['z9hG4bKINVITE', 'x']);
+    expect(answer?.contact?.uri).toContain('203.0.113.1');
+    expect(await next.metric('rehome_ringing_calls_resumed_total')).toBe(1);
+  });
+
+  test('has another Call-ID and From tag for the callee, who would take a second INVITE for a loop', () => {
+    ring();
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    const [former] = dead.sentTo(PBX, 'INVITE');
+    const again = callee('INVITE');
+    expect(again?.callId).not.toBe(former?.callId);
+    expect(again?.fromTag).not.toBe(former?.fromTag);
+    expect(again?.from).toContain('<sip:a@b>');
+  });
+
+  test('shows the callee no address of a pod that died before the next owner started', () => {
+    const first = '203.0.113.7';
+    const announce = (to: TestPod, addresses: string[]): void => {
+      const bytes = encodePodMessage({ kind: 'addresses', addresses, others: [] });
+      to.events.dispatch({ kind: 'payload', from: 'c', bytes });
+    };
+    announce(dead, [`${first}:5060`]);
+    ring(requestText('INVITE', `sip:c@${first}`), { ...CALLER, via: 'c' });
+    // That pod has died, and started again at another address.
+    announce(dead, ['203.0.113.8:5060']);
+    dead.mesh.setAlive('b');
+    dead.events.dispatch({ kind: 'standbys', shard: SHARD, inSync: 1 });
+    for (const { message } of dead.mesh.sent)
+      next.events.dispatch({ kind: 'payload', from: 'a', bytes: encodePodMessage(message) });
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    expect(callee('INVITE')?.requestUri).toBe(`sip:c@${PBX}:5060`);
+  });
+
+  test('does not keep its caller from trying again', () => {
+    ring();
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    next.receive(INVITE.replace('z9hG4bK', 'z9hG4bKagain'));
+    expect(statuses()).not.toContain(482);
+    expect(next.sentTo(PBX, 'INVITE')).toHaveLength(2);
+  });
+
+  test('gets the new challenge of a PBX that takes each answer to one only once, such as FreeSWITCH', () => {
+    const credentials = 'Proxy-Authorization: Digest username="a", nonce="1", nc=00000001\r\n';
+    ring(INVITE.replace('Content-Length', `${credentials}$&`));
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    next.answer(callee('INVITE'), 407);
+    expect(statuses()).toEqual([100, 407]);
+    const again = INVITE.replace('z9hG4bK', 'z9hG4bKagain').replace('1 INVITE', '2 INVITE');
+    next.receive(again.replace('Content-Length', `${credentials.replace('"1"', '"2"')}$&`));
+    const nonces = next.sentTo(PBX, 'INVITE').map(({ text }) => /nonce="(\d)"/.exec(text)?.[1]);
+    expect(nonces).toEqual(['1', '2']);
+  });
+
+  test('rings again after 1 s if nobody answers the CANCEL', () => {
+    ring();
+    takeOver();
+    next.clock.advance(980);
+    expect(callee('INVITE')).toBeUndefined();
+    next.clock.advance(50);
+    next.clock.advance(60_000);
+    expect(next.sentTo(PBX, 'INVITE')).toHaveLength(1);
+  });
+
+  test('ends for a callee who picked up just then, so that the phone is free for the new INVITE', () => {
+    ring();
+    takeOver();
+    next.answer(callee('CANCEL'), 481);
+    expect([callee('ACK')?.toTag, callee('BYE')?.toTag]).toEqual(['ringing', 'ringing']);
+    const order = next.lines.map((line) => line.split(' ')[0]);
+    expect(order.indexOf('BYE')).toBeLessThan(order.indexOf('INVITE'));
+  });
+
+  test('gets no BYE if its pod is merely silent, because that one may have relayed an answer', () => {
+    ring();
+    next.mesh.silent = ['b'];
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    expect(callee('BYE')).toBeUndefined();
+    expect(callee('INVITE')).toBeDefined();
+  });
+
+  test('leaves no session at its media relay', async () => {
+    const routes = [{ from: 'public', to: 'pbx', via: 'trunk', media: 'relays' }];
+    const targets = [
+      { name: 'pbx', addresses: [PBX] },
+      { name: 'relays', addresses: ['10.0.0.31:2223'], mediaRelays: {} },
+    ];
+    dead = new TestPod(proxyConfig({ routes, targets }));
+    await dead.pod.start();
+    ring();
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    expect(next.relayed).toMatchObject([
+      { relay: { address: '10.0.0.31' }, command: { command: 'delete', 'from-tag': 'caller' } },
+    ]);
+  });
+
+  test('can be cancelled by its caller at any pod', () => {
+    ring();
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    next.answer(callee('INVITE'), 180);
+    next.receive(requestText('CANCEL', OWN_URI, { branch: 'INVITE' }));
+    expect(next.sentTo(PBX, 'CANCEL')).toHaveLength(2);
+  });
+
+  test('ends with 503 if the caller used TCP, and the callee is not called again', async () => {
+    ring(INVITE.replace('SIP/2.0/UDP', 'SIP/2.0/TCP'), { ...CALLER, transport: 'TCP' });
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    expect(statuses()).toEqual([503]);
+    expect(callee('INVITE')).toBeUndefined();
+    expect(await next.metric('rehome_calls_lost_total{reason="ringing"}')).toBe(1);
+  });
+
+  test('rings again for a caller over TCP whose connection is to another pod', () => {
+    next.mesh.setAlive('c');
+    ring(INVITE.replace('SIP/2.0/UDP', 'SIP/2.0/TCP'), { ...CALLER, transport: 'TCP', via: 'c' });
+    takeOver();
+    next.answer(callee('CANCEL'), 200);
+    expect(callee('INVITE')).toBeDefined();
+  });
+
+  test('is left alone if the record of the answered call has arrived, too', () => {
+    ring();
+    const [call] = dead.pod.calls.table.values();
+    next.addCall({ id: call?.record.id ?? '' });
+    takeOver();
+    expect(callee('CANCEL')).toBeUndefined();
+  });
+
+  test('takes its turn among many, at the pace of re-homing', () => {
+    for (let index = 0; index < 100; index++)
+      ring(
+        requestText('INVITE', OWN_URI, { branch: String(index) }).replace('Call-ID: ', `$&${String(index)}`),
+      );
+    const perPeer = { legsPerSecond: 100, maxInFlight: 200 };
+    next.pod.calls.rehoming.adjust({ ...next.config.rehoming, perPeer });
+    takeOver();
+    next.clock.advance(490);
+    const sent = next.sentTo(PBX, 'CANCEL').length;
+    expect(sent).toBeGreaterThan(40);
+    expect(sent).toBeLessThan(60);
+  });
+});
+
+test('an INVITE that went to a pod without a copy starts again with another Call-ID for the callee', () => {
+  next.mesh.setAlive('b');
+  next.mesh.lose(SHARD, 'b');
+  next.receive(INVITE);
+  expect(next.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle' } });
+  next.mesh.own();
+  next.pod.routing.dispatcher.retryForwarded('b');
+  expect(callee('INVITE')?.callId).toMatch(/^[0-9a-f]{32}$/);
+});
+
+test.each(['handover', 'vacant'] as const)(
+  'a ringing call is finished by its former owner after a claim with reason %s',
+  (reason) => {
+    ring();
+    takeOver(reason);
+    next.clock.advance(1_000);
+    expect(next.sent).toEqual([]);
+    expect(next.mesh.records).toEqual([expect.stringMatching(/^end ringing:/)]);
+  },
+);
+
+test('a copy that arrives after the takeover is ignored, since its call is long over', () => {
+  ring();
+  const key = dead.mesh.records.find((entry) => entry.startsWith('put ringing:'))?.slice(4) ?? '';
+  const bytes = dead.events.read(SHARD, key) ?? new Uint8Array();
+  next.events.dispatch(takenOver([], { reason: 'dead' }));
+  const record = { key, epoch: 1, version: 1, bytes, doubtful: false };
+  next.events.dispatch({ kind: 'merged', shard: SHARD, key, ended: false, record });
+  next.clock.advance(1_000);
+  expect([next.sent, next.mesh.records]).toEqual([[], [`end ${key}`]]);
+});
+
+describe('a pod that counted as dead while a call rang there', () => {
+  beforeEach(() => {
+    ring();
+  });
+
+  function cancelledByNextOwner(): void {
+    dead.answer(dead.sentTo(PBX, 'INVITE')[0], 487, 'ringing');
+  }
+
+  test.each([
+    [
+      'is cut off',
+      () => {
+        dead.mesh.hasLease = false;
+      },
+    ],
+    [
+      'has learnt of the next owner',
+      () => {
+        dead.mesh.lose(SHARD, 'b');
+        dead.pod.handover.owners.lost(SHARD);
+      },
+    ],
+  ])('leaves the caller to the next owner, which has cancelled the INVITE, when it %s', (_when, arrange) => {
+    arrange();
+    cancelledByNextOwner();
+    expect(dead.sentTo(CALLER.address, 'SIP/2.0 4')).toEqual([]);
+    expect([dead.pod.calls.table.size, dead.sentTo(PBX, 'ACK').length]).toEqual([0, 1]);
+  });
+
+  test('relays a 487 if it has handed its shard over, because it finishes the call itself', () => {
+    dead.pod.handover.owners.paused(SHARD);
+    dead.mesh.lose(SHARD, 'b');
+    dead.pod.handover.owners.lost(SHARD);
+    cancelledByNextOwner();
+    expect(dead.sentTo(CALLER.address, 'SIP/2.0 487')).toHaveLength(1);
+  });
+});
