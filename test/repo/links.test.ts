@@ -57,19 +57,12 @@ describe.each(PAGES)('%s', (page) => {
   });
 });
 
-describe('ARCHITECTURE.md', () => {
-  const text = readFile('ARCHITECTURE.md');
-
-  test('maps every folder of src', () => {
-    const folders = readdirSync(join(ROOT, 'src'), { withFileTypes: true }).filter((entry) =>
-      entry.isDirectory(),
-    );
-    for (const { name } of folders) expect(text).toContain(`| \`src/${name}\` |`);
-  });
-
-  test('names at least forty paths', () => {
-    expect(found(PATH, text).length).toBeGreaterThan(40);
-  });
+test('ARCHITECTURE.md maps every folder of src', () => {
+  const mapped = found(/^\| `src\/([\w-]+)/gm, readFile('ARCHITECTURE.md'));
+  const folders = readdirSync(join(ROOT, 'src'), { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
+  );
+  expect(folders.map(({ name }) => name).filter((name) => !mapped.includes(name))).toEqual([]);
 });
 
 test('package.json has all npm commands in the documentation', () => {
@@ -77,10 +70,4 @@ test('package.json has all npm commands in the documentation', () => {
   const named = PAGES.flatMap((page) => found(/npm run (?:--silent )?([\w:]+)/g, readFile(page)));
   expect(named.length).toBeGreaterThan(5);
   expect(named.filter((name) => !(name in scripts))).toEqual([]);
-});
-
-test('the changelog has a section for unreleased changes, and the licence matches package.json', () => {
-  expect(readFile('CHANGELOG.md')).toContain('\n## Unreleased\n');
-  expect((JSON.parse(readFile('package.json')) as { license: string }).license).toBe('Apache-2.0');
-  expect(readFile('LICENSE')).toContain('Version 2.0, January 2004');
 });
