@@ -47,7 +47,7 @@ const traces = sectionOf('docs/protocol.md', '9. Traces')
 describe.each([
   ['protocol', 'docs/protocol.md', numbersIn(readFile('docs/protocol.md'), /^## (\d+)\. /gm)],
   ['design', 'docs/design.md', numbersIn(readFile('docs/design.md'), /^## (\d+)\. /gm)],
-  ['promise', 'README.md', numbersIn(sectionOf('README.md', 'What it promises'), /^(\d+)\. /gm)],
+  ['promise', 'docs/promises.md', numbersIn(readFile('docs/promises.md'), /^(\d+)\. /gm)],
   ['trace', 'docs/protocol.md', traces.map((trace) => parseInt(trace, 10).toString())],
 ])('citations of a %s', (what, page, numbers) => {
   test(`lead to a number that ${page} has`, () => {
