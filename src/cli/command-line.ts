@@ -65,7 +65,9 @@ function parse(options: Options, argv: readonly string[]): { tokens: Token[]; po
   const { tokens, positionals } = parseArgs({
     args: [...argv],
     // Strict parsing would report errors in the words of Node.
-    ...{ strict: false, allowPositionals: true, tokens: true },
+    strict: false,
+    allowPositionals: true,
+    tokens: true,
     options: Object.fromEntries(
       Object.entries(options).map(([name, { value, short }]) => [
         name,

@@ -72,8 +72,13 @@ function observeCluster(
     },
     (podUid) => linkOf(podUid, all, reports),
     {
-      ...{ namespace: OPERATOR_NAMESPACE, member: memberId('operator', uid), mesh: '' },
-      ...{ controlKeys: controlKeysIn(configMap), term: 0, leadingSinceMs: 0, vote: undefined },
+      namespace: OPERATOR_NAMESPACE,
+      member: memberId('operator', uid),
+      mesh: '',
+      controlKeys: controlKeysIn(configMap),
+      term: 0,
+      leadingSinceMs: 0,
+      vote: undefined,
     },
   );
 }

@@ -18,7 +18,8 @@ export function processContext(local?: string): ConsoleContext {
 }
 
 async function connect(line: CommandLine, local: string | undefined): Promise<Session> {
-  const [kubeconfig, context] = [line.text('kubeconfig'), line.text('context')];
+  const kubeconfig = line.text('kubeconfig');
+  const context = line.text('context');
   const named = { kubeconfig: kubeconfig || undefined, context: context || undefined };
   const access =
     (await findAccess(named, process.env)) ??

@@ -89,7 +89,10 @@ export function changeShard(record: DialogRecord, shard: string, epoch: number):
   })) as DialogRecord['legs'];
   return {
     ...record,
-    ...{ shard, epoch: former, version: record.version + 1, legs: [caller, callee] },
+    shard,
+    epoch: former,
+    version: record.version + 1,
+    legs: [caller, callee],
     formerShards: [...record.formerShards, record.shard],
   };
 }

@@ -17,7 +17,8 @@ export function recordBytes({ legs, open, requestUri, subscription }: DialogReco
 /** Estimated memory of an early dialog that the record does not describe at the moment. */
 export function earlyDialogBytes({ remoteTarget, routeSet, sdpOriginal, sdpReceived }: EarlyDialog): number {
   // What one endpoint has sent, the other one has received: the same text.
-  const [received, original] = [sdpReceived[1].length, sdpOriginal[1].length];
+  const received = sdpReceived[1].length;
+  const original = sdpOriginal[1].length;
   return VALUE_BYTES + remoteTarget.length + listBytes(routeSet) + received + original;
 }
 

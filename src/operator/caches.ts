@@ -86,7 +86,10 @@ export class Caches {
     this.#parts = parts;
     const { api, clock, random, onFailure } = parts;
     this.#endpoints = new EndpointWatches({
-      ...{ api, clock, random, onFailure },
+      api,
+      clock,
+      random,
+      onFailure,
       onChange: (service) => {
         this.#notifyReferrers(service);
       },
@@ -251,7 +254,10 @@ export class Caches {
     // An operator that cannot read the Service reads its endpoints with a permission that was granted in that namespace.
     const isAllowed = namespace === from || !isWatched || (service !== undefined && allows(service, from));
     return {
-      ...{ endpoints: this.#endpoints.of(key), isWatched, isAllowed, service },
+      endpoints: this.#endpoints.of(key),
+      isWatched,
+      isAllowed,
+      service,
       isCordoned: (pod) => isCordoned(this.#pods.get({ namespace, name: pod })),
     };
   }
@@ -316,7 +322,12 @@ export class Caches {
   ): Informer<T> {
     const { api, clock, random, onFailure } = this.#parts;
     const informer = new Informer({
-      ...{ api, kind, selection, clock, random, onChange },
+      api,
+      kind,
+      selection,
+      clock,
+      random,
+      onChange,
       onFailure: (error) => {
         if (isForbidden(error)) this.#setForbidden(kind.plural, error.message);
         onFailure(kind.plural, error);

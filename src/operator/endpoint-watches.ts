@@ -80,7 +80,10 @@ export class EndpointWatches {
       onChange(service);
     };
     const informer = new Informer({
-      ...{ api, kind: ENDPOINT_SLICES, clock, random },
+      api,
+      kind: ENDPOINT_SLICES,
+      clock,
+      random,
       selection: { namespace, labels: { [SERVICE_LABEL]: name } },
       onChange: () => {
         onChange(service);

@@ -69,7 +69,9 @@ export class Leader {
         if (error instanceof StepsFailed || error instanceof LeadershipLost) return;
         log.error('reconciling a cluster failed; retrying', {
           code: 'RECONCILE_FAILED',
-          ...{ cluster: key, error: String(error), retryMs: Math.round(afterMs) },
+          cluster: key,
+          error: String(error),
+          retryMs: Math.round(afterMs),
         });
       },
     });
@@ -156,7 +158,11 @@ export class Leader {
     const keys = keyIdsIn(caches.keySecretOf(key), cluster);
     const { steps } = planWithoutCluster(cluster, { shards, keys }, wallMs());
     const [failed] = await perform(steps, {
-      ...{ api, namespace, leads, wallMs, cluster: { name: cluster, namespace } },
+      api,
+      namespace,
+      leads,
+      wallMs,
+      cluster: { name: cluster, namespace },
       writes: { record: () => undefined },
       links: { setState: () => undefined },
       event: (step) => {
@@ -199,7 +205,9 @@ export class Leader {
       onChange: () => {
         this.#queue.add(key);
       },
-      ...{ wallMs, random, log },
+      wallMs,
+      random,
+      log,
     });
   }
 
@@ -223,7 +231,8 @@ export class Leader {
       onChange: () => {
         this.#queue.add(key);
       },
-      ...{ random: runtime.random, log: runtime.log },
+      random: runtime.random,
+      log: runtime.log,
     });
   }
 }

@@ -66,7 +66,9 @@ function newOperator(
   const leaseApi = new RestClient({ ...access, random, requestTimeoutMs });
   const wallMs = Date.now;
   const recorder = new EventRecorder({
-    ...{ api, clock: systemClock, wallMs },
+    api,
+    clock: systemClock,
+    wallMs,
     controller: CONTROLLER,
     instance: identity,
     onFailure: (error) => {
@@ -77,12 +79,22 @@ function newOperator(
     },
   });
   return new Operator({
-    ...{ api, leaseApi, namespace, leaseNamespace, identity, mesh, policy },
+    api,
+    leaseApi,
+    namespace,
+    leaseNamespace,
+    identity,
+    mesh,
+    policy,
     event: ({ about, eventType, eventReason, note }, where) => {
       const happening = { type: eventType, reason: eventReason, action: eventReason, note };
       recorder.record(subjectOf(about, where), happening);
     },
-    ...{ clock: systemClock, wallMs, random, log, metrics },
+    clock: systemClock,
+    wallMs,
+    random,
+    log,
+    metrics,
   });
 }
 

@@ -288,7 +288,10 @@ function endpointsOf(
       const isCordonedPod = targetRef?.kind === 'Pod' && isCordoned(targetRef.name ?? '');
       const cordoned = isCordonedPod || conditions?.terminating === true;
       return addresses.map((address): ObservedEndpoint => ({
-        ...{ address, portName, port, transport },
+        address,
+        portName,
+        port,
+        transport,
         ready: conditions?.ready !== false,
         ...(node !== undefined && { node }),
         ...(cordoned && { cordoned }),

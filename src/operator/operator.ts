@@ -51,7 +51,12 @@ export class Operator {
     this.#parts = parts;
     this.#signing = new SigningKeys({ api, namespace: parts.leaseNamespace, wallMs });
     this.#caches = new Caches({
-      ...{ api, namespace, policy, clock, random, wallMs },
+      api,
+      namespace,
+      policy,
+      clock,
+      random,
+      wallMs,
       onFailure: (plural, error) => {
         log.info('watch failed; retrying', { kind: plural, error: String(error) });
         metrics.watchFailures.inc({ kind: plural });
@@ -62,7 +67,10 @@ export class Operator {
       },
     });
     this.#election = new LeaderElection({
-      ...{ api: parts.leaseApi ?? api, clock, wallMs, random },
+      api: parts.leaseApi ?? api,
+      clock,
+      wallMs,
+      random,
       lease: { namespace: parts.leaseNamespace, name: LEASE_NAME },
       identity: parts.identity,
       onStarted: (term) => {

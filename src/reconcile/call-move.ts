@@ -46,8 +46,16 @@ function hasEnded({ id }: CallMove | BadRequest, before: CallMoveStatus | undefi
 
 function newStatus(id: string, startedAt: string): CallMoveStatus {
   return {
-    ...{ id, to: '', phase: 'Moving', reason: '', startedAt },
-    ...{ waiting: 0, moved: 0, failed: 0, failures: [], processes: [] },
+    id,
+    to: '',
+    phase: 'Moving',
+    reason: '',
+    startedAt,
+    waiting: 0,
+    moved: 0,
+    failed: 0,
+    failures: [],
+    processes: [],
   };
 }
 

@@ -66,7 +66,10 @@ function readyFinding({ world }: ConditionView): Finding {
   const unowned = shards.filter((shard) => !isActing(shard, world)).map((shard) => shard.name);
   const counted = `${ready} of ${spec.replicas} pods are ready`;
   const not = (reason: Finding['reason'], message: string): Finding => ({
-    ...{ type: 'Ready', status: 'False', reason, message },
+    type: 'Ready',
+    status: 'False',
+    reason,
+    message,
   });
   const why = (texts: readonly string[]): string => (texts.length === 0 ? '' : `; ${listed(texts)}`);
   if (living.length < spec.replicas)

@@ -101,24 +101,32 @@ function withoutCounts(status: ClusterStatus): unknown {
 
 function emptyStatus(cluster: string): SipClusterStatus {
   return {
-    ...{
-      observedGeneration: 0,
-      phase: 'Pending',
-      message: '',
-      replicas: 0,
-      readyReplicas: 0,
-      dialogs: 0,
-      shards: 0,
-    },
+    observedGeneration: 0,
+    phase: 'Pending',
+    message: '',
+    replicas: 0,
+    readyReplicas: 0,
+    dialogs: 0,
+    shards: 0,
     selector: `${LABELS.cluster.key}=${cluster}`,
-    ...{ pods: [], conditions: [] },
+    pods: [],
+    conditions: [],
   };
 }
 
 /** Conditions that need attention if they are False, the most urgent one first. */
 const URGENT: readonly Finding['type'][] = [
-  ...(['Accepted', 'Quorum', 'Ready', 'ReferencesFound', 'EvidenceAgrees'] as const),
-  ...(['TargetsRegistered', 'TlsReady', 'MediaReady', 'UpToDate', 'Protected', 'Spread'] as const),
+  'Accepted',
+  'Quorum',
+  'Ready',
+  'ReferencesFound',
+  'EvidenceAgrees',
+  'TargetsRegistered',
+  'TlsReady',
+  'MediaReady',
+  'UpToDate',
+  'Protected',
+  'Spread',
 ];
 
 /** What the most urgent condition says. A missing object can be the reason why pods are not ready. */

@@ -144,7 +144,14 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
   const { name, formerNames, transports, sources, trusted, endpoints, origins, port, advertise, tls } =
     listener;
   return {
-    ...{ name, bind: POD_IP, port, transports, sources, trusted, endpoints, origins },
+    name,
+    bind: POD_IP,
+    port,
+    transports,
+    sources,
+    trusted,
+    endpoints,
+    origins,
     advertise: advertised(name, advertise, pod),
     ...(formerNames && { formerNames }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),

@@ -115,7 +115,10 @@ function requestedMove({ shard, from, to, cause, reason }: Move): Omit<PendingMo
     (each) => each.shard === shard.name && each.to === to.member,
   );
   return {
-    ...{ cause, from: from.name, to: to.name, reason },
+    cause,
+    from: from.name,
+    to: to.name,
+    reason,
     ...(refusal === undefined ? {} : { refused: refusal.why }),
   };
 }

@@ -24,7 +24,9 @@ export function meshService(cluster: ObjectMeta): Service {
       publishNotReadyAddresses: true,
       selector: podsOf(cluster),
       ports: [...MESH_PORTS, CONTROL].map(({ name, port, protocol }) => ({
-        ...{ name, port, protocol },
+        name,
+        port,
+        protocol,
         targetPort: name,
       })),
     },
@@ -37,7 +39,9 @@ function entryService(world: World): Service {
   const cluster = observed.cluster.metadata;
   const { service } = spec;
   const ports = sipPorts(exposedListeners(spec)).map(({ name, protocol, port }) => ({
-    ...{ name, protocol, port },
+    name,
+    protocol,
+    port,
     targetPort: targetPortOf(world, { name, protocol, port }),
   }));
   const owned = ownedMetadata(cluster, cluster.name);

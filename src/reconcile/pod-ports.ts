@@ -23,7 +23,9 @@ export interface PodPort {
 export function sipPorts(listeners: readonly ClusterListener[]): PodPort[] {
   return listeners.flatMap(({ name, port, transports }) =>
     [...new Set(transports.map(socketProtocol))].map((protocol) => ({
-      ...{ name: sipPortName(name, protocol), port, protocol },
+      name: sipPortName(name, protocol),
+      port,
+      protocol,
     })),
   );
 }

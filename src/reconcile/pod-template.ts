@@ -211,7 +211,8 @@ const CONTAINER: Json<V1SecurityContext> = {
 export function containerSecurity({ containerSecurityContext = {} }: PodTemplate): Json<V1SecurityContext> {
   const { capabilities } = containerSecurityContext;
   return {
-    ...{ ...CONTAINER, ...containerSecurityContext },
+    ...CONTAINER,
+    ...containerSecurityContext,
     ...(isPlainObject(capabilities) && { capabilities: { ...CONTAINER.capabilities, ...capabilities } }),
   };
 }

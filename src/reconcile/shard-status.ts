@@ -60,8 +60,13 @@ export function rejectedStatus({ shard, reason, message }: RejectedShard, nowMs:
   const finding: Finding = { type: 'Owned', status: 'False', reason, message };
   return {
     observedGeneration: generation,
-    ...{ phase: 'Pending', owner: '', ownerUid: '', epoch: shard.status?.epoch ?? 0 },
-    ...{ standbys: [], standbysInSync: [], dialogs: 0 },
+    phase: 'Pending',
+    owner: '',
+    ownerUid: '',
+    epoch: shard.status?.epoch ?? 0,
+    standbys: [],
+    standbysInSync: [],
+    dialogs: 0,
     conditions: conditionsOf([finding], shard.status?.conditions, generation, nowMs),
     countedAt: new Date(nowMs).toISOString(),
   };
@@ -89,12 +94,11 @@ function ownPart(status: DialogShardStatus): ShardStatus {
 
 function withoutCounts(status: ShardStatus): unknown {
   const { lastMove: record } = status;
-  const counts = { dialogs: 0, rehomed: 0, kept: 0, failed: 0 };
   return {
     ...status,
     countedAt: '',
     dialogs: 0,
-    lastMove: record === undefined ? undefined : { ...record, ...counts },
+    lastMove: record === undefined ? undefined : { ...record, dialogs: 0, rehomed: 0, kept: 0, failed: 0 },
   };
 }
 

@@ -50,7 +50,9 @@ export function succeed(
   progress.credentials = [];
   progress.challenges = 0;
   if (needsProof(job, progress)) {
-    Object.assign(progress, { phase: 'waiting', dueMs: nowMs + PROOF_MS, tookUpdate: true });
+    progress.phase = 'waiting';
+    progress.dueMs = nowMs + PROOF_MS;
+    progress.tookUpdate = true;
     job.record.version++;
     return [...effects, { type: 'changed' }];
   }

@@ -13,8 +13,13 @@ import { VERSION } from './version.ts';
  * garbage collector, too, which wake the process all the time.
  */
 const COLLECTORS = [
-  ...[processCpuTotal, processStartTime, osMemoryHeap, processOpenFileDescriptors],
-  ...[processMaxFileDescriptors, heapSizeAndUsed, version],
+  processCpuTotal,
+  processStartTime,
+  osMemoryHeap,
+  processOpenFileDescriptors,
+  processMaxFileDescriptors,
+  heapSizeAndUsed,
+  version,
 ] as const;
 
 /** Registers `rehome_build_info` and the usual metrics `process_*` and `nodejs_*`. */

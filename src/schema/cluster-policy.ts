@@ -166,7 +166,9 @@ function securityUses(path: string, context: Readonly<Record<string, unknown>> =
         : [{ path: `${path}.${key}`, needs: 'privileged' }],
     ),
     ...(Array.isArray(added) ? added : [added]).map((name, index): Use => ({
-      ...{ path: `${path}.capabilities.add[${index}]`, needs: 'capabilities', name: String(name) },
+      path: `${path}.capabilities.add[${index}]`,
+      needs: 'capabilities',
+      name: String(name),
     })),
   ];
 }

@@ -86,7 +86,9 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
     AGE,
     { name: 'Shards', type: 'integer', jsonPath: '.status.shards', priority: 1 },
     ...(['Accepted', 'Protected'] as const).map((type): PrinterColumn => ({
-      ...{ name: type, type: 'string', priority: 1 },
+      name: type,
+      type: 'string',
+      priority: 1,
       jsonPath: `.status.conditions[?(@.type=="${type}")].status`,
     })),
     { name: 'Why', type: 'string', jsonPath: '.status.message', priority: 1 },

@@ -22,7 +22,8 @@ const PART = /([\d.]+) *([a-z]+) */giy;
 /** Milliseconds of a string such as `500ms`, `1.5s`, `1h30m` or `5 minutes`; a number alone is seconds. Undefined if malformed. */
 export function parseDuration(text: string): number | undefined {
   if (NUMBER.test(text)) return Math.round(Number(text) * SECOND_MS);
-  let [ms, length] = [0, 0];
+  let ms = 0;
+  let length = 0;
   for (const [part, number = '', unit = ''] of text.matchAll(PART)) {
     const size = SPELLINGS.find(([spelling]) => spelling.test(unit))?.[1];
     if (size === undefined || !NUMBER.test(number)) return undefined;

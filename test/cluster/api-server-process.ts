@@ -135,24 +135,47 @@ export class ApiServerProcess {
       (port) => `http://127.0.0.1:${port}`,
     );
     return this.#run('etcd', [
-      ...['--data-dir', this.file('etcd'), '--unsafe-no-fsync'],
-      ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`],
-      ...[`--listen-peer-urls=${peers}`, `--initial-advertise-peer-urls=${peers}`],
+      '--data-dir',
+      this.file('etcd'),
+      '--unsafe-no-fsync',
+      `--listen-client-urls=${client}`,
+      `--advertise-client-urls=${client}`,
+      `--listen-peer-urls=${peers}`,
+      `--initial-advertise-peer-urls=${peers}`,
       `--initial-cluster=default=${peers}`,
     ]);
   }
 
   #startServer(): ChildProcess {
     return this.#run('kube-apiserver', [
-      ...['--etcd-servers', `http://127.0.0.1:${this.#ports?.client}`],
-      ...['--bind-address', '127.0.0.1', '--secure-port', String(this.#ports?.server)],
-      ...['--cert-dir', this.file('pki'), '--token-auth-file', this.file('tokens.csv')],
-      ...['--client-ca-file', this.file('clients.crt')],
-      ...['--authorization-mode', 'RBAC', '--service-account-issuer', 'https://kubernetes.default.svc'],
-      ...['--service-account-key-file', this.file('sa.key')],
-      ...['--service-account-signing-key-file', this.file('sa.key')],
-      ...['--service-cluster-ip-range', '10.96.0.0/16', '--disable-admission-plugins', 'ServiceAccount'],
-      ...['--audit-policy-file', this.file('audit.json'), '--audit-log-path', this.file('audit.log')],
+      '--etcd-servers',
+      `http://127.0.0.1:${this.#ports?.client}`,
+      '--bind-address',
+      '127.0.0.1',
+      '--secure-port',
+      String(this.#ports?.server),
+      '--cert-dir',
+      this.file('pki'),
+      '--token-auth-file',
+      this.file('tokens.csv'),
+      '--client-ca-file',
+      this.file('clients.crt'),
+      '--authorization-mode',
+      'RBAC',
+      '--service-account-issuer',
+      'https://kubernetes.default.svc',
+      '--service-account-key-file',
+      this.file('sa.key'),
+      '--service-account-signing-key-file',
+      this.file('sa.key'),
+      '--service-cluster-ip-range',
+      '10.96.0.0/16',
+      '--disable-admission-plugins',
+      'ServiceAccount',
+      '--audit-policy-file',
+      this.file('audit.json'),
+      '--audit-log-path',
+      this.file('audit.log'),
     ]);
   }
 
@@ -185,7 +208,10 @@ export class ApiServerProcess {
     const { url, caFile } = this.address;
     if (!existsSync(caFile)) return false;
     const transport = new HttpTransport({
-      ...{ server: url, ca: { file: caFile }, token: { text: this.#token }, random: Math.random },
+      server: url,
+      ca: { file: caFile },
+      token: { text: this.#token },
+      random: Math.random,
     });
     try {
       return (await transport.request({ method: 'GET', path: '/readyz' })) === 'ok';

@@ -22,8 +22,10 @@ const MONITORING = ['PodMonitor', 'ServiceMonitor', 'PrometheusRule'].map((kind)
     group: 'monitoring.coreos.com',
     scope: 'Namespaced',
     names: {
-      ...{ kind, listKind: `${kind}List` },
-      ...{ plural: `${kind.toLowerCase()}s`, singular: kind.toLowerCase() },
+      kind,
+      listKind: `${kind}List`,
+      plural: `${kind.toLowerCase()}s`,
+      singular: kind.toLowerCase(),
     },
     versions: [
       {

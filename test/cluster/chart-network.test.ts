@@ -124,14 +124,25 @@ describe('the NetworkPolicy of a cluster', () => {
 
   test('allows the pods of the cluster to use the mesh, but not the control API', () => {
     expect(openTo(asParty(proxy(spec, 'edge-1')))).toEqual([
-      ...['5060/UDP', '5060/TCP', '5070/UDP', '7946/TCP', '7946/UDP', '9090/TCP'],
+      '5060/UDP',
+      '5060/TCP',
+      '5070/UDP',
+      '7946/TCP',
+      '7946/UDP',
+      '9090/TCP',
     ]);
   });
 
   test('allows an operator with any release name to use the mesh and the control API', async () => {
     const from = asParty(operatorOf(await rendered('rehome-operator', { nameOverride: 'other' })));
     expect(openTo(from)).toEqual([
-      ...['5060/UDP', '5060/TCP', '5070/UDP', '7946/TCP', '7946/UDP', '7947/TCP', '9090/TCP'],
+      '5060/UDP',
+      '5060/TCP',
+      '5070/UDP',
+      '7946/TCP',
+      '7946/UDP',
+      '7947/TCP',
+      '9090/TCP',
     ]);
   });
 

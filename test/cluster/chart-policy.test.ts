@@ -103,7 +103,8 @@ describe('the API server with the policy of the chart', () => {
     const keys = { kind: 'Secret', metadata: { ...metadata, name: 'rehome-keys' } };
     expect(await createAsOperator(keys)).toMatchObject({ code: 0, stderr: '' });
     const token = {
-      ...{ kind: 'Secret', type: 'kubernetes.io/service-account-token' },
+      kind: 'Secret',
+      type: 'kubernetes.io/service-account-token',
       metadata: { ...metadata, annotations: { 'kubernetes.io/service-account.name': 'admin' } },
     };
     for (const [object, reason] of [

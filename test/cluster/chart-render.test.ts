@@ -49,7 +49,11 @@ function ofKind(objects: readonly Rendered[], kind: string): Rendered[] {
 describe.each([...VALUES_CASES, MEDIA_RELAYS])('$name', ({ chart, values }) => {
   test('passes helm lint --strict', async () => {
     const { code, stdout } = await withValues(values, (file) => [
-      ...['lint', '--strict', `helm/${chart}`, '-f', file],
+      'lint',
+      '--strict',
+      `helm/${chart}`,
+      '-f',
+      file,
     ]);
     expect(stdout).toContain('1 chart(s) linted, 0 chart(s) failed');
     expect(code).toBe(0);
@@ -231,7 +235,9 @@ test('helm test uses a listener that anyone can ask', async () => {
   const asked = async (...transports: string[][]): Promise<unknown[]> => {
     const tls = { secretNames: ['sip'], clients: { secretName: 'ca' } };
     const listeners = transports.map((each, index) => ({
-      ...{ name: `l${index}`, port: 5060 + index, transports: each },
+      name: `l${index}`,
+      port: 5060 + index,
+      transports: each,
       ...(each.includes('TLS') && { tls: each.length > 1 ? tls : { secretNames: ['sip'] } }),
     }));
     const pods = ofKind(await rendered('rehome-cluster', { spec: { listeners } }), 'Pod');
@@ -277,7 +283,8 @@ const WRONG: Wrong[] = [
   },
   { chart: 'rehome-operator', values: { image: { digest: 'abc' } }, message: "at '/image/digest'" },
   ...(['rehome-operator', 'rehome-cluster'] as const).map((chart) => ({
-    ...{ chart, values: { image: { repository: 'registry.example/rehome:0.1.0' } } },
+    chart,
+    values: { image: { repository: 'registry.example/rehome:0.1.0' } },
     message: "at '/image/repository'",
   })),
   { chart: 'rehome-cluster', values: { spec: null }, message: "missing property 'spec'" },

@@ -41,8 +41,15 @@ beforeAll(async () => {
   for (const name of [SYSTEM, SERVED, OTHER]) await outputOf(kubectl('create', 'namespace', name));
   await helm('install', 'wide', 'helm/rehome-operator', '-n', SYSTEM, '--set', 'fullnameOverride=wide');
   await helm(
-    ...['install', 'narrow', 'helm/rehome-operator', '-n', SYSTEM, '--set', 'fullnameOverride=narrow'],
-    ...['--set', `watchNamespace=${SERVED},crds.enabled=false,rbac.nodes=false,rbac.aggregate=false`],
+    'install',
+    'narrow',
+    'helm/rehome-operator',
+    '-n',
+    SYSTEM,
+    '--set',
+    'fullnameOverride=narrow',
+    '--set',
+    `watchNamespace=${SERVED},crds.enabled=false,rbac.nodes=false,rbac.aggregate=false`,
   );
 });
 
@@ -161,8 +168,11 @@ test('an operator with these permissions creates the pods of a cluster, and `hel
   const said = await outputOf(
     runTool(process.execPath, ['--input-type=module', '--eval', check], {
       env: {
-        ...{ NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: api.server.caFile, TOKEN_FILE: token },
-        ...{ KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port },
+        NODE_OPTIONS: '',
+        NODE_EXTRA_CA_CERTS: api.server.caFile,
+        TOKEN_FILE: token,
+        KUBERNETES_SERVICE_HOST: hostname,
+        KUBERNETES_SERVICE_PORT: port,
         OPERATOR: 'http://127.0.0.78:9090',
         LEASE: `/apis/coordination.k8s.io/v1/namespaces/${SYSTEM}/leases/rehome-operator`,
         RESOURCES: '/apis/sip.rehome.dev/v1alpha1',

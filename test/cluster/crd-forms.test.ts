@@ -26,7 +26,10 @@ beforeAll(async () => {
   await outputOf(api.kubectl(['wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all']));
   const { url, caFile, adminToken } = api.address;
   transport = new HttpTransport({
-    ...{ server: url, ca: { file: caFile }, token: { text: adminToken }, random: Math.random },
+    server: url,
+    ca: { file: caFile },
+    token: { text: adminToken },
+    random: Math.random,
   });
 }, START_MS);
 afterAll(async () => {

@@ -65,7 +65,12 @@ test(
     await outputOf(apply(cluster('defaults', { listeners: [{ name: 'public' }] })));
     const { spec } = await read<{ spec: Record<string, unknown> }>('sipc', 'defaults');
     expect(spec).toMatchObject({
-      ...{ replicas: 3, shards: 12, deletionWait: '30s', hostNetwork: false, routes: [], targets: [] },
+      replicas: 3,
+      shards: 12,
+      deletionWait: '30s',
+      hostNetwork: false,
+      routes: [],
+      targets: [],
       listeners: [{ name: 'public', transports: ['UDP'], port: 5060, advertise: { from: 'PodIP' } }],
       rehoming: { method: 'Reinvite', perPeer: { maxInFlight: 200 } },
       service: { enabled: true, type: 'ClusterIP', externalTrafficPolicy: 'Local' },
@@ -73,7 +78,9 @@ test(
     });
     await outputOf(apply(shard('a', { clusterRef: 'defaults' })));
     expect((await read<{ spec: unknown }>('dsh', 'a')).spec).toEqual({
-      ...{ clusterRef: 'defaults', group: '', preferredPods: [] },
+      clusterRef: 'defaults',
+      group: '',
+      preferredPods: [],
     });
   },
   STEP_MS,
@@ -134,12 +141,18 @@ test(
     ];
     const { spec, status } = JSON.parse(await kubectl(...scale)) as { spec: unknown; status: unknown };
     expect({ spec, status }).toEqual({
-      ...{ spec: { replicas: 3 }, status: { replicas: 3, selector: 'sip.rehome.dev/cluster=scaled' } },
+      spec: { replicas: 3 },
+      status: { replicas: 3, selector: 'sip.rehome.dev/cluster=scaled' },
     });
     await kubectl('scale', 'sipcluster', 'scaled', '--replicas=2');
     expect((await read<{ spec: { replicas: number } }>('sipc', 'scaled')).spec.replicas).toBe(2);
     const raised = await api.kubectl([
-      ...['patch', 'sipc', 'scaled', '--type=merge', '-p', '{"spec":{"replication":{"factor":3}}}'],
+      'patch',
+      'sipc',
+      'scaled',
+      '--type=merge',
+      '-p',
+      '{"spec":{"replication":{"factor":3}}}',
     ]);
     expect(raised.stderr).toContain('replication.factor must be below replicas');
     const tooMany = await api.kubectl(['scale', 'sipcluster', 'scaled', '--replicas=13']);
@@ -184,7 +197,8 @@ test(
     expect(spec.listeners.map(({ name }) => name)).toEqual(['public', 'internal']);
     const theirs = apply(
       cluster('shared', { listeners: [listener('public', 5062)] }),
-      ...['--server-side', '--field-manager=two'],
+      '--server-side',
+      '--field-manager=two',
     );
     expect((await theirs).stderr).toContain('conflict with "one"');
   },

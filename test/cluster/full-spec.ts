@@ -1,6 +1,10 @@
 function rewriteOf(address: object): object {
   return {
-    ...{ requestUri: address, from: address, to: address, assertedIdentity: address, diversion: address },
+    requestUri: address,
+    from: address,
+    to: address,
+    assertedIdentity: address,
+    diversion: address,
     removeHeaders: ['X-*', 'Subject'],
     setHeaders: [{ name: 'X-Account', value: '17' }],
   };
@@ -81,7 +85,8 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         media: 'relays',
         shardGroup: 'premium',
         rewrite: rewriteOf({ prefixes: [{ strip: '+49', add: '0' }], domain: 'office.example' }),
-        ...{ maxCalls: 100, callsPerSecond: 10 },
+        maxCalls: 100,
+        callsPerSecond: 10,
       },
       { from: 'internal', to: 'pbx', via: 'internal', rewrite: rewriteOf({ user: 'account' }) },
     ],
@@ -104,7 +109,8 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         register: { address: 'account@carrier.example', via: 'public', expiresSeconds: 600 },
         rewrite: rewriteOf({ prefixes: [{ strip: '0', add: '+49' }], domain: 'carrier.example' }),
         tls: { serverName: 'sip.carrier.example', caSecretName: 'carrier-ca', secretName: 'client-tls' },
-        ...{ maxCalls: 30, callsPerSecond: 5 },
+        maxCalls: 30,
+        callsPerSecond: 5,
       },
       {
         name: 'pbx',
@@ -142,13 +148,24 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     sip: { t1: '500ms', t2: '4s', t4: '5s', batchDelay: '8ms' },
     log: { level: 'debug' },
     limits: {
-      ...{ maxDialogs: 1000, heldMessages: 100, transactions: 5000, transactionBytes: 20_000_000 },
-      ...{ messageBytes: 8000, connections: 5000, connectionsPerSource: 100 },
-      ...{ callBytes: 20_000_000, callsPerSource: 50, callsPerSecondPerSource: 5, registrations: 1000 },
+      maxDialogs: 1000,
+      heldMessages: 100,
+      transactions: 5000,
+      transactionBytes: 20_000_000,
+      messageBytes: 8000,
+      connections: 5000,
+      connectionsPerSource: 100,
+      callBytes: 20_000_000,
+      callsPerSource: 50,
+      callsPerSecondPerSource: 5,
+      registrations: 1000,
     },
     bans: { requestsPerSecond: 50, userAgents: ['scanner'], duration: '1m' },
     registrations: {
-      ...{ header: 'Contact', address: 'sip.example.com:5060', expires: '1m', registrarExpires: '2h' },
+      header: 'Contact',
+      address: 'sip.example.com:5060',
+      expires: '1m',
+      registrarExpires: '2h',
     },
   };
 }

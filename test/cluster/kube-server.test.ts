@@ -24,8 +24,10 @@ afterAll(() => server.close());
 test('an API server is Unreachable during a restart, and keeps its data', async () => {
   const api = server.client();
   const made = await api.create(CONFIG_MAPS, {
-    ...{ apiVersion: 'v1', kind: 'ConfigMap' },
-    ...{ metadata: REF, data: { a: '1' } },
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: REF,
+    data: { a: '1' },
   });
   await server.stopServer();
   await expect(api.get(CONFIG_MAPS, REF)).rejects.toEqual(refused('Unreachable', 0));
@@ -69,7 +71,11 @@ test(
     const api = server.client();
     const failures: unknown[] = [];
     const recorder = new EventRecorder({
-      ...{ api, clock: systemClock, wallMs: Date.now, controller: 'rehome-operator', instance: 'test' },
+      api,
+      clock: systemClock,
+      wallMs: Date.now,
+      controller: 'rehome-operator',
+      instance: 'test',
       onFailure: (error) => failures.push(error),
     });
     const about = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'default', name: 'wordy' } };
@@ -98,7 +104,8 @@ test('a watch from a future version, as after the restore of a backup, receives 
   const watch = api.watch(CONFIG_MAPS, options, (event) => events.push(event));
   watch.catch(() => undefined);
   await api.create(CONFIG_MAPS, {
-    ...{ apiVersion: 'v1', kind: 'ConfigMap' },
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
     metadata: { namespace: 'default', name: 'untold' },
   });
   await expect(watch).rejects.toEqual(refused('Silent', 0));

@@ -17,11 +17,18 @@ const START_MS = 120_000;
 const WAIT_MS = 30_000;
 
 const CRDS: ResourceKind = {
-  ...{ group: 'apiextensions.k8s.io', version: 'v1', kind: 'CustomResourceDefinition' },
-  ...{ plural: 'customresourcedefinitions', namespaced: false },
+  group: 'apiextensions.k8s.io',
+  version: 'v1',
+  kind: 'CustomResourceDefinition',
+  plural: 'customresourcedefinitions',
+  namespaced: false,
 };
 const NAMESPACES: ResourceKind = {
-  ...{ group: '', version: 'v1', kind: 'Namespace', plural: 'namespaces', namespaced: false },
+  group: '',
+  version: 'v1',
+  kind: 'Namespace',
+  plural: 'namespaces',
+  namespaced: false,
 };
 
 const server = new ApiServerProcess();
@@ -48,8 +55,13 @@ afterAll(() => server.close());
 
 /** Objects that the tests create; those of the server itself stay. */
 const MADE = [
-  ...[kinds.SIP_CLUSTERS, kinds.DIALOG_SHARDS, kinds.PODS, kinds.NODES],
-  ...[kinds.CONFIG_MAPS, kinds.SECRETS, kinds.POD_DISRUPTION_BUDGETS],
+  kinds.SIP_CLUSTERS,
+  kinds.DIALOG_SHARDS,
+  kinds.PODS,
+  kinds.NODES,
+  kinds.CONFIG_MAPS,
+  kinds.SECRETS,
+  kinds.POD_DISRUPTION_BUDGETS,
 ] as ResourceKind[];
 
 async function removeAll(api: KubeApi): Promise<void> {
@@ -107,7 +119,9 @@ deletionContract(REAL);
 test('a pod with a misspelt field is rejected if its creation is strict', async () => {
   const api = server.client();
   const pod: KubeObject & { spec: object } = {
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'misspelt', namespace: 'default' } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'misspelt', namespace: 'default' },
     spec: { affinity: { nodeAffinty: {} }, containers: [{ name: 'a', image: 'b' }] },
   };
   await expect(api.create<KubeObject>(kinds.PODS, pod, { isStrict: true })).rejects.toMatchObject({

@@ -40,7 +40,11 @@ describe('an operator without its CustomResourceDefinitions', () => {
     const tokenFile = join(folder, 'token');
     writeFileSync(tokenFile, (await kubectl('create', 'token', 'rehome-operator', '-n', SYSTEM)).trim());
     operator = new OperatorProcess({
-      ...{ url: proxy.url, tokenFile, namespace: SYSTEM, watched: '', address: HOST },
+      url: proxy.url,
+      tokenFile,
+      namespace: SYSTEM,
+      watched: '',
+      address: HOST,
       logFile: join(folder, 'log'),
     });
   }, START_MS);

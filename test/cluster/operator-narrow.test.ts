@@ -147,14 +147,16 @@ nightlyDescribe('an operator with permissions for one namespace only', () => {
 
 const REF = { namespace: NAMESPACE, name: 'media-1' };
 const SERVICE: Service = {
-  ...{ apiVersion: 'v1', kind: 'Service' },
+  apiVersion: 'v1',
+  kind: 'Service',
   metadata: { name: 'media', namespace: NAMESPACE },
   spec: { ports: [{ name: 'sip', protocol: 'UDP', port: 5060 }] },
 };
 
 function sliceOf(address: string): EndpointSlice {
   return {
-    ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice' },
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
     metadata: { ...REF, labels: { 'kubernetes.io/service-name': 'media' } },
     addressType: 'IPv4',
     endpoints: [{ addresses: [address], conditions: { ready: true } }],

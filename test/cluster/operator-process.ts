@@ -32,7 +32,10 @@ export class OperatorProcess {
     this.#child = spawn(join(ROOT, 'bin/rehome'), args, {
       env: {
         ...process.env,
-        ...{ NODE_OPTIONS: '', POD_NAMESPACE: namespace, POD_IP: address, REHOME_NAMESPACE: watched },
+        NODE_OPTIONS: '',
+        POD_NAMESPACE: namespace,
+        POD_IP: address,
+        REHOME_NAMESPACE: watched,
         REHOME_POLICY: JSON.stringify({ secrets: ['*'] }),
       },
       stdio: ['ignore', log, log],

@@ -17,8 +17,10 @@ const LISTENERS = [
   { name: 'Trunks_of.the-north', port: 5070 },
 ];
 const EVERYTHING = {
-  ...{ resources: { requests: { cpu: '100m' }, limits: { memory: '256Mi' } }, imagePullSecrets: ['pull'] },
-  ...{ imagePullPolicy: 'Always', tolerations: [{ key: 'sip', operator: 'Exists' }] },
+  resources: { requests: { cpu: '100m' }, limits: { memory: '256Mi' } },
+  imagePullSecrets: ['pull'],
+  imagePullPolicy: 'Always',
+  tolerations: [{ key: 'sip', operator: 'Exists' }],
   topologySpreadConstraints: [{ topologyKey: 'topology.kubernetes.io/zone' }],
   env: [{ name: 'ZONE', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }],
 };
@@ -29,7 +31,9 @@ const SPECS: [string, Record<string, unknown>][] = [
     'asks for a load balancer',
     {
       service: {
-        ...{ type: 'LoadBalancer', loadBalancerClass: 'example.com/lb', annotations: { lb: 'yes' } },
+        type: 'LoadBalancer',
+        loadBalancerClass: 'example.com/lb',
+        annotations: { lb: 'yes' },
         loadBalancerSourceRanges: ['192.0.2.0/24'],
       },
       targets: [{ name: 'media', addresses: ['192.0.2.9'], credentials: { secretName: 'trunk.login' } }],

@@ -31,7 +31,9 @@ export function breaksOf(schema: StructuralSchema, document: unknown): Break[] {
   if (missing.length > 0) throw new Error(`the document lacks ${missing.join(', ')}`);
   return [...spots.values()].flatMap((spot) =>
     brokenValues(spot).map(({ bound, value, says, below = [] }) => ({
-      ...{ field: spot.field, bound, says },
+      field: spot.field,
+      bound,
+      says,
       document: replaced(document, spot.path, value),
       place: placeText([...spot.path, ...below]),
     })),
@@ -107,7 +109,10 @@ function innerOf({ field, path, schema, value }: Spot): Spot[] {
   if (Array.isArray(value)) {
     const items = schema.items ?? {};
     return value.map((each: unknown, index) => ({
-      ...{ field: `${field}[]`, path: [...path, index], schema: items, value: each },
+      field: `${field}[]`,
+      path: [...path, index],
+      schema: items,
+      value: each,
     }));
   }
   const { properties, additionalProperties } = schema;

@@ -36,7 +36,11 @@ describe('nodes and pods that are drained during live calls', () => {
   async function drain(node: string): Promise<void> {
     await kubectlWith(
       { timeoutMs: DRAIN_MS },
-      ...['drain', node, '--ignore-daemonsets', '--delete-emptydir-data', '--timeout=230s'],
+      'drain',
+      node,
+      '--ignore-daemonsets',
+      '--delete-emptydir-data',
+      '--timeout=230s',
     );
   }
 

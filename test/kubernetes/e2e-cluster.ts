@@ -65,7 +65,9 @@ export class E2eCluster {
       image: imageParts(readSettings().image),
       mediaRelays,
       spec: {
-        ...{ replicas, shards, relayWait: '10s' },
+        replicas,
+        shards,
+        relayWait: '10s',
         listeners: [
           { name: 'public', transports: ['UDP', 'TCP'], port: PUBLIC_PORT, sources },
           { name: 'internal', transports: ['UDP', 'TCP'], port: 5070, sources },

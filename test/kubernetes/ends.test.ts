@@ -67,7 +67,13 @@ describe('the end of a cluster', () => {
       const kinds =
         'clusterroles,clusterrolebindings,roles,rolebindings,deployments,services,networkpolicies,pods,secrets,configmaps,serviceaccounts,poddisruptionbudgets,leases';
       const made = await kubectl(
-        ...['get', kinds, '-A', '-l', `app.kubernetes.io/instance=${OPERATOR_RELEASE}`, '-o', 'name'],
+        'get',
+        kinds,
+        '-A',
+        '-l',
+        `app.kubernetes.io/instance=${OPERATOR_RELEASE}`,
+        '-o',
+        'name',
       );
       expect(made.trim()).toBe('');
       const named = await kubectl('get', 'clusterroles,clusterrolebindings', '-o', 'name');
@@ -82,7 +88,14 @@ describe('the end of a cluster', () => {
   async function left(): Promise<string[]> {
     const kinds = 'pods,services,secrets,configmaps,poddisruptionbudgets,networkpolicies,dialogshards';
     const { stdout } = await tryKubectl(
-      ...['get', kinds, '-n', cluster.namespace, '-l', `sip.rehome.dev/cluster=${CLUSTER}`, '-o', 'name'],
+      'get',
+      kinds,
+      '-n',
+      cluster.namespace,
+      '-l',
+      `sip.rehome.dev/cluster=${CLUSTER}`,
+      '-o',
+      'name',
     );
     const shards = await listObjects<KubeObject>('dialogshards', cluster.namespace);
     return [

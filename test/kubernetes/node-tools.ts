@@ -37,7 +37,17 @@ export async function signalPod(
 ): Promise<void> {
   const tools = await toolsOn(pod.node);
   const written = await kubectl(
-    ...['exec', '-n', TOOLS_NAMESPACE, tools, '--', 'node', '-e', SIGNAL_SCRIPT, pod.uid, signal, program],
+    'exec',
+    '-n',
+    TOOLS_NAMESPACE,
+    tools,
+    '--',
+    'node',
+    '-e',
+    SIGNAL_SCRIPT,
+    pod.uid,
+    signal,
+    program,
   );
   if (Number(written) < 1) throw new Error(`no process of the pod ${pod.uid} was found on ${pod.node}`);
 }

@@ -114,10 +114,7 @@ describe('nodes that are lost during live calls', () => {
       const others = cluster.nodes.filter((name) => name !== node);
       await kubectl('taint', 'node', ...others, `${FULL_TAINT}=:NoSchedule`, '--overwrite');
       for (const { metadata } of (await podsOn(...others)).slice(1)) {
-        await kubectlWith(
-          { timeoutMs: START_MS },
-          ...['delete', 'pod', '-n', cluster.namespace, metadata.name],
-        );
+        await kubectlWith({ timeoutMs: START_MS }, 'delete', 'pod', '-n', cluster.namespace, metadata.name);
         await cluster.settled(REPLICAS);
       }
       const cut = await podsOn(node);

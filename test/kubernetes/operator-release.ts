@@ -14,12 +14,20 @@ const READY_WITHIN_SECONDS = 120;
 export async function installOperator(): Promise<void> {
   const { repository, tag } = imageParts(readSettings().image);
   await helm(
-    ...['upgrade', '--install', OPERATOR_RELEASE, CHART, '-n', OPERATOR_NAMESPACE, '--create-namespace'],
+    'upgrade',
+    '--install',
+    OPERATOR_RELEASE,
+    CHART,
+    '-n',
+    OPERATOR_NAMESPACE,
+    '--create-namespace',
     // CRDs that an earlier release left behind are taken over.
     '--take-ownership',
-    ...['--set-json', `image=${JSON.stringify({ repository, tag })}`],
+    '--set-json',
+    `image=${JSON.stringify({ repository, tag })}`,
     // Some suites use the network of the nodes.
-    ...['--set', 'policy.hostNetwork=true'],
+    '--set',
+    'policy.hostNetwork=true',
   );
   const deployments = ['deployment', '-n', OPERATOR_NAMESPACE, '-l', OPERATOR_SELECTOR];
   const rollout = ['rollout', 'status', ...deployments, `--timeout=${READY_WITHIN_SECONDS}s`];

@@ -74,7 +74,10 @@ const { relayImage } = readSettings();
       const faults = await faultsWhile(cluster, SCENE, async (scene) => {
         await kubectlWith(
           { timeoutMs: DRAIN_MS },
-          ...['drain', spec.nodeName ?? '', '--ignore-daemonsets', '--delete-emptydir-data'],
+          'drain',
+          spec.nodeName ?? '',
+          '--ignore-daemonsets',
+          '--delete-emptydir-data',
         );
         await cluster.settled(REPLICAS);
         await allHear(scene);

@@ -63,15 +63,22 @@ export class Scene {
     const through = [await cluster.entrance()];
     const shared = { through, transport, checksCSeq, sockets: 24 };
     await cluster.phones.place({
-      ...{ ...shared, audio, name: held, count: calls },
-      ...{ perSecond: CALLS_PER_SECOND, talkEveryMs },
+      ...shared,
+      audio,
+      name: held,
+      count: calls,
+      perSecond: CALLS_PER_SECOND,
+      talkEveryMs,
     });
     const scene = new Scene(cluster, held, freshPerSecond > 0 ? [held, fresh] : [held]);
     await scene.#untilUp(calls);
     if (freshPerSecond > 0)
       await cluster.phones.place({
-        ...{ ...shared, name: fresh, count: 0 },
-        ...{ perSecond: freshPerSecond, holdMs: FRESH_HOLD_MS },
+        ...shared,
+        name: fresh,
+        count: 0,
+        perSecond: freshPerSecond,
+        holdMs: FRESH_HOLD_MS,
       });
     await pause(TALKS_MS);
     return scene;

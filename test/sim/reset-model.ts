@@ -62,8 +62,13 @@ export function exploreReset(rules: ResetRules): { states: number; harm: Harm | 
 
 function newState(arePeers: boolean): State {
   return {
-    ...{ links: [], isReset: false, arePeers, fenced: [] },
-    ...{ oldEpoch: 1, newEpoch: 1, oldClaims: 0 },
+    links: [],
+    isReset: false,
+    arePeers,
+    fenced: [],
+    oldEpoch: 1,
+    newEpoch: 1,
+    oldClaims: 0,
   };
 }
 

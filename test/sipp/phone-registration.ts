@@ -84,8 +84,12 @@ export class PhoneRegistration {
   #answer(challenge: DigestChallenge): string {
     const { domain, password, user } = this.#account;
     const request = {
-      ...{ username: user, password, method: 'REGISTER', uri: `sip:${domain}` },
-      ...{ nonceCount: ++this.#nonceCount, cnonce: this.#phone.word() },
+      username: user,
+      password,
+      method: 'REGISTER',
+      uri: `sip:${domain}`,
+      nonceCount: ++this.#nonceCount,
+      cnonce: this.#phone.word(),
     };
     return answerDigest(challenge, request, HASHES);
   }

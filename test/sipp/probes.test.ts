@@ -45,7 +45,8 @@ test(
     first = await Phone.open(place);
     const addresses = [hostPort(place), hostPort(at(network, 2, 5060))];
     const running = await Fleet.start({
-      ...{ network, pods: 1 },
+      network,
+      pods: 1,
       configure: (config) => {
         config['targets'] = [{ name: 'callees', addresses, probe: PROBE }];
       },

@@ -56,7 +56,8 @@ export class WebPage {
   static async open(chromiumPath: string): Promise<WebPage> {
     const { outputFiles } = await build({
       stdin: { contents: SCRIPT, resolveDir: import.meta.dirname },
-      ...{ bundle: true, write: false },
+      bundle: true,
+      write: false,
     });
     const html = `<script>${(outputFiles[0]?.text ?? '').replaceAll('</script', '<\\/script')}</script>`;
     const server = createServer((_request, response) => {

@@ -33,7 +33,8 @@ export class StaticDemo {
     const audio = this.#hasAudio ? (this.#audio = new DemoAudio(run, network)) : undefined;
     run.chapter('Start three proxies');
     const { pods } = (this.#cluster = await StaticCluster.start({
-      ...{ callees: [run.target], network },
+      callees: [run.target],
+      network,
       configure: (config) => audio?.use(config),
     }));
     for (const { name, pid, place } of pods)

@@ -139,18 +139,6 @@ function actOf(step: Step): [string, string] {
       return ['delete', `DialogShard ${step.name}`];
     case 'sendState':
       return ['send', `state to Pod ${step.pod}`];
-    default:
-      return writtenBy(step);
-  }
-}
-
-type Writing = Extract<
-  Step,
-  { type: 'storeRoster' | 'clusterStatus' | 'shardStatus' | 'removeAnnotation' | 'event' }
->;
-
-function writtenBy(step: Writing): [string, string] {
-  switch (step.type) {
     case 'storeRoster':
       return ['store', `roster ${step.status.number}`];
     case 'clusterStatus':

@@ -74,7 +74,8 @@ export interface RetryAfter {
 
 /** @deprecated Use `parseDeltaSeconds`. */
 export function parseRetryAfter(value: string): RetryAfter | undefined {
-  const [open, close] = [value.indexOf('('), value.lastIndexOf(')')];
+  const open = value.indexOf('(');
+  const close = value.lastIndexOf(')');
   if (close < open) return undefined;
   const [digits, params] = split(open < 0 ? value : value.slice(0, open) + value.slice(close + 1));
   const seconds = decimal(digits);

@@ -137,9 +137,9 @@ export class Dispatch {
     }
   }
 
-  /** Messages about records, sent by an owner or by a pod that holds copies. */
+  /** Handles a message about the copies of a shard, from its owner or from a pod that holds a copy. */
   #receiveCopyMessage(peer: Peer, message: CopyMessage): void {
-    const { standby, repairs } = this.#parts;
+    const { ownership, repairs, standby, streams } = this.#parts;
     const state = this.#core.shards.get(message.shard);
     switch (message.kind) {
       case 'changes':
@@ -158,19 +158,6 @@ export class Dispatch {
       case 'inventory':
         if (state !== undefined) repairs.receiveInventory(state, peer, message);
         break;
-      default:
-        this.#receivePositionMessage(peer, message);
-    }
-  }
-
-  /** Messages about how far a copy is, and whose it is. */
-  #receivePositionMessage(
-    peer: Peer,
-    message: Extract<CopyMessage, { kind: 'synced' | 'release' | 'dropCopy' | 'reject' | 'resync' }>,
-  ): void {
-    const { ownership, streams, standby } = this.#parts;
-    const state = this.#core.shards.get(message.shard);
-    switch (message.kind) {
       case 'synced':
         standby.synced(peer, message);
         break;

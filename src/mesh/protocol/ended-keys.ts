@@ -117,7 +117,8 @@ export class EndedKeys {
 
   /** Moves the ends into the smallest table that has room for `count` of them. */
   #rebuild(count = this.#size): void {
-    const [hashes, expiries] = [this.#hashes, this.#expiries];
+    const hashes = this.#hashes;
+    const expiries = this.#expiries;
     let slots = FIRST_SLOTS;
     while (count > MAX_LOAD * slots) slots *= 2;
     this.#hashes = new Float64Array(slots);

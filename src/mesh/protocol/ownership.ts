@@ -269,8 +269,17 @@ export class Ownership {
     }
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
     const { epoch, firstEpoch, reason, previous, inSync, why } = tenure;
-    const election = { epoch, firstEpoch, reason, previous, inSync, why };
-    this.#core.emit({ kind: 'takenOver', shard: state.shard, ...election, records });
+    this.#core.emit({
+      kind: 'takenOver',
+      shard: state.shard,
+      epoch,
+      firstEpoch,
+      reason,
+      previous,
+      inSync,
+      why,
+      records,
+    });
     this.#core.wakeAt(this.#core.nowMs);
   }
 

@@ -149,9 +149,16 @@ export class Repairs {
       return;
     }
     const others = this.#core.greetedPeers().filter((peer) => peer !== from && tenure.streams.has(peer.pod));
-    const base = { shard: state.shard, epoch: tenure.epoch, round: 0 };
     for (const peer of others)
-      sendBulkNow(this.#core, peer, { kind: 'records', ...base, items: [], ended, done: false });
+      sendBulkNow(this.#core, peer, {
+        kind: 'records',
+        shard: state.shard,
+        epoch: tenure.epoch,
+        round: 0,
+        items: [],
+        ended,
+        done: false,
+      });
   }
 
   /** Sends and fetches as much as flow control allows, and finishes when nothing is left. */

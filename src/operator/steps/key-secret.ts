@@ -103,7 +103,10 @@ function writeSecret(
   const owners = isOwner ? ownerReferences : [...ownerReferences, ownerReference(cluster)];
   if (secret === undefined)
     return api.create(SECRETS, {
-      ...{ apiVersion: 'v1', kind: 'Secret', type: 'Opaque', data },
+      apiVersion: 'v1',
+      kind: 'Secret',
+      type: 'Opaque',
+      data,
       metadata: { ...ref, ownerReferences: owners },
     });
   return api.patch(SECRETS, ref, [

@@ -124,9 +124,16 @@ describe('the API server', () => {
   test('serves Events as core/v1, too', async () => {
     const { uid = '' } = (await api.get(PODS, { namespace: 'default', name: 'p' })).metadata;
     await api.create(EVENTS, {
-      ...{ apiVersion: 'events.k8s.io/v1', kind: 'Event', metadata: { name: 'e', namespace: 'default' } },
-      ...{ eventTime: '2026-01-01T00:00:00.000000Z', type: 'Normal', reason: 'Tested', action: 'Test' },
-      ...{ note: 'it works', reportingController: 'test', reportingInstance: 'test' },
+      apiVersion: 'events.k8s.io/v1',
+      kind: 'Event',
+      metadata: { name: 'e', namespace: 'default' },
+      eventTime: '2026-01-01T00:00:00.000000Z',
+      type: 'Normal',
+      reason: 'Tested',
+      action: 'Test',
+      note: 'it works',
+      reportingController: 'test',
+      reportingInstance: 'test',
       regarding: { apiVersion: 'v1', kind: 'Pod', name: 'p', namespace: 'default', uid },
     });
     const events = `${NAMESPACED}/events?fieldSelector=involvedObject.uid%3D`;

@@ -70,7 +70,9 @@ export function objectContract(implementation: Implementation): void {
 
       test('lists can be selected by fields, also by the default type of a Secret', async () => {
         const secret = (name: string, type?: string): Secret => ({
-          ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'default' } },
+          apiVersion: 'v1',
+          kind: 'Secret',
+          metadata: { name, namespace: 'default' },
           ...(type !== undefined && { type }),
         });
         await its.api.create(SECRETS, secret('a'));

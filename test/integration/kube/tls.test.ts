@@ -92,7 +92,8 @@ describe('the REST client over TLS', () => {
     const give = (commonName: string): void => {
       const { certificate, key } = authority.issue({ commonName });
       const status = {
-        ...{ clientCertificateData: certificate, clientKeyData: key },
+        clientCertificateData: certificate,
+        clientKeyData: key,
       };
       const answer = JSON.stringify({ kind: 'ExecCredential', status });
       writeFileSync(program, `#!/bin/sh\ncat <<'END'\n${answer}\nEND\n`, { mode: 0o755 });

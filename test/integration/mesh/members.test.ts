@@ -96,7 +96,11 @@ describe('MeshNode under an operator', () => {
     await until('votes for all pods', () => pods.every(isVoter));
     const rest = PODS.slice(0, 2);
     const peers = rest.map((pod): PeerConfig => ({
-      ...{ pod, role: 'proxy', mesh: addressOf(pod), node: pod, zone: '' },
+      pod,
+      role: 'proxy',
+      mesh: addressOf(pod),
+      node: pod,
+      zone: '',
     }));
     for (const { node } of pods.slice(0, 2)) {
       node.setPeers(peers);

@@ -77,8 +77,12 @@ describe('an operator', () => {
     async (seed) => {
       const world = new World();
       const faults = {
-        ...{ conflict: 0.05, serverError: 0.03, lostRequest: 0.03, lostResponse: 0.05 },
-        ...{ staleRead: 0.05, cutWatch: 0.02 },
+        conflict: 0.05,
+        serverError: 0.03,
+        lostRequest: 0.03,
+        lostResponse: 0.05,
+        staleRead: 0.05,
+        cutWatch: 0.02,
       };
       await world.start({ shards: 6 }, undefined, new FaultyApi(world.api, { random: seeded(seed), faults }));
       await changeSpec(world);

@@ -136,8 +136,16 @@ export class FakeFleet {
     this.#meshes.set(namespace, mesh);
     const each: FakePod = {
       mesh,
-      ...{ pod, address, server, member, boot, state: undefined, draining: false, saysReady: undefined },
-      ...{ roster: { number: 0, resets: 0, members: [], floor: {} }, takeovers: [] },
+      pod,
+      address,
+      server,
+      member,
+      boot,
+      state: undefined,
+      draining: false,
+      saysReady: undefined,
+      roster: { number: 0, resets: 0, members: [], floor: {} },
+      takeovers: [],
     };
     server.onState = (state): void => {
       each.state = state;
@@ -195,7 +203,9 @@ export class FakeFleet {
       conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime }],
       containerStatuses: [
         {
-          ...{ name: 'proxy', image: 'rehome', imageID: '' },
+          name: 'proxy',
+          image: 'rehome',
+          imageID: '',
           ready: isReady,
           restartCount: 0,
           state: { running: { startedAt: lastTransitionTime } },

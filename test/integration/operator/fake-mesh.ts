@@ -61,7 +61,10 @@ export class FakeMesh {
       revision: each.state?.revision ?? 0,
       voterId: `voter-${each.member}`,
       status: {
-        ...{ pod: each.member, cluster: 'edge', role: 'proxy', boot: each.boot },
+        pod: each.member,
+        cluster: 'edge',
+        role: 'proxy',
+        boot: each.boot,
         ready: isReady,
         reason: isReady ? '' : 'not ready in the test',
         draining: each.draining,
@@ -76,7 +79,10 @@ export class FakeMesh {
         }),
         shards,
         dialogs: { early: 0, confirmed: own.reduce((sum, [, { dialogs }]) => sum + dialogs, 0) },
-        ...{ legs: { home: 0, away: 0 }, transactions: 0, timers: 0, heldMessages: 0 },
+        legs: { home: 0, away: 0 },
+        transactions: 0,
+        timers: 0,
+        heldMessages: 0,
       },
       granted: Object.fromEntries([...this.shards].map(([shard, { epoch }]) => [shard, epoch])),
       dialogs: Object.fromEntries(own.map(([shard, { dialogs }]) => [shard, dialogs])),
@@ -201,7 +207,10 @@ export class FakeMesh {
     const isStandby = known.standbys.has(each.member);
     const inSync = this.#inSync(known, nowMs);
     return {
-      ...{ shard, owner: known.owner, epoch: known.epoch, acting: isOwner },
+      shard,
+      owner: known.owner,
+      epoch: known.epoch,
+      acting: isOwner,
       role: roleOf(isOwner, isStandby),
       inSync: inSync.includes(each.member),
       standbys: isOwner ? [...known.standbys.keys()] : [],

@@ -347,7 +347,9 @@ describe('the operator', () => {
     async () => {
       const world = new World();
       const stranger: Pod = {
-        ...{ apiVersion: 'v1', kind: 'Pod', spec: { containers: [] } },
+        apiVersion: 'v1',
+        kind: 'Pod',
+        spec: { containers: [] },
         metadata: { name: 'edge-1', namespace: NAMESPACE },
       };
       await world.api.create(PODS, stranger);

@@ -42,7 +42,8 @@ describe('a target with a Service', () => {
   it('follows its ready endpoints without replacing pods', async () => {
     const world = new World();
     await world.start({
-      ...{ replicas: 2, shards: 2 },
+      replicas: 2,
+      shards: 2,
       targets: [{ name: 'media', service: { name: 'media', port: 5060 } }],
     });
     await world.untilSettled(2);
@@ -72,13 +73,18 @@ describe('a target with a Service', () => {
   it('loses a media relay from all pods as soon as the pod of the relay is cordoned', async () => {
     const world = new World();
     await world.start({
-      ...{ replicas: 2, shards: 2, routes: [] },
+      replicas: 2,
+      shards: 2,
+      routes: [],
       targets: [{ name: 'relays', service: { name: 'media', port: 5060 }, mediaRelays: {} }],
     });
     await world.untilSettled(2);
     const relay = { name: 'relay-a', namespace: NAMESPACE };
     await world.api.create(PODS, {
-      ...{ apiVersion: 'v1', kind: 'Pod', metadata: relay, spec: { containers: [] } },
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: relay,
+      spec: { containers: [] },
     });
     await world.api.create(SERVICES, SERVICE);
     await world.api.create(ENDPOINT_SLICES, {

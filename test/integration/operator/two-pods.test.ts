@@ -48,15 +48,23 @@ class TwoPods {
     this.#stores.set(pod, store);
     const node = await MeshNode.open({
       config: {
-        ...{ cluster: 'edge', pod, role: 'proxy', shards: SHARDS, placement: {} },
+        cluster: 'edge',
+        pod,
+        role: 'proxy',
+        shards: SHARDS,
+        placement: {},
         roster: { number: 0, resets: 0, members: [] },
         mesh: { bind: { address: this.#address(pod), port: 7946 }, keys: [TEST_KEY] },
         replication: { factor: 1, durability: 'acknowledged', protectTimeoutMs: 50 },
         failover: FAILOVER,
       },
-      ...{ store, source: { read: () => undefined }, onEffect: () => undefined },
-      ...{ log: silentLog, metrics: witnessInstruments(new OperatorMetrics()) },
-      ...{ clock: steadyClock, random: () => Math.random() },
+      store,
+      source: { read: () => undefined },
+      onEffect: () => undefined,
+      log: silentLog,
+      metrics: witnessInstruments(new OperatorMetrics()),
+      clock: steadyClock,
+      random: () => Math.random(),
     });
     this.pods.set(pod, node);
     cleanUp.push(() => node.stop());
@@ -83,7 +91,8 @@ class TwoPods {
       roster: { number: 1, resets: 0, members: [...members], floor: {} },
       peers: members.map((member) => ({ ...member, node: '', zone: '' })),
       shards: SHARDS.map((shard) => ({ shard, group: '', placement: ['edge-0.aaaa', 'edge-1.bbbb'] })),
-      ...{ keys: [TEST_KEY], failover: FAILOVER },
+      keys: [TEST_KEY],
+      failover: FAILOVER,
     };
   }
 
@@ -94,15 +103,23 @@ class TwoPods {
       open: (desired, onConflict) =>
         openWitnessNode(
           {
-            ...{ api: this.api, cluster: this.cluster.metadata, member: OPERATOR, leads },
+            api: this.api,
+            cluster: this.cluster.metadata,
+            member: OPERATOR,
+            leads,
             bind: { address: `${this.#network}.1`, port },
-            ...{ knownEpochs: () => ({}), clock: steadyClock, random: () => Math.random(), log: silentLog },
+            knownEpochs: () => ({}),
+            clock: steadyClock,
+            random: () => Math.random(),
+            log: silentLog,
             metrics: new OperatorMetrics(),
           },
           desired,
           onConflict,
         ),
-      ...{ onChange: () => undefined, random: () => Math.random(), log: silentLog },
+      onChange: () => undefined,
+      random: () => Math.random(),
+      log: silentLog,
     });
     cleanUp.push(() => witness.stop());
     witness.setState(state);

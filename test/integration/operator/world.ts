@@ -74,7 +74,11 @@ export class World {
   ): Operator {
     return new Operator({
       // Each operator has the identity of its predecessor, so that it takes over the Lease at once.
-      ...{ api, namespace: '', policy: NO_POLICY, leaseNamespace, identity: 'operator' },
+      api,
+      namespace: '',
+      policy: NO_POLICY,
+      leaseNamespace,
+      identity: 'operator',
       mesh: { address: `${OWN_NETWORK}.${networks}.${host}`, port: 7946 },
       event: (step) => this.events.push(step),
       clock: systemClock,

@@ -105,7 +105,10 @@ export class CallWorld {
   #start(node: SimNode, shards: readonly string[]): SimProxy {
     const number = this.pods.indexOf(node.name) + 1;
     const listener = (name: string, bind: string): Record<string, unknown> => ({
-      ...{ name, bind, transports: ['UDP'], sources: ['any'] },
+      name,
+      bind,
+      transports: ['UDP'],
+      sources: ['any'],
     });
     const proxy = new SimProxy(node, {
       network: this.world.network,

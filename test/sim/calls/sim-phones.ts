@@ -160,7 +160,10 @@ export class SimPhones {
     end.remoteCSeq = cseq;
     if (method === 'BYE') end.state = 'ended';
     else if (end.state === 'ended') return 481;
-    if (method === 'INVITE') Object.assign(end, { target, state: 'up' });
+    if (method === 'INVITE') {
+      end.target = target;
+      end.state = 'up';
+    }
     return 200;
   }
 
@@ -174,14 +177,12 @@ export class SimPhones {
 
   #add(start: Pick<PhoneEnd, 'callId' | 'local' | 'remote' | 'target'>): PhoneEnd {
     const end: PhoneEnd = {
-      ...{
-        ...start,
-        state: 'calling',
-        isWaiting: false,
-        localCSeq: 0,
-        remoteCSeq: 0,
-        unacknowledged: undefined,
-      },
+      ...start,
+      state: 'calling',
+      isWaiting: false,
+      localCSeq: 0,
+      remoteCSeq: 0,
+      unacknowledged: undefined,
     };
     this.ends.set(start.callId, end);
     return end;

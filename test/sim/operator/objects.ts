@@ -12,8 +12,16 @@ export const EPOCH_MS = 1_800_000_000_000;
 export type StepOf<T extends Step['type']> = Extract<Step, { type: T }>;
 
 const EMPTY: SipClusterStatus = {
-  ...{ observedGeneration: 0, phase: 'Pending', message: '', replicas: 0, selector: '', readyReplicas: 0 },
-  ...{ dialogs: 0, shards: 0, pods: [], conditions: [] },
+  observedGeneration: 0,
+  phase: 'Pending',
+  message: '',
+  replicas: 0,
+  selector: '',
+  readyReplicas: 0,
+  dialogs: 0,
+  shards: 0,
+  pods: [],
+  conditions: [],
 };
 
 /** A virtual time as Kubernetes writes it. */
@@ -65,7 +73,10 @@ export class SimObjects {
     const last = accepted && readSpec(lastValidSpec(this.status));
     return {
       metadata: {
-        ...{ name: 'edge', namespace: 'default', uid: 'cluster-uid', generation: this.generation },
+        name: 'edge',
+        namespace: 'default',
+        uid: 'cluster-uid',
+        generation: this.generation,
         annotations: this.annotations,
       },
       spec: parsed.value,
@@ -73,7 +84,10 @@ export class SimObjects {
       written: this.written,
       accepted: accepted && last?.ok ? { generation: accepted.generation, spec: last.value } : undefined,
       status: this.status,
-      ...{ configMap: this.configMap, keys: this.keys, objects: this.objects, disruptionBudget: this.budget },
+      configMap: this.configMap,
+      keys: this.keys,
+      objects: this.objects,
+      disruptionBudget: this.budget,
     };
   }
 

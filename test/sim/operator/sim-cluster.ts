@@ -51,7 +51,10 @@ export class SimCluster {
 
   peers(): PeerConfig[] {
     return this.pods.map(({ member, nodeName }) => ({
-      ...{ pod: member, role: 'proxy', node: nodeName, zone: '' },
+      pod: member,
+      role: 'proxy',
+      node: nodeName,
+      zone: '',
     }));
   }
 

@@ -138,13 +138,11 @@ export class SimOperator {
   /** Reads objects and pods. Without the API, it continues with the last state. */
   #observe(): void {
     const operator = {
-      ...{
-        namespace: 'rehome-system',
-        controlKeys: [],
-        member: WITNESS,
-        mesh: this.address,
-        term: this.#term,
-      },
+      namespace: 'rehome-system',
+      controlKeys: [],
+      member: WITNESS,
+      mesh: this.address,
+      term: this.#term,
       leadingSinceMs: EPOCH_MS + this.#leadingSinceMs,
       vote: this.#witness?.vote,
     };
@@ -164,7 +162,8 @@ export class SimOperator {
     }
     this.#witness ??= new SimWitness(
       {
-        ...{ world: this.#cluster.world, objects: this.#cluster.objects },
+        world: this.#cluster.world,
+        objects: this.#cluster.objects,
         outcome: () => this.#outcome(),
         mayAnswer: () => this.#mayAnswer(),
       },

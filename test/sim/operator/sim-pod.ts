@@ -44,8 +44,11 @@ export class SimPod {
     this.#readySinceMs = world.nowMs;
     this.#downSinceMs = world.nowMs;
     this.process = world.add(this.member, {
-      ...{ roster: { number: 0, members: [] }, shards: [], replicationFactor: 2 },
-      ...{ suspectAfterMs: 1000, protectTimeoutMs: 50 },
+      roster: { number: 0, members: [] },
+      shards: [],
+      replicationFactor: 2,
+      suspectAfterMs: 1000,
+      protectTimeoutMs: 50,
     });
   }
 
@@ -79,8 +82,17 @@ export class SimPod {
     const { shard, epoch, reason: claim, previous, why } = effect;
     const dialogs = this.process.records.get(shard)?.size ?? 0;
     this.#takeovers.push({
-      ...{ shard, epoch, claim, from: previous?.pod ?? '', why, startedAtMs: EPOCH_MS + this.#world.nowMs },
-      ...{ dialogs, rehomed: dialogs, kept: 0, lost: 0, durationMs: 50 },
+      shard,
+      epoch,
+      claim,
+      from: previous?.pod ?? '',
+      why,
+      startedAtMs: EPOCH_MS + this.#world.nowMs,
+      dialogs,
+      rehomed: dialogs,
+      kept: 0,
+      lost: 0,
+      durationMs: 50,
     });
   }
 
@@ -120,8 +132,14 @@ export class SimPod {
   observed(sentState: string): ObservedPod {
     const up = this.process.running;
     return {
-      ...{ metadata: this.metadata, nodeName: this.nodeName, podIP: this.member, phase: 'Running' },
-      ...{ ready: up && this.#ready, readySinceMs: EPOCH_MS + this.#readySinceMs, restarts: 0, ended: false },
+      metadata: this.metadata,
+      nodeName: this.nodeName,
+      podIP: this.member,
+      phase: 'Running',
+      ready: up && this.#ready,
+      readySinceMs: EPOCH_MS + this.#readySinceMs,
+      restarts: 0,
+      ended: false,
       report: up ? this.#report() : undefined,
       reportedAtMs: EPOCH_MS + this.#world.nowMs,
       unreachableSinceMs: up ? undefined : EPOCH_MS + this.#downSinceMs,
@@ -191,18 +209,35 @@ export class SimPod {
   #report(): ControlReport {
     const { boot, granted, roster, shards, voterId } = this.#mesh();
     return {
-      ...{ version: '', term: this.#desired?.term ?? 0, revision: this.#desired?.revision ?? 0, voterId },
+      version: '',
+      term: this.#desired?.term ?? 0,
+      revision: this.#desired?.revision ?? 0,
+      voterId,
       status: {
-        ...{ pod: this.member, cluster: 'edge', role: 'proxy', boot, ready: this.#ready },
-        ...{ reason: '', draining: false, roster, members: [], shards: shards.map(shardStatus) },
-        ...{ dialogs: { early: 0, confirmed: 0 }, legs: { home: 0, away: 0 } },
-        ...{ transactions: 0, timers: 0, heldMessages: 0 },
+        pod: this.member,
+        cluster: 'edge',
+        role: 'proxy',
+        boot,
+        ready: this.#ready,
+        reason: '',
+        draining: false,
+        roster,
+        members: [],
+        shards: shards.map(shardStatus),
+        dialogs: { early: 0, confirmed: 0 },
+        legs: { home: 0, away: 0 },
+        transactions: 0,
+        timers: 0,
+        heldMessages: 0,
       },
       granted: Object.fromEntries(granted),
       dialogs: Object.fromEntries(
         shards.filter(({ role }) => role === 'owner').map((shard) => [shard.shard, shard.records]),
       ),
-      ...{ ringing: 0, relaying: 0, takeovers: [...this.#takeovers], refusedHandOvers: [] },
+      ringing: 0,
+      relaying: 0,
+      takeovers: [...this.#takeovers],
+      refusedHandOvers: [],
     };
   }
 }
@@ -215,7 +250,14 @@ function withSimAddress<T extends { role: string; mesh: string }>(peer: T): T {
 function shardStatus(report: ShardReport): ShardStatus {
   const { shard, owner, role, phase, inSync, standbys, standbysInSync, records } = report;
   return {
-    ...{ shard, owner: owner?.pod ?? '', epoch: owner?.epoch ?? 0, role, acting: phase === 'active' },
-    ...{ inSync, standbys, standbysInSync, copies: role === 'owner' ? 0 : records },
+    shard,
+    owner: owner?.pod ?? '',
+    epoch: owner?.epoch ?? 0,
+    role,
+    acting: phase === 'active',
+    inSync,
+    standbys,
+    standbysInSync,
+    copies: role === 'owner' ? 0 : records,
   };
 }

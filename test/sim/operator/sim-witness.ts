@@ -35,11 +35,15 @@ export class SimWitness {
     this.node = parts.world.add(
       place.address,
       {
-        ...{ roster: { number: 0, members: [] }, shards: [], replicationFactor: 2 },
-        ...{ suspectAfterMs: 1000, protectTimeoutMs: 50 },
+        roster: { number: 0, members: [] },
+        shards: [],
+        replicationFactor: 2,
+        suspectAfterMs: 1000,
+        protectTimeoutMs: 50,
       },
       {
-        ...{ pod: place.pod, role: 'witness' },
+        pod: place.pod,
+        role: 'witness',
         store: (bytes, saved) => {
           this.#waiting = { bytes, saved };
           this.#next();

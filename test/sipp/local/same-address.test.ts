@@ -22,7 +22,9 @@ test(
   'two pods on one address take over from each other at their own ports',
   async () => {
     const fleet = await LocalFleet.start({
-      ...{ replicas: 2, nodes: 1, shards: 4 },
+      replicas: 2,
+      nodes: 1,
+      shards: 4,
       spec: `  hostNetwork: true\n  portStep: ${STEP}`,
     });
     try {

@@ -14,7 +14,9 @@ test(
   'a pod that is unready for too long hands over its calls without a loss and gets shards again later',
   async () => {
     const fleet = await LocalFleet.start({
-      ...{ replicas: 4, nodes: 4, shards: 4 },
+      replicas: 4,
+      nodes: 4,
+      shards: 4,
       spec: '  failover: { suspectAfter: 10s, unreadyAfter: 1s }\n  replication: { factor: 1 }',
     });
     try {

@@ -65,7 +65,9 @@ describe('rehome plan', () => {
         routes: [{ from: 'public', to: 'carrier', via: 'public' }],
         targets: [
           {
-            ...{ name: 'carrier', addresses: ['192.0.2.9'], credentials: { secretName: 'carrier' } },
+            name: 'carrier',
+            addresses: ['192.0.2.9'],
+            credentials: { secretName: 'carrier' },
             rewrite: { requestUri: { domain: 'carrier.example' } },
           },
         ],

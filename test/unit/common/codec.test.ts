@@ -53,8 +53,17 @@ const FIELDS: Fields<Sample> = {
 };
 const sample: MessageType<Sample> = record(FIELDS);
 const EMPTY: Sample = {
-  ...{ count: 0, isOpen: false, name: '', first: '', second: '', data: new Uint8Array(0), mode: 'on' },
-  ...{ point: { x: 0, label: '' }, maybe: undefined, names: [], points: [] },
+  count: 0,
+  isOpen: false,
+  name: '',
+  first: '',
+  second: '',
+  data: new Uint8Array(0),
+  mode: 'on',
+  point: { x: 0, label: '' },
+  maybe: undefined,
+  names: [],
+  points: [],
 };
 
 const anyText = fc.string({ unit: 'grapheme', maxLength: 40 });
@@ -224,7 +233,9 @@ describe('union', () => {
 
   test('reports a kind of a newer version', () => {
     const newer = union<Animal | { kind: 'fish' }>({
-      ...{ cat: [1, { lives: [1, uint] }], dog: [2, { name: [1, text] }], fish: [3, {}] },
+      cat: [1, { lives: [1, uint] }],
+      dog: [2, { name: [1, text] }],
+      fish: [3, {}],
     });
     expect(decode(animal, encode(newer, { kind: 'fish' }))).toBe('kind');
   });

@@ -190,7 +190,8 @@ describe('a request with a kubeconfig', () => {
     const command = plugin(`$(echo "$KUBERNETES_EXEC_INFO" | base64 | tr -d '\\n')`);
     const extension = { audience: 'rehome' };
     const cluster = {
-      ...{ 'certificate-authority': 'ca.crt', 'tls-server-name': 'api.test' },
+      'certificate-authority': 'ca.crt',
+      'tls-server-name': 'api.test',
       extensions: [{ name: 'client.authentication.k8s.io/exec', extension }, { name: 'other' }],
     };
     await get(await client({ exec: { command, apiVersion, provideClusterInfo: true } }, cluster));
@@ -201,7 +202,8 @@ describe('a request with a kubeconfig', () => {
       spec: {
         interactive: false,
         cluster: {
-          ...{ 'tls-server-name': 'api.test', config: extension },
+          'tls-server-name': 'api.test',
+          config: extension,
           'certificate-authority-data': btoa('the authority'),
         },
       },

@@ -24,7 +24,11 @@ describe('readManifest', () => {
     `;
     const [read] = parseManifest(text, 'f') as { data?: unknown }[];
     expect(read?.data).toEqual({
-      ...{ port: 5060, trusted: false, day: '2026-12-24', time: '1:30', name: 'on' },
+      port: 5060,
+      trusted: false,
+      day: '2026-12-24',
+      time: '1:30',
+      name: 'on',
     });
   });
 

@@ -6,21 +6,44 @@ const DEAD = { atMs: 10_000, address: '10.0.0.1' };
 
 function end(some: Partial<EndLedger> = {}): EndLedger {
   return {
-    ...{ sent: 10, answered: 10, lost: [], late: [], duplicates: 0, unknown: 0, reinvites: [] },
-    ...{ contact: '10.0.0.2:5060', contacts: [], byesReceived: [], faults: [] },
+    sent: 10,
+    answered: 10,
+    lost: [],
+    late: [],
+    duplicates: 0,
+    unknown: 0,
+    reinvites: [],
+    contact: '10.0.0.2:5060',
+    contacts: [],
+    byesReceived: [],
+    faults: [],
     ...some,
   };
 }
 
 function ledger(call: Partial<CallSummary>, strays: string[] = []): RunLedger {
   const whole: CallSummary = {
-    ...{ call: 'a-1', through: '10.0.0.9:5060', placedAtMs: 0, answeredAtMs: 1, state: 'ended' },
-    ...{ ends: { caller: end(), callee: end() }, hangUpFaults: [] },
+    call: 'a-1',
+    through: '10.0.0.9:5060',
+    placedAtMs: 0,
+    answeredAtMs: 1,
+    state: 'ended',
+    ends: { caller: end(), callee: end() },
+    hangUpFaults: [],
     ...call,
   };
   return {
-    ...{ run: 'a', startedAtMs: 0, nowMs: 20_000, placing: false },
-    ...{ placed: 1, answered: 1, up: 0, ended: 1, failed: 0, calls: [whole], strays },
+    run: 'a',
+    startedAtMs: 0,
+    nowMs: 20_000,
+    placing: false,
+    placed: 1,
+    answered: 1,
+    up: 0,
+    ended: 1,
+    failed: 0,
+    calls: [whole],
+    strays,
   };
 }
 

@@ -34,7 +34,9 @@ async function kubernetes(): Promise<MemoryKubernetes> {
   const api = newKubernetes();
   const node: Node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n1' }, spec: {} };
   const lease: Lease = {
-    ...{ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: LEASE_REF },
+    apiVersion: 'coordination.k8s.io/v1',
+    kind: 'Lease',
+    metadata: LEASE_REF,
     spec: { renewTime: '2026-11-24T10:00:00.000000Z' },
   };
   await api.create(NODES, node);
@@ -50,7 +52,13 @@ function open(
   onRelist: (kind: string) => void = () => undefined,
 ): Caches {
   const caches = new Caches({
-    ...{ api, namespace: '', policy: NO_POLICY, clock: systemClock, random: () => 0, wallMs, onRelist },
+    api,
+    namespace: '',
+    policy: NO_POLICY,
+    clock: systemClock,
+    random: () => 0,
+    wallMs,
+    onRelist,
     onFailure: () => undefined,
   });
   caches.onChange = (key) => changed.push(key);
@@ -121,7 +129,9 @@ describe('the caches of the operator', () => {
   test('contain no Secret but that with the keys, and report its changes to all clusters of the namespace', async () => {
     const api = await kubernetes();
     const secret = (name: string): Secret => ({
-      ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: NAMESPACE } },
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name, namespace: NAMESPACE },
       data: { 'edge.mesh': '', 'gone.tokens': '' },
     });
     const listed: unknown[] = [];
@@ -166,7 +176,9 @@ describe('the caches of the operator', () => {
     const targets = [{ name: 'pbx', service: { name: 'pbx', namespace: 'office', port: 5060 } }];
     const ref = { namespace: 'office', name: 'pbx' };
     const service: Service = {
-      ...{ apiVersion: 'v1', kind: 'Service', metadata: ref },
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: ref,
       spec: { ports: [{ port: 5060 }] },
     };
     await api.create(SERVICES, service);
@@ -197,7 +209,9 @@ describe('the caches of the operator', () => {
     const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: relay, spec: { containers: [] } };
     await api.create(PODS, pod);
     await api.create(ENDPOINT_SLICES, {
-      ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', addressType: 'IPv4' },
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      addressType: 'IPv4',
       metadata: { ...relay, labels: { 'kubernetes.io/service-name': 'relays' } },
       endpoints: [
         { addresses: ['10.9.0.1'], nodeName: 'n1', targetRef: { kind: 'Pod', ...relay } },

@@ -3,14 +3,19 @@ import { ContestedObjects } from '../../../src/operator/contested-objects.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 
 const apply = (kind: string, name: string, data: object = {}): Step => ({
-  ...{ type: 'applyObject', reason: `updating ${name}` },
+  type: 'applyObject',
+  reason: `updating ${name}`,
   object: { apiVersion: 'v1', kind, metadata: { name }, ...data },
 });
 const CONFIG = apply('ConfigMap', 'edge-proxy');
 const SERVICE = apply('Service', 'edge');
 const EVENT: Step = {
-  ...{ type: 'event', about: { kind: 'SipCluster', name: 'edge', uid: 'u' }, eventType: 'Normal' },
-  ...{ eventReason: 'Resumed', note: '', reason: '' },
+  type: 'event',
+  about: { kind: 'SipCluster', name: 'edge', uid: 'u' },
+  eventType: 'Normal',
+  eventReason: 'Resumed',
+  note: '',
+  reason: '',
 };
 const DELETE: Step = { type: 'deletePod', name: 'edge-0', uid: 'u', reason: 'it was drained' };
 const ALL = [CONFIG, SERVICE, EVENT, DELETE];

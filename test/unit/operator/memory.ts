@@ -16,8 +16,12 @@ export const NAMESPACE = 'calls';
 
 /** Allows nothing that needs consent. */
 export const NO_POLICY: ClusterPolicy = {
-  ...{ privileged: false, hostNetwork: false },
-  ...{ capabilities: [], priorityClasses: [], serviceAccounts: [], secrets: [] },
+  privileged: false,
+  hostNetwork: false,
+  capabilities: [],
+  priorityClasses: [],
+  serviceAccounts: [],
+  secrets: [],
 };
 
 export function sipCluster(name: string, spec: Record<string, unknown> = {}): SipCluster {

@@ -18,8 +18,12 @@ const CONTAINER = { name: 'proxy', image: 'rehome', imageID: '' };
 
 const objects = (change: Partial<ClusterObjects> = {}): ClusterObjects => ({
   cluster: sipCluster('edge'),
-  ...{ shards: [], pods: [], nodes: [] },
-  ...{ configMap: undefined, keySecret: undefined, disruptionBudget: undefined },
+  shards: [],
+  pods: [],
+  nodes: [],
+  configMap: undefined,
+  keySecret: undefined,
+  disruptionBudget: undefined,
   ...change,
 });
 
@@ -111,7 +115,12 @@ describe('the observed state', () => {
       OPERATOR,
     );
     expect(pods[0]).toMatchObject({
-      ...{ nodeName: 'n1', podIP: '10.0.0.1', phase: 'Running', ready: true, restarts: 2, ended: false },
+      nodeName: 'n1',
+      podIP: '10.0.0.1',
+      phase: 'Running',
+      ready: true,
+      restarts: 2,
+      ended: false,
       readySinceMs: Date.parse(since),
       ...link,
     });
@@ -160,12 +169,18 @@ describe('the observed state', () => {
 
   test('has the name of a Service that is only a name', () => {
     const service: Service = {
-      ...{ apiVersion: 'v1', kind: 'Service', metadata: { name: 'pbx' } },
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 'pbx' },
       spec: { type: 'ExternalName', externalName: 'pbx.example.com' },
     };
     const endpoints = { slices: [], hasSynced: true, failure: undefined };
     const seen = observeService({
-      ...{ endpoints, service, isWatched: true, isAllowed: true, isCordoned: () => false },
+      endpoints,
+      service,
+      isWatched: true,
+      isAllowed: true,
+      isCordoned: () => false,
     });
     expect(seen.problem).toBe('it has no endpoints: write its name, pbx.example.com, into addresses');
   });

@@ -42,7 +42,9 @@ describe('rehome operator', () => {
       'log-level': 'debug',
     };
     expect(options(given, { ...POD, POD_IP: 'fd00::2' })).toMatchObject({
-      ...{ apiServer: 'https://api', namespace: 'calls', logLevel: 'debug' },
+      apiServer: 'https://api',
+      namespace: 'calls',
+      logLevel: 'debug',
       mesh: { address: '::1', port: 9 },
       http: { address: 'fd00::2', port: 9090 },
     });

@@ -3,7 +3,8 @@ import { CONFIG_MAPS, PODS } from '../../../src/kube/kinds.ts';
 import { OwnWrites } from '../../../src/operator/own-writes.ts';
 
 const object = (resourceVersion: string): Parameters<OwnWrites['record']>[1] => ({
-  ...{ apiVersion: 'v1', kind: 'Pod' },
+  apiVersion: 'v1',
+  kind: 'Pod',
   metadata: { name: 'edge-0', resourceVersion },
 });
 

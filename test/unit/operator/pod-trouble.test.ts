@@ -5,7 +5,10 @@ import { podTrouble, whyUnschedulable } from '../../../src/operator/pod-trouble.
 function trouble(status: Pod['status']): string | undefined {
   const metadata = { name: 'edge-0' };
   return podTrouble({
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [] } },
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata,
+    spec: { containers: [] },
     ...(status && { status }),
   });
 }

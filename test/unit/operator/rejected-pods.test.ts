@@ -4,12 +4,19 @@ import { RejectedPods } from '../../../src/operator/rejected-pods.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 
 const CREATE: Step = {
-  ...{ type: 'createPod', name: 'edge-0', reason: 'one is missing' },
+  type: 'createPod',
+  name: 'edge-0',
+  reason: 'one is missing',
   object: { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'edge-0' } },
 };
 const MADE: Step = {
-  ...{ type: 'event', about: { kind: 'SipCluster', name: 'edge', uid: 'u' }, eventType: 'Normal' },
-  ...{ eventReason: 'PodCreated', note: 'edge-0', reason: 'edge-0', creationOf: 'edge-0' },
+  type: 'event',
+  about: { kind: 'SipCluster', name: 'edge', uid: 'u' },
+  eventType: 'Normal',
+  eventReason: 'PodCreated',
+  note: 'edge-0',
+  reason: 'edge-0',
+  creationOf: 'edge-0',
 };
 const SECRET: Step = { type: 'writeKeys', ring: 'mesh', from: [], to: ['k1'], reason: 'it is missing' };
 const STEPS = [SECRET, CREATE, MADE];

@@ -42,7 +42,9 @@ describe('listeners with from: NodeExternalIP', () => {
     const cluster = settled({ shards: 3, listeners });
     expect(cluster.status?.conditions).toContainEqual(
       expect.objectContaining({
-        ...{ type: 'ReferencesFound', status: 'False', reason: 'ReferencesMissing' },
+        type: 'ReferencesFound',
+        status: 'False',
+        reason: 'ReferencesMissing',
         message: expect.stringContaining('node n1 has no address of type ExternalIP') as unknown,
       }),
     );

@@ -122,7 +122,9 @@ describe('the keys of a cluster', () => {
     const [status] = steps.flatMap((step) => (step.type === 'clusterStatus' ? [step.status] : []));
     expect(status?.conditions).toContainEqual(
       expect.objectContaining({
-        ...{ type: 'ReferencesFound', status: 'False', reason: 'ReferencesMissing' },
+        type: 'ReferencesFound',
+        status: 'False',
+        reason: 'ReferencesMissing',
         message: 'Secret rehome-keys has no valid keys under edge.tokens',
       }),
     );

@@ -6,8 +6,16 @@ import type { ShardView } from '../../../src/reconcile/shard-view.ts';
 import type { World } from '../../../src/reconcile/world.ts';
 
 const takeover = (epoch: number): TakeoverReport => ({
-  ...{ shard: 'edge-00', epoch, claim: 'vacant', from: '', why: 'no owner is known', startedAtMs: 0 },
-  ...{ dialogs: 0, rehomed: 0, kept: 0, lost: 0 },
+  shard: 'edge-00',
+  epoch,
+  claim: 'vacant',
+  from: '',
+  why: 'no owner is known',
+  startedAtMs: 0,
+  dialogs: 0,
+  rehomed: 0,
+  kept: 0,
+  lost: 0,
 });
 
 const record = { epoch: 1, cause: 'FirstPlacement', to: 'edge-0' } as MoveRecord;

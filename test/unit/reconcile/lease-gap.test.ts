@@ -16,10 +16,7 @@ describe('after a change of the roster, owners without a lease', () => {
     });
     expect(cluster.status?.roster?.number).toBeGreaterThan(number);
     expect(gaps).toBeGreaterThan(0);
-    expect([...phases].sort()).toEqual([
-      ...['cluster Moving', 'cluster Ready'],
-      ...['shard Active', 'shard Moving'],
-    ]);
+    expect([...phases].sort()).toEqual(['cluster Moving', 'cluster Ready', 'shard Active', 'shard Moving']);
   });
 
   it('are reported as isolated if it lasts', () => {

@@ -33,7 +33,8 @@ describe('the Services of a cluster', () => {
     const selector = { 'sip.rehome.dev/cluster': 'edge' };
     const entry = objectOf(cluster, 'Service', 'edge');
     expect(entry?.spec).toEqual({
-      ...{ type: 'ClusterIP', selector },
+      type: 'ClusterIP',
+      selector,
       ports: [
         { name: 'public-udp', protocol: 'UDP', port: 5060, targetPort: 'public-udp' },
         { name: 'public-tcp', protocol: 'TCP', port: 5060, targetPort: 'public-tcp' },
@@ -47,12 +48,12 @@ describe('the Services of a cluster', () => {
 
   it('follow the spec', () => {
     const service = {
-      ...{ type: 'LoadBalancer', annotations: { lb: 'yes' }, labels: { team: 'voice' } },
-      ...{
-        loadBalancerClass: 'example.com/lb',
-        loadBalancerSourceRanges: ['192.0.2.0/24'],
-        listeners: ['b'],
-      },
+      type: 'LoadBalancer',
+      annotations: { lb: 'yes' },
+      labels: { team: 'voice' },
+      loadBalancerClass: 'example.com/lb',
+      loadBalancerSourceRanges: ['192.0.2.0/24'],
+      listeners: ['b'],
     };
     const cluster = started({
       service,
@@ -68,7 +69,9 @@ describe('the Services of a cluster', () => {
       annotations: { lb: 'yes' },
     });
     expect(entry?.spec).toMatchObject({
-      ...{ type: 'LoadBalancer', externalTrafficPolicy: 'Local', loadBalancerClass: 'example.com/lb' },
+      type: 'LoadBalancer',
+      externalTrafficPolicy: 'Local',
+      loadBalancerClass: 'example.com/lb',
       loadBalancerSourceRanges: ['192.0.2.0/24'],
       ports: [{ port: 5070, targetPort: 'b-udp' }],
     });
@@ -206,7 +209,8 @@ describe('the NetworkPolicy of a cluster', () => {
       podSelector: { matchLabels: { 'sip.rehome.dev/component': 'operator' } },
     };
     expect(policy?.spec).toEqual({
-      ...{ ...pods, policyTypes: ['Ingress'] },
+      ...pods,
+      policyTypes: ['Ingress'],
       ingress: [
         { ports: [{ protocol: 'UDP', port: 'public-udp' }] },
         { ports: [{ protocol: 'TCP', port: 9090 }] },

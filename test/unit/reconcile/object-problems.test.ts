@@ -106,7 +106,9 @@ describe('an object of someone else with a name that the operator needs', () => 
 
   it('is not reported if the spec does not need the name', () => {
     const cluster = settled({
-      ...{ shards: 3, service: { enabled: false }, networkPolicy: { enabled: false } },
+      shards: 3,
+      service: { enabled: false },
+      networkPolicy: { enabled: false },
     });
     const names = [
       ['Service', 'edge'],

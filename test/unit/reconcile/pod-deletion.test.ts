@@ -88,7 +88,11 @@ describe('the forced deletion of two of three pods', () => {
       for (const { report } of observed.pods)
         if (report !== undefined)
           report.status.members = members.map((pod) => ({
-            ...{ pod, role: 'proxy', alive, linked: alive, voter: true },
+            pod,
+            role: 'proxy',
+            alive,
+            linked: alive,
+            voter: true,
           }));
       const { steps } = plan(observed, cluster.nowMs + JOINED_MS);
       return steps.filter((step) => step.type === 'storeRoster' && step.status.resets > 0).length;

@@ -9,7 +9,9 @@ describe('the manifest of a pod', () => {
       name: 'edge-0',
       namespace: 'sip',
       labels: {
-        ...{ team: 'voice', 'sip.rehome.dev/cluster': 'edge', 'sip.rehome.dev/pod': 'edge-0' },
+        team: 'voice',
+        'sip.rehome.dev/cluster': 'edge',
+        'sip.rehome.dev/pod': 'edge-0',
         'sip.rehome.dev/template-hash': expect.stringMatching(/^[0-9a-f]{16}$/) as unknown,
       },
       ownerReferences: [{ kind: 'SipCluster', name: 'edge', uid: 'cluster-uid', controller: true }],
@@ -50,13 +52,14 @@ describe('the manifest of a pod', () => {
     };
     const written = {
       podTemplate: {
-        ...{
-          affinity,
-          topologySpreadConstraints: [spread],
-          tolerations: [{ key: 'sip', operator: 'Exists' }],
-        },
-        ...{ priorityClassName: 'voice', serviceAccountName: 'pods', imagePullPolicy: 'Always' },
-        ...{ imagePullSecrets: ['pull'], resources: { requests: { cpu: '100m' } } },
+        affinity,
+        topologySpreadConstraints: [spread],
+        tolerations: [{ key: 'sip', operator: 'Exists' }],
+        priorityClassName: 'voice',
+        serviceAccountName: 'pods',
+        imagePullPolicy: 'Always',
+        imagePullSecrets: ['pull'],
+        resources: { requests: { cpu: '100m' } },
         env: [
           { name: 'NODE_OPTIONS', value: '--max-old-space-size=400' },
           { name: 'POD_IP', value: 'mine' },
@@ -71,18 +74,25 @@ describe('the manifest of a pod', () => {
     const hash = 'sip.rehome.dev/template-hash';
     const matchLabels = { 'sip.rehome.dev/cluster': 'edge', [hash]: metadata.labels?.[hash] };
     expect(spec).toMatchObject({
-      ...{ affinity, tolerations: [{ key: 'sip', operator: 'Exists' }] },
-      ...{ priorityClassName: 'voice', serviceAccountName: 'pods', imagePullSecrets: [{ name: 'pull' }] },
+      affinity,
+      tolerations: [{ key: 'sip', operator: 'Exists' }],
+      priorityClassName: 'voice',
+      serviceAccountName: 'pods',
+      imagePullSecrets: [{ name: 'pull' }],
       topologySpreadConstraints: [{ ...spread, labelSelector: { matchLabels } }],
       securityContext: { runAsUser: 2000 },
     });
     const [container] = spec.containers;
     expect(container).toMatchObject({
-      ...{ imagePullPolicy: 'Always', resources: { requests: { cpu: '100m' } } },
+      imagePullPolicy: 'Always',
+      resources: { requests: { cpu: '100m' } },
       securityContext: { privileged: true },
     });
     expect(container?.ports).toContainEqual({
-      ...{ name: 'public-udp', containerPort: 5060, hostPort: 5060, protocol: 'UDP' },
+      name: 'public-udp',
+      containerPort: 5060,
+      hostPort: 5060,
+      protocol: 'UDP',
     });
     expect(container?.env).toContainEqual({ name: 'NODE_OPTIONS', value: '--max-old-space-size=400' });
     // The config refers to the variables of the operator.

@@ -54,7 +54,10 @@ function configOf(spec: SipClusterSpec, name: string): ProxyConfig {
 function ownPorts({ listeners, mesh, control, http }: ProxyConfig): number[] {
   return [
     ...listeners.flatMap(({ port, transports }) => transports.map(() => port)),
-    ...[mesh.bind.port, mesh.bind.port, control?.bind.port ?? 0, http.bind.port],
+    mesh.bind.port,
+    mesh.bind.port,
+    control?.bind.port ?? 0,
+    http.bind.port,
   ];
 }
 
@@ -90,8 +93,16 @@ describe('pods that share an address', () => {
 
   test('are reached by their peers at the shifted port', () => {
     const observed = {
-      ...{ nodeName: 'n1', podIP: ADDRESS, phase: 'Running' as const, ready: true, readySinceMs: 0 },
-      ...{ restarts: 0, ended: false, report: undefined, reportedAtMs: 0, unreachableSinceMs: undefined },
+      nodeName: 'n1',
+      podIP: ADDRESS,
+      phase: 'Running' as const,
+      ready: true,
+      readySinceMs: 0,
+      restarts: 0,
+      ended: false,
+      report: undefined,
+      reportedAtMs: 0,
+      unreachableSinceMs: undefined,
       sentState: '',
     };
     const pods = viewPods(

@@ -86,25 +86,35 @@ export function reportOf(
   const member = memberOf(pod);
   const own = [...shards].filter(([, shard]) => shard.owner === member);
   return {
-    ...{ version: '1', term: pod.state === undefined ? 0 : 1, revision: pod.state === undefined ? 0 : 1 },
+    version: '1',
+    term: pod.state === undefined ? 0 : 1,
+    revision: pod.state === undefined ? 0 : 1,
     voterId: `voter-${member}`,
     status: {
-      ...{ pod: member, cluster: 'edge', role: 'proxy', boot: `boot-${member}`, ready: pod.ready },
-      ...{
-        reason: pod.ready ? '' : 'not yet',
-        draining: false,
-        members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
-      },
+      pod: member,
+      cluster: 'edge',
+      role: 'proxy',
+      boot: `boot-${member}`,
+      ready: pod.ready,
+      reason: pod.ready ? '' : 'not yet',
+      draining: false,
+      members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
       roster: { number: pod.rosterNumber, majority: 1, conflict: false },
       shards: [...shards].map(([shard, state]) => shardStatus(shard, state, pod)),
-      ...{ dialogs: { early: 0, confirmed: 0 }, legs: { home: 0, away: 0 } },
-      ...{ transactions: 0, timers: 0, heldMessages: 0 },
+      dialogs: { early: 0, confirmed: 0 },
+      legs: { home: 0, away: 0 },
+      transactions: 0,
+      timers: 0,
+      heldMessages: 0,
       ...(pod.targetRegistrations && { targetRegistrations: pod.targetRegistrations }),
       ...(pod.unavailableMediaRelays && { unavailableMediaRelays: pod.unavailableMediaRelays }),
     },
     granted: pod.granted,
     dialogs: Object.fromEntries(own.map(([shard, { dialogs }]) => [shard, dialogs])),
-    ...{ ringing: 0, relaying: 0, takeovers: pod.takeovers, refusedHandOvers: [] },
+    ringing: 0,
+    relaying: 0,
+    takeovers: pod.takeovers,
+    refusedHandOvers: [],
     ...(pod.state?.callMove && { callMove: callMoveReport(pod, pod.state.callMove) }),
   };
 }
@@ -122,7 +132,10 @@ function shardStatus(shard: string, { owner, epoch, standbys, inSync }: SimShard
   const member = memberOf(pod);
   const isOwner = owner === member;
   return {
-    ...{ shard, owner, epoch, copies: 0 },
+    shard,
+    owner,
+    epoch,
+    copies: 0,
     role: isOwner ? 'owner' : standbys.includes(member) ? 'standby' : 'none',
     acting: isOwner && pod.isLeaseless !== true,
     inSync: isOwner || inSync.includes(member),

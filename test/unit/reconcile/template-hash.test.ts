@@ -22,7 +22,8 @@ describe('the template hash', () => {
     const spec = specOf({
       image: 'rehome:0.1.0',
       podTemplate: { labels: { team: 'voice' } },
-      ...{ failover: { suspectAfter: '2s' }, log: { level: 'debug' } },
+      failover: { suspectAfter: '2s' },
+      log: { level: 'debug' },
     });
     expect(templateHash(spec)).toBe('b85ab9d410e7ec8e');
   });

@@ -170,7 +170,10 @@ export class SimulatedCluster extends SimObjects {
     return {
       cluster: {
         metadata: {
-          ...{ name: 'edge', namespace: 'default', uid: 'cluster-uid', generation: this.generation },
+          name: 'edge',
+          namespace: 'default',
+          uid: 'cluster-uid',
+          generation: this.generation,
           annotations: { ...this.annotations },
         },
         spec: parsed.ok ? parsed.value : undefined,
@@ -187,13 +190,12 @@ export class SimulatedCluster extends SimObjects {
       pods: this.pods.map((pod) => this.#observedPod(pod)),
       ...this.#observedNodes(),
       operator: {
-        ...{
-          namespace: 'rehome-system',
-          controlKeys: [],
-          member: 'operator.cluster-uid',
-          mesh: '10.0.9.9:7946',
-        },
-        ...{ term: 1, leadingSinceMs: 0 },
+        namespace: 'rehome-system',
+        controlKeys: [],
+        member: 'operator.cluster-uid',
+        mesh: '10.0.9.9:7946',
+        term: 1,
+        leadingSinceMs: 0,
         vote: { rosterNumber: this.status?.roster?.number ?? 0, granted: {} },
       },
     };
@@ -217,12 +219,17 @@ export class SimulatedCluster extends SimObjects {
   #observedPod(pod: SimPod): ObservedPod {
     return {
       metadata: pod.metadata,
-      ...{ nodeName: pod.node, podIP: pod.ip, ended: false, restarts: 0 },
+      nodeName: pod.node,
+      podIP: pod.ip,
+      ended: false,
+      restarts: 0,
       phase: pod.broken?.failed === true ? 'Failed' : 'Running',
       ...(pod.broken && { trouble: pod.broken.trouble }),
       ...(pod.unschedulable && { unschedulable: pod.unschedulable, trouble: 'it has no node' }),
       ...(pod.scheduledAtMs !== undefined && { scheduledAtMs: pod.scheduledAtMs }),
-      ...{ ready: pod.ready, readySinceMs: pod.readySinceMs, sentState: pod.sentState },
+      ready: pod.ready,
+      readySinceMs: pod.readySinceMs,
+      sentState: pod.sentState,
       report: pod.startsIn > 0 ? undefined : this.#reportOf(pod),
       reportedAtMs: this.nowMs,
       unreachableSinceMs: pod.startsIn > 0 || pod.cutOff !== undefined ? this.nowMs : undefined,
@@ -236,25 +243,46 @@ export class SimulatedCluster extends SimObjects {
   }
 
   #performStep(step: Step): void {
-    if (step.type === 'createPod') this.#create(step);
-    else if (step.type === 'deletePod') this.delete(step.name);
-    else if (step.type === 'applyObject') this.apply(step.object);
-    else if (step.type === 'writeKeys') this.keys = { ...this.keys, [step.ring]: step.to };
-    else if (step.type === 'deleteObject') this.remove(step.uid);
-    else if (step.type === 'createShard')
-      this.addShard(step.object.metadata, (step.object as KubeObject & { spec: unknown }).spec);
-    else this.#writeStep(step);
-  }
-
-  #writeStep(step: Step): void {
-    if (step.type === 'storeRoster') this.#storeRoster(step);
-    else if (step.type === 'sendState') this.#send(step);
-    else if (step.type === 'clusterStatus')
-      this.status = { ...step.status, ...(this.status?.roster && { roster: this.status.roster }) };
-    else if (step.type === 'shardStatus') this.shard(step.name).status = step.status;
-    else if (step.type === 'removeAnnotation') delete this.shard(step.name).metadata.annotations?.[step.key];
-    else if (step.type === 'event') this.events.push(step);
-    else throw new Error(`not expected: ${step.type}`);
+    switch (step.type) {
+      case 'createPod':
+        this.#create(step);
+        break;
+      case 'deletePod':
+        this.delete(step.name);
+        break;
+      case 'applyObject':
+        this.apply(step.object);
+        break;
+      case 'writeKeys':
+        this.keys = { ...this.keys, [step.ring]: step.to };
+        break;
+      case 'deleteObject':
+        this.remove(step.uid);
+        break;
+      case 'createShard':
+        this.addShard(step.object.metadata, (step.object as KubeObject & { spec: unknown }).spec);
+        break;
+      case 'storeRoster':
+        this.#storeRoster(step);
+        break;
+      case 'sendState':
+        this.#send(step);
+        break;
+      case 'clusterStatus':
+        this.status = { ...step.status, ...(this.status?.roster && { roster: this.status.roster }) };
+        break;
+      case 'shardStatus':
+        this.shard(step.name).status = step.status;
+        break;
+      case 'removeAnnotation':
+        delete this.shard(step.name).metadata.annotations?.[step.key];
+        break;
+      case 'event':
+        this.events.push(step);
+        break;
+      default:
+        throw new Error(`not expected: ${step.type}`);
+    }
   }
 
   #storeRoster({ status, previousNumber }: StepOf<'storeRoster'>): void {
@@ -282,9 +310,18 @@ export class SimulatedCluster extends SimObjects {
     this.pods.push({
       metadata: { ...object.metadata, uid, creationTimestamp },
       ...demandsOf(object),
-      ...{ node: '', ip: '', startsIn: Infinity },
-      ...{ ready: false, readySinceMs: this.nowMs, sick: false, state: undefined, sentState: '' },
-      ...{ rosterNumber: 0, granted: {}, takeovers: [], goneIn: Infinity },
+      node: '',
+      ip: '',
+      startsIn: Infinity,
+      ready: false,
+      readySinceMs: this.nowMs,
+      sick: false,
+      state: undefined,
+      sentState: '',
+      rosterNumber: 0,
+      granted: {},
+      takeovers: [],
+      goneIn: Infinity,
       ...(this.breaks && { broken: this.breaks }),
     });
     this.scheduler.schedule(this.pods, this.nodes, this.nowMs);
@@ -347,8 +384,17 @@ export class SimulatedCluster extends SimObjects {
     to.takeovers = [
       ...to.takeovers.filter((each) => each.shard !== shard),
       {
-        ...{ shard, epoch: state.epoch, claim, from, why: `the mesh says ${claim}`, startedAtMs: this.nowMs },
-        ...{ dialogs: state.dialogs, rehomed: state.dialogs, kept: 0, lost: 0, durationMs: 100 },
+        shard,
+        epoch: state.epoch,
+        claim,
+        from,
+        why: `the mesh says ${claim}`,
+        startedAtMs: this.nowMs,
+        dialogs: state.dialogs,
+        rehomed: state.dialogs,
+        kept: 0,
+        lost: 0,
+        durationMs: 100,
       },
     ];
     for (const pod of this.#running()) pod.granted = { ...pod.granted, [shard]: state.epoch };

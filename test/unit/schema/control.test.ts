@@ -32,7 +32,9 @@ const STATE: ControlState = {
     },
   ],
   rehoming: {
-    ...{ method: 'Auto', body: 'None', legsPerSecond: 10 },
+    method: 'Auto',
+    body: 'None',
+    legsPerSecond: 10,
     perPeer: { legsPerSecond: 5, maxInFlight: 2 },
   },
 };

@@ -116,12 +116,19 @@ export const HARMLESS_SPEC: Readonly<Record<string, unknown>> = {
   podTemplate: {
     env: [{ name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
     securityContext: {
-      ...{ runAsNonRoot: true, runAsUser: 2000, runAsGroup: 2000, fsGroup: 2000, supplementalGroups: [5] },
+      runAsNonRoot: true,
+      runAsUser: 2000,
+      runAsGroup: 2000,
+      fsGroup: 2000,
+      supplementalGroups: [5],
       seccompProfile: { type: 'Localhost', localhostProfile: 'sip.json' },
     },
     containerSecurityContext: {
-      ...{ privileged: false, allowPrivilegeEscalation: false, readOnlyRootFilesystem: false },
-      ...{ capabilities: { drop: ['ALL'] }, procMount: 'Default' },
+      privileged: false,
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: false,
+      capabilities: { drop: ['ALL'] },
+      procMount: 'Default',
     },
   },
 };

@@ -49,7 +49,10 @@ test('a spec needs only listeners; all other fields have a default', () => {
     portStep: 0,
     listeners: [
       {
-        ...{ name: 'public', transports: ['UDP'], port: 5060, hostPort: false },
+        name: 'public',
+        transports: ['UDP'],
+        port: 5060,
+        hostPort: false,
         trusted: true,
         endpoints: { reach: 'Auto', media: 'RTP' },
         advertise: { from: 'PodIP' },
@@ -97,12 +100,19 @@ test('a spec needs only listeners; all other fields have a default', () => {
     registrations: { header: 'Path', registrarExpiresMs: 3_600_000 },
     log: { level: 'info' },
     limits: {
-      ...{ maxDialogs: 200_000, heldMessages: 10_000, transactions: 200_000, messageBytes: 16_384 },
-      ...{ connections: 20_000, connectionsPerSource: 1_000 },
-      ...{ callsPerSource: 1_000, callsPerSecondPerSource: 100, registrations: 200_000 },
+      maxDialogs: 200_000,
+      heldMessages: 10_000,
+      transactions: 200_000,
+      messageBytes: 16_384,
+      connections: 20_000,
+      connectionsPerSource: 1_000,
+      callsPerSource: 1_000,
+      callsPerSecondPerSource: 100,
+      registrations: 200_000,
     },
     bans: {
-      ...{ requestsPerSecond: 2_000, durationMs: 300_000 },
+      requestsPerSecond: 2_000,
+      durationMs: 300_000,
       userAgents: expect.arrayContaining(['friendly-scanner']) as unknown,
     },
   });

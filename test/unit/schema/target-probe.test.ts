@@ -48,14 +48,16 @@ describe('target.probe', () => {
     const probe = { ...USUAL, intervalSeconds: 7 };
     expect(document.targets).toEqual([{ name: 'media', addresses: ['10.0.3.10:5060'], probe }]);
     const state = parseControlState({
-      ...{
-        term: 1,
-        revision: 1,
-        roster: { number: 0, resets: 0, members: [], floor: {} },
-        peers: [],
-        shards: [],
-      },
-      ...{ handOver: [], cordoned: false, cordonReason: '', routes: [], targets: spec.value.targets },
+      term: 1,
+      revision: 1,
+      roster: { number: 0, resets: 0, members: [], floor: {} },
+      peers: [],
+      shards: [],
+      handOver: [],
+      cordoned: false,
+      cordonReason: '',
+      routes: [],
+      targets: spec.value.targets,
     });
     expect(state.ok && state.value.targets).toEqual(spec.value.targets);
   });

@@ -9,17 +9,25 @@ export type Namespace = Resource<'Namespace', V1Namespace>;
 export type Deployment = Resource<'Deployment', V1Deployment, 'spec'>;
 
 export const NAMESPACES: ResourceKind<Namespace> = {
-  ...{ group: '', version: 'v1', kind: 'Namespace', plural: 'namespaces' },
+  group: '',
+  version: 'v1',
+  kind: 'Namespace',
+  plural: 'namespaces',
   namespaced: false,
 };
 
 export const DEPLOYMENTS: ResourceKind<Deployment> = {
-  ...{ group: 'apps', version: 'v1', kind: 'Deployment', plural: 'deployments' },
+  group: 'apps',
+  version: 'v1',
+  kind: 'Deployment',
+  plural: 'deployments',
   namespaced: true,
 };
 
 export const DEFINITIONS: ResourceKind<CustomResourceDefinition> = {
-  ...{ group: 'apiextensions.k8s.io', version: 'v1' },
-  ...{ kind: 'CustomResourceDefinition', plural: 'customresourcedefinitions' },
+  group: 'apiextensions.k8s.io',
+  version: 'v1',
+  kind: 'CustomResourceDefinition',
+  plural: 'customresourcedefinitions',
   namespaced: false,
 };

@@ -47,7 +47,8 @@ const MATCHES = /^self\.matches\(r"([^"]+)"\)/;
 function boundProblem(schema: StructuralSchema, value: unknown): string | undefined {
   const { enum: allowed, 'x-kubernetes-validations': rules = [] } = schema;
   for (const [name, measure, side, unit] of BOUNDS) {
-    const [limit, measured] = [schema[name], measure(value)];
+    const limit = schema[name];
+    const measured = measure(value);
     if (typeof limit !== 'number' || typeof measured !== 'number') continue;
     if (side === 'least' ? measured < limit : measured > limit) return `must be at ${side} ${limit}${unit}`;
   }

@@ -60,10 +60,12 @@ export class DeploymentController {
     const { namespace = '', uid } = metadata;
     const { items } = await this.#api.list(PODS, { namespace });
     const own = items.filter((pod) => isOwned(pod, uid) && pod.metadata.deletionTimestamp === undefined);
-    const [ended, living] = [own.filter(hasEnded), own.filter((pod) => !hasEnded(pod))];
+    const ended = own.filter(hasEnded);
+    const living = own.filter((pod) => !hasEnded(pod));
     const hash = templateHash(deployment);
     const isNew = ({ metadata: { labels } }: Pod): boolean => labels?.[HASH_LABEL] === hash;
-    const [fresh, old] = [living.filter(isNew), living.filter((pod) => !isNew(pod))];
+    const fresh = living.filter(isNew);
+    const old = living.filter((pod) => !isNew(pod));
     for (let missing = replicas - fresh.length; missing > 0; missing--) await this.#create(deployment, hash);
     const isRolledOut = fresh.filter(isReady).length >= replicas;
     for (const pod of [...ended, ...fresh.slice(replicas), ...(isRolledOut ? old : [])])
@@ -91,7 +93,9 @@ export class DeploymentController {
       apiVersion: 'v1',
       kind: 'Pod',
       metadata: {
-        ...{ name: `${name}-${serial}`, ...(namespace !== undefined && { namespace }), annotations },
+        name: `${name}-${serial}`,
+        ...(namespace !== undefined && { namespace }),
+        annotations,
         labels: { ...labels, [HASH_LABEL]: hash },
         ownerReferences: [owner],
       },

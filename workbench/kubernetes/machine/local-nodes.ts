@@ -61,11 +61,17 @@ const SYSTEM = {
   capacity: RESOURCES,
   allocatable: RESOURCES,
   nodeInfo: {
-    ...{ operatingSystem: platform(), kernelVersion: release(), architecture: arch() },
-    ...{ osImage: `${type()} ${release()}`, containerRuntimeVersion: `node://${process.version}` },
+    operatingSystem: platform(),
+    kernelVersion: release(),
+    architecture: arch(),
+    osImage: `${type()} ${release()}`,
+    containerRuntimeVersion: `node://${process.version}`,
     // Clients may require these to be there.
-    ...{ kubeletVersion: KUBERNETES_VERSION, kubeProxyVersion: '' },
-    ...{ machineID: '', systemUUID: '', bootID: '' },
+    kubeletVersion: KUBERNETES_VERSION,
+    kubeProxyVersion: '',
+    machineID: '',
+    systemUUID: '',
+    bootID: '',
   },
 };
 

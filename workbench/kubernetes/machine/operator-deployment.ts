@@ -5,8 +5,12 @@ const LABELS = { 'app.kubernetes.io/name': 'rehome-operator' };
 const GRACE_SECONDS = 10;
 /** Whoever runs this cluster owns the machine. */
 const POLICY = {
-  ...{ privileged: true, hostNetwork: true },
-  ...{ capabilities: ['*'], priorityClasses: ['*'], serviceAccounts: ['*'], secrets: ['*'] },
+  privileged: true,
+  hostNetwork: true,
+  capabilities: ['*'],
+  priorityClasses: ['*'],
+  serviceAccounts: ['*'],
+  secrets: ['*'],
 };
 
 /** The Deployment of the operator; `env` is added to its environment. */

@@ -4,7 +4,10 @@ import type { KubeEvent } from '../../../src/kube/objects.ts';
 
 /** Events as core/v1 has them, which is how kubectl reads them. They are stored as events.k8s.io/v1. */
 export const CORE_EVENTS: ResourceKind = {
-  ...{ group: '', version: 'v1', kind: 'Event', plural: 'events' },
+  group: '',
+  version: 'v1',
+  kind: 'Event',
+  plural: 'events',
   namespaced: true,
 };
 

@@ -6,8 +6,15 @@ import { SERVED_KINDS, type ServedKind } from './served-kinds.ts';
 export const KUBERNETES_VERSION = 'v1.35.0+rehome-local';
 /** Clients require all of these fields. */
 const VERSION = {
-  ...{ major: '1', minor: '35', gitVersion: KUBERNETES_VERSION, gitCommit: '', gitTreeState: 'clean' },
-  ...{ buildDate: '', goVersion: '', compiler: 'node', platform: `${process.platform}/${process.arch}` },
+  major: '1',
+  minor: '35',
+  gitVersion: KUBERNETES_VERSION,
+  gitCommit: '',
+  gitTreeState: 'clean',
+  buildDate: '',
+  goVersion: '',
+  compiler: 'node',
+  platform: `${process.platform}/${process.arch}`,
 };
 
 /** The discovery document at a path; undefined if there is none. */
@@ -43,14 +50,20 @@ function resourcesOf({ kind, shortNames, categories, verbs }: ServedKind): JsonO
   const whole = {
     name: plural,
     singularName: name.toLowerCase(),
-    ...{ namespaced, kind: name, verbs, shortNames, categories },
+    namespaced,
+    kind: name,
+    verbs,
+    shortNames,
+    categories,
   };
   const status = { kind: name, verbs: ['get', 'patch', 'update'] };
   const parts = { ...(hasStatusPart(kind) && { status }), ...PARTS[plural] };
   return [
     whole,
     ...Object.entries(parts).map(([part, rest]) => ({
-      ...{ name: `${plural}/${part}`, singularName: '', namespaced },
+      name: `${plural}/${part}`,
+      singularName: '',
+      namespaced,
       ...rest,
     })),
   ];

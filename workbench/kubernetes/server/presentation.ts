@@ -24,11 +24,15 @@ function asObjects({ kind, view }: ServedKind): Presentation {
   return {
     one: shown,
     list: (objects, resourceVersion) => ({
-      ...{ apiVersion, kind: `${kind.kind}List`, metadata: { resourceVersion } },
+      apiVersion,
+      kind: `${kind.kind}List`,
+      metadata: { resourceVersion },
       items: objects.map(shown),
     }),
     bookmark: (resourceVersion, annotations) => ({
-      ...{ apiVersion, kind: kind.kind, metadata: { resourceVersion, annotations } },
+      apiVersion,
+      kind: kind.kind,
+      metadata: { resourceVersion, annotations },
     }),
   };
 }

@@ -84,10 +84,12 @@ export class RunCall {
   }
 
   async #end(by: TalkEnd): Promise<void> {
-    const [call, talk] = [this.#call, this.#talk];
+    const call = this.#call;
+    const talk = this.#talk;
     if (call === undefined || talk === undefined) return;
     await talk.stop(MISSING_AFTER_MS);
-    const [summary, ends] = [this.#summary, this.#ends()];
+    const summary = this.#summary;
+    const ends = this.#ends();
     this.#talk = undefined;
     summary.ends = ends;
     summary.hangUpFaults = await this.#bye(call, by);
@@ -120,7 +122,8 @@ export class RunCall {
   }
 
   #ends(): Record<TalkEnd, EndLedger> {
-    const [call, talk] = [this.#call, this.#talk];
+    const call = this.#call;
+    const talk = this.#talk;
     if (call === undefined || talk === undefined) throw new Error(`${this.#options.name} is not up`);
     const seenBy = (end: TalkEnd): EndLedger => {
       const voice = this.#voices[end];

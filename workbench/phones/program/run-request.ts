@@ -30,8 +30,14 @@ export function readRunRequest(body: unknown): RunRequest {
   ];
   if (problems.length > 0 || !isName(name) || !isAddressList(through) || !isTransport(transport))
     throw new Error(problems.join('; '));
-  const flags = { audio: given['audio'] === true, checksCSeq: given['checksCSeq'] !== false };
-  return { name, through, transport, ...flags, ...numbersOf(given) };
+  return {
+    name,
+    through,
+    transport,
+    audio: given['audio'] === true,
+    checksCSeq: given['checksCSeq'] !== false,
+    ...numbersOf(given),
+  };
 }
 
 function numberProblems(given: Record<string, unknown>): string[] {

@@ -104,7 +104,10 @@ export class Run {
     const caller = this.#callers[index % this.#callers.length];
     if (!this.#placing || caller === undefined) return;
     const call = new RunCall({
-      ...{ audio, caller, checksCSeq, talkEveryMs },
+      audio,
+      caller,
+      checksCSeq,
+      talkEveryMs,
       callees: this.#callees,
       name: `${name}-${index + 1}`,
     });

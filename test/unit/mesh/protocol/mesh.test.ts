@@ -46,7 +46,10 @@ describe('Mesh', () => {
     const { options } = world.node('A');
     world.add('D', { ...options, roster: { number: 0, members: [] } }).start();
     const peers = ['A', 'B', 'C', 'D', 'never seen'].map((pod) => ({
-      ...{ pod, role: 'proxy' as const, node: '', zone: '' },
+      pod,
+      role: 'proxy' as const,
+      node: '',
+      zone: '',
     }));
     for (const node of world.nodes.values())
       node.call((mesh, nowMs) => {

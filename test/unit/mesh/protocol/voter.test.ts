@@ -29,7 +29,13 @@ function save(): void {
 /** The answer to a claim of B. */
 function answer(claim: Partial<Claim>): VoteAnswer {
   const defaults: Claim = {
-    ...{ shard: 'T', epoch: 5, reason: 'vacant', preVote: false, rank: 0, attempt: 1, owner: undefined },
+    shard: 'T',
+    epoch: 5,
+    reason: 'vacant',
+    preVote: false,
+    rank: 0,
+    attempt: 1,
+    owner: undefined,
   };
   return voter.judge(state, { ...defaults, ...claim }, B);
 }

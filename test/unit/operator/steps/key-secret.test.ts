@@ -15,14 +15,24 @@ const secret = (): Promise<Secret> => api.get(SECRETS, REF);
 
 function contextOf(cluster: ObjectMeta, lastKeys?: StepContext['lastKeys']): StepContext {
   return {
-    ...{ api, namespace: NAMESPACE, cluster, leads: () => true, wallMs: () => 0 },
-    ...{ writes: { record: () => undefined }, links: { setState: () => undefined }, event: () => undefined },
+    api,
+    namespace: NAMESPACE,
+    cluster,
+    leads: () => true,
+    wallMs: () => 0,
+    writes: { record: () => undefined },
+    links: { setState: () => undefined },
+    event: () => undefined,
     ...(lastKeys && { lastKeys }),
   };
 }
 
 const change = (from: string[], to: string[]): Parameters<typeof writeKeys>[1] => ({
-  ...{ type: 'writeKeys', ring: 'mesh', from, to, reason: '' },
+  type: 'writeKeys',
+  ring: 'mesh',
+  from,
+  to,
+  reason: '',
 });
 
 describe('the keys of a cluster', () => {

@@ -43,17 +43,24 @@ const pod = (name: string): Pod => ({
 });
 
 const roster = (number: number): RosterStatus => ({
-  ...{ number, resets: 1, floor: {} },
+  number,
+  resets: 1,
+  floor: {},
   members: [{ pod: 'edge-0.aaaa', role: 'proxy', mesh: '127.0.0.1:7946' }],
 });
 const store = (number: number, previousNumber: number): Step => ({
-  ...{ type: 'storeRoster', status: roster(number), previousNumber },
+  type: 'storeRoster',
+  status: roster(number),
+  previousNumber,
   reason: 'a roster',
 });
 const say = (note: string): Step => ({
   type: 'event',
   about: { kind: 'SipCluster', name: 'edge', uid: '1' },
-  ...{ eventType: 'Normal', eventReason: 'PodCreated', note, reason: note },
+  eventType: 'Normal',
+  eventReason: 'PodCreated',
+  note,
+  reason: note,
 });
 const live = (): Promise<SipCluster> => api.get(SIP_CLUSTERS, { namespace: NAMESPACE, name: 'edge' });
 
@@ -91,7 +98,13 @@ describe('perform()', () => {
         observedGeneration: 1,
         phase: 'Ready',
         message: '',
-        ...{ replicas: 3, selector: '', readyReplicas: 3, dialogs: 0, shards: 4, pods: [], conditions: [] },
+        replicas: 3,
+        selector: '',
+        readyReplicas: 3,
+        dialogs: 0,
+        shards: 4,
+        pods: [],
+        conditions: [],
       },
       reason: '',
     };
@@ -132,7 +145,12 @@ describe('perform()', () => {
       observedGeneration: 1,
       phase: 'Ready',
       message: '',
-      ...{ replicas: 3, selector: '', readyReplicas: 3, dialogs: 0, shards: 4, pods: [] },
+      replicas: 3,
+      selector: '',
+      readyReplicas: 3,
+      dialogs: 0,
+      shards: 4,
+      pods: [],
       conditions: [{ ...condition, observedGeneration: 1, lastTransitionTime: '2026-11-24T00:00:00Z' }],
     } as const;
     const write: Step = {
@@ -164,8 +182,12 @@ describe('perform()', () => {
     await api.create(DIALOG_SHARDS, dialogShard('edge', 'edge-00'));
     const ref = { namespace: NAMESPACE, name: 'edge-00' };
     const foreign = {
-      ...{ phase: 'Foo', vote: { epoch: 2, pod: 'a', boot: 'b' }, lastMove: 7, 'a/b': 1 },
-      ...{ conditions: [{ type: 'Mine' }], pendingMove: { cause: 'Evil', to: 'edge-9' } },
+      phase: 'Foo',
+      vote: { epoch: 2, pod: 'a', boot: 'b' },
+      lastMove: 7,
+      'a/b': 1,
+      conditions: [{ type: 'Mine' }],
+      pendingMove: { cause: 'Evil', to: 'edge-9' },
     };
     await api.patch(DIALOG_SHARDS, ref, [{ op: 'add', path: '/status', value: foreign }], {
       subresource: 'status',
@@ -173,7 +195,10 @@ describe('perform()', () => {
     const status = {
       observedGeneration: 1,
       phase: 'Active',
-      ...{ owner: 'edge-0', ownerUid: 'u', epoch: 2, dialogs: 0 },
+      owner: 'edge-0',
+      ownerUid: 'u',
+      epoch: 2,
+      dialogs: 0,
     } as const;
     const rest = { standbys: [], standbysInSync: [], conditions: [] };
     const step: Step = {

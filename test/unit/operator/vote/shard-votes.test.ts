@@ -34,7 +34,9 @@ function votes(options: { api?: KubeApi; mayVote?: () => boolean; known?: Record
 }
 
 const grant = (shard: string, epoch: number, pod = 'edge-0.aaaa'): VoterState['grants'][number] => ({
-  ...{ shard, epoch, pod },
+  shard,
+  epoch,
+  pod,
   boot: 'b1',
 });
 

@@ -39,7 +39,9 @@ class FakeNode implements WitnessNode {
 
 const state = (number: number, change: Partial<WitnessState> = {}): WitnessState => ({
   roster: { number, resets: 0, members: [], floor: {} },
-  ...{ peers: [], shards: [], failover: FAILOVER_DEFAULTS },
+  peers: [],
+  shards: [],
+  failover: FAILOVER_DEFAULTS,
   keys: [{ id: 'k1', secret: 'secret' }],
   ...change,
 });
@@ -68,7 +70,9 @@ function newWitness(): {
     log: silentLog,
   });
   return {
-    ...{ witness, nodes, conflicts },
+    witness,
+    nodes,
+    conflicts,
     refuse: (times) => {
       refusals = times;
     },

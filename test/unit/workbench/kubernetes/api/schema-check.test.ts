@@ -12,7 +12,8 @@ const SCHEMA: StructuralSchema = {
   required: ['name'],
   properties: {
     name: {
-      ...{ type: 'string', maxLength: 5 },
+      type: 'string',
+      maxLength: 5,
       'x-kubernetes-validations': [{ rule: matchesInCel('^[a-z]+$'), message: 'must be a word' }],
     },
     replicas: { type: 'integer', minimum: 1, maximum: 50, default: 3 },
