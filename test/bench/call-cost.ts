@@ -2,7 +2,7 @@ import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { freeNetwork } from '../../workbench/free-network.ts';
 import { CallLoad, type LoadOptions } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
-import type { Figure } from './figure.ts';
+import { mustBeZero, type Figure } from './figure.ts';
 import { makeLastAWitness } from './witness.ts';
 
 /** Options of the measurement. */
@@ -12,14 +12,13 @@ export interface CallCostOptions extends Pick<LoadOptions, 'transports'> {
   warmUpSeconds: number;
   /** Whether a second pod stores a copy of each call; a witness is the third voter. */
   standby: boolean;
-  bar?: number;
 }
 
 const FIRST_NETWORK = 60;
 
 /** CPU time of all pods per call, which consists of INVITE, 100, 180, 200, ACK, BYE and 200. */
 export async function benchCallCost(options: CallCostOptions): Promise<Figure[]> {
-  const { bar, perSecond, seconds, standby, warmUpSeconds } = options;
+  const { perSecond, seconds, standby, warmUpSeconds } = options;
   const network = await freeNetwork(FIRST_NETWORK);
   const load = await CallLoad.start(network, options);
   const cluster = await StaticCluster.start({
@@ -45,10 +44,9 @@ export async function benchCallCost(options: CallCostOptions): Promise<Figure[]>
         name: `CPU per call, ${setting}`,
         value: sum(perProcessMs) / successful,
         unit: 'CPU-ms',
-        ...(bar === undefined ? {} : { bar: { atMost: bar } }),
         note: `${String(successful)} calls, ${String(repeats)} messages repeated`,
       },
-      { name: `calls that failed, ${setting}`, value: failed, unit: '', bar: { atMost: 0 } },
+      mustBeZero(`calls that failed, ${setting}`, failed),
     ];
   } finally {
     await cluster.stop();

@@ -70,6 +70,11 @@ export class CallLoad {
   readonly #caller: SocketAddress;
   readonly #callerTransport: 'UDP' | 'TCP';
   readonly #answering: Sipp;
+  #calling: Sipp | undefined;
+  readonly #kill = (): void => {
+    this.#calling?.stop();
+    this.#answering.stop();
+  };
 
   private constructor(network: number, { ringSeconds = 0, transports = ['UDP', 'UDP'] }: LoadOptions) {
     const [callerTransport, transport] = transports;
@@ -85,6 +90,7 @@ export class CallLoad {
       calls: UNLIMITED,
       timeoutS: DAY_S,
     });
+    process.once('exit', this.#kill);
   }
 
   /** Starts the callee; caller and callee are `.1` and `.2` of the network. */
@@ -97,7 +103,7 @@ export class CallLoad {
   /** Makes calls through a proxy, and resolves when all have ended. */
   async run(proxy: SocketAddress, perSecond: number, seconds: number, talkSeconds = 0): Promise<LoadResult> {
     const calls = Math.ceil(perSecond * seconds);
-    const { successful, retransmissions } = await new Sipp({
+    this.#calling = new Sipp({
       side: 'caller',
       steps: callerSteps(talkSeconds),
       local: this.#caller,
@@ -106,13 +112,15 @@ export class CallLoad {
       calls,
       rate: perSecond,
       timeoutS: seconds + talkSeconds + LATE_S,
-    }).result;
+    });
+    const { successful, retransmissions } = await this.#calling.result;
     if (successful === 0) throw new Error(`no call through ${hostPort(proxy)} succeeded`);
     return { successful, failed: calls - successful, repeats: retransmissions };
   }
 
   async stop(): Promise<void> {
-    this.#answering.stop();
+    process.off('exit', this.#kill);
+    this.#kill();
     await this.#answering.result;
   }
 }

@@ -5,7 +5,7 @@ import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { wallClockMs } from '../../workbench/wall-clock.ts';
 import type { Pod } from '../../src/kube/objects.ts';
-import type { Figure } from './figure.ts';
+import { mustBeZero, type Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';
 import { edgeDocument, INTERNAL_PORT, PUBLIC_PORT } from './local-cluster.ts';
@@ -21,9 +21,8 @@ const ENDED_WITHIN_MS = 120_000;
 /** Interval of the requests of each end: 100 requests per second with 1,000 calls. */
 const TALK_EVERY_MS = 20_000;
 const FAULTS_SHOWN = 5;
-/** promise 3: the old owner relays for this long after a dialog has moved. */
+/** The old owner relays for this long after a dialog has moved. */
 const RELAYS_SECONDS = 32;
-const HOME_WITHIN_SECONDS = 5;
 
 /** Time from the drain of a node until the calls of its pod have moved, and until the pod's process has ended. */
 export async function benchDrain(calls: number): Promise<Figure[]> {
@@ -82,26 +81,23 @@ interface DrainCounts {
 
 function figures({ held, homeSeconds, totalSeconds, talk, lost }: DrainCounts): Figure[] {
   const what = `drain of a pod with ${held} calls`;
-  const none = { unit: '', bar: { atMost: 0 } };
   const unknown = Number.POSITIVE_INFINITY;
   return [
     {
       name: `${what}: until the last leg's 200`,
       value: homeSeconds,
       unit: 's',
-      bar: { atMost: HOME_WITHIN_SECONDS },
       note: 'from the start of the command',
     },
     {
       name: `${what}: until its process has ended`,
       value: totalSeconds,
       unit: 's',
-      bar: { atMost: HOME_WITHIN_SECONDS + RELAYS_SECONDS },
       note: `it relays for ${RELAYS_SECONDS} s`,
     },
-    { name: `${what}: messages lost, of ${talk?.sent ?? 0}`, value: talk?.lost ?? unknown, ...none },
-    { name: `${what}: faults in both ledgers`, value: talk?.faults.length ?? unknown, ...none },
-    { name: `${what}: calls lost`, value: lost, ...none, shortRunBar: 0 },
+    mustBeZero(`${what}: messages lost, of ${talk?.sent ?? 0}`, talk?.lost ?? unknown),
+    mustBeZero(`${what}: faults in both ledgers`, talk?.faults.length ?? unknown),
+    mustBeZero(`${what}: calls lost`, lost),
   ];
 }
 

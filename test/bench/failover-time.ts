@@ -5,7 +5,7 @@ import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { wallClockMs } from '../../workbench/wall-clock.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
-import type { Figure } from './figure.ts';
+import { mustBeZero, type Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';
 
@@ -15,6 +15,8 @@ export interface FailoverTimeOptions {
   signal: 'SIGKILL' | 'SIGSTOP';
   /** Re-INVITEs per second of a pod, all to one address; the defaults if left out. */
   legsPerSecond?: number;
+  /** What the pods run; the working tree if left out. */
+  program?: string;
 }
 
 const FIRST_NETWORK = 62;
@@ -22,26 +24,31 @@ const CALLS_PER_SECOND = 300;
 const PROTECTED_AFTER_MS = 2000;
 const REST_MS = 2000;
 const MOVED_WITHIN_MS = 30_000;
-/** A count that must be 0, in a short run too. */
-const NONE = { unit: '', bar: { atMost: 0 }, shortRunBar: 0 };
 const DEFAULT_PACING = '4,000 legs/s a pod, 1,000 legs/s and 200 in flight a peer address';
 
 /** Time from the failure of a pod until the phones of its calls have moved to another pod. */
 export async function benchFailover(options: FailoverTimeOptions): Promise<Figure[]> {
-  const { legsPerSecond } = options;
+  return figures(options, await failOverNewCluster(options));
+}
+
+/** Starts three pods and the phones for a single failover. */
+export async function failOverNewCluster(options: FailoverTimeOptions): Promise<Failover> {
+  const { legsPerSecond, program } = options;
   const network = await freeNetwork(FIRST_NETWORK);
   const holders = await HolderProcess.start(network);
-  const cluster = await StaticCluster.start({
-    callees: [holders.callee],
-    network,
-    configure: (config) => {
-      if (legsPerSecond !== undefined) config['rehoming'] = paceOf(legsPerSecond);
-    },
-  });
+  let cluster: StaticCluster | undefined;
   try {
-    return figures(options, await failOver(cluster.pods, holders, options));
+    cluster = await StaticCluster.start({
+      callees: [holders.callee],
+      network,
+      program,
+      configure: (config) => {
+        if (legsPerSecond !== undefined) config['rehoming'] = paceOf(legsPerSecond);
+      },
+    });
+    return await failOver(cluster.pods, holders, options);
   } finally {
-    await cluster.stop();
+    await cluster?.stop();
     holders.stop();
   }
 }
@@ -54,7 +61,9 @@ export function paceOf(legsPerSecond: number): object {
 /** What happened to the calls of a pod that failed. */
 export interface Failover {
   held: number;
-  failedAtMs: number;
+  /** From the signal until the first re-INVITE and until the last 200; infinite if no leg moved. */
+  firstSeconds: number;
+  lastSeconds: number;
   moved: HolderReport;
   /** Calls whose BYE was answered in the end. */
   ended: number;
@@ -83,7 +92,16 @@ export async function failOver(
   });
   const ended = await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
   const perDialogMs = sum(perProcessMs) / Math.max(1, moved.moved / 2);
-  return { held: calls, failedAtMs, moved, ended: ended.calls, perDialogMs };
+  const since = (atMs: number): number =>
+    atMs === 0 ? Number.POSITIVE_INFINITY : (atMs - failedAtMs) / 1000;
+  return {
+    held: calls,
+    firstSeconds: since(moved.firstAtMs),
+    lastSeconds: since(moved.lastAtMs),
+    moved,
+    ended: ended.calls,
+    perDialogMs,
+  };
 }
 
 async function waitUntilMoved(
@@ -107,39 +125,29 @@ async function waitUntilMoved(
 }
 
 function figures({ signal, legsPerSecond }: FailoverTimeOptions, failover: Failover): Figure[] {
-  const { ended, failedAtMs, held, moved, perDialogMs } = failover;
+  const { ended, firstSeconds, held, lastSeconds, moved, perDialogMs } = failover;
   const what = signal === 'SIGKILL' ? 'kill -9' : 'SIGSTOP';
   const calls = `${String(held)} held calls`;
-  const since = (atMs: number): number =>
-    atMs === 0 ? Number.POSITIVE_INFINITY : (atMs - failedAtMs) / 1000;
-  const killed = signal === 'SIGKILL';
   const pacing = legsPerSecond === undefined ? DEFAULT_PACING : `${String(legsPerSecond)} legs/s a pod`;
   return [
     {
       name: `${what} until the first re-INVITE, ${calls}`,
-      value: since(moved.firstAtMs),
+      value: firstSeconds,
       unit: 's',
-      bar: { atMost: killed ? 0.5 : 1.5 },
       note: `pacing in force: ${pacing}`,
     },
     {
       name: `${what} until the last leg's 200, ${calls}`,
-      value: since(moved.lastAtMs),
+      value: lastSeconds,
       unit: 's',
-      ...(killed ? { bar: { atMost: legsPerSecond === undefined ? 1.5 : 3 } } : {}),
       note: `${String(moved.moved)} legs moved, ${String(moved.repeats ?? 0)} re-INVITEs repeated`,
     },
-    { name: `${what}, ${calls}: calls lost`, value: held - ended, ...NONE },
-    {
-      name: `${what}, ${calls}: legs with a wrong Contact`,
-      value: moved.wrong,
-      ...NONE,
-    },
+    mustBeZero(`${what}, ${calls}: calls lost`, held - ended),
+    mustBeZero(`${what}, ${calls}: legs with a wrong Contact`, moved.wrong),
     {
       name: `${what}, ${calls}: CPU per re-homed dialog, both legs`,
       value: perDialogMs,
       unit: 'CPU-ms',
-      ...(killed ? { bar: { atMost: 0.25 } } : {}),
       note: 'both survivors, less what they use when idle',
     },
   ];

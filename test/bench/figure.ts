@@ -3,12 +3,17 @@ export interface Figure {
   name: string;
   value: number;
   unit: string;
-  /** The required value; none for values that only explain others. */
-  bar?: { atMost: number } | { atLeast: number };
+  /** The required value. Times and rates have none, because they depend on the machine. */
+  bar?: { atMost: number };
   /** The most that a short run accepts, for values that mean something even there. */
   shortRunBar?: number;
   /** What to consider when comparing the value. */
   note?: string;
+}
+
+/** A count of things that must not happen, in a short run either. */
+export function mustBeZero(name: string, value: number): Figure {
+  return { name, value, unit: '', bar: { atMost: 0 } };
 }
 
 /** The ratio of two CPU times in ms. */
@@ -26,14 +31,18 @@ export function medianRound(rounds: readonly Figure[]): Figure {
 
 /** Whether a value meets its requirement; undefined without one. */
 export function keeps(figure: Figure): boolean | undefined {
-  if (figure.bar === undefined) return undefined;
-  return 'atMost' in figure.bar ? figure.value <= figure.bar.atMost : figure.value >= figure.bar.atLeast;
+  return figure.bar === undefined ? undefined : figure.value <= figure.bar.atMost;
+}
+
+/** The figures that miss their bars. Any of them fails the run. */
+export function missedOf(figures: readonly Figure[]): Figure[] {
+  return figures.filter((figure) => keeps(figure) === false);
 }
 
 /** A short run proves little about speed or size: requirements of 0 remain, and bars that are made for it. */
 export function ofShortRun({ bar, shortRunBar, ...figure }: Figure): Figure {
   if (shortRunBar !== undefined) return { ...figure, bar: { atMost: shortRunBar } };
-  return bar !== undefined && 'atMost' in bar && bar.atMost === 0 ? { ...figure, bar } : figure;
+  return bar?.atMost === 0 ? { ...figure, bar } : figure;
 }
 
 /** A table of values as text. */
@@ -56,10 +65,7 @@ export function figureTable(figures: readonly Figure[]): string {
 }
 
 function barOf(figure: Figure): string {
-  if (figure.bar === undefined) return '';
-  return 'atMost' in figure.bar
-    ? `<= ${formatValue(figure.bar.atMost)}`
-    : `>= ${formatValue(figure.bar.atLeast)}`;
+  return figure.bar === undefined ? '' : `<= ${formatValue(figure.bar.atMost)}`;
 }
 
 function verdictOf(figure: Figure): string {
@@ -69,7 +75,7 @@ function verdictOf(figure: Figure): string {
 }
 
 /** Three significant digits, or six from 1,000 on, with separated thousands. */
-function formatValue(value: number): string {
+export function formatValue(value: number): string {
   if (!Number.isFinite(value)) return 'none';
   return value.toLocaleString('en-US', { maximumSignificantDigits: value >= 1000 ? 6 : 3 });
 }

@@ -43,7 +43,7 @@ export async function benchIdlePods(settleSeconds: number, seconds: number): Pro
     const [pod] = cluster.pods;
     if (pod === undefined) throw new Error('no pod');
     return [
-      { name: 'idle pod: CPU', value: share, unit: '% of a core', bar: { atMost: 0.6 }, note },
+      { name: 'idle pod: CPU', value: share, unit: '% of a core', note },
       { name: 'idle pod: wake-ups', value: wakeUps, unit: '/s', shortRunBar: 120, note },
       {
         name: 'idle pod: resident memory',
@@ -53,12 +53,7 @@ export async function benchIdlePods(settleSeconds: number, seconds: number): Pro
         shortRunBar: 150,
         note,
       },
-      {
-        name: 'start of a pod until it is ready',
-        value: await startSeconds(pod),
-        unit: 's',
-        bar: { atMost: 1.5 },
-      },
+      { name: 'start of a pod until it is ready', value: await startSeconds(pod), unit: 's' },
     ];
   } finally {
     await cluster.stop();

@@ -10,6 +10,8 @@ const STARTS_WITHIN_MS = 10_000;
 const FORKS_MS = 500;
 /** The default of 64 MB runs out at 500 calls per second. Kamailio then spends its time on errors and retransmissions. */
 const SHARED_MEMORY_MB = '1024';
+/** With its default allocator, Kamailio spends most of its time allocating memory, which would flatter Rehome. */
+const ALLOCATOR = 'tlsf';
 const LOG_CHARACTERS = 1000;
 
 /** Whether Kamailio is installed. Without it, the comparison fails in CI and is skipped elsewhere. */
@@ -27,10 +29,10 @@ export class Kamailio {
   #log = '';
   #firstError: string | undefined;
 
-  private constructor(address: SocketAddress, callee: string, allocator: string | undefined) {
+  private constructor(address: SocketAddress, callee: string) {
     // -DD -E: in the foreground, logging to stderr, with the workers as children.
     const options = ['-f', CONFIG, '-DD', '-E', '-m', SHARED_MEMORY_MB, '-l', `udp:${hostPort(address)}`];
-    if (allocator !== undefined) options.push('-x', allocator, '-X', allocator);
+    options.push('-x', ALLOCATOR, '-X', ALLOCATOR);
     this.#child = spawn('kamailio', [...options, '-A', `CALLEE="sip:${callee}"`], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
@@ -45,9 +47,9 @@ export class Kamailio {
     });
   }
 
-  /** Starts it at an address of this machine; `callee` is host:port, `allocator` the memory manager instead of the default one. */
-  static async start(address: SocketAddress, callee: string, allocator?: 'tlsf'): Promise<Kamailio> {
-    const kamailio = new Kamailio(address, callee, allocator);
+  /** Starts it at an address of this machine; `callee` is host:port. */
+  static async start(address: SocketAddress, callee: string): Promise<Kamailio> {
+    const kamailio = new Kamailio(address, callee);
     const hasWorkers = (): Promise<boolean> => Promise.resolve(kamailio.pids.length > 1);
     try {
       await until(hasWorkers, STARTS_WITHIN_MS, 'the workers of Kamailio');

@@ -2,7 +2,7 @@ import { freeNetwork } from '../../workbench/free-network.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { CallLoad } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
-import type { Figure } from './figure.ts';
+import { mustBeZero, type Figure } from './figure.ts';
 
 const FIRST_NETWORK = 60;
 const RING_SECONDS = 4;
@@ -30,7 +30,7 @@ export async function benchLongCalls(seconds: number): Promise<Figure[]> {
     return [
       { name: `${calls}: CPU per call, owner`, value: owner, unit: 'CPU-ms' },
       { name: `${calls}: CPU per call, both standbys`, value: sum(standbys), unit: 'CPU-ms' },
-      { name: `${calls}: calls that failed`, value: result.failed, unit: '', bar: { atMost: 0 } },
+      mustBeZero(`${calls}: calls that failed`, result.failed),
     ];
   } finally {
     await cluster.stop();

@@ -5,7 +5,7 @@ import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { wallClockMs } from '../../workbench/wall-clock.ts';
 import { Steering, withControl } from '../sipp/steering.ts';
-import type { Figure } from './figure.ts';
+import { mustBeZero, type Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';
 import { cpuMsOf } from './process-cost.ts';
@@ -102,7 +102,6 @@ interface MoveCounts {
 
 function figures({ held, alive, tookSeconds, cpuMs, talk }: MoveCounts): Figure[] {
   const what = `planned move of ${held} talking calls`;
-  const none = { unit: '', bar: { atMost: 0 } };
   return [
     { name: `${what}: until the last leg's 200`, value: tookSeconds, unit: 's', note: PACING },
     {
@@ -111,9 +110,9 @@ function figures({ held, alive, tookSeconds, cpuMs, talk }: MoveCounts): Figure[
       unit: 'CPU-ms',
       note: 'less what the same talk costs without a move',
     },
-    { name: `${what}: messages lost, of ${talk.sent}`, value: talk.lost, ...none },
-    { name: `${what}: faults in the ledgers of both ends`, value: talk.faults.length, ...none },
-    { name: `${what}: calls lost`, value: held - alive, ...none, shortRunBar: 0 },
+    mustBeZero(`${what}: messages lost, of ${talk.sent}`, talk.lost),
+    mustBeZero(`${what}: faults in the ledgers of both ends`, talk.faults.length),
+    mustBeZero(`${what}: calls lost`, held - alive),
   ];
 }
 

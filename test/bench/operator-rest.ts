@@ -33,7 +33,6 @@ export async function benchOperatorAtRest(clusters: number, seconds: number): Pr
         name: `operator at rest, ${clusters} clusters of ${SHARDS} shards`,
         value: share,
         unit: '% of a core',
-        bar: { atMost: 0.5 },
         note: `over ${seconds} s, one pod a cluster`,
       },
     ];

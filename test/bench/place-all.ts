@@ -2,7 +2,7 @@ const ATTEMPTS = 3;
 
 /**
  * Sets up exactly `calls` calls. A pod that has just started on a busy machine may reject some as overload, and a benchmark would then
- * measure fewer calls than its bars assume. `place` makes so many calls, and resolves to the number that were answered. Rejects if calls are
+ * measure fewer calls than it reports. `place` makes so many calls, and resolves to the number that were answered. Rejects if calls are
  * still missing after three attempts.
  */
 export async function placeAll(

@@ -18,6 +18,8 @@ export interface RehomeRatioOptions {
   held: number;
   /** Number of failovers, each in a new cluster, so that it is the first one of its survivors. */
   rounds: number;
+  /** The highest ratio that a full run accepts. */
+  bar: number;
 }
 
 const FIRST_NETWORK = 70;
@@ -47,7 +49,7 @@ async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
     const perCallMs = await callCost(cluster.pods.slice(1), load, options).finally(() => load.stop());
     const perDialogMs = await dialogCost(cluster.pods, network, options.held);
     const name = `CPU per re-homed dialog over that per call, ${String(options.held)} held calls`;
-    return { ...ratioOf(name, perDialogMs, perCallMs), bar: { atMost: 0.5 }, shortRunBar: 1 };
+    return { ...ratioOf(name, perDialogMs, perCallMs), bar: { atMost: options.bar }, shortRunBar: 1 };
   } finally {
     await cluster.stop();
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The release whose pods must be able to share a cluster with today's. */
-const LAST_RELEASE = '35dc2ae6';
+export const LAST_RELEASE = '35dc2ae6';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 export type Version = 'released' | 'current';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { keeps, ofShortRun, type Figure } from '../../bench/figure.ts';
+import { keeps, missedOf, mustBeZero, ofShortRun, type Figure } from '../../bench/figure.ts';
 
 const RATIO: Figure = {
   name: 'ours over theirs',
@@ -8,7 +8,13 @@ const RATIO: Figure = {
   bar: { atMost: 0.5 },
   shortRunBar: 1,
 };
-const TIME: Figure = { name: 'last answer', value: 9, unit: 's', bar: { atMost: 1.5 } };
+const MEMORY: Figure = { name: 'memory per call', value: 9, unit: 'kB', bar: { atMost: 3.5 } };
+const TIME: Figure = { name: 'last answer', value: 9, unit: 's' };
+
+test('a full run fails for each figure above its bar, and for no figure without one', () => {
+  const figures = [RATIO, TIME, { ...MEMORY, value: 3.5 }, mustBeZero('calls lost', 0)];
+  expect(missedOf(figures)).toEqual([RATIO]);
+});
 
 describe('a short run', () => {
   test('has limits of its own for ratios', () => {
@@ -17,8 +23,8 @@ describe('a short run', () => {
     expect(keeps(ofShortRun({ ...RATIO, value: Number.NaN }))).toBe(false);
   });
 
-  test('has no limits for times, except for those that must be 0', () => {
-    expect(keeps(ofShortRun(TIME))).toBeUndefined();
-    expect(keeps(ofShortRun({ ...TIME, bar: { atMost: 0 } }))).toBe(false);
+  test('fails for a lost message, but not for a bar that is made for a full run', () => {
+    const lost = mustBeZero('messages lost', 1);
+    expect(missedOf([MEMORY, TIME, lost].map(ofShortRun))).toEqual([lost]);
   });
 });

@@ -1,0 +1,24 @@
+import { sippThere } from '../../sipp/sipp.ts';
+import type { Benchmark } from '../benchmarks.ts';
+import { compareCallCost } from './call-cost.ts';
+import { compareFailover } from './failover-time.ts';
+import { useScratchFolder } from './scratch-folder.ts';
+import { unpackCommit, WORKING_TREE } from './versions.ts';
+
+const CALLS = { perSecond: 500, turnSeconds: 4, warmUpSeconds: 40, settleSeconds: 60 };
+const SHORT_CALLS = { perSecond: 100, turnSeconds: 2, warmUpSeconds: 2, settleSeconds: 0 };
+
+/** Unpacks a commit, and returns the benchmarks that compare the working tree with it. */
+export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
+  const versions = { tree: WORKING_TREE, commit: unpackCommit(revision, useScratchFolder()) };
+  // Only the working tree could have a filled cache, which makes a first takeover cheaper. Pods inherit this variable.
+  process.env['NODE_DISABLE_COMPILE_CACHE'] = '1';
+  return [
+    {
+      name: 'cost',
+      isPossible: sippThere,
+      run: (short) => compareCallCost(versions, rounds, short ? SHORT_CALLS : CALLS),
+    },
+    { name: 'kill', run: (short) => compareFailover(versions, rounds, short ? 100 : 1000) },
+  ];
+}

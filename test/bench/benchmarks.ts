@@ -1,0 +1,122 @@
+import { relaysThere } from '../sipp/media-relay.ts';
+import { sippThere } from '../sipp/sipp.ts';
+import { benchCallCost } from './call-cost.ts';
+import { benchDrain } from './drain-time.ts';
+import { benchFailover } from './failover-time.ts';
+import type { Figure } from './figure.ts';
+import { benchHeldMemory } from './held-memory.ts';
+import { kamailioThere } from './kamailio.ts';
+import { benchIdlePods, benchManagedIdlePods } from './idle-pods.ts';
+import { benchLongCalls } from './long-calls.ts';
+import { benchMediaCost } from './media-cost.ts';
+import { benchMediaGaps } from './media-gaps.ts';
+import { benchMediaReturn } from './media-return.ts';
+import { benchMove } from './move-time.ts';
+import { benchOperatorAtRest } from './operator-rest.ts';
+import { benchParse } from './parse.ts';
+import { benchPeer, type PeerOptions } from './peer-ratios.ts';
+import { benchRecorded } from './recorded-time.ts';
+import { benchRehomeRatio } from './rehome-ratio.ts';
+
+/** A benchmark. The UDP echo always runs first. */
+export interface Benchmark {
+  name: string;
+  /** Whether the programs that it needs are installed; it needs none if left out. */
+  isPossible?: () => boolean;
+  run: (short: boolean) => Promise<Figure[]>;
+}
+
+/** The benchmarks of the working tree. */
+export const BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: 'parse',
+    run: () => {
+      const { name, perSecond } = benchParse();
+      return Promise.resolve([{ name, value: perSecond, unit: '/s' }]);
+    },
+  },
+  {
+    name: 'cost',
+    isPossible: sippThere,
+    run: async (short) => [
+      ...(await benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: false })),
+      ...(short ? [] : await benchCallCost({ ...lengths(short), perSecond: 1000, standby: false })),
+    ],
+  },
+  {
+    name: 'tcp',
+    isPossible: sippThere,
+    run: async (short) => {
+      const load = { ...lengths(short), perSecond: short ? 100 : 500, standby: false };
+      return [
+        ...(await benchCallCost({ ...load, transports: ['TCP', 'UDP'] })),
+        ...(await benchCallCost({ ...load, transports: ['TCP', 'TCP'] })),
+      ];
+    },
+  },
+  {
+    name: 'standby',
+    isPossible: sippThere,
+    run: (short) => benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true }),
+  },
+  { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90) },
+  {
+    name: 'kill',
+    run: async (short) => [
+      ...(await benchFailover({ calls: short ? 100 : 1000, signal: 'SIGKILL' })),
+      ...(short ? [] : await benchFailover({ calls: 10_000, signal: 'SIGKILL', legsPerSecond: 10_000 })),
+    ],
+  },
+  {
+    name: 'stop',
+    run: (short) => benchFailover({ calls: short ? 100 : 1000, signal: 'SIGSTOP' }),
+  },
+  { name: 'move', run: (short) => benchMove(short ? 100 : 1000) },
+  { name: 'drain', run: (short) => benchDrain(short ? 100 : 1000) },
+  { name: 'recorded', run: (short) => benchRecorded(short ? 100 : 1000) },
+  {
+    name: 'operator',
+    run: (short) => (short ? benchOperatorAtRest(2, 5) : benchOperatorAtRest(10, 60)),
+  },
+  {
+    name: 'idle',
+    run: async (short) =>
+      short ? benchIdlePods(5, 3) : [...(await benchIdlePods(60, 20)), await benchManagedIdlePods(60, 20)],
+  },
+  {
+    name: 'media',
+    isPossible: () => relaysThere() && sippThere(),
+    run: async (short) => [
+      ...(short ? [] : await benchMediaCost({ ...lengths(short), perSecond: 200 })),
+      ...(await benchMediaReturn(short ? 20 : 500)),
+      ...(await benchMediaGaps(short ? 2 : 20)),
+    ],
+  },
+  { name: 'memory', run: (short) => benchHeldMemory(short ? 500 : 10_000) },
+  {
+    name: 'peer',
+    isPossible: () => sippThere() && kamailioThere(),
+    run: (short) => benchPeer(ratioLoad(short), short),
+  },
+  {
+    name: 'rehome',
+    isPossible: sippThere,
+    run: async (short) => [
+      // A small failover varies most.
+      ...(short ? [] : [await benchRehomeRatio({ ...ratioLoad(short), held: 1000, rounds: 3, bar: 0.7 })]),
+      await benchRehomeRatio({ ...ratioLoad(short), held: short ? 5000 : 10_000, rounds: 1, bar: 0.6 }),
+    ],
+  },
+];
+
+/** Even a short run needs a warm-up, since its ratios have bars. */
+function ratioLoad(short: boolean): PeerOptions {
+  return {
+    perSecond: 500,
+    ...(short ? { seconds: 3, warmUpSeconds: 20 } : { seconds: 15, warmUpSeconds: 60 }),
+  };
+}
+
+function lengths(short: boolean): { seconds: number; warmUpSeconds: number } {
+  return short ? { seconds: 3, warmUpSeconds: 1 } : { seconds: 30, warmUpSeconds: 30 };
+}
