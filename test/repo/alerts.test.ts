@@ -13,7 +13,6 @@ interface Rule {
 
 const { groups } = parse(readFile(`${FOLDER}/alerts.yaml`)) as { groups: { rules: Rule[] }[] };
 const rules = groups.flatMap((group) => group.rules);
-const page = readFile('docs/operations.md');
 
 /** Names of metrics in a string, without the suffixes of a histogram. */
 function metricsIn(text: string): string[] {
@@ -21,10 +20,20 @@ function metricsIn(text: string): string[] {
 }
 
 describe('the alerts', () => {
-  test('have a section in docs/operations.md, which their runbook_url leads to', () => {
-    expect(headingsUnder(page, 'Alerts')).toEqual(rules.map(({ alert }) => alert));
+  test('have a section in docs/troubleshooting.md, which their runbook_url leads to', () => {
+    expect(headingsUnder(readFile('docs/troubleshooting.md'), 'Alerts')).toEqual(
+      rules.map(({ alert }) => alert),
+    );
     for (const { alert, annotations } of rules) {
-      expect(annotations.runbook_url).toMatch(new RegExp(`/docs/operations.md#${alert.toLowerCase()}$`));
+      expect(annotations.runbook_url).toMatch(new RegExp(`/docs/troubleshooting.md#${alert.toLowerCase()}$`));
+    }
+  });
+
+  test('can be reached from docs/operations.md, to which the alerts of earlier releases link', () => {
+    const page = readFile('docs/operations.md');
+    for (const { alert } of rules) {
+      const anchor = alert.toLowerCase();
+      expect(page).toContain(`<a id="${anchor}"></a>[${alert}](troubleshooting.md#${anchor})`);
     }
   });
 });

@@ -1,4 +1,4 @@
-# Alerts of proxies and operators. docs/operations.md says what to do about each of them.
+# Alerts of proxies and operators. docs/troubleshooting.md says what to do about each of them.
 groups:
   - name: rehome
     rules:
@@ -8,7 +8,7 @@ groups:
         annotations:
           summary: '{{ $labels.job }} lost calls ({{ $labels.reason }})'
           description: '{{ $value | printf "%.0f" }} calls were lost in the last five minutes.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomecallslost
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecallslost
       - alert: RehomeMajorityLost
         expr: >-
           max by (namespace, job) (rehome_mesh_members{state="alive"})
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: 'no pod of {{ $labels.job }} reaches a majority'
           description: Existing calls continue. Calls of dead pods are not taken over, and new calls are rejected.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomemajoritylost
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomemajoritylost
       - alert: RehomeShardsUnowned
         expr: >-
           sum by (namespace, job) (rehome_shards_acting)
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: 'shards of {{ $labels.job }} have no working owner'
           description: '{{ $value | printf "%.0f" }} shards have one. Requests of calls in the others are held, then dropped.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomeshardsunowned
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomeshardsunowned
       - alert: RehomeMemberDead
         expr: max by (namespace, job) (rehome_mesh_members{state="dead"}) > 0
         for: 5m
@@ -36,7 +36,7 @@ groups:
         annotations:
           summary: 'a pod of {{ $labels.job }} is dead and was not replaced'
           description: Its calls have moved. The next loss may cost the majority.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomememberdead
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomememberdead
       - alert: RehomeCopiesMissing
         expr: >-
           sum by (namespace, job) (rehome_shards{role="standby"})
@@ -46,7 +46,7 @@ groups:
         annotations:
           summary: 'calls of {{ $labels.job }} have no copy on another pod'
           description: If their pod dies now, they are lost.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomecopiesmissing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecopiesmissing
       - alert: RehomeAnswersUnprotected
         expr: >-
           sum by (namespace, job) (increase(rehome_unprotected_answers_total[10m]))
@@ -56,7 +56,7 @@ groups:
         annotations:
           summary: 'standbys of {{ $labels.job }} lag'
           description: More than 1 % of the answers were relayed before a standby had a copy of the call.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomeanswersunprotected
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomeanswersunprotected
       - alert: RehomeTargetDown
         expr: max by (namespace, job, target, address) (rehome_target_up) == 0
         for: 2m
@@ -64,7 +64,7 @@ groups:
         annotations:
           summary: '{{ $labels.address }} of the target {{ $labels.target }} does not answer'
           description: 'No pod of {{ $labels.job }} gets an answer to its probes. New calls try this address last.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehometargetdown
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehometargetdown
       - alert: RehomeTargetUnregistered
         expr: max by (namespace, job, target) (rehome_target_registered) == 0
         for: 2m
@@ -72,7 +72,7 @@ groups:
         annotations:
           summary: 'no pod is registered at the target {{ $labels.target }}'
           description: 'No calls come in from there to {{ $labels.job }}.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehometargetunregistered
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehometargetunregistered
       - alert: RehomeMediaRelayDown
         expr: min by (namespace, job, relay) (rehome_media_relay_up) == 0
         for: 2m
@@ -80,7 +80,7 @@ groups:
         annotations:
           summary: 'the media relay {{ $labels.relay }} does not answer every pod of {{ $labels.job }}'
           description: Its calls have moved to the other relays. If there are none, new calls are rejected.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomemediarelaydown
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomemediarelaydown
       - alert: RehomeCertificateExpiring
         expr: min by (namespace, job, directory) (rehome_certificate_expiration_timestamp_seconds) - time() < 2 * 86400
         for: 5m
@@ -88,7 +88,7 @@ groups:
         annotations:
           summary: 'a certificate of {{ $labels.job }} expires in less than two days'
           description: 'The pods read it from {{ $labels.directory }}. New TLS connections will fail.'
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomecertificateexpiring
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecertificateexpiring
       - alert: RehomeOperatorMissing
         expr: absent(rehome_operator_leading == 1)
         for: 5m
@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: no operator is the leader
           description: Failover continues. Pods are not replaced, and drains and upgrades wait.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomeoperatormissing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomeoperatormissing
       - alert: RehomeOperatorFailing
         expr: sum by (namespace, job, type) (increase(rehome_operator_steps_total{outcome="failed"}[15m])) > 5
         for: 5m
@@ -104,4 +104,4 @@ groups:
         annotations:
           summary: 'the operator cannot perform steps of the type {{ $labels.type }}'
           description: Its log has the reason, with the code STEP_FAILED.
-          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/operations.md#rehomeoperatorfailing
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomeoperatorfailing

@@ -3,16 +3,16 @@ import { CLUSTER_CONDITIONS, CONDITION_REASONS } from '../../src/schema/reasons.
 import { firstCells, headingsUnder } from './markdown.ts';
 import { readFile } from './repository.ts';
 
-const page = readFile('docs/operations.md');
+const page = readFile('docs/troubleshooting.md');
 
 /** Reasons that need no action. */
 const AT_REST = ['AsDesired', 'MovingShards', 'RehomingCalls', 'NothingMoves', 'RollingOut'];
 
-test('docs/operations.md explains every condition of a SipCluster that is False', () => {
+test('docs/troubleshooting.md lists every condition of a SipCluster', () => {
   expect(firstCells(page, 'Conditions')).toEqual(Object.keys(CLUSTER_CONDITIONS));
 });
 
-test('docs/operations.md has a solution for every reason that needs action', () => {
-  const explained = headingsUnder(page, 'Troubleshooting');
+test('docs/troubleshooting.md has a solution for every reason that needs action', () => {
+  const explained = headingsUnder(page, 'Reasons');
   expect([...explained, ...AT_REST].sort()).toEqual(Object.keys(CONDITION_REASONS).sort());
 });
