@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { ROOT, readFile } from './repository.ts';
 
@@ -40,7 +40,7 @@ function sectionOf(page: string, heading: string): string {
   return readFile(page).split(`\n## ${heading}\n`)[1]?.split('\n## ')[0] ?? '';
 }
 
-const traces = sectionOf('docs/protocol.md', '9. Traces')
+const traces = sectionOf('test/sim/README.md', 'Traces')
   .split(/\n(?=\d+\. )/)
   .slice(1);
 
@@ -48,7 +48,7 @@ describe.each([
   ['protocol', 'docs/protocol.md', numbersIn(readFile('docs/protocol.md'), /^## (\d+)\. /gm)],
   ['design', 'docs/design.md', numbersIn(readFile('docs/design.md'), /^## (\d+)\. /gm)],
   ['promise', 'docs/promises.md', numbersIn(readFile('docs/promises.md'), /^(\d+)\. /gm)],
-  ['trace', 'docs/protocol.md', traces.map((trace) => parseInt(trace, 10).toString())],
+  ['trace', 'test/sim/README.md', traces.map((trace) => parseInt(trace, 10).toString())],
 ])('citations of a %s', (what, page, numbers) => {
   test(`lead to a number that ${page} has`, () => {
     const found = citations.filter((citation) => citation.what === what);
@@ -61,18 +61,16 @@ describe.each([
   });
 });
 
+const testSources = files.filter((file) => file.endsWith('.test.ts')).map((file) => readFile(file));
+
 test.each(traces.map((trace) => ({ number: parseInt(trace, 10), trace })))(
-  'trace $number of docs/protocol.md names tests that exist',
-  ({ trace }) => {
-    const played = [...trace.matchAll(/^ +- `([^`]+)`: "(.+)"$/gm)];
-    expect(played).not.toEqual([]);
-    const missing = played.filter(
-      ([, file = '', title = '']) => !existsSync(ROOT + file) || !hasTest(readFile(file), title),
-    );
-    expect(missing.map(([line]) => line.trim())).toEqual([]);
+  'a test plays trace $number of test/sim/README.md',
+  ({ number, trace }) => {
+    const [, title = `Trace ${String(number)}:`] = /Test: "(.+)"/.exec(trace.replace(/\s+/g, ' ')) ?? [];
+    expect(testSources.some((source) => startsString(source, title))).toBe(true);
   },
 );
 
-function hasTest(source: string, title: string): boolean {
-  return ["'", '"', '`'].some((quote) => source.includes(quote + title + quote));
+function startsString(source: string, text: string): boolean {
+  return ["'", '"', '`'].some((quote) => source.includes(quote + text));
 }

@@ -25,7 +25,7 @@ function divided(seed = 1): World {
   return world;
 }
 
-describe('Trace 24: a majority is given up while it is cut off, and comes back', () => {
+describe('Trace 25: a majority is given up while it is cut off, and comes back', () => {
   test('the pods of the old roster stop with the first answer from a pod of the new one', () => {
     const world = divided();
     expect(harmful(world)).toEqual(['A']);
