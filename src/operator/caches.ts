@@ -4,15 +4,13 @@ import type { DialogShard } from '../schema/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
 import type { SipCluster } from '../schema/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
-import { KubeError, type KubeApi, type ResourceKind, type Selection } from '../kube/api.ts';
-import { Informer, type RelistCause } from '../kube/informer.ts';
+import type { ResourceKind, Selection } from '../kube/api.ts';
+import type { Informer } from '../kube/informer.ts';
 import {
   CONFIG_MAPS,
   DIALOG_SHARDS,
   ENDPOINT_SLICES,
-  LEASES,
   NETWORK_POLICIES,
-  NODES,
   POD_DISRUPTION_BUDGETS,
   PODS,
   SECRETS,
@@ -20,42 +18,22 @@ import {
   SIP_CLUSTERS,
 } from '../kube/kinds.ts';
 import type { Change } from '../kube/object-cache.ts';
-import type {
-  ConfigMap,
-  Lease,
-  NetworkPolicy,
-  Node,
-  Pod,
-  PodDisruptionBudget,
-  Secret,
-  Service,
-} from '../kube/objects.ts';
+import type { ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, Secret, Service } from '../kube/objects.ts';
 import { KEY_SECRET } from '../reconcile/key-secret.ts';
-import type { Clock } from '../runtime/clock.ts';
 import { EndpointWatches } from './endpoint-watches.ts';
-import { isCordoned, observeNode, type ClusterObjects, type ServiceObjects } from './observe.ts';
+import { Informers, type InformersParts } from './informers.ts';
+import { NodeCache } from './node-cache.ts';
+import { isCordoned, type ClusterObjects, type ServiceObjects } from './observe.ts';
 import { targetServices } from './target-services.ts';
 
 /** Dependencies of `Caches`. */
-export interface CachesParts {
-  readonly api: KubeApi;
+export interface CachesParts extends InformersParts {
   /** Empty for all namespaces. */
   readonly namespace: string;
   readonly policy: ClusterPolicy;
-  readonly clock: Clock;
-  readonly random: () => number;
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
-  readonly onFailure: (plural: string, error: unknown) => void;
-  /** Called after each list of a kind, with its cause and the number of changes that no watch had reported. */
-  readonly onRelist?: (plural: string, cause: RelistCause, found: number) => void;
 }
-
-/** Namespace of the Leases that kubelets renew for their nodes. */
-const NODE_LEASE_NAMESPACE = 'kube-node-lease';
-
-/** A kubelet renews its Lease every 10 s. If no Lease of any node was renewed for this long, the operator cannot see Leases. */
-const LEASES_TIMEOUT_MS = 20_000;
 
 /** What follows the name of a cluster in the names of its objects. */
 const OWN_SUFFIX = /-(?:mesh|proxy|\d+)$/;
@@ -65,16 +43,11 @@ export class Caches {
   /** Called with `namespace/name` of each cluster for which something changed. */
   onChange: ((key: string) => void) | undefined;
   readonly #parts: CachesParts;
-  readonly #informers = new Map<string, Informer<KubeObject>>();
+  readonly #informers: Informers;
   readonly #clusters: Informer<SipCluster>;
   readonly #shards: Informer<DialogShard>;
   readonly #pods: Informer<Pod>;
-  readonly #nodes: Informer<Node>;
-  readonly #nodeLeases: Informer<Lease>;
-  /** When each Lease of a node was last seen to be renewed, by the clock of this process, because the clocks of nodes may be wrong. */
-  readonly #renewedAtMs = new Map<string, number>();
-  /** Kinds (plural) that the operator has no permission to read, with the message of the API server. */
-  readonly #forbidden = new Map<string, string>();
+  readonly #nodes: NodeCache;
   readonly #configMaps: Informer<ConfigMap>;
   readonly #keySecrets: Informer<Secret>;
   readonly #budgets: Informer<PodDisruptionBudget>;
@@ -84,6 +57,7 @@ export class Caches {
 
   constructor(parts: CachesParts) {
     this.#parts = parts;
+    this.#informers = new Informers(parts);
     const { api, clock, random, onFailure } = parts;
     this.#endpoints = new EndpointWatches({
       api,
@@ -109,7 +83,7 @@ export class Caches {
     });
     this.#configMaps = this.#open(CONFIG_MAPS, labelOf);
     // The operator has no permission to read any other Secret.
-    this.#keySecrets = this.#informer(
+    this.#keySecrets = this.#informers.add(
       SECRETS,
       { ...this.#watched, fields: { 'metadata.name': KEY_SECRET } },
       ({ before, after }) => {
@@ -121,39 +95,32 @@ export class Caches {
       this.#notifyReferrers(service);
     });
     this.#policies = this.#open(NETWORK_POLICIES, labelOf);
-    this.#nodes = this.#informer(NODES, {}, (change) => {
-      this.#nodeChanged(change);
-    });
-    this.#nodeLeases = this.#informer(LEASES, { namespace: NODE_LEASE_NAMESPACE }, (change) => {
-      this.#leaseChanged(change);
+    this.#nodes = new NodeCache({
+      informers: this.#informers,
+      clock,
+      wallMs: parts.wallMs,
+      onChange: () => {
+        this.#allChanged();
+      },
     });
   }
 
   start(): void {
-    for (const informer of this.#informers.values()) informer.start();
+    this.#informers.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#endpoints, ...this.#informers.values()].map((each) => each.stop()));
+    await Promise.all([this.#endpoints.stop(), this.#informers.stop()]);
   }
 
   /** Required kinds that have not been listed yet. Nodes and Leases may stay forbidden. */
   get missing(): string[] {
-    const { plural: nodes } = NODES;
-    const { plural: leases } = LEASES;
-    const isDispensable = (plural: string): boolean =>
-      plural === leases || (plural === nodes && this.#forbidden.has(nodes));
-    return [...this.#informers]
-      .filter(([plural, informer]) => !informer.hasSynced() && !isDispensable(plural))
-      .map(([plural]) => plural);
+    return this.#informers.unlisted.filter((plural) => !this.#nodes.isDispensable(plural));
   }
 
   /** When the API server last sent something about each kind; -Infinity if never. */
   lastContactMs(): [plural: string, atMs: number][] {
-    const heard = [...this.#informers].map(([plural, informer]): [string, number] => [
-      plural,
-      informer.lastContactMs(),
-    ]);
+    const heard = this.#informers.lastContactMs();
     const endpointsMs = this.#endpoints.lastContactMs();
     if (endpointsMs !== undefined) heard.push([ENDPOINT_SLICES.plural, endpointsMs]);
     return heard;
@@ -161,7 +128,7 @@ export class Caches {
 
   /** Whether the cache of a kind is at least as new as a resourceVersion. */
   hasSeen(plural: string, version: string): boolean {
-    return this.#informers.get(plural)?.hasSeen(version) ?? false;
+    return this.#informers.hasSeen(plural, version);
   }
 
   /** Keys of all clusters, and of missing clusters that DialogShards refer to or that have keys. */
@@ -203,7 +170,7 @@ export class Caches {
       shards: this.shardsOf(key).filter((shard) => !isOfFormer(shard)),
       pods: near.filter(isOwn),
       takenNames: others.filter((pod) => pod.startsWith(`${name}-`)),
-      ...this.#visibleNodes(),
+      ...this.#nodes.visible(),
       configMap: own(this.#configMaps.get({ namespace, name: `${name}-proxy` })),
       keySecret: this.keySecretOf(key),
       serviceOf: (service) => this.#serviceOf(service, namespace),
@@ -234,16 +201,6 @@ export class Caches {
         (each) => each && { apiVersion: each.apiVersion, kind: each.kind, metadata: each.metadata },
       ),
     ].filter((object) => object !== undefined);
-  }
-
-  /** Cached nodes are outdated once the operator has lost the permission to read them. */
-  #visibleNodes(): Pick<ClusterObjects, 'nodes' | 'nodesHidden' | 'nodesRenewedAtMs'> {
-    const nodesHidden = this.#forbidden.get(NODES.plural);
-    if (nodesHidden !== undefined) return { nodes: [], nodesHidden };
-    const nodes = this.#nodes.list();
-    // If no Lease at all is renewed, this process is cut off rather than the nodes.
-    const silentMs = this.#parts.clock.nowMs() - this.#nodeLeases.lastContactMs();
-    return silentMs > LEASES_TIMEOUT_MS ? { nodes } : { nodes, nodesRenewedAtMs: this.#renewedAtMs };
   }
 
   /** `from`: the namespace of the SipCluster. */
@@ -296,7 +253,7 @@ export class Caches {
     nameOf: (object: T) => string,
     onObject: (object: string, change: Change<T>) => void = () => undefined,
   ): Informer<T> {
-    return this.#informer(kind, this.#watched, (change) => {
+    return this.#informers.add(kind, this.#watched, (change) => {
       const { before, after } = change;
       const objects = [before, after].filter((object) => object !== undefined);
       const named = objects.filter((object) => nameOf(object) !== '');
@@ -315,54 +272,8 @@ export class Caches {
     return namespace === '' ? {} : { namespace };
   }
 
-  #informer<T extends KubeObject>(
-    kind: ResourceKind<T>,
-    selection: Selection,
-    onChange: (change: Change<T>) => void,
-  ): Informer<T> {
-    const { api, clock, random, onFailure } = this.#parts;
-    const informer = new Informer({
-      api,
-      kind,
-      selection,
-      clock,
-      random,
-      onChange,
-      onFailure: (error) => {
-        if (isForbidden(error)) this.#setForbidden(kind.plural, error.message);
-        onFailure(kind.plural, error);
-      },
-      onRelist: (cause, found) => {
-        this.#setForbidden(kind.plural, undefined);
-        this.#parts.onRelist?.(kind.plural, cause, found);
-      },
-    });
-    this.#informers.set(kind.plural, informer as unknown as Informer<KubeObject>);
-    return informer;
-  }
-
-  #setForbidden(plural: string, why: string | undefined): void {
-    if (this.#forbidden.get(plural) === why) return;
-    if (why === undefined) this.#forbidden.delete(plural);
-    else this.#forbidden.set(plural, why);
-    if (plural === NODES.plural) this.#allChanged();
-  }
-
   #allChanged(): void {
     for (const key of this.keys()) this.onChange?.(key);
-  }
-
-  /** A renewal is recorded, but does not need a new plan: only its absence matters. */
-  #leaseChanged({ before, after }: Change<Lease>): void {
-    const name = (after ?? before)?.metadata.name ?? '';
-    if (after === undefined) this.#renewedAtMs.delete(name);
-    else if (after.spec.renewTime !== before?.spec.renewTime)
-      this.#renewedAtMs.set(name, this.#parts.wallMs());
-  }
-
-  /** Only some fields of a node matter; kubelets update the others all the time. */
-  #nodeChanged({ before, after }: Change<Node>): void {
-    if (nodeText(before) !== nodeText(after)) this.#allChanged();
   }
 }
 
@@ -370,16 +281,6 @@ export class Caches {
 function allows({ metadata }: Service, namespace: string): boolean {
   const allowed = (metadata.annotations?.[ANNOTATIONS.allowFrom.key] ?? '').split(',');
   return allowed.some((each) => ['*', namespace].includes(each.trim()));
-}
-
-function isForbidden(error: unknown): error is KubeError {
-  return error instanceof KubeError && error.reason === 'Forbidden';
-}
-
-function nodeText(node: Node | undefined): string {
-  if (node === undefined) return '';
-  const { metadata, ...seen } = observeNode(node);
-  return JSON.stringify([metadata.uid, metadata.labels, metadata.annotations, seen]);
 }
 
 /** Empty if the object belongs to no cluster. */

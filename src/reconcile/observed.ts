@@ -4,7 +4,8 @@ import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
 import type { Problem } from '../schema/problem.ts';
 import type { MeshKey } from '../schema/proxy-config.ts';
 import type { SipClusterSpec, SipClusterStatus } from '../schema/sip-cluster.ts';
-import { dialogShardStatusSchema, sipClusterStatusSchema } from '../schema/status-schema.ts';
+import { sipClusterStatusSchema } from '../schema/cluster-status-schema.ts';
+import { dialogShardStatusSchema } from '../schema/shard-status-schema.ts';
 
 /** Observed state of one cluster, the input of a plan; times are milliseconds since 1970. */
 export interface Observed {

@@ -13,7 +13,8 @@ import {
 } from './resource-rules.ts';
 import type { Schema } from './schema.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
-import { dialogShardStatusSchema, sipClusterStatusSchema } from './status-schema.ts';
+import { sipClusterStatusSchema } from './cluster-status-schema.ts';
+import { dialogShardStatusSchema } from './shard-status-schema.ts';
 import {
   caseless,
   explained,

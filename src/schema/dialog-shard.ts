@@ -8,9 +8,9 @@ import { checkUnique } from './checks.ts';
 import { list, MAX_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
 import { labelValue, name } from './schema-value.ts';
-import type { DialogShardStatus } from './status-schema.ts';
+import type { DialogShardStatus } from './shard-status-schema.ts';
 
-export type { DialogShardStatus, MoveRecord, PendingMove, ShardVote } from './status-schema.ts';
+export type { DialogShardStatus, MoveRecord, PendingMove, ShardVote } from './shard-status-schema.ts';
 export type { MoveCause } from './reasons.ts';
 
 /** The schema of `spec` of a DialogShard. */

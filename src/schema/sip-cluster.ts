@@ -10,7 +10,7 @@ import { checkSecuredTargets, securedTarget } from './secured-target.ts';
 import { checkSipClusterSpec } from './sip-cluster-checks.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
 import type { SipClusterDocument } from './sip-cluster-schema.ts';
-import type { SipClusterStatus } from './status-schema.ts';
+import type { SipClusterStatus } from './cluster-status-schema.ts';
 
 export type { PodTemplate } from './pod-template-schema.ts';
 export type { ClusterListener, ClusterTarget, TargetService } from './sip-cluster-schema.ts';
@@ -22,7 +22,7 @@ export type {
   RosterStatus,
   SipClusterStatus,
   TargetRegistration,
-} from './status-schema.ts';
+} from './cluster-status-schema.ts';
 
 /** Group and version of the resources. */
 export const API_VERSION = 'sip.rehome.dev/v1alpha1';

@@ -1,13 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { parseHostPort } from '../../schema/address.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import { formatHostPort } from '../../common/host-port.ts';
 import {
   Mesh,
   type Change,
   type ForwardedRecord,
   type MeshEffect,
-  type MeshOptions,
   type MeshReport,
   type Owner,
   type PeerConfig,
@@ -21,6 +18,7 @@ import { AddressLookup } from '../../runtime/address-lookup.ts';
 import type { MeshInstruments } from './instruments.ts';
 import { KeyRing } from './key-ring.ts';
 import { Links, type MeshAddress } from './links.ts';
+import { optionsOf, type MeshConfig } from './mesh-config.ts';
 import { MeshLog } from './mesh-log.ts';
 import { MeshMetrics } from './mesh-metrics.ts';
 import { MeshTimer } from './mesh-timer.ts';
@@ -30,13 +28,6 @@ import type { VoterStore } from './voter-store.ts';
 import { VoterWriter } from './voter-writer.ts';
 
 const BOOT_ID_BYTES = 8;
-
-/** The part of the config that the mesh reads. `mesh.keys` includes the keys of a key file. */
-export type MeshConfig = Pick<
-  ProxyConfig,
-  'cluster' | 'pod' | 'roster' | 'shards' | 'placement' | 'mesh' | 'replication' | 'failover'
-> &
-  Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone'>>;
 
 /** Effects that concern the program; the node performs the others itself. */
 export type ProgramEffect = Exclude<
@@ -347,36 +338,4 @@ export class MeshNode {
       this.#performAll();
     });
   }
-}
-
-function optionsOf(config: MeshConfig, bootId: string, source: RecordSource): MeshOptions {
-  const { failover, mesh, replication, roster } = config;
-  return {
-    self: { pod: config.pod, bootId, ...locationOf(config) },
-    roster: {
-      number: roster.number,
-      resets: roster.resets,
-      members: roster.members.map((member) => ({
-        ...member,
-        mesh: formatHostPort(member.mesh.address, member.mesh.port),
-      })),
-    },
-    shards: config.shards,
-    preferred: new Map(Object.entries(config.placement)),
-    source,
-    suspectAfterMs: failover.suspectAfterMs,
-    ...(mesh.isolationAfterMs !== undefined && { isolationAfterMs: mesh.isolationAfterMs }),
-    replicationFactor: replication.factor,
-    protectTimeoutMs: replication.protectTimeoutMs,
-    trustReset: failover.trustReset,
-    failoverDelayMs: failover.delayMs,
-  };
-}
-
-function locationOf({ role, node, zone }: MeshConfig): Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone'>> {
-  return {
-    ...(role !== undefined && { role }),
-    ...(node !== undefined && { node }),
-    ...(zone !== undefined && { zone }),
-  };
 }

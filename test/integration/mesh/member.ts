@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { createLogger, transports } from 'winston';
-import { MeshNode, type MeshConfig } from '../../../src/mesh/node/mesh-node.ts';
+import type { MeshConfig } from '../../../src/mesh/node/mesh-config.ts';
+import { MeshNode } from '../../../src/mesh/node/mesh-node.ts';
 import { VoterFile } from '../../../src/mesh/node/voter-file.ts';
 import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
 

@@ -1,0 +1,43 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { MeshOptions, RecordSource } from '../protocol/index.ts';
+
+/** The part of the config that the mesh reads. `mesh.keys` includes the keys of a key file. */
+export type MeshConfig = Pick<
+  ProxyConfig,
+  'cluster' | 'pod' | 'roster' | 'shards' | 'placement' | 'mesh' | 'replication' | 'failover'
+> &
+  Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone'>>;
+
+/** The options of the protocol for a process with this config. */
+export function optionsOf(config: MeshConfig, bootId: string, source: RecordSource): MeshOptions {
+  const { failover, mesh, replication, roster } = config;
+  return {
+    self: { pod: config.pod, bootId, ...locationOf(config) },
+    roster: {
+      number: roster.number,
+      resets: roster.resets,
+      members: roster.members.map((member) => ({
+        ...member,
+        mesh: formatHostPort(member.mesh.address, member.mesh.port),
+      })),
+    },
+    shards: config.shards,
+    preferred: new Map(Object.entries(config.placement)),
+    source,
+    suspectAfterMs: failover.suspectAfterMs,
+    ...(mesh.isolationAfterMs !== undefined && { isolationAfterMs: mesh.isolationAfterMs }),
+    replicationFactor: replication.factor,
+    protectTimeoutMs: replication.protectTimeoutMs,
+    trustReset: failover.trustReset,
+    failoverDelayMs: failover.delayMs,
+  };
+}
+
+function locationOf({ role, node, zone }: MeshConfig): Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone'>> {
+  return {
+    ...(role !== undefined && { role }),
+    ...(node !== undefined && { node }),
+    ...(zone !== undefined && { zone }),
+  };
+}
