@@ -13,7 +13,8 @@ import { HttpTransport } from '../../src/kube/http-transport.ts';
 import { ChartApi } from './chart-api.ts';
 import { outputOf } from './chart-tools.ts';
 import { fullShardSpec, fullSpec } from './full-spec.ts';
-import { ACCEPTED, ONLY_PARSER, REFUSED } from './resource-forms.ts';
+import { ACCEPTED, ONLY_PARSER } from './accepted-forms.ts';
+import { REFUSED } from './refused-forms.ts';
 import { breaksOf, type Break } from './schema-breaks.ts';
 
 const START_MS = 120_000;

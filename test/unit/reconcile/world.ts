@@ -1,4 +1,4 @@
-import type { ControlReport, TakeoverReport } from '../../../src/schema/control.ts';
+import type { ControlReport } from '../../../src/schema/control.ts';
 import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../../../src/schema/object-type.ts';
 import {
@@ -6,15 +6,15 @@ import {
   type SipClusterSpec,
   type SipClusterStatus,
 } from '../../../src/schema/sip-cluster.ts';
-import { EPOCHS_PER_RESET } from '../../../src/common/epoch.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
 import type { Observed, ObservedNode, ObservedPod, ObservedShard } from '../../../src/reconcile/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Plan, Step, StepOf } from '../../../src/reconcile/step.ts';
 import { EMPTY_STATUS } from './empty-status.ts';
+import { SimMesh } from './sim-mesh.ts';
 import { SimObjects } from './sim-objects.ts';
 import { readSpec } from './read-spec.ts';
-import { isStaying, memberOf, newNode, reportOf, type SimPod, type SimShard } from './sim-pod.ts';
+import { memberOf, newNode, reportOf, type SimPod } from './sim-pod.ts';
 import { demandsOf, SimScheduler } from './sim-scheduler.ts';
 
 export const TICK_MS = 1000;
@@ -30,10 +30,11 @@ export class SimulatedCluster extends SimObjects {
   readonly shards: { metadata: ObjectMeta; written: unknown; status: DialogShardStatus | undefined }[] = [];
   readonly pods: SimPod[] = [];
   readonly nodes: ObservedNode[];
-  readonly ownership: Map<string, SimShard> = new Map();
+  readonly #mesh = new SimMesh(this);
+  readonly ownership = this.#mesh.ownership;
   readonly events: StepOf<'event'>[] = [];
   /** Completed handovers. */
-  readonly moves: { shard: string; from: string; to: string }[] = [];
+  readonly moves = this.#mesh.moves;
   readonly scheduler: SimScheduler = new SimScheduler();
   /** Fault of every new pod. */
   breaks: SimPod['broken'];
@@ -103,7 +104,7 @@ export class SimulatedCluster extends SimObjects {
   /** Names of the shards by owner. */
   owned(): Record<string, string[]> {
     const owned: Record<string, string[]> = Object.fromEntries(this.podNames.map((name) => [name, []]));
-    for (const [shard, { owner }] of this.ownership) owned[this.#nameOf(owner)]?.push(shard);
+    for (const [shard, { owner }] of this.ownership) owned[this.#mesh.nameOf(owner)]?.push(shard);
     return owned;
   }
 
@@ -158,8 +159,7 @@ export class SimulatedCluster extends SimObjects {
   tick(): void {
     this.nowMs += TICK_MS;
     this.#movePods();
-    this.#spreadRosters();
-    for (const [shard, state] of this.ownership) this.#moveShard(shard, state);
+    this.#mesh.tick();
     for (const pod of this.pods) this.#setReady(pod);
   }
 
@@ -343,107 +343,12 @@ export class SimulatedCluster extends SimObjects {
     }
   }
 
-  #spreadRosters(): void {
-    const newest = Math.max(0, ...this.#running().map((pod) => pod.state?.roster.number ?? 0));
-    for (const pod of this.#running()) {
-      pod.isLeaseless = newest > pod.rosterNumber;
-      pod.rosterNumber = Math.max(pod.rosterNumber, newest);
-    }
-  }
-
-  /** A living owner follows its desired state. The shard of a dead one goes to a standby, or to the first pod in its placement. */
-  #moveShard(shard: string, state: SimShard): void {
-    const owner = this.#byMember(state.owner);
-    if (owner === undefined) {
-      if (this.#hasMajority()) this.#inherit(shard, state);
-      return;
-    }
-    const asked = owner.state?.handOver.find((each) => each.shard === shard)?.to ?? '';
-    const isDrained = !isStaying(owner);
-    const drained = state.inSync.find((member) => isDrained && isStaying(this.#byMember(member))) ?? '';
-    const receiver = this.#byMember(state.inSync.includes(asked) ? asked : drained);
-    if (receiver !== undefined) this.#takeOver(shard, state, receiver, 'handover');
-    else this.#sync(shard, state, owner);
-  }
-
-  #inherit(shard: string, state: SimShard): void {
-    const heir = state.inSync.flatMap((member) => this.#byMember(member) ?? [])[0];
-    const named = this.#running()
-      .flatMap((pod) => pod.state?.shards.find((each) => each.shard === shard)?.placement[0] ?? [])
-      .flatMap((member) => this.#byMember(member) ?? []);
-    const to = heir ?? named[0];
-    if (to !== undefined) this.#takeOver(shard, state, to, heir === undefined ? 'vacant' : 'dead');
-  }
-
-  #takeOver(shard: string, state: SimShard, to: SimPod, claim: TakeoverReport['claim']): void {
-    const from = state.owner;
-    if (claim === 'handover') this.moves.push({ shard, from: this.#nameOf(from), to: to.metadata.name });
-    if (claim === 'vacant') state.dialogs = 0;
-    const { floor = {}, resets = 0 } = this.status?.roster ?? {};
-    state.epoch = Math.max(state.epoch, floor[shard] ?? 0, resets * EPOCHS_PER_RESET) + 1;
-    to.takeovers = [
-      ...to.takeovers.filter((each) => each.shard !== shard),
-      {
-        shard,
-        epoch: state.epoch,
-        claim,
-        from,
-        why: `the mesh says ${claim}`,
-        startedAtMs: this.nowMs,
-        dialogs: state.dialogs,
-        rehomed: state.dialogs,
-        kept: 0,
-        lost: 0,
-        durationMs: 100,
-      },
-    ];
-    for (const pod of this.#running()) pod.granted = { ...pod.granted, [shard]: state.epoch };
-    const others = [from, ...state.standbys].filter(
-      (member) => member !== memberOf(to) && this.#byMember(member),
-    );
-    state.owner = memberOf(to);
-    state.standbys = others.filter((member) => state.inSync.includes(member) || member === from);
-    state.inSync = [...state.standbys];
-  }
-
-  /** New standbys are in sync after one tick, and only then old ones are dropped. */
-  #sync(shard: string, state: SimShard, owner: SimPod): void {
-    const wished = owner.state?.shards.find((each) => each.shard === shard)?.placement ?? [];
-    const alive = wished.filter((member) => member !== state.owner && this.#byMember(member) !== undefined);
-    const arrived = alive.every((member) => state.standbys.includes(member));
-    if (arrived) {
-      state.standbys = alive;
-      state.inSync = [...alive];
-    } else {
-      state.standbys = [...new Set([...alive, ...state.standbys])].filter((member) => this.#byMember(member));
-      state.inSync = state.inSync.filter((member) => this.#byMember(member) !== undefined);
-    }
-  }
-
   #setReady(pod: SimPod): void {
     const roster = pod.state?.roster;
     const isVoter = roster?.members.some(({ pod: member }) => member === memberOf(pod)) === true;
     const isTold = pod.state?.cordoned === true || pod.metadata.deletionTimestamp !== undefined;
-    const ready = this.#running().includes(pod) && isVoter && !isTold && !pod.sick;
+    const ready = this.#mesh.running().includes(pod) && isVoter && !isTold && !pod.sick;
     if (ready !== pod.ready) pod.readySinceMs = this.nowMs;
     pod.ready = ready;
-  }
-
-  #hasMajority(): boolean {
-    const members = this.status?.roster?.members ?? [];
-    const alive = members.filter(({ pod, role }) => role === 'witness' || this.#byMember(pod) !== undefined);
-    return members.length > 0 && alive.length > members.length / 2;
-  }
-
-  #running(): SimPod[] {
-    return this.pods.filter((pod) => pod.startsIn <= 0 && pod.cutOff === undefined);
-  }
-
-  #byMember(member: string): SimPod | undefined {
-    return this.#running().find((pod) => memberOf(pod) === member);
-  }
-
-  #nameOf(member: string): string {
-    return this.#byMember(member)?.metadata.name ?? member.slice(0, Math.max(0, member.lastIndexOf('.')));
   }
 }
