@@ -1,15 +1,21 @@
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
+import { SIP_PORT } from '../src/common/transport.ts';
 import type { SocketAddress } from './phones/phone-address.ts';
 
-const LAST_NETWORK = 254;
+/** The highest N of a network 127.0.N.0/24. */
+export const LAST_NETWORK = 254;
+/** Where a demo begins to look for a free network. */
+export const FIRST_DEMO_NETWORK = 40;
+/** The last number in the address of the first pod. */
+export const FIRST_POD_HOST = 11;
 /** Hosts of phones and pods, and a port that is in use if they are running. */
 const PROBES: readonly { host: number; port: number }[] = [
-  { host: 1, port: 5060 },
-  { host: 2, port: 5060 },
-  { host: 11, port: 5060 },
+  { host: 1, port: SIP_PORT },
+  { host: 2, port: SIP_PORT },
+  { host: FIRST_POD_HOST, port: SIP_PORT },
 ];
-const HTTP_PROBE = { host: 11, port: 9090 };
+const HTTP_PROBE = { host: FIRST_POD_HOST, port: 9090 };
 
 /** The first N, counting from `first`, for which 127.0.N.0/24 is free of phones and pods. */
 export async function freeNetwork(first: number): Promise<number> {

@@ -1,3 +1,4 @@
+import { RANDOM_DIGITS } from '../common/dialog-id.ts';
 import { isPodName, podNameOf } from '../schema/member-id.ts';
 import type { DialogReport, DialogsReport } from '../schema/pod-report.ts';
 import { askPods, proxiesIn } from './ask-pods.ts';
@@ -5,8 +6,6 @@ import type { ConsoleContext, Session } from './console-context.ts';
 
 /** Maximum number of calls that a pod lists. */
 const MAX_LISTED = 10_000;
-/** Digits at the end of a call's id that are random. */
-const RANDOM_DIGITS = 18;
 
 /**
  * The selected calls of a cluster that can move to a pod, or whose media can move to a relay, from the pods that own them. With `count`, the query gets a filter that

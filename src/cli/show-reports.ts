@@ -4,7 +4,8 @@ import type { ConsoleContext } from './console-context.ts';
 import { EXIT_FAILED } from './output.ts';
 import { printableJson } from '../common/printable.ts';
 
-const WATCH_EVERY_MS = 1000;
+/** How often a command that watches looks again. */
+export const WATCH_EVERY_MS = 1000;
 /** Moves to the first line and clears all below. */
 const CLEAR = '\u001b[H\u001b[2J';
 

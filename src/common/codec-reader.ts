@@ -1,7 +1,8 @@
 import { END, HEADER_LENGTH, KEY_STEP, Kind } from './codec-writer.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-const NO_BYTES = new Uint8Array(0);
+/** What a missing byte array is read as. */
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 /** Reads what `CodecWriter` wrote. It never throws: malformed input gives 0 or '' and clears `ok`. */
 export class CodecReader {

@@ -1,4 +1,4 @@
-import { CodecReader } from './codec-reader.ts';
+import { CodecReader, NO_BYTES } from './codec-reader.ts';
 import { CodecWriter, END, HEADER_LENGTH, KEY_STEP, Kind, VERSION } from './codec-writer.ts';
 
 /*
@@ -8,8 +8,6 @@ import { CodecWriter, END, HEADER_LENGTH, KEY_STEP, Kind, VERSION } from './code
 
 /** Longer lists are malformed, so that a small message cannot allocate much memory. */
 const MAX_ITEMS = 65_536;
-/** What a missing byte array is read as. */
-export const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** Used for one message after the other. */
 const writer = new CodecWriter();
 

@@ -13,6 +13,7 @@ import {
 } from '../sip/index.ts';
 import { initialCSeq, takeCSeq } from './epoch-cseq.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
+import { MAX_FORWARDS } from './max-forwards.ts';
 import { earlierCSeq, findOpen } from './open-request.ts';
 import { otherLeg, type AddedCredentials, type DialogRecord, type LegIndex } from './record.ts';
 import { supports } from './peer-capabilities.ts';
@@ -30,10 +31,10 @@ export interface ForwardedRequest {
   credentials: AddedCredentials | undefined;
 }
 
-const MAX_FORWARDS = 70;
 /** Maximum number of REFERs of a call whose NOTIFYs are awaited. A conference gets one for each participant. */
 const MAX_REFERS = 10;
-const CREATES_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'REFER', 'SUBSCRIBE']);
+/** Methods whose requests can create a dialog. */
+export const CREATES_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'REFER', 'SUBSCRIBE']);
 
 /**
  * Writes the initial INVITE, SUBSCRIBE or REFER for the callee, to the callee leg's target. A further target gets the same

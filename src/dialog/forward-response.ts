@@ -1,4 +1,5 @@
 import { H, MessageEdit, withTag, type SipMessage } from '../sip/index.ts';
+import { CREATES_DIALOG } from './forward-request.ts';
 import { contactOf, type LegHop } from './hop.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from './record.ts';
 import { rewriteHeaders, withoutRemoved } from './rewrite.ts';
@@ -12,8 +13,8 @@ export interface Exchange {
   vias: readonly string[];
 }
 
-const CREATES_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'REFER', 'SUBSCRIBE']);
-const TARGET_REFRESH: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'UPDATE']);
+/** Methods whose 2xx refreshes the remote target. */
+const REFRESHED_BY_RESPONSE: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'UPDATE']);
 
 /**
  * Writes a response from leg `from` for the endpoint that sent the request. In a ringing call the record must describe the
@@ -59,6 +60,6 @@ function createsDialog({ response, request }: Exchange): boolean {
 function needsOwnContact(response: SipMessage): boolean {
   const { status } = response;
   if ((status >= 300 && status < 400) || status === 485) return false;
-  const refreshes = status >= 200 && status < 300 && TARGET_REFRESH.has(response.method);
+  const refreshes = status >= 200 && status < 300 && REFRESHED_BY_RESPONSE.has(response.method);
   return refreshes || response.has(H.Contact);
 }

@@ -1,5 +1,6 @@
 import { buildRequest, H, withTag, type HeaderLine } from '../sip/index.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
+import { MAX_FORWARDS } from './max-forwards.ts';
 import { supports } from './peer-capabilities.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from './record.ts';
 import { routedTarget } from './route-set.ts';
@@ -17,8 +18,7 @@ export interface LegRequest {
   extraHeaders?: readonly HeaderLine[];
 }
 
-const MAX_FORWARDS = '70';
-const TARGET_REFRESH: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'NOTIFY']);
+const SENT_WITH_CONTACT: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'NOTIFY']);
 
 /** Writes a request to the endpoint of leg `index`, in the dialog that it already has (RFC 3261 §12.2.1.1). */
 export function buildLegRequest(record: DialogRecord, index: LegIndex, request: LegRequest): string {
@@ -27,7 +27,7 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
   const { requestUri, routes } = routedTarget(leg);
   const headers: HeaderLine[] = [
     [H.Via, viaOf(hop)],
-    [H.MaxForwards, MAX_FORWARDS],
+    [H.MaxForwards, String(MAX_FORWARDS)],
   ];
   for (const route of routes) headers.push([H.Route, route]);
   headers.push(
@@ -36,7 +36,7 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
     [H.CallId, leg.callId],
     [H.CSeq, `${String(request.cseq)} ${method}`],
   );
-  if (TARGET_REFRESH.has(method)) addTargetHeaders(headers, record, index, hop);
+  if (SENT_WITH_CONTACT.has(method)) addTargetHeaders(headers, record, index, hop);
   if (request.extraHeaders !== undefined) headers.push(...request.extraHeaders);
   const body = { type: 'application/sdp', text: sdp ?? '' };
   const text = buildRequest({ method, uri: requestUri, headers, body });

@@ -1,3 +1,4 @@
+import { RANDOM_DIGITS } from '../common/dialog-id.ts';
 import { fnv1a } from '../common/fnv.ts';
 import { hex32 } from '../common/hex.ts';
 import { uriParam } from '../sip/index.ts';
@@ -21,8 +22,6 @@ export type Sign = (text: string) => string;
 
 const VERSION = '1';
 const HASH_DIGITS = 8;
-/** 72 random bits. */
-const RANDOM_DIGITS = 18;
 /** 64 bits of the keyed hash. */
 const MAC_DIGITS = 16;
 const SIGNED_DIGITS = VERSION.length + HASH_DIGITS + RANDOM_DIGITS;

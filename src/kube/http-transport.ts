@@ -3,6 +3,7 @@ import * as https from 'node:https';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
+import { CLOSED_BY_PEER } from '../runtime/closed-by-peer.ts';
 import type { KubeError } from './api.ts';
 import type { ApiAccess, Connections } from './credentials/access.ts';
 import { KubeconfigConnections } from './credentials/kubeconfig-connections.ts';
@@ -19,7 +20,6 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const MAX_PAUSE_MS = 5_000;
 const MAX_ATTEMPTS = 4;
 const HTTP_UNAUTHORIZED = 401;
-const CLOSED_BY_SERVER: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE']);
 /** Appears in the audit log of the server and as the manager of patched fields. */
 const USER_AGENT = 'rehome';
 /** Pauses are prolonged randomly by up to this fraction, so that clients do not return all at once. */
@@ -155,7 +155,7 @@ export class HttpTransport {
         resolve(response);
       });
       outgoing.once('error', (error: NodeJS.ErrnoException) => {
-        const wasClosed = !isAnswered && outgoing.reusedSocket && CLOSED_BY_SERVER.has(error.code);
+        const wasClosed = !isAnswered && outgoing.reusedSocket && CLOSED_BY_PEER.has(error.code);
         if (wasClosed && options.method === 'GET' && !this.#isClosed) resolve(this.#exchange(url, options));
         else reject(error);
       });

@@ -1,3 +1,4 @@
+import { API_GROUP } from '../schema/api-group.ts';
 import type { DialogShard } from '../schema/dialog-shard.ts';
 import type { KubeObject } from '../schema/object-type.ts';
 import type { SipCluster } from '../schema/sip-cluster.ts';
@@ -15,8 +16,6 @@ import type {
   Service,
 } from './objects.ts';
 
-const REHOME = 'sip.rehome.dev';
-
 function kind<T extends KubeObject>(
   apiVersion: string,
   name: T['kind'],
@@ -28,9 +27,13 @@ function kind<T extends KubeObject>(
 }
 
 // The kinds that Rehome reads or writes.
-export const SIP_CLUSTERS: ResourceKind<SipCluster> = kind(`${REHOME}/v1alpha1`, 'SipCluster', 'sipclusters');
+export const SIP_CLUSTERS: ResourceKind<SipCluster> = kind(
+  `${API_GROUP}/v1alpha1`,
+  'SipCluster',
+  'sipclusters',
+);
 export const DIALOG_SHARDS: ResourceKind<DialogShard> = kind(
-  `${REHOME}/v1alpha1`,
+  `${API_GROUP}/v1alpha1`,
   'DialogShard',
   'dialogshards',
 );
@@ -56,3 +59,6 @@ export const NETWORK_POLICIES: ResourceKind<NetworkPolicy> = kind(
   'NetworkPolicy',
   'networkpolicies',
 );
+
+/** Namespace of the Leases that kubelets renew for their nodes. */
+export const NODE_LEASE_NAMESPACE = 'kube-node-lease';

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { API_GROUP } from '../schema/api-group.ts';
 import { cleanSpelling } from '../schema/clean-spelling.ts';
 import { dialogShardSchema } from '../schema/dialog-shard.ts';
 import { didYouMean } from '../schema/did-you-mean.ts';
@@ -11,7 +12,6 @@ import { decodeUnicode } from '../runtime/load-config.ts';
 import { parseYaml, type YamlDocument } from '../runtime/yaml-documents.ts';
 
 const STANDARD_INPUT = '-';
-const GROUP = 'sip.rehome.dev/';
 
 /** The schemas of `spec` by kind. */
 const SPECS: ReadonlyMap<string, JsonSchema> = new Map([
@@ -103,7 +103,7 @@ function missingField(fields: Record<string, unknown>): FieldProblem | undefined
 
 function unknownKind({ apiVersion, kind }: Record<string, unknown>): FieldProblem | undefined {
   const found = String(kind);
-  if (!String(apiVersion).startsWith(GROUP) || SPECS.has(found)) return undefined;
+  if (!String(apiVersion).startsWith(`${API_GROUP}/`) || SPECS.has(found)) return undefined;
   const kinds = [...SPECS.keys()];
   const near = didYouMean(found, kinds);
   const advice = near === undefined ? '' : `; did you mean ${near}?`;

@@ -1,12 +1,9 @@
 import type { Server, ServerResponse } from 'node:http';
+import { METRICS_TYPE, TEXT_TYPE } from '../runtime/content-types.ts';
 import type { HostPort } from '../schema/address.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../runtime/open-http-server.ts';
 import { sharedWork } from '../runtime/shared-work.ts';
-
-const TEXT_TYPE = 'text/plain; charset=utf-8';
-/** Content type of the text format of Prometheus. */
-const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** Data for the pages. */
 export interface HealthView {

@@ -1,13 +1,10 @@
 import type { Informer } from '../kube/informer.ts';
-import { LEASES, NODES } from '../kube/kinds.ts';
+import { LEASES, NODE_LEASE_NAMESPACE, NODES } from '../kube/kinds.ts';
 import type { Change } from '../kube/object-cache.ts';
 import type { Lease, Node } from '../kube/objects.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Informers } from './informers.ts';
 import { observeNode, type ClusterObjects } from './observe.ts';
-
-/** Namespace of the Leases that kubelets renew for their nodes. */
-export const NODE_LEASE_NAMESPACE = 'kube-node-lease';
 
 /** A kubelet renews its Lease every 10 s. If no Lease of any node was renewed for this long, the operator cannot see Leases. */
 const LEASES_TIMEOUT_MS = 20_000;

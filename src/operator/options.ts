@@ -1,10 +1,9 @@
+import { isLogLevel, LOG_LEVELS } from '../common/log-levels.ts';
 import { parseHostPort, type HostPort } from '../schema/address.ts';
 import { parseClusterPolicy, type ClusterPolicy } from '../schema/cluster-policy.ts';
 import { HTTP_PORT, MESH_PORT } from '../schema/pod-ports.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { UsageError } from '../runtime/usage-error.ts';
-
-const LOG_LEVELS: readonly string[] = ['error', 'warn', 'info', 'debug'];
 
 /** Options of `rehome operator`. */
 export interface OperatorOptions {
@@ -91,8 +90,7 @@ function checked(values: Values): OperatorOptions {
   if (apiServer !== '' && !URL.canParse(apiServer)) throw new UsageError('--api-server must be a URL');
   if (http === undefined) throw new UsageError('--http-bind must be host:port');
   if (mesh === undefined) throw new UsageError('--mesh-bind must be host:port');
-  if (!LOG_LEVELS.includes(logLevel))
-    throw new UsageError(`--log-level must be one of ${LOG_LEVELS.join(', ')}`);
+  if (!isLogLevel(logLevel)) throw new UsageError(`--log-level must be one of ${LOG_LEVELS.join(', ')}`);
   return { apiServer, http, mesh, logLevel, policy: policyIn(values.policy ?? '{}'), ...textsOf(values) };
 }
 

@@ -1,5 +1,6 @@
 import { ANNOTATIONS } from '../schema/annotations.ts';
 import { parseCallMove, type CallMove, type StartedCallMove } from '../schema/call-move.ts';
+import { MAX_MOVE_FAILURES } from '../schema/control.ts';
 import { isPodName } from '../schema/member-id.ts';
 import type { CallMoveStatus } from '../schema/sip-cluster.ts';
 import { formatHostPort } from '../common/host-port.ts';
@@ -8,8 +9,6 @@ import { timeOf } from './pod-view.ts';
 import { areTargetsPending, targetsOfPods } from './target-addresses.ts';
 import type { World } from './world.ts';
 
-/** Maximum number of failures in a status. */
-const MAX_FAILURES = 20;
 /** Maximum length of the id of a malformed request, which is the request itself. */
 const MAX_ID_LENGTH = 200;
 
@@ -102,7 +101,7 @@ function progress(before: CallMoveStatus, request: CallMove, world: World): Call
     waiting: sum(reports.map(({ waiting }) => waiting)),
     moved: sum(processes.map(({ moved }) => moved)),
     failed: sum(processes.map(({ failed }) => failed)),
-    failures: [...before.failures, ...added].slice(0, MAX_FAILURES),
+    failures: [...before.failures, ...added].slice(0, MAX_MOVE_FAILURES),
     processes,
   };
   const finishedAt = new Date(world.nowMs).toISOString();

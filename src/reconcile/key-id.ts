@@ -1,5 +1,6 @@
+import { SECOND_MS } from '../common/time-units.ts';
+
 const OWN_ID = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
-const SECOND_MS = 1000;
 
 /** Id of a new key: the time of its creation, such as 20260301T120000Z. It is later than that of `newest`, even if a clock was set back. */
 export function newKeyId(nowMs: number, newest?: string): string {

@@ -1,12 +1,11 @@
 import type { V1ContainerPort } from '@kubernetes/client-node';
-import { CONTROL_PORT, HTTP_PORT, MESH_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
+import { CONTROL_PORT, HTTP_PORT, MAX_PORT_NAME_LENGTH, MESH_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
 import type { ClusterListener, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { socketProtocol } from '../common/transport.ts';
 import { digest } from './digest.ts';
 
 /** Name of the UDP port of the mesh. */
 const PROBES = 'mesh-probes';
-const LONGEST_NAME = 15;
 /** Port names that Kubernetes accepts (RFC 6335 §5.1, lower case). */
 const PORT_NAME = /^[a-z](?:-?[a-z0-9])*$/;
 
@@ -74,7 +73,7 @@ export function portOfPods(
 function sipPortName(listener: string, protocol: Protocol): string {
   const end = protocol.toLowerCase();
   const name = `${listener}-${end}`;
-  return name.length <= LONGEST_NAME && PORT_NAME.test(name)
+  return name.length <= MAX_PORT_NAME_LENGTH && PORT_NAME.test(name)
     ? name
     : `sip-${digest(listener).slice(0, 7)}-${end}`;
 }

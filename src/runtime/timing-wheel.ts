@@ -1,4 +1,5 @@
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
+import { US_PER_MS } from '../common/time-units.ts';
 import type { Clock } from './clock.ts';
 
 type Callback = (argument: unknown) => void;
@@ -19,7 +20,6 @@ const TICK_MS = 5;
 const TOLERANCE = 0.005;
 /** One revolution takes 20 s, so most SIP timers are visited only once. */
 const SLOTS = 4096;
-const US_PER_MS = 1000;
 
 /** A hashed timing wheel: setting and clearing a timer take constant time. It sleeps until a timer is due. */
 export class TimingWheel {

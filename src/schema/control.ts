@@ -1,3 +1,4 @@
+import { MAX_KNOWN_SHARDS } from '../common/mesh-limits.ts';
 import { TRANSPORTS } from '../common/transport.ts';
 import { parseHostPort } from './address.ts';
 import type { ControlCode } from './control-codes.ts';
@@ -28,8 +29,9 @@ export type { CallMoveReport, StartedCallMove } from './call-move.ts';
 
 // Far above the needs of the largest cluster: a body with more is a mistake.
 const MAX_PODS = 200;
-const MAX_SHARDS = 4096;
-const MAX_ROUTES = 1024;
+const MAX_SENT_ROUTES = 1024;
+/** The most calls that a report or a status lists as not moved. */
+export const MAX_MOVE_FAILURES = 20;
 
 const number = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -106,7 +108,7 @@ const target = object({
           optional: true,
         },
       }),
-      { maxItems: MAX_ROUTES },
+      { maxItems: MAX_SENT_ROUTES },
     ),
     doc: 'Addresses, tried in order. A Service can be without any for a while.',
   },
@@ -125,9 +127,9 @@ const controlState = object({
     schema: list(peer, { maxItems: MAX_PODS, keys: ['pod'] }),
     doc: 'All members of the mesh, voters or not.',
   },
-  shards: { schema: list(shard, { maxItems: MAX_SHARDS, keys: ['shard'] }), doc: 'The shards.' },
+  shards: { schema: list(shard, { maxItems: MAX_KNOWN_SHARDS, keys: ['shard'] }), doc: 'The shards.' },
   handOver: {
-    schema: list(handOver, { maxItems: MAX_SHARDS, keys: ['shard'] }),
+    schema: list(handOver, { maxItems: MAX_KNOWN_SHARDS, keys: ['shard'] }),
     doc: 'Shards that this pod should hand over. The pod tries again until it has happened or the entry is removed.',
   },
   cordoned: {
@@ -135,8 +137,8 @@ const controlState = object({
     doc: 'Whether the pod is being drained: it is not ready, and other pods get the new calls.',
   },
   cordonReason: { schema: anyText, doc: 'Why the pod is being drained; empty if it is not.' },
-  routes: { schema: list(route, { maxItems: MAX_ROUTES }), doc: 'The routes.' },
-  targets: { schema: list(target, { maxItems: MAX_ROUTES, keys: ['name'] }), doc: 'The targets.' },
+  routes: { schema: list(route, { maxItems: MAX_SENT_ROUTES }), doc: 'The routes.' },
+  targets: { schema: list(target, { maxItems: MAX_SENT_ROUTES, keys: ['name'] }), doc: 'The targets.' },
   renamedListeners: {
     schema: list(
       object({

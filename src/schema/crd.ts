@@ -1,5 +1,6 @@
 import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
 import { withDeprecated, type DeprecatedField } from '../compat/stored/field-upgrade.ts';
+import { API_GROUP } from './api-group.ts';
 import { dialogShardSchema } from './dialog-shard.ts';
 import type { ValidationRule } from './json-schema.ts';
 import type { KubeObject } from './object-type.ts';
@@ -56,7 +57,6 @@ export interface CustomResourceDefinition extends KubeObject {
   };
 }
 
-const GROUP = 'sip.rehome.dev';
 const AGE: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' };
 
 /** The CustomResourceDefinition of SipCluster. */
@@ -147,9 +147,9 @@ function definition({
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.${GROUP}` },
+    metadata: { name: `${plural}.${API_GROUP}` },
     spec: {
-      group: GROUP,
+      group: API_GROUP,
       scope: 'Namespaced',
       names: {
         kind,

@@ -1,8 +1,8 @@
+import { SECOND_MS } from '../common/time-units.ts';
 import { DURATION, formatDuration, parseDuration } from './duration.ts';
 import type { JsonSchema } from './json-schema.ts';
 import { Invalid, quoted, value, type Schema } from './schema.ts';
 
-const SECOND_MS = 1000;
 const MAX_LENGTH = 40;
 const TEXT: JsonSchema = { type: 'string', pattern: DURATION, maxLength: MAX_LENGTH };
 

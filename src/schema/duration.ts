@@ -1,6 +1,7 @@
-const SECOND_MS = 1000;
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from '../common/time-units.ts';
+
 /** The units in which durations are written, as Kubernetes writes them. */
-const UNITS_MS = { ms: 1, s: SECOND_MS, m: 60_000, h: 3_600_000 } as const;
+const UNITS_MS = { ms: 1, s: SECOND_MS, m: MINUTE_MS, h: HOUR_MS } as const;
 
 /** The units that are read, with their spellings. */
 const SPELLINGS: readonly (readonly [RegExp, number])[] = [

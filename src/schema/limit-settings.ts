@@ -1,8 +1,7 @@
+import { DAY_MS } from '../common/time-units.ts';
 import { duration } from './duration-schema.ts';
 import { list, MAX_ENTRIES, object } from './schema.ts';
 import { integer, line } from './schema-value.ts';
-
-const DAY_MS = 24 * 3_600_000;
 
 const COUNTED =
   'Pods tell each other their numbers every 100 ms, so calls that begin within this time at several pods may exceed it. Pods that cannot reach each other count separately.';

@@ -1,3 +1,5 @@
+import { MAX_PORT } from '../common/host-port.ts';
+import { MAX_LEASE_SHARE } from '../common/mesh-limits.ts';
 import { ipFamily, isWildcard, parseAdvertised } from './address.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from './checks.ts';
 import type { Location } from './location.ts';
@@ -7,12 +9,7 @@ import type { Draft } from './schema.ts';
 import { numberedShards } from './shard-names.ts';
 import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 
-const MAX_PORT = 65535;
-
 type DraftDocument = Draft<ProxyDocument>;
-
-/** Share of `suspectAfter` that a lease may last: it must end before its owner can count as dead (protocol §4). */
-const MAX_LEASE_SHARE = 0.8;
 
 /** Checks settings against each other. Settings that could not be read are skipped: they have their own problem. */
 export function checkProxyDocument(document: DraftDocument, root: Location): void {

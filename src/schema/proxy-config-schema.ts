@@ -1,4 +1,5 @@
 import { MAX_RESETS } from '../common/epoch.ts';
+import { HOUR_MS, MINUTE_MS } from '../common/time-units.ts';
 import { SIP_PORT } from '../common/transport.ts';
 import { parseAdvertised } from './address.ts';
 import { duration } from './duration-schema.ts';
@@ -36,8 +37,6 @@ import { listenerTls, targetTls } from './tls-settings.ts';
 
 const MAX_SHARDS = 1024;
 const MAX_PORT_OFFSET = 60_000;
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 
 const role = {
   schema: choice('proxy', 'witness'),

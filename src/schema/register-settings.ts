@@ -1,10 +1,8 @@
+import { DAY_SECONDS, MINUTE_SECONDS } from '../common/time-units.ts';
 import { seconds } from './duration-schema.ts';
 import { Invalid, object, type Schema } from './schema.ts';
 import { name, text } from './schema-value.ts';
 import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from './sip-address.ts';
-
-const MINUTE_S = 60;
-const DAY_S = 86_400;
 
 const RECORD = "[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\\[\\]-]{1,255}";
 const RECORD_PATTERN = new RegExp(`^${RECORD}$`);
@@ -32,7 +30,7 @@ export const register = {
       doc: 'Name of the listener that sends the REGISTER, and that receives the calls of the target.',
     },
     expiresSeconds: {
-      schema: seconds(MINUTE_S, DAY_S),
+      schema: seconds(MINUTE_SECONDS, DAY_SECONDS),
       doc: 'Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it.',
       default: 600,
     },

@@ -1,9 +1,7 @@
+import { DAY_MS, MINUTE_MS } from '../common/time-units.ts';
 import { duration } from './duration-schema.ts';
 import { object } from './schema.ts';
 import { choice, hostPort } from './schema-value.ts';
-
-const MINUTE_MS = 60_000;
-const DAY_MS = 1_440 * MINUTE_MS;
 
 /** Registrations of phones. */
 export const registrations = {

@@ -1,3 +1,5 @@
+import { MAX_PORT } from '../common/host-port.ts';
+import { RESERVED_PREFIX } from './api-group.ts';
 import { OVERFLOW_METHODS } from './checks.ts';
 import { MAX_SHARD_NAME_LENGTH } from './dialog-shard.ts';
 import type { ValidationRule } from './json-schema.ts';
@@ -11,8 +13,6 @@ import { CLUSTER_NAME, MAX_CLUSTER_NAME_LENGTH } from './sip-cluster.ts';
 export interface FieldRule extends ValidationRule {
   path: readonly string[];
 }
-
-const MAX_PORT = 65_535;
 
 /** Ports of every pod that are not listeners. */
 const TCP_PORTS = [MESH_PORT, CONTROL_PORT, HTTP_PORT];
@@ -208,7 +208,7 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
     ['service', 'annotations'],
   ].map((path) => ({
     path,
-    rule: "self.all(key, !key.startsWith('sip.rehome.dev/'))",
+    rule: `self.all(key, !key.startsWith('${RESERVED_PREFIX}'))`,
     message: 'keys that start with sip.rehome.dev/ are reserved for the operator',
   })),
   {

@@ -1,3 +1,5 @@
+import { LOG_LEVELS } from '../common/log-levels.ts';
+import { HOUR_MS, HOUR_SECONDS, MINUTE_MS } from '../common/time-units.ts';
 import { TRANSPORTS } from '../common/transport.ts';
 import { duration, seconds } from './duration-schema.ts';
 import { bans, limits, targetLimits } from './limit-settings.ts';
@@ -10,10 +12,7 @@ import { choice, flag, headerPattern, integer, line, name, origin, source } from
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 const MONTH_MS = 720 * HOUR_MS;
-const HOUR_SECONDS = 3600;
 /** A transaction gives up by itself after 64 x T1, 32 s (RFC 3261 §17.1.2.2). */
 const MAX_PROBE_TIMEOUT_SECONDS = 30;
 /** Low enough for the API server to check every flag of every target. */
@@ -214,7 +213,7 @@ export const sharedSettings = {
   log: {
     schema: object({
       level: {
-        schema: choice('error', 'warn', 'info', 'debug'),
+        schema: choice(...LOG_LEVELS),
         doc: 'Lowest level that is logged.',
         default: 'info',
       },

@@ -1,3 +1,5 @@
+import { MAX_PORT } from '../common/host-port.ts';
+import { RESERVED_PREFIX } from './api-group.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique, namesOf } from './checks.ts';
 import type { Location } from './location.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from './pod-ports.ts';
@@ -9,11 +11,6 @@ import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.t
 import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 
 type DraftSpec = Draft<SipClusterDocument>;
-
-const MAX_PORT = 65535;
-
-/** Prefix of the labels and annotations that only the operator may set. */
-const RESERVED_PREFIX = 'sip.rehome.dev/';
 
 /** Sockets of every pod that are not listeners, and what uses them. */
 const POD_SOCKETS: Readonly<Record<string, string>> = {

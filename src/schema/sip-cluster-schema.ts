@@ -1,6 +1,8 @@
+import { HOUR_MS, MINUTE_MS, YEAR_MS } from '../common/time-units.ts';
 import { SIP_PORT } from '../common/transport.ts';
 import { parsePeer, PEER } from './address.ts';
 import { duration } from './duration-schema.ts';
+import { MAX_PORT_NAME_LENGTH } from './pod-ports.ts';
 import { kubernetesObject, podTemplate } from './pod-template-schema.ts';
 import { route } from './route-settings.ts';
 import { Invalid, list, MAX_ENTRIES, object, quoted, record, value } from './schema.ts';
@@ -36,9 +38,6 @@ import { clusterListenerTls, clusterTargetTls } from './tls-settings.ts';
 
 /** Image of the proxies if the spec has none. */
 const DEFAULT_IMAGE = 'rehome:0.1.0';
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
-const YEAR_MS = 365 * 24 * HOUR_MS;
 /** Low enough for the API server to check every name in every route. */
 const MAX_ROUTES = 256;
 const MAX_LISTENERS = 16;
@@ -46,7 +45,6 @@ const MAX_LISTENERS = 16;
 const MAX_TARGET_ADDRESSES = 32;
 /** RFC 6335 §5.1: at least one letter, and no hyphen at either end. */
 const PORT_NAME = /^([0-9][0-9-]*)?[a-z]([a-z0-9-]*[a-z0-9])?$/;
-const MAX_PORT_NAME_LENGTH = 15;
 /** A repository in lower case, optionally after host:port, then a tag, a digest or both. */
 const IMAGE =
   '^([A-Za-z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?(@[a-z0-9]+:[0-9a-f]+)?$';

@@ -1,3 +1,4 @@
+import { DEFAULT_REPLICATION_FACTOR } from '../common/mesh-limits.ts';
 import { DEPRECATED_CLUSTER_FIELDS } from '../compat/stored/deprecated-fields.ts';
 import { upgraded } from '../compat/stored/field-upgrade.ts';
 import { freeze } from './freeze.ts';
@@ -39,9 +40,6 @@ export interface SipCluster extends KubeObject {
   status?: SipClusterStatus;
 }
 
-/** Standbys of each shard, if there are enough pods. */
-const DEFAULT_FACTOR = 2;
-
 /**
  * Name of a SipCluster. Pods are named after it, which makes it a host name, and so are Services, whose names start with a letter
  * (RFC 1035 §2.3.1).
@@ -70,7 +68,7 @@ export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<Sip
 
 /** Fills in the defaults that depend on other fields. */
 function complete(given: SipClusterDocument): SipClusterSpec {
-  const factor = given.replication.factor ?? Math.min(DEFAULT_FACTOR, given.replicas - 1);
+  const factor = given.replication.factor ?? Math.min(DEFAULT_REPLICATION_FACTOR, given.replicas - 1);
   const maxSurge = hasSpareAddress(given) ? given.rollout.maxSurge : 0;
   const targets = given.targets.map(securedTarget);
   return { ...given, targets, replication: { ...given.replication, factor }, rollout: { maxSurge } };

@@ -1,3 +1,4 @@
+import { COLON, CR, LF, SPACE, TAB } from './character-codes.ts';
 import { H, headerAtNode, headerId, nextNameNode, type HeaderId } from './header-names.ts';
 import { ParseFailure } from './parse-failure.ts';
 import { isTokenCode } from './token.ts';
@@ -8,12 +9,6 @@ export const MAX_HEADER_LINES = 200;
 
 /** Longest start line or header field in bytes, folded lines included. */
 export const MAX_LINE_LENGTH = 16_384;
-
-const CR = 13;
-const LF = 10;
-const SPACE = 32;
-const TAB = 9;
-const COLON = 58;
 
 /** Positions of the header fields in a message: field `i` spans `starts[i]` to `starts[i + 1]`, line break included. */
 export interface HeaderTable {

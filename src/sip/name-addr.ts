@@ -1,3 +1,4 @@
+import { QUOTE } from './character-codes.ts';
 import { parseParameters } from './parameters.ts';
 import { afterQuoted, quote } from './quoted-string.ts';
 import { isAbsoluteUri, isSipScheme, parseUri, type SipUri } from './uri.ts';
@@ -10,8 +11,6 @@ export interface NameAddr {
   /** The same URI parsed; undefined unless it is a SIP, SIPS or tel URI. */
   readonly sipUri: SipUri | undefined;
 }
-
-const QUOTE = 34;
 
 /** Parses one address with its header parameters; undefined when any part of it is malformed. */
 export function parseNameAddr(value: string): NameAddr | undefined {

@@ -1,9 +1,7 @@
+import { EQUALS, QUOTE, SEMICOLON } from './character-codes.ts';
 import { afterQuoted, unquote } from './quoted-string.ts';
 import { isWhitespace, skipWhitespace, trimEnd } from './whitespace.ts';
 
-const QUOTE = 34;
-const SEMICOLON = 59;
-const EQUALS = 61;
 /** The bit in which the cases of an ASCII letter differ. */
 const LOWER_CASE = 0x20;
 

@@ -1,5 +1,4 @@
-const BACKSLASH = 92;
-const QUOTE = 34;
+import { BACKSLASH, QUOTE } from './character-codes.ts';
 
 /** Position after the quoted string that starts at `at`; beyond the end of the text when it is not closed. */
 export function afterQuoted(text: string, at: number): number {

@@ -1,6 +1,6 @@
+import { SPACE } from './character-codes.ts';
 import { methodIn } from './method.ts';
 
-const SPACE = 32;
 const VERSION = ' SIP/2.0';
 
 /** The start line of a message. `status` is 0 for a request; `method` and `requestUri` are '' for a response. */

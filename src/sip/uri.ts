@@ -1,6 +1,7 @@
 import { decimal } from '../common/decimal.ts';
 import { bracketed, MAX_PORT, type HostPort } from '../common/host-port.ts';
 import { defaultPort } from '../common/transport.ts';
+import { COLON } from './character-codes.ts';
 import { parseHostPort } from './host.ts';
 
 /** A SIP, SIPS or tel URI (RFC 3261 §19.1, RFC 3966). */
@@ -45,8 +46,6 @@ export class SipUri {
 export function isSips(uri: string): boolean {
   return uri.charCodeAt(4) === COLON && uriScheme(uri) === 'sips';
 }
-
-const COLON = 0x3a;
 
 /** The port of a URI, or the default one of its scheme and transport (RFC 3261 §19.1.2). */
 export function uriPort({ port, scheme, text }: SipUri): number {

@@ -1,3 +1,4 @@
+import { SIP_PORT } from '../../src/common/transport.ts';
 import { at } from '../free-network.ts';
 import { hostPort, type SocketAddress } from '../phones/phone-address.ts';
 import type { PhoneCall } from '../phones/phone-call.ts';
@@ -22,7 +23,6 @@ export interface CallGroup {
   name?: string;
 }
 
-const SIP_PORT = 5060;
 const BATCHES_PER_SECOND = 20;
 const ENDS_WITHIN_MS = 5000;
 const ANSWERED_WITHIN_MS = 10_000;

@@ -11,7 +11,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { DialogShard } from '../../src/schema/dialog-shard.ts';
 import type { KubeObject } from '../../src/schema/object-type.ts';
 import type { SipCluster } from '../../src/schema/sip-cluster.ts';
@@ -22,6 +21,7 @@ import { RestClient } from '../../src/kube/rest-client.ts';
 import { readKubeconfig } from '../../src/kube/credentials/kubeconfig.ts';
 import { ClusterSteps } from '../kubernetes/cluster-steps.ts';
 import { localPaths, type LocalPaths } from '../kubernetes/machine/local-folder.ts';
+import { REHOME } from '../rehome-command.ts';
 import { until } from '../until.ts';
 
 /** Output and exit code of a command. */
@@ -42,7 +42,6 @@ export interface DemoClusterOptions {
   env?: Readonly<Record<string, string>>;
 }
 
-const REHOME = fileURLToPath(new URL('../../bin/rehome', import.meta.url));
 const STARTED_WITHIN_MS = 60_000;
 const STOPPED_WITHIN_MS = 20_000;
 const COMMAND_WITHIN_MS = 120_000;

@@ -1,13 +1,12 @@
+import { SIP_PORT } from '../../src/common/transport.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import { DemoCluster } from './demo-cluster.ts';
 import { DemoRun, type DemoPod } from './demo-run.ts';
 import type { DemoScreen } from './demo-screen.ts';
 import { look, ownedBy, podAt, stayingPods, untilSettled, type DemoView } from './demo-view.ts';
-import { freeNetwork } from '../free-network.ts';
+import { FIRST_DEMO_NETWORK, freeNetwork } from '../free-network.ts';
 import { wallClockMs } from '../wall-clock.ts';
 
-const FIRST_NETWORK = 40;
-const PORT = 5060;
 const REPLICAS = 3;
 const SETTLES_WITHIN_MS = 40_000;
 /** The phones of the demo answer at once, so nothing is under way for longer. */
@@ -26,7 +25,7 @@ export class KubernetesDemo {
   /** Resolves to the exit code. */
   async play(count: number): Promise<number> {
     this.#screen.text(`Rehome demo: ${count} live calls during a kill -9, a node drain and a scale-out`);
-    const network = await freeNetwork(FIRST_NETWORK);
+    const network = await freeNetwork(FIRST_DEMO_NETWORK);
     const run = (this.#run = await DemoRun.open(this.#screen, network));
     run.chapter('Start a cluster of three pods');
     run.event('$ rehome local -f cluster.yaml --nodes 3');
@@ -108,7 +107,7 @@ async function scaleOut(cluster: DemoCluster, run: DemoRun, node: string): Promi
 }
 
 function demoPod(pod: Pod): DemoPod {
-  return { name: pod.metadata.name, at: podAt(pod, PORT) };
+  return { name: pod.metadata.name, at: podAt(pod, SIP_PORT) };
 }
 
 function sharesText(view: DemoView, run: DemoRun): string {
@@ -128,7 +127,7 @@ spec:
   shards: 12
   relayWait: ${RELAY_WAIT_SECONDS}s
   listeners:
-    - { name: public, transports: [UDP, TCP], port: ${PORT}, sources: [127.0.0.0/8] }
+    - { name: public, transports: [UDP, TCP], port: ${SIP_PORT}, sources: [127.0.0.0/8] }
     - { name: internal, transports: [UDP, TCP], port: 5070 }
   routes:
     - { from: public, to: phones, via: internal }

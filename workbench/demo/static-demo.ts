@@ -2,14 +2,13 @@ import { DemoRun, type DemoPod } from './demo-run.ts';
 import type { DemoScreen } from './demo-screen.ts';
 import { DemoAudio } from './demo-audio.ts';
 import { FailoverWatch } from './demo-watch.ts';
-import { freeNetwork } from '../free-network.ts';
+import { FIRST_DEMO_NETWORK, freeNetwork } from '../free-network.ts';
 import { hostPort } from '../phones/phone-address.ts';
 import { StaticCluster } from '../static/static-cluster.ts';
 import type { StaticPod } from '../static/static-pod.ts';
 import { pause } from '../until.ts';
 import { wallClockMs } from '../wall-clock.ts';
 
-const FIRST_NETWORK = 40;
 const TALK_MS = 1000;
 
 /** The demo without Kubernetes: one of three proxies is killed under live calls; with audio, then also a media relay. */
@@ -28,7 +27,7 @@ export class StaticDemo {
   /** Resolves to the exit code. */
   async play(count: number): Promise<number> {
     this.#screen.text(`Rehome demo: ${count} live calls on three proxies during a kill -9`);
-    const network = await freeNetwork(FIRST_NETWORK);
+    const network = await freeNetwork(FIRST_DEMO_NETWORK);
     const run = (this.#run = await DemoRun.open(this.#screen, network));
     const audio = this.#hasAudio ? (this.#audio = new DemoAudio(run, network)) : undefined;
     run.chapter('Start three proxies');

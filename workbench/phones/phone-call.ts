@@ -12,7 +12,7 @@ import { contactHostPort, hostPort, type SocketAddress } from './phone-address.t
 import { requestPath, type PhoneDialog } from './phone-dialog.ts';
 import { PhoneInvite, type InviteOptions } from './phone-invite.ts';
 import { PhoneCallee } from './phone-callee.ts';
-import { PhoneSdp, type MediaDirection } from './phone-sdp.ts';
+import { PhoneSdp, SDP, type MediaDirection } from './phone-sdp.ts';
 import type { AnswerRule, CallState, LineCall, Outcome, PhoneLine, RequestOptions } from './phone-line.ts';
 import type { PhoneServerTransaction } from './phone-server-transaction.ts';
 import type { CallLedger } from './call-ledger.ts';
@@ -29,7 +29,6 @@ export interface CallIdentity {
   remote: string;
 }
 
-const SDP = 'application/sdp';
 const RESPONSE_WITH_CONTACT = new Set(['INVITE', 'UPDATE', 'REFER', 'NOTIFY']);
 const MAX_GLARES = 5;
 

@@ -2,10 +2,8 @@ import { formatRAck, H, parseRAck, type HeaderLine, type SipMessage } from '../.
 import { usualAnswer } from './phone-answer.ts';
 import { dialogOfRequest } from './phone-dialog.ts';
 import type { LineCall, PhoneAnswer, ProvisionalAnswer, RequestOptions } from './phone-line.ts';
-import { answerDirection, directionOf } from './phone-sdp.ts';
+import { answerDirection, directionOf, SDP } from './phone-sdp.ts';
 import type { PhoneServerTransaction } from './phone-server-transaction.ts';
-
-const SDP = 'application/sdp';
 
 /** A 2xx without ACK. */
 interface Unacknowledged {

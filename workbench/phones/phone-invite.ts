@@ -4,7 +4,7 @@ import type { SocketAddress } from './phone-address.ts';
 import type { LineCall, Outcome } from './phone-line.ts';
 import type { PhoneClientTransaction } from './phone-client-transaction.ts';
 import { dialogOfResponse, type PhoneDialog } from './phone-dialog.ts';
-import { answerDirection, directionOf, type MediaDirection } from './phone-sdp.ts';
+import { answerDirection, directionOf, SDP, type MediaDirection } from './phone-sdp.ts';
 
 /** How an INVITE is sent. */
 export interface InviteOptions {
@@ -16,8 +16,6 @@ export interface InviteOptions {
   /** Whether this is the INVITE that sets up the call. */
   initial?: boolean;
 }
-
-const SDP = 'application/sdp';
 
 /** An INVITE of a phone, from the request to the ACK. */
 export class PhoneInvite {

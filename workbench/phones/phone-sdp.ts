@@ -1,3 +1,6 @@
+/** Content type of a session description. */
+export const SDP = 'application/sdp';
+
 /** Direction of media (RFC 3264 §5.1). */
 export type MediaDirection = 'sendrecv' | 'sendonly' | 'recvonly' | 'inactive';
 

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { at } from '../free-network.ts';
+import { at, FIRST_POD_HOST } from '../free-network.ts';
 import { staticConfig, type ClusterPlan, type ConfigDocument, type PodPlace } from './static-config.ts';
 import { StaticPod } from './static-pod.ts';
 import { until } from '../until.ts';
@@ -25,7 +25,6 @@ export interface StaticClusterOptions {
 
 const DEFAULT_PODS = 3;
 const DEFAULT_SHARDS = 12;
-const FIRST_HOST = 11;
 const READY_WITHIN_MS = 60_000;
 const PORTS = { public: 5060, internal: 5070, mesh: 7946, http: 9090 };
 
@@ -113,7 +112,7 @@ function nodeOptions({ inspectorPort }: StaticClusterOptions, index: number): st
 }
 
 function placeOf(network: number, index: number): PodPlace {
-  const host = FIRST_HOST + index;
+  const host = FIRST_POD_HOST + index;
   return {
     pod: `edge-${String(index)}`,
     public: at(network, host, PORTS.public),

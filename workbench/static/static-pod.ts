@@ -1,11 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import type { PodStatus } from '../../src/schema/pod-report.ts';
 import { hostPort } from '../phones/phone-address.ts';
+import { REHOME } from '../rehome-command.ts';
 import type { PodPlace } from './static-config.ts';
 
-const REHOME = fileURLToPath(new URL('../../bin/rehome', import.meta.url));
 const HTTP_TIMEOUT_MS = 1000;
 const LOG_TAIL_LINES = 20;
 

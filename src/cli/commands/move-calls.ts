@@ -11,11 +11,11 @@ import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
 import { movableCalls } from '../movable-calls.ts';
 import { EXIT_FAILED } from '../output.ts';
+import { WATCH_EVERY_MS } from '../show-reports.ts';
 import { table } from '../table.ts';
 import { callsText } from './calls.ts';
 
 const { key } = ANNOTATIONS.moveCalls;
-const WATCH_EVERY_MS = 1_000;
 
 /** `rehome move-calls` */
 export async function runMoveCalls(line: CommandLine, context: ConsoleContext): Promise<number> {

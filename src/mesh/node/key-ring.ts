@@ -6,7 +6,8 @@ export interface MeshKey {
   readonly secret: Uint8Array;
 }
 
-const BLOCK_BYTES = 64;
+/** Size of a block of SHA-256. */
+export const BLOCK_BYTES = 64;
 
 /** A key with the precomputed inner and outer blocks of HMAC-SHA256 (RFC 2104 §2). */
 export interface RingKey extends MeshKey {

@@ -1,4 +1,5 @@
 import type { TLSSocket } from 'node:tls';
+import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import { encodeIntroduction, readIntroduction, type Identity, type Introduction } from './introduction.ts';
 import { TlsRecords } from './tls-records.ts';
 
@@ -7,7 +8,6 @@ export const HANDSHAKE_TIMEOUT_MS = 2000;
 /** Unsent bytes after which a peer counts as too slow; it has to resume on a new stream. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 const KEEP_ALIVE_MS = 5000;
-const CLOSED_BY_PEER: ReadonlySet<string> = new Set(['ECONNRESET', 'EPIPE']);
 
 /** Why a stream, or an attempt to open one, ended; docs/reference/errors.md explains each value. */
 export type LinkEnd =

@@ -1,13 +1,12 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 import type { Identity } from './introduction.ts';
-import type { KeyRing, RingKey } from './key-ring.ts';
+import { BLOCK_BYTES, type KeyRing, type RingKey } from './key-ring.ts';
 import { ReplayGuard } from './replay-guard.ts';
 
 // Layout: version | key id | sender | receiver | boot id | counter (6 bytes) | payload | MAC. Names are a length byte and UTF-8.
 const VERSION = 1;
 const COUNTER_BYTES = 6;
 const MAC_BYTES = 16;
-const BLOCK_BYTES = 64;
 const DIGEST_BYTES = 32;
 /** Counters start at the wall clock time multiplied by this, so that later boots start higher. 48 bits last until 2109. */
 const COUNTERS_PER_MS = 64;

@@ -1,11 +1,11 @@
 import { flat } from '../../common/flat.ts';
+import { SECOND_MS } from '../../common/time-units.ts';
 import { bucketOf, hashText, SetDigest, type Bits } from './digest.ts';
 import { EndedKeys, keepNewEndMs } from './ended-keys.ts';
 import type { InventoryItem, RecordItem } from './message.ts';
 
 /** A copy that missed updates for longer than this hands over only the records that its own pod changed (protocol §6). */
 export const STALE_AFTER_MS = 300_000;
-const SECOND_MS = 1000;
 const NEVER = -1;
 
 /** The newest version of one record. */

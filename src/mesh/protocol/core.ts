@@ -1,4 +1,5 @@
 import { encode } from '../../common/codec.ts';
+import { MAX_KNOWN_SHARDS } from '../../common/mesh-limits.ts';
 import type { MeshEffect, NoteCode } from './effects.ts';
 import { copyFrame, encodeFrame, nextSequence } from './frame.ts';
 import type { DatagramMessage, Position, StreamMessage } from './message.ts';
@@ -7,8 +8,6 @@ import type { MeshSettings, Role, ShardConfig } from './options.ts';
 import { newPeer, type Peer } from './peer.ts';
 import { newShard, type ShardState } from './shard-state.ts';
 
-/** Limits the number of shards, since peers can make this pod create them. */
-const MAX_SHARDS = 4096;
 const MAX_GUESTS = 16;
 
 /** State that all parts of the mesh share: time, effects, peers and shards. */
@@ -215,14 +214,14 @@ export class MeshCore {
   removeShard(shard: string): void {
     this.shards.delete(shard);
     for (const old of this.#removedShards)
-      if (this.#removedShards.size >= MAX_SHARDS) this.#removedShards.delete(old);
+      if (this.#removedShards.size >= MAX_KNOWN_SHARDS) this.#removedShards.delete(old);
     this.#removedShards.add(shard);
   }
 
   /** The state of a shard, created at its first mention; undefined if it was removed, or if there are too many. */
   shard(name: string): ShardState | undefined {
     const known = this.shards.get(name);
-    if (known !== undefined || name === '' || this.shards.size >= MAX_SHARDS) return known;
+    if (known !== undefined || name === '' || this.shards.size >= MAX_KNOWN_SHARDS) return known;
     if (this.#removedShards.has(name)) return undefined;
     const state = newShard(name, this.#configured, this.nowMs);
     this.shards.set(name, state);

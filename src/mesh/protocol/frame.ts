@@ -1,4 +1,5 @@
-import { encode, NO_BYTES } from '../../common/codec.ts';
+import { NO_BYTES } from '../../common/codec-reader.ts';
+import { encode } from '../../common/codec.ts';
 import type { StreamMessage } from './message.ts';
 import { meshMessage } from './message-codec.ts';
 

@@ -1,8 +1,8 @@
+import { NO_BYTES } from '../../common/codec-reader.ts';
 import {
   bytes,
   flag,
   list,
-  NO_BYTES,
   oneOf,
   optional,
   struct,

@@ -1,3 +1,5 @@
+import { DEFAULT_REPLICATION_FACTOR, MAX_LEASE_SHARE } from '../../common/mesh-limits.ts';
+
 /** A `proxy` carries calls and votes; a `witness` only votes. */
 export type Role = 'proxy' | 'witness';
 
@@ -76,20 +78,17 @@ export interface MeshSettings extends Required<
 
 /** How long a peer may be silent before it counts as dead (protocol §2). */
 export const SUSPECT_AFTER_MS = 1000;
-/** Largest share of `suspectAfter` that a lease may last, so that it ends before voters call the owner dead (protocol §4). */
-export const ISOLATION_SHARE = 0.8;
 /** Share of a lease between two probes, so that it outlives the loss of several (protocol §2). */
 const PROBE_SHARE = 0.3;
 /** Share of `protectTimeout` that a change may wait for its batch. The rest is left for the round trip (protocol §6). */
 const BATCH_PAUSE_SHARE = 0.7;
 /** Limits the delay of answers, and the changes that a crash loses, however long `protectTimeout` is. */
 const MAX_BATCH_PAUSE_MS = 70;
-const REPLICATION_FACTOR = 2;
 
 /** Fills in defaults. Throws RangeError for settings with which the protocol would not be safe. */
 export function compileOptions(given: MeshOptions): MeshSettings {
   const suspectAfterMs = given.suspectAfterMs ?? SUSPECT_AFTER_MS;
-  const isolationAfterMs = given.isolationAfterMs ?? suspectAfterMs * ISOLATION_SHARE;
+  const isolationAfterMs = given.isolationAfterMs ?? suspectAfterMs * MAX_LEASE_SHARE;
   const settings: MeshSettings = {
     self: { role: 'proxy', node: '', zone: '', ...given.self },
     roster: given.roster,
@@ -99,7 +98,7 @@ export function compileOptions(given: MeshOptions): MeshSettings {
     isolationAfterMs,
     probeIntervalMs: isolationAfterMs * PROBE_SHARE,
     maxBatchPauseMs: Math.min(MAX_BATCH_PAUSE_MS, given.protectTimeoutMs * BATCH_PAUSE_SHARE),
-    replicationFactor: given.replicationFactor ?? REPLICATION_FACTOR,
+    replicationFactor: given.replicationFactor ?? DEFAULT_REPLICATION_FACTOR,
     trustReset: given.trustReset ?? true,
     failoverDelayMs: given.failoverDelayMs ?? 0,
   };
@@ -113,8 +112,8 @@ function firstChoice(pod: string | undefined): string[] {
 
 function checkSafety(settings: MeshSettings): void {
   const { members } = settings.roster;
-  if (settings.isolationAfterMs > settings.suspectAfterMs * ISOLATION_SHARE)
-    throw new RangeError(`isolationAfterMs must be at most ${String(ISOLATION_SHARE)} x suspectAfterMs`);
+  if (settings.isolationAfterMs > settings.suspectAfterMs * MAX_LEASE_SHARE)
+    throw new RangeError(`isolationAfterMs must be at most ${String(MAX_LEASE_SHARE)} x suspectAfterMs`);
   if (new Set(members.map((member) => member.pod)).size !== members.length)
     throw new RangeError('the roster names a pod twice');
 }

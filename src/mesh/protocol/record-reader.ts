@@ -1,4 +1,4 @@
-import { NO_BYTES } from '../../common/codec.ts';
+import { NO_BYTES } from '../../common/codec-reader.ts';
 import type { MeshCore } from './core.ts';
 import { hashText } from './digest.ts';
 import type { ShardState } from './shard-state.ts';

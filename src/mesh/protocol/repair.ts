@@ -1,4 +1,4 @@
-import { NO_BYTES } from '../../common/codec.ts';
+import { NO_BYTES } from '../../common/codec-reader.ts';
 import { hasRoomForBulk, sendBulk, sendBulkNow } from './bulk.ts';
 import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';

@@ -1,4 +1,4 @@
-import { NO_BYTES } from '../../common/codec.ts';
+import { NO_BYTES } from '../../common/codec-reader.ts';
 import { dropBulk, sendBulk } from './bulk.ts';
 import type { CopyStore } from './copy-store.ts';
 import type { MeshCore } from './core.ts';

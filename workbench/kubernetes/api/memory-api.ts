@@ -27,7 +27,7 @@ import { checkPreconditions } from './write-rules.ts';
 /** Maximum number of Events that are kept; the oldest are removed first. */
 const MAX_EVENTS = 1000;
 /** Default of `terminationGracePeriodSeconds`. */
-const GRACE_SECONDS = 30;
+export const DEFAULT_GRACE_SECONDS = 30;
 
 /** Dependencies of the API. Without `validate` every well-formed object is accepted; without `complete` no defaults are set. */
 export interface MemoryOptions
@@ -296,7 +296,7 @@ function podGrace(pod: StoredObject, askedSeconds: number | undefined): number {
   const phase = memberOf(pod['status'], 'phase');
   if (!memberOf(pod['spec'], 'nodeName') || phase === 'Failed' || phase === 'Succeeded') return 0;
   const own = memberOf(pod['spec'], 'terminationGracePeriodSeconds');
-  return askedSeconds ?? (typeof own === 'number' ? own : GRACE_SECONDS);
+  return askedSeconds ?? (typeof own === 'number' ? own : DEFAULT_GRACE_SECONDS);
 }
 
 function versionOf(object: StoredObject): number {

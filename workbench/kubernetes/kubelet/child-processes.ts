@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, renameSync } from 'node:fs';
 import { constants } from 'node:os';
-import { fileURLToPath } from 'node:url';
+import { REHOME } from '../../rehome-command.ts';
 import { imagePrograms } from './image-programs.ts';
 import type { OrphanGuard } from './orphan-guard.ts';
 import {
@@ -12,7 +12,6 @@ import {
   type RunningProcess,
 } from './process-runner.ts';
 
-const REHOME = fileURLToPath(new URL('../../../bin/rehome', import.meta.url));
 const SIGNAL_EXIT = 128;
 const CANNOT_START = 127;
 

@@ -1,4 +1,5 @@
-const FIRST_HOST = 11;
+import { FIRST_POD_HOST } from '../../free-network.ts';
+
 /** Higher addresses are for phones and other programs that are not pods. */
 const LAST_HOST = 199;
 
@@ -6,7 +7,7 @@ const LAST_HOST = 199;
 export class PodAddresses {
   readonly #network: number;
   readonly #used = new Set<number>();
-  #next = FIRST_HOST;
+  #next = FIRST_POD_HOST;
 
   constructor(network: number) {
     this.#network = network;
@@ -14,9 +15,9 @@ export class PodAddresses {
 
   /** The next free address; undefined if there is none. */
   take(): string | undefined {
-    for (let tried = FIRST_HOST; tried <= LAST_HOST; tried += 1) {
+    for (let tried = FIRST_POD_HOST; tried <= LAST_HOST; tried += 1) {
       const host = this.#next;
-      this.#next = host === LAST_HOST ? FIRST_HOST : host + 1;
+      this.#next = host === LAST_HOST ? FIRST_POD_HOST : host + 1;
       if (this.#used.has(host)) continue;
       this.#used.add(host);
       return `127.0.${this.#network}.${host}`;

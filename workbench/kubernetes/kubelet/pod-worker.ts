@@ -3,6 +3,7 @@ import { PODS } from '../../../src/kube/kinds.ts';
 import type { Container, Pod } from '../../../src/kube/objects.ts';
 import { failureText } from '../../../src/runtime/failure-text.ts';
 import { MOUNTS_VARIABLE } from '../../../src/runtime/mount-paths.ts';
+import { DEFAULT_GRACE_SECONDS } from '../api/memory-api.ts';
 import { argumentsOf, refusalOf } from './container-command.ts';
 import { ContainerProbes } from './container-probes.ts';
 import { environmentOf } from './environment.ts';
@@ -15,7 +16,6 @@ import { writeVolumes } from './volumes.ts';
 
 /** Name of a pod's log in its folder. */
 export const LOG_FILE = 'log';
-const DEFAULT_GRACE_SECONDS = 30;
 const VOLUME_RETRY_MS = 2_000;
 /** How often a running pod's ConfigMaps and Secrets are read again. */
 const VOLUME_REFRESH_MS = 5_000;

@@ -1,11 +1,10 @@
 import { arch, availableParallelism, platform, release, totalmem, type } from 'node:os';
 import type { KubeApi } from '../../../src/kube/api.ts';
-import { LEASES, NODES } from '../../../src/kube/kinds.ts';
+import { LEASES, NODE_LEASE_NAMESPACE, NODES } from '../../../src/kube/kinds.ts';
 import { microTime, type Lease, type Node, type PodCondition } from '../../../src/kube/objects.ts';
 import { KUBERNETES_VERSION } from '../server/discovery.ts';
 import { ensureNamespace } from '../server/namespaces.ts';
 
-const LEASE_NAMESPACE = 'kube-node-lease';
 /** Duration of a node's lease, as in Kubernetes. */
 const LEASE_SECONDS = 40;
 /** How often the kubelet renews its lease. */
@@ -39,13 +38,13 @@ export async function registerNode(api: KubeApi, node: LocalNode, now: string): 
     [{ op: 'add', path: '/status', value: status }],
     { subresource: 'status' },
   );
-  await ensureNamespace(api, LEASE_NAMESPACE);
+  await ensureNamespace(api, NODE_LEASE_NAMESPACE);
   await api.create(LEASES, leaseObject(node, now));
 }
 
 /** Renews the Lease of a node. */
 export async function renewLease(api: KubeApi, { name }: LocalNode, now: string): Promise<void> {
-  await api.patch(LEASES, { namespace: LEASE_NAMESPACE, name }, [
+  await api.patch(LEASES, { namespace: NODE_LEASE_NAMESPACE, name }, [
     { op: 'add', path: '/spec/renewTime', value: microTime(Date.parse(now)) },
   ]);
 }
@@ -99,7 +98,7 @@ function leaseObject({ name }: LocalNode, now: string): Lease {
   return {
     apiVersion: 'coordination.k8s.io/v1',
     kind: 'Lease',
-    metadata: { name, namespace: LEASE_NAMESPACE },
+    metadata: { name, namespace: NODE_LEASE_NAMESPACE },
     spec: {
       holderIdentity: name,
       leaseDurationSeconds: LEASE_SECONDS,

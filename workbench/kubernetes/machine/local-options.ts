@@ -1,5 +1,7 @@
 import type { CommandLine } from '../../../src/cli/command-line.ts';
+import { MAX_PORT } from '../../../src/common/host-port.ts';
 import { UsageError } from '../../../src/runtime/usage-error.ts';
+import { LAST_NETWORK } from '../../free-network.ts';
 
 /** How `rehome local` runs. */
 export interface LocalOptions {
@@ -14,8 +16,6 @@ export interface LocalOptions {
 }
 
 const MAX_NODES = 50;
-const MAX_PORT = 65_535;
-const MAX_NETWORK = 254;
 
 /** Reads the options of `rehome local`. Throws UsageError. */
 export function localOptions(line: CommandLine): LocalOptions {
@@ -28,7 +28,7 @@ export function localOptions(line: CommandLine): LocalOptions {
       .text('zones')
       .split(',')
       .filter((zone) => zone !== ''),
-    network: line.has('network') ? number('network', 0, MAX_NETWORK) : undefined,
+    network: line.has('network') ? number('network', 0, LAST_NETWORK) : undefined,
     port: number('port', 0, MAX_PORT),
     withOperator: !line.has('no-operator'),
     keep: line.has('keep'),

@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { EXIT_FAILED } from '../../../src/cli/output.ts';
 import type { KubeObject } from '../../../src/schema/object-type.ts';
 import type { CommandLine } from '../../../src/cli/command-line.ts';
 import { KubeError } from '../../../src/kube/api.ts';
@@ -14,7 +15,6 @@ import { eventLine, welcomeText } from './local-screen.ts';
 import { localPaths, lockHolder, type LocalPaths } from './local-folder.ts';
 
 const FIRST_NETWORK = 60;
-const EXIT_FAILED = 1;
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /** `rehome local`: runs until Ctrl-C or SIGTERM; resolves to the exit code. Throws UsageError. */

@@ -1,4 +1,5 @@
 import { generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import { HOUR_MS, YEAR_MS } from '../../../src/common/time-units.ts';
 
 /** A certificate and its key in PEM. */
 export interface Identity {
@@ -13,9 +14,6 @@ export interface Holder {
   /** IPv4 addresses and DNS names. */
   names?: readonly string[];
 }
-
-const HOUR_MS = 3_600_000;
-const YEAR_MS = 365 * 24 * HOUR_MS;
 
 /** Issues certificates (RFC 5280), valid from an hour ago for a year. */
 export class CertificateAuthority {

@@ -1,7 +1,4 @@
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../../../src/common/time-units.ts';
 
 /** How long ago something was, as kubectl writes it: two units while the first is small, one when it is not. */
 export function ageText(since: string | undefined, nowMs: number): string {
@@ -12,13 +9,13 @@ export function ageText(since: string | undefined, nowMs: number): string {
 /** A duration as k8s.io/apimachinery's HumanDuration() writes it. */
 export function durationText(ms: number): string {
   if (ms < 0) return '0s';
-  if (ms < 2 * MINUTE) return `${Math.floor(ms / SECOND)}s`;
-  if (ms < 10 * MINUTE) return twoUnits(ms, [MINUTE, 'm'], [SECOND, 's']);
-  if (ms < 3 * HOUR) return `${Math.floor(ms / MINUTE)}m`;
-  if (ms < 8 * HOUR) return twoUnits(ms, [HOUR, 'h'], [MINUTE, 'm']);
-  if (ms < 2 * DAY) return `${Math.floor(ms / HOUR)}h`;
-  if (ms < 8 * DAY) return twoUnits(ms, [DAY, 'd'], [HOUR, 'h']);
-  return `${Math.floor(ms / DAY)}d`;
+  if (ms < 2 * MINUTE_MS) return `${Math.floor(ms / SECOND_MS)}s`;
+  if (ms < 10 * MINUTE_MS) return twoUnits(ms, [MINUTE_MS, 'm'], [SECOND_MS, 's']);
+  if (ms < 3 * HOUR_MS) return `${Math.floor(ms / MINUTE_MS)}m`;
+  if (ms < 8 * HOUR_MS) return twoUnits(ms, [HOUR_MS, 'h'], [MINUTE_MS, 'm']);
+  if (ms < 2 * DAY_MS) return `${Math.floor(ms / HOUR_MS)}h`;
+  if (ms < 8 * DAY_MS) return twoUnits(ms, [DAY_MS, 'd'], [HOUR_MS, 'h']);
+  return `${Math.floor(ms / DAY_MS)}d`;
 }
 
 function twoUnits(
