@@ -1,4 +1,4 @@
-import { Location } from '../schema/location.ts';
+import { DocumentPosition } from '../schema/document-position.ts';
 import type { Problem } from '../schema/problem.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
 import { openCredentials } from '../proxy/routes/credential-files.ts';
@@ -14,7 +14,7 @@ export async function checkNamedFiles(
   { listeners, targets }: Pick<ProxyConfig, 'listeners' | 'targets'>,
   nowMs: number,
 ): Promise<Problem[]> {
-  const root = new Location();
+  const root = new DocumentPosition();
   for (const [index, { tls }] of listeners.entries()) {
     const at = root.key('listeners').index(index).key('tls');
     for (const [position, directory] of (tls?.directories ?? []).entries())
@@ -38,7 +38,7 @@ export async function checkNamedFiles(
 async function checkDirectory(
   kind: DirectoryKind<unknown, unknown>,
   directory: string | undefined,
-  at: Location,
+  at: DocumentPosition,
   nowMs: number,
 ): Promise<void> {
   if (directory === undefined) return;
@@ -51,12 +51,12 @@ async function checkDirectory(
   }
 }
 
-function checkCredentials(directory: string, at: Location): void {
+function checkCredentials(directory: string, at: DocumentPosition): void {
   const [first, second] = openCredentials(directory).flatMap(({ problem }) => problem ?? []);
   if (first) report(first, at);
   if (second && second.message !== first?.message) report(second, at);
 }
 
-function report({ isReadable, message }: FileError, at: Location): void {
+function report({ isReadable, message }: FileError, at: DocumentPosition): void {
   at.problem(isReadable ? 'CONFIG_VALUE' : 'CONFIG_UNREADABLE', message);
 }

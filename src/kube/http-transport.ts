@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
 import { CLOSED_BY_PEER } from '../runtime/closed-by-peer.ts';
 import type { KubeError } from './api.ts';
-import type { ApiAccess, Connections } from './credentials/access.ts';
+import type { ApiAccess, ApiConnections } from './credentials/access.ts';
 import { KubeconfigConnections } from './credentials/kubeconfig-connections.ts';
 import { TokenConnections } from './credentials/token-connections.ts';
 import { errorOfResponse, retryAfterMs, unreachable } from './kube-error.ts';
@@ -51,7 +51,7 @@ export class HttpTransport {
   readonly #random: () => number;
   readonly #answerTimeoutMs: number;
   readonly #connectTimeoutMs: number;
-  readonly #connections: Connections;
+  readonly #connections: ApiConnections;
   readonly #newRequest: typeof http.request;
   #isClosed = false;
 

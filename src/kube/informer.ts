@@ -8,7 +8,7 @@ import {
   type ResourceKind,
   type Selection,
 } from './api.ts';
-import { ObjectCache, type Change } from './object-cache.ts';
+import { ObjectCache, type ObjectChange } from './object-cache.ts';
 
 /** Delay after the first failure and its limit. Each further failure doubles it, and each delay is prolonged randomly by up to 100 %. */
 const BACK_OFF_MS = { first: 500, longest: 15_000 };
@@ -32,7 +32,7 @@ export interface InformerOptions<T extends KubeObject> {
   /** Returns a number in [0, 1). */
   random: () => number;
   /** Called while the cache is being updated, so it must only record the change. */
-  onChange: (change: Change<T>) => void;
+  onChange: (change: ObjectChange<T>) => void;
   /** Called after all objects were listed. `found` is the number of changes that no watch had reported. */
   onRelist?: (cause: RelistCause, found: number) => void;
   /** Called for each failed list or watch. */

@@ -7,7 +7,7 @@ import type {
   ConfigMap,
   EndpointSlice,
   KubeEvent,
-  Lease,
+  KubeLease,
   NetworkPolicy,
   Node,
   Pod,
@@ -42,7 +42,7 @@ export const CONFIG_MAPS: ResourceKind<ConfigMap> = kind('v1', 'ConfigMap', 'con
 export const SECRETS: ResourceKind<Secret> = kind('v1', 'Secret', 'secrets');
 export const NODES: ResourceKind<Node> = kind('v1', 'Node', 'nodes', false);
 export const EVENTS: ResourceKind<KubeEvent> = kind('events.k8s.io/v1', 'Event', 'events');
-export const LEASES: ResourceKind<Lease> = kind('coordination.k8s.io/v1', 'Lease', 'leases');
+export const LEASES: ResourceKind<KubeLease> = kind('coordination.k8s.io/v1', 'Lease', 'leases');
 export const POD_DISRUPTION_BUDGETS: ResourceKind<PodDisruptionBudget> = kind(
   'policy/v1',
   'PodDisruptionBudget',

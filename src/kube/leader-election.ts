@@ -1,7 +1,7 @@
 import type { Clock } from '../runtime/clock.ts';
 import { KubeError, type KubeApi, type ObjectRef } from './api.ts';
 import { LEASES } from './kinds.ts';
-import { microTime, type Lease } from './objects.ts';
+import { microTime, type KubeLease } from './objects.ts';
 import { apiVersionOf } from './resource-path.ts';
 
 /** The defaults of client-go. */
@@ -118,7 +118,7 @@ export class LeaderElection {
     if (inTime && this.leadingTerm === before) this.extend(term, requestedMs);
   }
 
-  private async findLease(): Promise<Lease | undefined> {
+  private async findLease(): Promise<KubeLease | undefined> {
     try {
       return await this.options.api.get(LEASES, this.options.lease);
     } catch (error) {
@@ -127,12 +127,12 @@ export class LeaderElection {
     }
   }
 
-  private observe({ spec }: Lease): void {
+  private observe({ spec }: KubeLease): void {
     const text = JSON.stringify(spec);
     if (this.observed?.spec !== text) this.observed = { spec: text, atMs: this.options.clock.nowMs() };
   }
 
-  private isFree({ spec }: Lease): boolean {
+  private isFree({ spec }: KubeLease): boolean {
     if (!spec.holderIdentity || spec.holderIdentity === this.options.identity) return true;
     const leaseMs = 1000 * (spec.leaseDurationSeconds ?? this.times.leaseMs / 1000);
     return this.options.clock.nowMs() >= (this.observed?.atMs ?? 0) + leaseMs;
@@ -155,7 +155,7 @@ export class LeaderElection {
     this.options.onStopped(reason);
   }
 
-  private heldSpec(leaseTransitions: number): Lease['spec'] {
+  private heldSpec(leaseTransitions: number): KubeLease['spec'] {
     return {
       holderIdentity: this.options.identity,
       leaseDurationSeconds: Math.ceil(this.times.leaseMs / 1000),
@@ -164,7 +164,7 @@ export class LeaderElection {
     };
   }
 
-  private acquiredAt(found: Lease | undefined): string {
+  private acquiredAt(found: KubeLease | undefined): string {
     const now = microTime(this.options.wallMs());
     return this.leadingTerm === undefined ? now : (found?.spec.acquireTime ?? now);
   }
@@ -177,7 +177,7 @@ export class LeaderElection {
   }
 
   /** Rejects with KubeError if another process has written or created the lease since it was read. */
-  private async write(found: Lease | undefined, spec: Lease['spec']): Promise<void> {
+  private async write(found: KubeLease | undefined, spec: KubeLease['spec']): Promise<void> {
     const { api, lease } = this.options;
     const stored =
       found === undefined

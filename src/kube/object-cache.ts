@@ -2,7 +2,7 @@ import type { KubeObject } from '../schema/object-type.ts';
 import type { ObjectRef, WatchEvent } from './api.ts';
 
 /** A change of an object. `before` is undefined if it is new, `after` if it was deleted. */
-export interface Change<T extends KubeObject> {
+export interface ObjectChange<T extends KubeObject> {
   ref: ObjectRef;
   before: T | undefined;
   after: T | undefined;
@@ -11,9 +11,9 @@ export interface Change<T extends KubeObject> {
 /** The objects of a list-watch. A different uid under the same name is reported as a deletion and a creation. */
 export class ObjectCache<T extends KubeObject> {
   private readonly objects = new Map<string, T>();
-  private readonly onChange: (change: Change<T>) => void;
+  private readonly onChange: (change: ObjectChange<T>) => void;
 
-  constructor(onChange: (change: Change<T>) => void) {
+  constructor(onChange: (change: ObjectChange<T>) => void) {
     this.onChange = onChange;
   }
 

@@ -20,14 +20,14 @@ import type { Json, Resource } from '../schema/object-type.ts';
 export type ContainerStatus = Json<V1ContainerStatus>;
 export type Volume = Json<V1Volume>;
 export type Container = Json<V1Container>;
-export type Probe = Json<V1Probe>;
+export type ContainerProbe = Json<V1Probe>;
 export type PodCondition = Json<V1PodCondition>;
 export type Pod = Resource<'Pod', V1Pod, 'spec'>;
 export type Node = Resource<'Node', V1Node, 'spec'>;
 export type ConfigMap = Resource<'ConfigMap', V1ConfigMap>;
 /** The values in `data` are in base64. */
 export type Secret = Resource<'Secret', V1Secret>;
-export type Lease = Resource<'Lease', V1Lease, 'spec'>;
+export type KubeLease = Resource<'Lease', V1Lease, 'spec'>;
 /** events.k8s.io/v1; the API for events of core/v1 sets the fields `deprecated…`. */
 export type KubeEvent = Resource<'Event', EventsV1Event, 'regarding' | 'type' | 'reason' | 'note'>;
 export type PodDisruptionBudget = Resource<'PodDisruptionBudget', V1PodDisruptionBudget, 'spec'>;

@@ -17,7 +17,7 @@ import {
   SERVICES,
   SIP_CLUSTERS,
 } from '../kube/kinds.ts';
-import type { Change } from '../kube/object-cache.ts';
+import type { ObjectChange } from '../kube/object-cache.ts';
 import type { ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, Secret, Service } from '../kube/objects.ts';
 import { KEY_SECRET } from '../reconcile/key-secret.ts';
 import { EndpointWatches } from './endpoint-watches.ts';
@@ -251,7 +251,7 @@ export class Caches {
   #open<T extends KubeObject>(
     kind: ResourceKind<T>,
     nameOf: (object: T) => string,
-    onObject: (object: string, change: Change<T>) => void = () => undefined,
+    onObject: (object: string, change: ObjectChange<T>) => void = () => undefined,
   ): Informer<T> {
     return this.#informers.add(kind, this.#watched, (change) => {
       const { before, after } = change;

@@ -1,6 +1,6 @@
 import type { Server, ServerResponse } from 'node:http';
 import { METRICS_TYPE, TEXT_TYPE } from '../runtime/content-types.ts';
-import type { HostPort } from '../schema/address.ts';
+import type { AddressAndPort } from '../schema/address.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../runtime/open-http-server.ts';
 import { sharedWork } from '../runtime/shared-work.ts';
@@ -27,7 +27,7 @@ export class HealthServer {
   }
 
   /** Rejects if the address is in use. */
-  async start(bind: HostPort): Promise<void> {
+  async start(bind: AddressAndPort): Promise<void> {
     await listenAt(this.#server, bind);
   }
 

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../schema/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind, type Selection } from '../kube/api.ts';
 import { Informer, type RelistCause } from '../kube/informer.ts';
-import type { Change } from '../kube/object-cache.ts';
+import type { ObjectChange } from '../kube/object-cache.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** Dependencies of `Informers`. */
@@ -30,7 +30,7 @@ export class Informers {
   add<T extends KubeObject>(
     kind: ResourceKind<T>,
     selection: Selection,
-    onChange: (change: Change<T>) => void,
+    onChange: (change: ObjectChange<T>) => void,
     onAccess?: AccessListener,
   ): Informer<T> {
     const { api, clock, random, onFailure, onRelist } = this.#parts;

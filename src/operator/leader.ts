@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { HostPort } from '../schema/address.ts';
+import type { AddressAndPort } from '../schema/address.ts';
 import { memberId } from '../schema/member-id.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { WorkQueue } from '../kube/work-queue.ts';
@@ -12,7 +12,7 @@ import { PodLinks } from './links/pod-links.ts';
 import type { SigningKeys } from './links/signing-keys.ts';
 import { ManagedCluster, OPERATOR_NAME, StepsFailed, type ManagedClusterParts } from './managed-cluster.ts';
 import { observeShard, type ClusterObjects } from './observe.ts';
-import type { Runtime } from './runtime.ts';
+import type { OperatorRuntime } from './runtime.ts';
 import { keyIdsIn } from './steps/key-secret.ts';
 import { LeadershipLost, perform } from './steps/perform.ts';
 import { MeshPorts } from './vote/mesh-ports.ts';
@@ -27,11 +27,11 @@ const KEYS_INTERVAL_MS = 600_000;
 const MIN_PAUSE_MS = 20;
 
 /** Dependencies of `Leader`. */
-export interface LeaderParts extends Runtime {
+export interface LeaderParts extends OperatorRuntime {
   readonly caches: Caches;
   readonly plan: (observed: Observed, nowMs: number) => Plan;
   /** First mesh address of the operator's votes. */
-  readonly mesh: HostPort;
+  readonly mesh: AddressAndPort;
   /** Namespace of the Lease, and of the operator's pods. */
   readonly leaseNamespace: string;
   readonly signing: SigningKeys;
@@ -198,7 +198,7 @@ export class Leader {
     return managed;
   }
 
-  #newLinks(key: string, { wallMs, random, log }: Runtime): PodLinks {
+  #newLinks(key: string, { wallMs, random, log }: OperatorRuntime): PodLinks {
     return new PodLinks({
       term: () => this.#parts.term,
       signing: this.#parts.signing,
@@ -214,7 +214,7 @@ export class Leader {
   #newWitness(
     key: string,
     objects: ClusterObjects,
-    { links, runtime }: { links: PodLinks; runtime: Runtime },
+    { links, runtime }: { links: PodLinks; runtime: OperatorRuntime },
   ): Witness {
     const { caches, leads } = this.#parts;
     const { metadata } = objects.cluster;

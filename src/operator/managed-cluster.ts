@@ -13,7 +13,7 @@ import type { LinkedPod, PodLinks } from './links/pod-links.ts';
 import { observe, type ClusterObjects } from './observe.ts';
 import { OwnWrites, type HasSeen } from './own-writes.ts';
 import { isRejection, RejectedPods } from './rejected-pods.ts';
-import type { Runtime } from './runtime.ts';
+import type { OperatorRuntime } from './runtime.ts';
 import { keysIn } from './steps/key-secret.ts';
 import { LeadershipLost, perform, type FailedStep } from './steps/perform.ts';
 import type { StepContext } from './steps/step-context.ts';
@@ -29,7 +29,7 @@ const CACHE_PAUSE_MS = 500;
 const NAMESPACE_TERMINATING = /namespace \S+ because it is being terminated/;
 
 /** Dependencies of `ManagedCluster`. */
-export interface ManagedClusterParts extends Runtime {
+export interface ManagedClusterParts extends OperatorRuntime {
   readonly links: PodLinks;
   readonly witness: Witness;
   readonly plan: (observed: Observed, nowMs: number) => Plan;

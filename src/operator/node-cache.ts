@@ -1,7 +1,7 @@
 import type { Informer } from '../kube/informer.ts';
 import { LEASES, NODE_LEASE_NAMESPACE, NODES } from '../kube/kinds.ts';
-import type { Change } from '../kube/object-cache.ts';
-import type { Lease, Node } from '../kube/objects.ts';
+import type { ObjectChange } from '../kube/object-cache.ts';
+import type { KubeLease, Node } from '../kube/objects.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Informers } from './informers.ts';
 import { observeNode, type ClusterObjects } from './observe.ts';
@@ -23,7 +23,7 @@ export interface NodeCacheParts {
 export class NodeCache {
   readonly #parts: NodeCacheParts;
   readonly #nodes: Informer<Node>;
-  readonly #leases: Informer<Lease>;
+  readonly #leases: Informer<KubeLease>;
   /** When each Lease of a node was last seen to be renewed, by the clock of this process, because the clocks of nodes may be wrong. */
   readonly #renewedAtMs = new Map<string, number>();
   /** The message of the API server while the operator has no permission to read nodes. */
@@ -60,7 +60,7 @@ export class NodeCache {
   }
 
   /** A renewal is recorded, but does not need a new plan: only its absence matters. */
-  #leaseChanged({ before, after }: Change<Lease>): void {
+  #leaseChanged({ before, after }: ObjectChange<KubeLease>): void {
     const name = (after ?? before)?.metadata.name ?? '';
     if (after === undefined) this.#renewedAtMs.delete(name);
     else if (after.spec.renewTime !== before?.spec.renewTime)
@@ -68,7 +68,7 @@ export class NodeCache {
   }
 
   /** Only some fields of a node matter; kubelets update the others all the time. */
-  #nodeChanged({ before, after }: Change<Node>): void {
+  #nodeChanged({ before, after }: ObjectChange<Node>): void {
     if (nodeText(before) !== nodeText(after)) this.#parts.onChange();
   }
 }

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { HostPort } from '../schema/address.ts';
+import type { AddressAndPort } from '../schema/address.ts';
 import type { ClusterPolicy } from '../schema/cluster-policy.ts';
 import type { KubeObject } from '../schema/object-type.ts';
 import type { KubeApi, ResourceKind } from '../kube/api.ts';
@@ -11,7 +11,7 @@ import type { Plan } from '../reconcile/step.ts';
 import { Caches } from './caches.ts';
 import { Leader } from './leader.ts';
 import { SigningKeys } from './links/signing-keys.ts';
-import type { Runtime } from './runtime.ts';
+import type { OperatorRuntime } from './runtime.ts';
 
 /** Name of the Lease for the leader election. */
 const LEASE_NAME = 'rehome-operator';
@@ -19,7 +19,7 @@ const RETRY_MS = 1000;
 const SYNC_PAUSE_MS = 20;
 
 /** Dependencies of `Operator`. */
-export interface OperatorParts extends Runtime {
+export interface OperatorParts extends OperatorRuntime {
   /** For the Lease, so that a dead connection of `api` cannot cost the leadership. Default: `api`. */
   readonly leaseApi?: KubeApi;
   /** The namespace to watch; empty for all namespaces. */
@@ -28,7 +28,7 @@ export interface OperatorParts extends Runtime {
   /** Unique among operators. */
   readonly identity: string;
   /** First mesh address of the operator's votes. */
-  readonly mesh: HostPort;
+  readonly mesh: AddressAndPort;
   /** What SipClusters may use. */
   readonly policy: ClusterPolicy;
   /** Default: `plan` of `src/reconcile`. */

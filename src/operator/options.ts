@@ -1,5 +1,5 @@
 import { isLogLevel, LOG_LEVELS } from '../common/log-levels.ts';
-import { parseHostPort, type HostPort } from '../schema/address.ts';
+import { parseHostPort, type AddressAndPort } from '../schema/address.ts';
 import { parseClusterPolicy, type ClusterPolicy } from '../schema/cluster-policy.ts';
 import { HTTP_PORT, MESH_PORT } from '../schema/pod-ports.ts';
 import { formatHostPort } from '../common/host-port.ts';
@@ -25,9 +25,9 @@ export interface OperatorOptions {
    * the predecessor must have ended.
    */
   identity: string;
-  http: HostPort;
+  http: AddressAndPort;
   /** First address for the operator's votes, one port per cluster. Pods must be able to reach it. */
-  mesh: HostPort;
+  mesh: AddressAndPort;
   logLevel: string;
   /** What SipClusters may use. */
   policy: ClusterPolicy;

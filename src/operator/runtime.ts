@@ -5,7 +5,7 @@ import type { Logger } from '../runtime/logger.ts';
 import type { OperatorMetrics } from './metrics.ts';
 
 /** Services of the process that all parts of the operator use. */
-export interface Runtime {
+export interface OperatorRuntime {
   readonly api: KubeApi;
   readonly clock: Clock;
   /** Milliseconds since 1970. */

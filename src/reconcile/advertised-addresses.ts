@@ -1,10 +1,10 @@
-import type { HostPort } from '../schema/address.ts';
+import type { AddressAndPort } from '../schema/address.ts';
 import type { ClusterListener } from '../schema/sip-cluster.ts';
 import type { PodView } from './pod-view.ts';
 import type { World } from './world.ts';
 
 /** Advertised addresses that depend on the node of the pod, by listener; undefined if there are none. */
-export function advertisedAddresses(world: World, pod: PodView): Record<string, HostPort> | undefined {
+export function advertisedAddresses(world: World, pod: PodView): Record<string, AddressAndPort> | undefined {
   const listeners = externalListeners(world);
   const address = externalAddress(world, pod.node, pod.object.podIP);
   if (listeners.length === 0 || address === undefined) return undefined;

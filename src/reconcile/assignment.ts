@@ -13,7 +13,7 @@ export interface Assignment {
 }
 
 /** Pods by the shards that they can get. */
-export interface Candidates {
+export interface AssignablePods {
   draining: ReadonlyMap<string, MoveReason>;
   /** Voters that are not being drained, ready or not. */
   eligible: readonly PodView[];

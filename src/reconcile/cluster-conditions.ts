@@ -1,6 +1,6 @@
 import type { RosterStatus } from '../schema/sip-cluster.ts';
 import { disagreement, orphanedVoters, orphanStatus, isLost } from './evidence.ts';
-import type { Candidates } from './assignment.ts';
+import type { AssignablePods } from './assignment.ts';
 import { isActing } from './lease-gap.ts';
 import { unsettled, type Move } from './moves.ts';
 import { rejectionText } from './pod-status.ts';
@@ -23,7 +23,7 @@ const NAMED_SHARDS = 5;
 /** What the conditions are derived from. */
 export interface ConditionView {
   world: World;
-  candidates: Candidates;
+  candidates: AssignablePods;
   roster: RosterStatus | undefined;
   moves: readonly Move[];
   /** A pod that is moved off a shared node from now on. */

@@ -9,7 +9,7 @@ import { isEqual } from './equal.ts';
 import { isLost } from './evidence.ts';
 import { withFormerNames } from './former-names.ts';
 import { foreignObjects } from './foreign-objects.ts';
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { networkSteps } from './network.ts';
 import { compareText } from './order.ts';
 import { ownedMetadata } from './owner.ts';
@@ -79,7 +79,7 @@ export function missingShards({ cluster, spec, observed }: World): string[] {
  */
 export function budgetSteps(
   world: World,
-  candidates: Candidates,
+  candidates: AssignablePods,
   assignments: readonly Assignment[],
 ): Step[] {
   const { cluster, spec, observed, pods } = world;

@@ -1,4 +1,4 @@
-import { parseHostPort, type HostPort } from '../schema/address.ts';
+import { parseHostPort, type AddressAndPort } from '../schema/address.ts';
 import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../schema/pod-ports.ts';
 import type { MeshKey } from '../schema/proxy-config.ts';
@@ -158,7 +158,7 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
   };
 }
 
-function onPodAddress(port: number): HostPort {
+function onPodAddress(port: number): AddressAndPort {
   return { address: POD_IP, port };
 }
 

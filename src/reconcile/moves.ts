@@ -1,5 +1,5 @@
 import type { MoveCause, PendingMove } from '../schema/dialog-shard.ts';
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { compareLists, compareText } from './order.ts';
 import { timeOf, type PodView } from './pod-view.ts';
 import type { ShardView } from './shard-view.ts';
@@ -26,7 +26,11 @@ const TRANSIT_TIMEOUT_MS = 30_000;
  * The moves in progress, at most one per shard: all necessary ones, and as many of a rebalance as are allowed at the same time. A move that
  * has started continues.
  */
-export function planMoves(world: World, candidates: Candidates, assignments: readonly Assignment[]): Move[] {
+export function planMoves(
+  world: World,
+  candidates: AssignablePods,
+  assignments: readonly Assignment[],
+): Move[] {
   const desired = assignments.flatMap((assignment) => moveOf(assignment, candidates) ?? []);
   const needed = desired.filter((move) => move.cause !== 'Rebalance' || hasStarted(move));
   if (!mayRebalance(world, candidates)) return needed;
@@ -64,7 +68,7 @@ function isRehoming({ takeover }: ShardView, nowMs: number): boolean {
   return nowMs - takeover.startedAtMs < REHOMING_TIMEOUT_MS;
 }
 
-function moveOf({ shard, owner: to, move }: Assignment, { receivers }: Candidates): Move | undefined {
+function moveOf({ shard, owner: to, move }: Assignment, { receivers }: AssignablePods): Move | undefined {
   if (move === undefined || to === undefined || shard.owner === undefined || shard.owner === to)
     return undefined;
   const mayReceive = receivers.includes(to) || (to.reachable && hasStarted({ shard, to }));
@@ -74,7 +78,7 @@ function moveOf({ shard, owner: to, move }: Assignment, { receivers }: Candidate
 }
 
 /** A rebalance waits until all replicas can take shards and no pod is being drained. */
-function mayRebalance({ spec, shards }: World, { draining, receivers }: Candidates): boolean {
+function mayRebalance({ spec, shards }: World, { draining, receivers }: AssignablePods): boolean {
   const isDraining = shards.some((shard) => shard.owner !== undefined && draining.has(shard.owner.name));
   return spec.rebalance.enabled && receivers.length >= spec.replicas && !isDraining;
 }

@@ -1,7 +1,7 @@
 import { ANNOTATIONS } from '../schema/annotations.ts';
 import { isDeadForMesh } from './evidence.ts';
 import { drainReason } from './node-drain.ts';
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { lastMove } from './last-move.ts';
 import type { MoveReason } from './pods-to-drain.ts';
 import { compareText } from './order.ts';
@@ -15,7 +15,7 @@ export function findCandidates(
   world: World,
   draining: ReadonlyMap<string, MoveReason>,
   members: readonly { pod: string }[],
-): Candidates {
+): AssignablePods {
   const isVoter = (pod: PodView): boolean =>
     !pod.dead && pod.joined && members.some((member) => member.pod === pod.member);
   const eligible = world.pods.filter(
@@ -27,7 +27,7 @@ export function findCandidates(
 }
 
 /** The desired owner of every shard: first those that a user requested, then an even distribution of each group with as few moves as possible. */
-export function planOwners(world: World, candidates: Candidates): Assignment[] {
+export function planOwners(world: World, candidates: AssignablePods): Assignment[] {
   const requested = world.shards.flatMap((shard) => requestedAssignment(shard, world, candidates) ?? []);
   const others = world.shards.filter((shard) => !requested.some((assignment) => assignment.shard === shard));
   const spread = new Spread(world, candidates);
@@ -38,7 +38,11 @@ export function planOwners(world: World, candidates: Candidates): Assignment[] {
 }
 
 /** For shards whose owner is determined by a request, an earlier move by hand or `preferredPods`, and for shards that cannot move. */
-function requestedAssignment(shard: ShardView, world: World, candidates: Candidates): Assignment | undefined {
+function requestedAssignment(
+  shard: ShardView,
+  world: World,
+  candidates: AssignablePods,
+): Assignment | undefined {
   return (
     byHand(shard, candidates) ??
     movedByHand(shard, world, candidates) ??
@@ -47,7 +51,7 @@ function requestedAssignment(shard: ShardView, world: World, candidates: Candida
   );
 }
 
-function byHand(shard: ShardView, { draining, receivers }: Candidates): Assignment | undefined {
+function byHand(shard: ShardView, { draining, receivers }: AssignablePods): Assignment | undefined {
   const to = shard.resource.metadata.annotations?.[ANNOTATIONS.moveTo.key] ?? '';
   if (to === '' || shard.owner?.name === to) return undefined;
   const owner = receivers.find((pod) => pod.name === to);
@@ -61,7 +65,7 @@ function byHand(shard: ShardView, { draining, receivers }: Candidates): Assignme
   return { shard, owner: shard.owner, move: undefined, refused };
 }
 
-function preferred(shard: ShardView, { eligible, receivers }: Candidates): Assignment | undefined {
+function preferred(shard: ShardView, { eligible, receivers }: AssignablePods): Assignment | undefined {
   const pods = shard.owner === undefined ? eligible : receivers;
   for (const name of shard.spec.preferredPods) {
     const isThere = shard.owner?.name === name && eligible.includes(shard.owner);
@@ -75,7 +79,7 @@ function preferred(shard: ShardView, { eligible, receivers }: Candidates): Assig
 }
 
 /** A shard that was moved by hand stays until its owner is drained, regardless of `preferredPods` and the balance. */
-function movedByHand(shard: ShardView, world: World, { draining }: Candidates): Assignment | undefined {
+function movedByHand(shard: ShardView, world: World, { draining }: AssignablePods): Assignment | undefined {
   const { owner, resource } = shard;
   if (owner === undefined || draining.has(owner.name)) return undefined;
   // `pendingMove` counts until the new owner reports the takeover.
@@ -85,7 +89,7 @@ function movedByHand(shard: ShardView, world: World, { draining }: Candidates): 
 }
 
 /** A shard stays if its owner is not being drained, even if the owner could not get new shards. */
-function unmoved(shard: ShardView, { draining, eligible }: Candidates): Assignment | undefined {
+function unmoved(shard: ShardView, { draining, eligible }: AssignablePods): Assignment | undefined {
   const { owner } = shard;
   if (owner === undefined || draining.has(owner.name) || eligible.includes(owner)) return undefined;
   return { shard, owner, move: undefined, refused: undefined };

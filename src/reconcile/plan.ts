@@ -12,7 +12,7 @@ import {
 import { newPodDueAtMs } from './node-drain.ts';
 import { disagreementDueAtMs, orphanedVoters, orphansDueAtMs, lostDueAtMs } from './evidence.ts';
 import { withoutForeign } from './foreign-objects.ts';
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { keySteps, rotationDueAtMs } from './key-rotation.ts';
 import { gapDueAtMs } from './lease-gap.ts';
 import { podsToDrain } from './pods-to-drain.ts';
@@ -152,7 +152,7 @@ function statusPlan(view: ConditionView, inForce: SpecInForce, assignments: read
 
 function shardPlan(
   world: World,
-  candidates: Candidates,
+  candidates: AssignablePods,
   assignment: Assignment,
   moves: readonly Move[],
 ): Plan {

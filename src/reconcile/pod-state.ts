@@ -9,7 +9,7 @@ import { startedCallMove } from './call-move.ts';
 import type { Move } from './moves.ts';
 import { compareText } from './order.ts';
 import type { PodView } from './pod-view.ts';
-import type { Placement } from './standbys.ts';
+import type { OwnerAndStandbys } from './standbys.ts';
 import type { Step } from './step.ts';
 import { areTargetsPending, targetsOfPods } from './target-addresses.ts';
 import { advertisedAddresses } from './advertised-addresses.ts';
@@ -20,7 +20,7 @@ export interface StateView {
   world: World;
   draining: ReadonlyMap<string, MoveReason>;
   roster: RosterStatus | undefined;
-  placements: readonly Placement[];
+  placements: readonly OwnerAndStandbys[];
   moves: readonly Move[];
 }
 

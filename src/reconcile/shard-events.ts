@@ -1,7 +1,7 @@
 import type { DialogShardStatus, MoveCause, MoveRecord, PendingMove } from '../schema/dialog-shard.ts';
 import { callsLost } from './last-move.ts';
 import type { ObservedShard } from './observed.ts';
-import type { ShardStatus } from './shard-status.ts';
+import type { ShardStatusWithoutVote } from './shard-status.ts';
 import type { ShardView } from './shard-view.ts';
 import { conditionIn } from './status.ts';
 import { eventStep, type EventSubject, type Step } from './step.ts';
@@ -10,7 +10,7 @@ import { eventStep, type EventSubject, type Step } from './step.ts';
 const FAILOVERS: readonly MoveCause[] = ['PodDied', 'PodRestarted'];
 
 /** The Events for everything that the new status of a shard changes. */
-export function shardEvents(shard: ShardView, after: ShardStatus): Step[] {
+export function shardEvents(shard: ShardView, after: ShardStatusWithoutVote): Step[] {
   const { resource } = shard;
   const about = subjectOf(resource);
   const before = resource.status;
@@ -24,7 +24,7 @@ export function shardEvents(shard: ShardView, after: ShardStatus): Step[] {
 }
 
 /** The Event for an ignored shard. */
-export function rejectionEvents(shard: ObservedShard, after: ShardStatus): Step[] {
+export function rejectionEvents(shard: ObservedShard, after: ShardStatusWithoutVote): Step[] {
   const [was, is] = [shard.status, after].map((each) => conditionIn(each?.conditions, 'Owned'));
   if (is === undefined || (was?.reason === is.reason && was.message === is.message)) return [];
   return [eventStep(subjectOf(shard), 'ShardRejected', `ignoring ${shard.metadata.name}: ${is.message}`)];
@@ -59,7 +59,7 @@ function recordEvents(
 function finishEvents(
   about: EventSubject,
   before: DialogShardStatus | undefined,
-  after: ShardStatus,
+  after: ShardStatusWithoutVote,
 ): Step[] {
   const record = after.lastMove;
   if (
@@ -78,7 +78,7 @@ function finishEvents(
 function pendingEvents(
   about: EventSubject,
   before: DialogShardStatus | undefined,
-  { pendingMove: is }: ShardStatus,
+  { pendingMove: is }: ShardStatusWithoutVote,
   isRecorded: boolean,
 ): Step[] {
   const was = before?.pendingMove;

@@ -1,6 +1,6 @@
 import type { DialogShardStatus, PendingMove } from '../schema/dialog-shard.ts';
 import { podNameOf } from '../schema/member-id.ts';
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { lastMove } from './last-move.ts';
 import { isActing } from './lease-gap.ts';
 import { isInTransit, pendingMove, unsettled, type Move } from './moves.ts';
@@ -10,15 +10,15 @@ import { conditionsOf, decideWrite, type Finding, type WriteDecision } from './s
 import type { RejectedShard, World } from './world.ts';
 
 /** The part of the status that is written together; the vote is written separately. */
-export type ShardStatus = Omit<DialogShardStatus, 'vote'>;
+export type ShardStatusWithoutVote = Omit<DialogShardStatus, 'vote'>;
 
 /** The status of a valid shard. */
 export function shardStatus(
   world: World,
-  candidates: Candidates,
+  candidates: AssignablePods,
   assignment: Assignment,
   move: Move | undefined,
-): ShardStatus {
+): ShardStatusWithoutVote {
   const { shard } = assignment;
   const { metadata, status } = shard.resource;
   const { generation = 0 } = metadata;
@@ -47,7 +47,7 @@ function ownership({
   resource,
   epoch,
   dialogs,
-}: ShardView): Pick<ShardStatus, 'owner' | 'ownerUid' | 'epoch' | 'dialogs'> {
+}: ShardView): Pick<ShardStatusWithoutVote, 'owner' | 'ownerUid' | 'epoch' | 'dialogs'> {
   const before = { epoch: 0, dialogs: 0, ...resource.status };
   const newest = Math.max(epoch, before.epoch);
   if (owner === undefined) return { owner: '', ownerUid: '', epoch: newest, dialogs: before.dialogs };
@@ -55,7 +55,10 @@ function ownership({
 }
 
 /** The status of an ignored shard. */
-export function rejectedStatus({ shard, reason, message }: RejectedShard, nowMs: number): ShardStatus {
+export function rejectedStatus(
+  { shard, reason, message }: RejectedShard,
+  nowMs: number,
+): ShardStatusWithoutVote {
   const generation = shard.metadata.generation ?? 0;
   const finding: Finding = { type: 'Owned', status: 'False', reason, message };
   return {
@@ -75,10 +78,10 @@ export function rejectedStatus({ shard, reason, message }: RejectedShard, nowMs:
 /** Whether the status of a shard must be written now. */
 export function decideShardWrite(
   before: DialogShardStatus | undefined,
-  desired: ShardStatus,
+  desired: ShardStatusWithoutVote,
   nowMs: number,
 ): WriteDecision {
-  return decideWrite<ShardStatus>(
+  return decideWrite<ShardStatusWithoutVote>(
     before === undefined ? undefined : ownPart(before),
     desired,
     withoutCounts,
@@ -86,13 +89,13 @@ export function decideShardWrite(
   );
 }
 
-function ownPart(status: DialogShardStatus): ShardStatus {
+function ownPart(status: DialogShardStatus): ShardStatusWithoutVote {
   const own = { ...status };
   delete own.vote;
   return own;
 }
 
-function withoutCounts(status: ShardStatus): unknown {
+function withoutCounts(status: ShardStatusWithoutVote): unknown {
   const { lastMove: record } = status;
   return {
     ...status,

@@ -1,5 +1,5 @@
 import { podNameOf } from '../schema/member-id.ts';
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { compareLists, compareText } from './order.ts';
 import { timeOf, type PodView } from './pod-view.ts';
 import type { ShardView } from './shard-view.ts';
@@ -11,10 +11,10 @@ const SYNC_TIMEOUT_MS = 5000;
 /** Distributes shards over pods. It counts the shards and dialogs that each pod gets. */
 export class Spread {
   readonly #world: World;
-  readonly #candidates: Candidates;
+  readonly #candidates: AssignablePods;
   readonly #total = new Map<PodView, { shards: number; dialogs: number }>();
 
-  constructor(world: World, candidates: Candidates) {
+  constructor(world: World, candidates: AssignablePods) {
     this.#world = world;
     this.#candidates = candidates;
   }

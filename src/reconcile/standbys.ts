@@ -1,4 +1,4 @@
-import type { Assignment, Candidates } from './assignment.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
 import { countsAsReplica } from './pods-to-drain.ts';
 import { compareLists } from './order.ts';
 import type { PodView } from './pod-view.ts';
@@ -6,7 +6,7 @@ import type { ShardView } from './shard-view.ts';
 import type { World } from './world.ts';
 
 /** Owner and standbys of a shard, as they are sent to the pods. */
-export interface Placement {
+export interface OwnerAndStandbys {
   shard: ShardView;
   /** The current owner; without one, the pod that should claim the shard. */
   owner: PodView | undefined;
@@ -20,10 +20,10 @@ export interface Placement {
  */
 export function placeStandbys(
   world: World,
-  candidates: Candidates,
+  candidates: AssignablePods,
   assignments: readonly Assignment[],
   receiverOf: (shard: ShardView) => PodView | undefined,
-): Placement[] {
+): OwnerAndStandbys[] {
   const holders = world.pods.filter((pod) => mayHold(pod, candidates));
   const held = new Map<PodView, number>();
   const successorsOf = new Map<PodView, PodView[]>();
@@ -45,14 +45,14 @@ export function placeStandbys(
 }
 
 /** Maximum number of standbys of a shard. */
-export function possibleStandbys({ spec, pods }: World, candidates: Candidates): number {
+export function possibleStandbys({ spec, pods }: World, candidates: AssignablePods): number {
   const holders = pods.filter((pod) => mayHold(pod, candidates)).length;
   return Math.max(0, Math.min(spec.replication.factor, holders - 1));
 }
 
 interface Choice {
   world: World;
-  candidates: Candidates;
+  candidates: AssignablePods;
   holders: readonly PodView[];
   /** Number of copies that each pod has got so far. */
   held: ReadonlyMap<PodView, number>;
@@ -61,7 +61,7 @@ interface Choice {
 }
 
 /** A cordoned pod comes back, so it can have copies if no other pod can. */
-function mayHold(pod: PodView, { draining }: Candidates): boolean {
+function mayHold(pod: PodView, { draining }: AssignablePods): boolean {
   return !pod.dead && !pod.terminating && pod.joined && countsAsReplica(draining.get(pod.name));
 }
 

@@ -1,5 +1,5 @@
 import { isPlainObject } from '../common/plain-object.ts';
-import type { Member } from '../schema/schema.ts';
+import type { ObjectMember } from '../schema/schema.ts';
 import { sipClusterSchema } from '../schema/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import { digest } from './digest.ts';
@@ -39,7 +39,7 @@ export function templateHash(spec: SipClusterSpec): string {
   ]);
 }
 
-function withoutDefaults(written: unknown, members: readonly Member[] | undefined): unknown {
+function withoutDefaults(written: unknown, members: readonly ObjectMember[] | undefined): unknown {
   if (members === undefined) return written;
   if (Array.isArray(written)) return written.map((each) => withoutDefaults(each, members));
   if (!isPlainObject(written)) return written;

@@ -2,7 +2,7 @@ import { splitHostPort } from '../common/host-port.ts';
 import { isIPv4, isIPv6 } from '../common/ip-address.ts';
 
 /** An address or host name, and a port. */
-export interface HostPort {
+export interface AddressAndPort {
   address: string;
   port: number;
 }
@@ -34,7 +34,7 @@ export function isWildcard(address: string): boolean {
 }
 
 /** Reads `host:port`, or `host` if there is a default port; IPv6 in brackets. Undefined if malformed. */
-export function parseHostPort(text: string, defaultPort?: number): HostPort | undefined {
+export function parseHostPort(text: string, defaultPort?: number): AddressAndPort | undefined {
   const parsed = splitHostPort(text);
   const port = parsed?.port ?? defaultPort;
   if (parsed === undefined || port === undefined || !isHost(parsed.host)) return undefined;
@@ -49,7 +49,7 @@ export function parseAdvertised(text: string): { address: string; port?: number 
 }
 
 /** Reads an address to send to: as `parseHostPort`, but port 0 is malformed. */
-export function parsePeer(text: string, defaultPort: number): HostPort | undefined {
+export function parsePeer(text: string, defaultPort: number): AddressAndPort | undefined {
   return PEER_PATTERN.test(text) ? parseHostPort(text, defaultPort) : undefined;
 }
 

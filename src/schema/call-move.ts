@@ -1,6 +1,6 @@
 import { formatHostPort } from '../common/host-port.ts';
 import { parseHostPort } from './address.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import type { Parsed } from './problem.ts';
 import { list, object } from './schema.ts';
 import type { Schema, ValueOf } from './schema.ts';
@@ -83,7 +83,7 @@ export type CallMoveReport = ValueOf<typeof callMoveReportSchema>;
 
 /** Reads the annotation that requests a move of calls. */
 export function parseCallMove(text: string): Parsed<CallMove> {
-  const at = new Location();
+  const at = new DocumentPosition();
   const draft = callMoveSchema.read(documentIn(text), at);
   if (at.problems.length > 0) return { ok: false, problems: at.problems };
   // Without problems the draft is complete.

@@ -1,5 +1,5 @@
 import { didYouMean } from './did-you-mean.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import type { Draft } from './schema.ts';
 import { checkRewrites } from './rewrite-checks.ts';
 import type { RewriteConfig } from './rewrite-settings.ts';
@@ -25,7 +25,7 @@ export interface Routed {
 }
 
 /** Reports routes and targets that refer to a missing listener or target, and rewriting rules that cannot work. */
-export function checkRouting({ listeners, routes, targets }: Routed, document: Location): void {
+export function checkRouting({ listeners, routes, targets }: Routed, document: DocumentPosition): void {
   checkRewrites(routes, document.key('routes'));
   checkRewrites(targets, document.key('targets'));
   for (const [index, route] of (routes ?? []).entries()) {
@@ -40,7 +40,7 @@ export function checkRouting({ listeners, routes, targets }: Routed, document: L
 /** Reports a `body` for requests that have none, or one of their own. */
 export function checkRehoming(
   { body = 'Outbound', method = 'Reinvite' }: { body?: string | undefined; method?: string | undefined } = {},
-  at: Location,
+  at: DocumentPosition,
 ): void {
   if (body !== 'Outbound' && method !== 'Reinvite' && method !== 'Auto')
     at.key('body').problem(
@@ -49,7 +49,7 @@ export function checkRehoming(
     );
 }
 
-function checkMethodsOf(route: Draft<RouteConfig> | undefined, at: Location): void {
+function checkMethodsOf(route: Draft<RouteConfig> | undefined, at: DocumentPosition): void {
   const { match, overflow = [] } = route ?? {};
   const hasBoth = ['INVITE', 'REGISTER'].every((method) => match?.methods?.some((each) => each === method));
   if (overflow.length > 0 && hasBoth)
@@ -58,7 +58,11 @@ function checkMethodsOf(route: Draft<RouteConfig> | undefined, at: Location): vo
 
 type Names = readonly (string | undefined)[];
 
-function checkListenersOf(route: Draft<RouteConfig> | undefined, listeners: Names, at: Location): void {
+function checkListenersOf(
+  route: Draft<RouteConfig> | undefined,
+  listeners: Names,
+  at: DocumentPosition,
+): void {
   checkReference(route?.from, listeners, 'listener', at.key('from'));
   checkReference(route?.via, listeners, 'listener', at.key('via'));
 }
@@ -66,7 +70,7 @@ function checkListenersOf(route: Draft<RouteConfig> | undefined, listeners: Name
 function checkTargetsOf(
   route: Draft<RouteConfig> | undefined,
   targets: readonly (Target | undefined)[],
-  at: Location,
+  at: DocumentPosition,
 ): void {
   const isRelays = (target: Target | undefined): boolean => target?.mediaRelays !== undefined;
   const ofCalls = namesOf(targets.filter((target) => !isRelays(target)));
@@ -84,7 +88,7 @@ function checkTargetsOf(
   else checkReference(route?.media, relays, 'target with mediaRelays', at.key('media'));
 }
 
-function checkRegistering(targets: Routed['targets'], listeners: Names, at: Location): void {
+function checkRegistering(targets: Routed['targets'], listeners: Names, at: DocumentPosition): void {
   for (const [index, target] of (targets ?? []).entries())
     checkReference(target?.register?.via, listeners, 'listener', at.index(index).key('register').key('via'));
 }
@@ -95,7 +99,12 @@ export function namesOf(named: readonly Named[]): (string | undefined)[] {
 }
 
 /** Reports a name that is not among the defined ones; `what` says what it should name. */
-export function checkReference(name: string | undefined, defined: Names, what: string, at: Location): void {
+export function checkReference(
+  name: string | undefined,
+  defined: Names,
+  what: string,
+  at: DocumentPosition,
+): void {
   if (name === undefined || defined.includes(name)) return;
   const candidates = defined.filter((each) => each !== undefined);
   const near = didYouMean(name, candidates);
@@ -104,7 +113,11 @@ export function checkReference(name: string | undefined, defined: Names, what: s
 }
 
 /** Reports entries of a list that repeat an earlier one; `key` is the field of an entry that has the value. */
-export function checkUnique(values: readonly (string | undefined)[], list: Location, key?: string): void {
+export function checkUnique(
+  values: readonly (string | undefined)[],
+  list: DocumentPosition,
+  key?: string,
+): void {
   for (const [index, value] of values.entries()) {
     if (value === undefined || values.indexOf(value) === index) continue;
     const at = key === undefined ? list.index(index) : list.index(index).key(key);

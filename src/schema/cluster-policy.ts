@@ -1,5 +1,5 @@
 import { isPlainObject } from '../common/plain-object.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import type { PodTemplate } from './pod-template-schema.ts';
 import type { Parsed, Problem } from './problem.ts';
 import { list, object } from './schema.ts';
@@ -36,7 +36,7 @@ export type ClusterPolicy = ValueOf<typeof policySchema>;
 
 /** Reads a policy; what it leaves out is not allowed. */
 export function parseClusterPolicy(document: unknown): Parsed<ClusterPolicy> {
-  const at = new Location('policy');
+  const at = new DocumentPosition('policy');
   const draft = policySchema.read(document, at);
   if (at.problems.length > 0) return { ok: false, problems: at.problems };
   // Without problems the draft is complete.

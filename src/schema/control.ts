@@ -2,7 +2,7 @@ import { MAX_KNOWN_SHARDS } from '../common/mesh-limits.ts';
 import { TRANSPORTS } from '../common/transport.ts';
 import { parseHostPort } from './address.ts';
 import type { ControlCode } from './control-codes.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import { podStatusSchema } from './pod-report.ts';
 import type { Parsed } from './problem.ts';
 import { route } from './route-settings.ts';
@@ -297,7 +297,7 @@ export interface ControlProblem {
  * ahead.
  */
 export function parseControlState(body: unknown): Parsed<ControlState> {
-  const root = new Location('', [], true);
+  const root = new DocumentPosition('', [], true);
   const draft = controlState.read(body, root);
   if (root.problems.length > 0) return { ok: false, problems: root.problems };
   // Without problems the draft is complete.

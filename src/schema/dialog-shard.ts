@@ -1,7 +1,7 @@
 import { DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
 import { upgraded } from '../compat/stored/field-upgrade.ts';
 import { freeze } from './freeze.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from './problem.ts';
 import { checkUnique } from './checks.ts';
@@ -53,7 +53,7 @@ export function checkDialogShardName(name: string): Problem[] {
 
 /** Reads `spec` of a DialogShard: all its problems, each with a path such as `spec.group`, or the spec. */
 export function parseDialogShardSpec(spec: unknown): Parsed<DialogShardSpec> {
-  const at = new Location('spec');
+  const at = new DocumentPosition('spec');
   const draft = dialogShardSchema.read(upgraded({ spec }, DEPRECATED_SHARD_FIELDS).spec, at);
   checkUnique(draft?.preferredPods ?? [], at.key('preferredPods'));
   if (at.problems.length > 0) return { ok: false, problems: at.problems };

@@ -2,7 +2,7 @@ import { MAX_PORT } from '../common/host-port.ts';
 import { MAX_LEASE_SHARE } from '../common/mesh-limits.ts';
 import { ipFamily, isWildcard, parseAdvertised } from './address.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from './checks.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import type { ListenerDocument, MemberConfig, ProxyDocument, TargetConfig } from './proxy-config-schema.ts';
 import { checkRequestUriPatterns } from './request-uri-checks.ts';
 import type { Draft } from './schema.ts';
@@ -12,7 +12,7 @@ import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 type DraftDocument = Draft<ProxyDocument>;
 
 /** Checks settings against each other. Settings that could not be read are skipped: they have their own problem. */
-export function checkProxyDocument(document: DraftDocument, root: Location): void {
+export function checkProxyDocument(document: DraftDocument, root: DocumentPosition): void {
   checkRoster(document, root);
   checkManaged(document, root);
   checkFromOperator(document, root.key('listeners'));
@@ -30,7 +30,7 @@ export function checkProxyDocument(document: DraftDocument, root: Location): voi
   checkFamilies(document, root);
 }
 
-function checkRoster({ managed, ...document }: DraftDocument, root: Location): void {
+function checkRoster({ managed, ...document }: DraftDocument, root: DocumentPosition): void {
   const members = document.roster?.members;
   if (members === undefined) return;
   checkUnique(members.map(meshAddress), root.key('roster').key('members'), 'mesh');
@@ -41,7 +41,7 @@ function checkRoster({ managed, ...document }: DraftDocument, root: Location): v
 function checkStaticRoster(
   { pod, role, roster }: DraftDocument,
   members: readonly (Draft<MemberConfig> | undefined)[],
-  root: Location,
+  root: DocumentPosition,
 ): void {
   const at = root.key('roster');
   if (roster?.number === 0)
@@ -66,7 +66,7 @@ function meshAddress(member: Draft<MemberConfig> | undefined): string | undefine
 }
 
 /** The operator must be able to reach a managed pod. */
-function checkManaged({ managed, mesh, control }: DraftDocument, root: Location): void {
+function checkManaged({ managed, mesh, control }: DraftDocument, root: DocumentPosition): void {
   if (managed !== true) return;
   const bind = root.key('mesh').key('bind');
   if (mesh !== undefined && mesh.bind === undefined && !bind.hasProblem())
@@ -75,7 +75,7 @@ function checkManaged({ managed, mesh, control }: DraftDocument, root: Location)
     root.key('control').problem('CONFIG_REQUIRED', 'is missing: the operator needs it to control the pod');
 }
 
-function checkFromOperator({ managed, listeners }: DraftDocument, list: Location): void {
+function checkFromOperator({ managed, listeners }: DraftDocument, list: DocumentPosition): void {
   for (const [index, listener] of (listeners ?? []).entries()) {
     const { fromOperator, address } = listener?.advertise ?? {};
     if (fromOperator !== true) continue;
@@ -86,7 +86,7 @@ function checkFromOperator({ managed, listeners }: DraftDocument, list: Location
   }
 }
 
-function checkShards(document: DraftDocument, root: Location): void {
+function checkShards(document: DraftDocument, root: DocumentPosition): void {
   const { managed, shards } = document;
   if (Array.isArray(shards)) checkUnique(shards, root.key('shards'));
   if (managed === true) return;
@@ -102,7 +102,7 @@ function shardsOf({ shards, cluster }: DraftDocument): readonly (string | undefi
   return cluster === undefined ? undefined : numberedShards(cluster, shards);
 }
 
-function checkPlacement(document: DraftDocument, root: Location): void {
+function checkPlacement(document: DraftDocument, root: DocumentPosition): void {
   const shards = shardsOf(document);
   const proxies = document.roster?.members?.map((member) =>
     member?.role === 'witness' ? undefined : member?.pod,
@@ -114,7 +114,7 @@ function checkPlacement(document: DraftDocument, root: Location): void {
   }
 }
 
-function checkGroups(document: DraftDocument, root: Location): void {
+function checkGroups(document: DraftDocument, root: DocumentPosition): void {
   const shards = shardsOf(document);
   const groups = document.shardGroups ?? {};
   if (shards !== undefined)
@@ -126,7 +126,7 @@ function checkGroups(document: DraftDocument, root: Location): void {
   }
 }
 
-function checkMesh({ mesh, failover }: DraftDocument, root: Location): void {
+function checkMesh({ mesh, failover }: DraftDocument, root: DocumentPosition): void {
   if (mesh === undefined) return;
   const at = root.key('mesh');
   const isGiven = mesh.keys !== undefined || mesh.keyFile !== undefined;
@@ -142,12 +142,12 @@ function checkMesh({ mesh, failover }: DraftDocument, root: Location): void {
   );
 }
 
-function checkKeys({ keys, keyFile }: Draft<ProxyDocument['tokens']> = {}, at: Location): void {
+function checkKeys({ keys, keyFile }: Draft<ProxyDocument['tokens']> = {}, at: DocumentPosition): void {
   if (keys !== undefined && keyFile !== undefined)
     at.key('keyFile').problem('CONFIG_CONFLICT', 'cannot be combined with keys: remove one of them');
 }
 
-function checkListeners({ role, listeners }: DraftDocument, root: Location): void {
+function checkListeners({ role, listeners }: DraftDocument, root: DocumentPosition): void {
   if (listeners === undefined) return;
   const all = root.key('listeners');
   if (role === 'witness' && listeners.length > 0)
@@ -165,7 +165,7 @@ function checkListeners({ role, listeners }: DraftDocument, root: Location): voi
 function checkSockets(
   { bind, port, transports }: Draft<ListenerDocument>,
   taken: Set<string>,
-  at: Location,
+  at: DocumentPosition,
 ): void {
   if (bind === undefined || port === undefined) return;
   for (const protocol of protocolsOf(transports)) {
@@ -175,7 +175,7 @@ function checkSockets(
   }
 }
 
-function checkAdvertised({ bind, advertise }: Draft<ListenerDocument>, at: Location): void {
+function checkAdvertised({ bind, advertise }: Draft<ListenerDocument>, at: DocumentPosition): void {
   if (bind === undefined || !isWildcard(bind)) return;
   const address = advertise?.address;
   if (address === undefined)
@@ -184,7 +184,10 @@ function checkAdvertised({ bind, advertise }: Draft<ListenerDocument>, at: Locat
     at.problem('CONFIG_VALUE', `endpoints cannot send to ${address}`);
 }
 
-function checkOffset({ portOffset = 0, listeners, mesh, control, http }: DraftDocument, at: Location): void {
+function checkOffset(
+  { portOffset = 0, listeners, mesh, control, http }: DraftDocument,
+  at: DocumentPosition,
+): void {
   const ports = [mesh?.bind?.port, control?.bind?.port, http?.bind?.port, ...(listeners ?? []).map(portOf)];
   const highest = Math.max(0, ...ports.map((each) => each ?? 0));
   if (portOffset > 0 && highest + portOffset > MAX_PORT)
@@ -195,7 +198,7 @@ function portOf(listener: Draft<ListenerDocument> | undefined): number | undefin
   return listener?.port;
 }
 
-function checkFamilies({ managed, listeners, routes, targets }: DraftDocument, root: Location): void {
+function checkFamilies({ managed, listeners, routes, targets }: DraftDocument, root: DocumentPosition): void {
   // The author of a SipCluster cannot know the IP family of the pods, and one useless route must not stop them.
   if (managed === true) return;
   for (const [index, route] of (routes ?? []).entries())
@@ -211,7 +214,7 @@ function checkFamilies({ managed, listeners, routes, targets }: DraftDocument, r
 function checkFamily(
   listener: Draft<ListenerDocument> | undefined,
   target: Draft<TargetConfig> | undefined,
-  at: Location,
+  at: DocumentPosition,
 ): void {
   const family = ipFamily(listener?.bind ?? '');
   const families = target?.addresses?.map((each) => ipFamily(each?.address ?? '')) ?? [];

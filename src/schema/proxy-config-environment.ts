@@ -1,7 +1,7 @@
 import { isPlainObject } from '../common/plain-object.ts';
 import { ipFamily } from './address.ts';
 import { didYouMean } from './did-you-mean.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import type { Problem } from './problem.ts';
 
 const NAMES = ['POD_NAME', 'POD_UID', 'POD_IP', 'HOST_IP', 'NODE_NAME', 'ZONE', 'PORT_OFFSET'];
@@ -33,7 +33,7 @@ export function expandEnvironment(
   document: unknown,
   environment: Readonly<Record<string, string>>,
 ): { document: unknown; problems: Problem[] } {
-  const at = new Location();
+  const at = new DocumentPosition();
   return { document: expand(document, environment, at), problems: at.problems };
 }
 
@@ -49,7 +49,11 @@ function literalOf(given: unknown): unknown {
   return Object.fromEntries(Object.entries(given).map(([key, each]) => [key, literalOf(each)]));
 }
 
-function expand(given: unknown, environment: Readonly<Record<string, string>>, at: Location): unknown {
+function expand(
+  given: unknown,
+  environment: Readonly<Record<string, string>>,
+  at: DocumentPosition,
+): unknown {
   if (typeof given === 'string') return expandText(given, environment, at);
   if (Array.isArray(given))
     return given.map((each: unknown, position) => expand(each, environment, at.index(position)));
@@ -59,7 +63,11 @@ function expand(given: unknown, environment: Readonly<Record<string, string>>, a
   );
 }
 
-function expandText(text: string, environment: Readonly<Record<string, string>>, at: Location): string {
+function expandText(
+  text: string,
+  environment: Readonly<Record<string, string>>,
+  at: DocumentPosition,
+): string {
   return text.replace(REFERENCE, (reference, name: string, offset: number) => {
     if (reference.startsWith('$$')) return reference.slice(1);
     const value = Object.hasOwn(environment, name) ? environment[name] : undefined;

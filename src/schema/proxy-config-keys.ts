@@ -1,5 +1,5 @@
 import { isPlainObject } from '../common/plain-object.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import type { Parsed } from './problem.ts';
 import { meshKey } from './proxy-config-schema.ts';
 import type { MeshKey } from './proxy-config-schema.ts';
@@ -25,12 +25,12 @@ export function keyFileOf(document: unknown, name: KeySection): string | undefin
  * public key.
  */
 export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed<readonly MeshKey[]> {
-  const file = new Location(`${section}.keyFile`);
+  const file = new DocumentPosition(`${section}.keyFile`);
   const keys = new Map<string | undefined, Draft<MeshKey> | undefined>();
   for (const [index, line] of text.split('\n').entries()) {
     const content = line.trim();
     if (content === '' || content.startsWith('#')) continue;
-    const at = new Location(`${file.path} line ${index + 1}`, file.problems);
+    const at = new DocumentPosition(`${file.path} line ${index + 1}`, file.problems);
     const key = readKey(content, section, at);
     if (key?.id !== undefined && keys.has(key.id))
       at.key('id').problem('CONFIG_DUPLICATE', `${key.id} is listed twice`);
@@ -43,7 +43,7 @@ export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed
 }
 
 // The message must not quote the line, which may be a secret.
-function readKey(line: string, section: KeySection, at: Location): Draft<MeshKey> | undefined {
+function readKey(line: string, section: KeySection, at: DocumentPosition): Draft<MeshKey> | undefined {
   const [, id, secret] = KEY_LINE.exec(line) ?? [];
   if (section === 'control' && secret !== undefined && !PUBLIC_KEY.test(secret)) {
     at.problem('CONFIG_VALUE', 'must be an id and an Ed25519 public key in base64url');

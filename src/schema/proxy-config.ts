@@ -1,8 +1,8 @@
 import { DEPRECATED_SETTINGS } from '../compat/stored/deprecated-fields.ts';
 import { deprecations, upgraded } from '../compat/stored/field-upgrade.ts';
-import { parseAdvertised, type HostPort } from './address.ts';
+import { parseAdvertised, type AddressAndPort } from './address.ts';
 import { freeze } from './freeze.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import { memberId } from './member-id.ts';
 import type { Parsed } from './problem.ts';
 import { checkProxyDocument } from './proxy-config-checks.ts';
@@ -20,7 +20,7 @@ export type { EndpointMedia, Reach, TargetBalance, TargetProbe } from './shared-
 /** A listener with the address that it advertises. */
 export interface ListenerConfig extends Omit<ListenerDocument, 'advertise'> {
   /** With `fromOperator`, a placeholder until the operator sends the address. */
-  advertise: HostPort;
+  advertise: AddressAndPort;
   /** The operator sends the advertised address (`ControlState.addresses`); until then the listener is closed. */
   fromOperator?: true;
 }
@@ -34,7 +34,7 @@ export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
   shards: readonly string[];
   /** One line for each deprecated setting of the document. */
   deprecations?: readonly string[];
-  mesh: Omit<ProxyDocument['mesh'], 'bind' | 'keys'> & { bind: HostPort; keys: readonly MeshKey[] };
+  mesh: Omit<ProxyDocument['mesh'], 'bind' | 'keys'> & { bind: AddressAndPort; keys: readonly MeshKey[] };
   listeners: readonly ListenerConfig[];
   /** `keys` has the public keys of the operator. */
   control?: NonNullable<ProxyDocument['control']> & { keys: readonly MeshKey[] };
@@ -42,7 +42,7 @@ export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
 
 /** Reads a config document: all its problems, or the config. */
 export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
-  const root = new Location();
+  const root = new DocumentPosition();
   const draft = proxySchema.read(upgraded(document, DEPRECATED_SETTINGS), root);
   if (draft !== undefined) checkProxyDocument(draft, root);
   checkRecordTransports(document, draft?.targets, root);
@@ -57,7 +57,7 @@ export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
 
 /** Fills in the defaults that depend on other settings. */
 function complete({ portOffset, control, ...given }: ProxyDocument): ProxyConfig {
-  const shifted = (bind: HostPort): HostPort => ({ ...bind, port: bind.port + portOffset });
+  const shifted = (bind: AddressAndPort): AddressAndPort => ({ ...bind, port: bind.port + portOffset });
   const self = given.roster.members.find((member) => member.pod === given.pod);
   return {
     ...given,

@@ -1,6 +1,6 @@
 import { isPlainObject } from '../common/plain-object.ts';
 import { isSecure, type Transport } from '../common/transport.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import { Invalid, type Draft } from './schema.ts';
 import { parseSipAddress } from './sip-address.ts';
 import type { TargetAddress } from './target-address.ts';
@@ -11,7 +11,11 @@ type Targets = Draft<readonly { addresses: readonly TargetAddress[]; tls?: objec
  * Reports a `register.address` that asks for another transport than the addresses of its target have, as `sips:` may. Only `document`,
  * as it was written, still has that transport.
  */
-export function checkRecordTransports(document: unknown, targets: Targets | undefined, root: Location): void {
+export function checkRecordTransports(
+  document: unknown,
+  targets: Targets | undefined,
+  root: DocumentPosition,
+): void {
   const written = below(document, 'targets');
   if (!Array.isArray(written)) return;
   for (const [index, { addresses = [], tls } = {}] of (targets ?? []).entries()) {

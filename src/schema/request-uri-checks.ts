@@ -1,5 +1,5 @@
 import { MAX_PORT } from '../common/host-port.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import {
   parseRequestUriPattern,
   withoutSeparators,
@@ -105,7 +105,7 @@ const MISTAKES: readonly Mistake[] = [
  * Reports each `match.requestUri` that can never match. Those of the `former` routes stay valid: an upgrade of the operator
  * must not reject a cluster whose other routes work.
  */
-export function checkRequestUriPatterns(routes: Routes, document: Location, former?: Routes): void {
+export function checkRequestUriPatterns(routes: Routes, document: DocumentPosition, former?: Routes): void {
   const inForce = new Set(former?.map((route) => route?.match?.requestUri));
   for (const [index, route] of (routes ?? []).entries()) {
     const text = route?.match?.requestUri;

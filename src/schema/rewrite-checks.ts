@@ -1,4 +1,4 @@
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import type { AddressRewriteConfig, RewriteConfig } from './rewrite-settings.ts';
 import type { Draft } from './schema.ts';
 
@@ -36,7 +36,7 @@ const OWN_HEADERS: ReadonlyMap<string, string> = new Map([
 type Rewriting = { readonly rewrite?: Draft<RewriteConfig> | undefined } | undefined;
 
 /** Reports rewriting rules of routes or targets that cannot work. */
-export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: Location): void {
+export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: DocumentPosition): void {
   for (const [index, { rewrite } = {}] of (rewriting ?? []).entries()) {
     const at = all.index(index).key('rewrite');
     for (const address of ADDRESSES) checkAddress(rewrite?.[address], at.key(address));
@@ -45,12 +45,12 @@ export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: 
   }
 }
 
-function checkName(name = '', at: Location): void {
+function checkName(name = '', at: DocumentPosition): void {
   const advice = OWN_HEADERS.get(name.toLowerCase());
   if (advice !== undefined) at.problem('CONFIG_CONFLICT', `${name} is written by the pod: ${advice}`);
 }
 
-function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: Location): void {
+function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: DocumentPosition): void {
   const { prefixes = [], user } = address ?? {};
   if (user !== undefined && prefixes.length > 0)
     at.key('prefixes').problem('CONFIG_CONFLICT', 'has no effect, because user replaces the number');

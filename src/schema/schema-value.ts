@@ -1,6 +1,6 @@
 import { formatHostPort } from '../common/host-port.ts';
 import { ipFamily, isHost, isNetwork, parseHostPort } from './address.ts';
-import type { HostPort } from './address.ts';
+import type { AddressAndPort } from './address.ts';
 import { didYouMean } from './did-you-mean.ts';
 import { matchesInCel, type JsonSchema, type ValidationRule } from './json-schema.ts';
 import { Invalid, quoted, typeName, value } from './schema.ts';
@@ -178,7 +178,7 @@ export const cidr: Schema<string> = accepting(
 );
 
 /** `host:port`, also as a SIP URI. */
-export const hostPort: Schema<HostPort> = text({
+export const hostPort: Schema<AddressAndPort> = text({
   expected: 'host:port such as 192.0.2.1:5060',
   parse: (given) => parseHostPort(withoutScheme(given) ?? ''),
   write: ({ address, port }) => formatHostPort(address, port),

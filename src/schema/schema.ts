@@ -1,7 +1,7 @@
 import { isPlainObject } from '../common/plain-object.ts';
 import { didYouMean } from './did-you-mean.ts';
 import type { JsonSchema } from './json-schema.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import type { ProblemCode } from './problem.ts';
 
 /** Longest list or map in a spec. The API server needs a bound to estimate the cost of CEL rules. */
@@ -18,11 +18,11 @@ export type Draft<T> = T extends readonly (infer Item)[]
 export interface Schema<T> {
   readonly json: JsonSchema;
   /** Members of an object, or of the objects in a list, for reference pages. */
-  readonly members?: readonly Member[];
+  readonly members?: readonly ObjectMember[];
   /** Unit at the end of a field's name in the program, which the document leaves out: `delayMs` is written as `delay: 5s`. */
   readonly unit?: 'Ms';
   /** Reports what is malformed as problems of the location. */
-  read(given: unknown, at: Location): Draft<T> | undefined;
+  read(given: unknown, at: DocumentPosition): Draft<T> | undefined;
   /**
    * Reads input that no user can correct: malformed parts become their default or are left out, and unknown ones are dropped. Undefined
    * when a required part is malformed.
@@ -49,7 +49,7 @@ export interface Field<T = unknown> {
 }
 
 /** A field inside an object. */
-export interface Member {
+export interface ObjectMember {
   /** Name in the document. */
   key: string;
   /** Name in the program. */
@@ -105,7 +105,7 @@ export function value<T>(
 
 /** An object with exactly these fields. */
 export function object<const F extends Fields>(fields: F): Schema<ObjectOf<F>> {
-  const members = Object.entries<Field>(fields).map(([name, field]): Member => ({
+  const members = Object.entries<Field>(fields).map(([name, field]): ObjectMember => ({
     key: documentName(name, field),
     name,
     field,
@@ -152,7 +152,7 @@ function documentName(name: string, { schema: { unit } }: Field): string {
   return unit !== undefined && name.endsWith(unit) ? name.slice(0, -unit.length) : name;
 }
 
-function readField(field: Field, given: unknown, at: Location): unknown {
+function readField(field: Field, given: unknown, at: DocumentPosition): unknown {
   if (given === null && turnsOn(field)) {
     const defaults = field.schema.json.required === undefined ? ', write {} for its defaults,' : '';
     at.problem('CONFIG_REQUIRED', `is empty: add its settings${defaults} or remove it`);
@@ -172,7 +172,11 @@ function turnsOn({ optional, mayBeEmpty, schema }: Field): boolean {
   return optional === true && mayBeEmpty !== true && schema.json.properties !== undefined;
 }
 
-function reportUnknownKeys(given: Record<string, unknown>, members: readonly Member[], at: Location): void {
+function reportUnknownKeys(
+  given: Record<string, unknown>,
+  members: readonly ObjectMember[],
+  at: DocumentPosition,
+): void {
   if (at.ignoresUnknownKeys) return;
   const keys = members.map(({ key }) => key);
   for (const key of Object.keys(given)) {
@@ -183,7 +187,7 @@ function reportUnknownKeys(given: Record<string, unknown>, members: readonly Mem
   }
 }
 
-function objectJson(members: readonly Member[]): JsonSchema {
+function objectJson(members: readonly ObjectMember[]): JsonSchema {
   const properties: Record<string, JsonSchema> = {};
   const required: string[] = [];
   for (const { key, field } of members) {
@@ -248,7 +252,7 @@ export function list<T>(
   };
 }
 
-function reportDuplicates(items: readonly unknown[], keys: readonly string[], at: Location): void {
+function reportDuplicates(items: readonly unknown[], keys: readonly string[], at: DocumentPosition): void {
   const [first = ''] = keys;
   const seen = new Set<string>();
   for (const [position, item] of items.entries()) {

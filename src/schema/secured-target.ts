@@ -1,5 +1,5 @@
 import { defaultPort, isSecure } from '../common/transport.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import type { TargetAddress } from './target-address.ts';
 import { isChosenByDns, sendersTo, type Target, type Transported } from './transport-checks.ts';
 
@@ -19,7 +19,11 @@ function securedAddress(address: TargetAddress): TargetAddress {
  * Reports targets with `tls` that would get requests in plain text. One that does so in `former`, the spec in force, is tolerated: an
  * upgrade of the operator must not stop a cluster.
  */
-export function checkSecuredTargets(document: Transported, root: Location, former: Transported = {}): void {
+export function checkSecuredTargets(
+  document: Transported,
+  root: DocumentPosition,
+  former: Transported = {},
+): void {
   for (const [index, target] of (document.targets ?? []).entries()) {
     const before = former.targets?.find((each) => each?.name === target?.name);
     const tolerated = before === undefined ? [] : plainTextCauses(before, former);

@@ -1,7 +1,7 @@
 import { MAX_PORT } from '../common/host-port.ts';
 import { RESERVED_PREFIX } from './api-group.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique, namesOf } from './checks.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from './pod-ports.ts';
 import type { PodTemplate, Toleration } from './pod-template-schema.ts';
 import { advertisedName } from './proxy-config-environment.ts';
@@ -24,7 +24,11 @@ const POD_SOCKETS: Readonly<Record<string, string>> = {
  * Checks fields against each other. Fields that could not be read are skipped: they have their own problem. `formerFactor` is the
  * `replication.factor` of the last valid spec.
  */
-export function checkSipClusterSpec(spec: DraftSpec, at: Location, formerFactor: number | undefined): void {
+export function checkSipClusterSpec(
+  spec: DraftSpec,
+  at: DocumentPosition,
+  formerFactor: number | undefined,
+): void {
   checkReplicas(spec, at.key('replicas'));
   checkFactor(spec, at.key('replication').key('factor'), formerFactor);
   checkPortStep(spec, at.key('portStep'));
@@ -38,12 +42,16 @@ export function checkSipClusterSpec(spec: DraftSpec, at: Location, formerFactor:
   checkKeys(spec.nodeSelector, at.key('nodeSelector'));
 }
 
-function checkReplicas({ replicas, shards }: DraftSpec, at: Location): void {
+function checkReplicas({ replicas, shards }: DraftSpec, at: DocumentPosition): void {
   if (replicas === undefined || shards === undefined || replicas <= shards) return;
   at.problem('CONFIG_CONFLICT', `must be at most shards, which is ${shards}: each pod needs a shard`);
 }
 
-function checkFactor({ replicas, replication }: DraftSpec, at: Location, former: number | undefined): void {
+function checkFactor(
+  { replicas, replication }: DraftSpec,
+  at: DocumentPosition,
+  former: number | undefined,
+): void {
   const factor = replication?.factor;
   // A single pod has no standbys whatever the factor is, and may be scaled out later.
   if (replicas === undefined || factor === undefined || replicas === 1 || factor < replicas) return;
@@ -52,7 +60,10 @@ function checkFactor({ replicas, replication }: DraftSpec, at: Location, former:
 }
 
 /** No port of a pod may collide with one of another pod. During a rollout there is one pod more than `replicas`. */
-function checkPortStep({ portStep = 0, replicas = 1, listeners = [] }: DraftSpec, at: Location): void {
+function checkPortStep(
+  { portStep = 0, replicas = 1, listeners = [] }: DraftSpec,
+  at: DocumentPosition,
+): void {
   if (portStep === 0) return;
   const sockets = [...podSockets(), ...listeners.flatMap((each) => (each ? socketsOf(each) : []))];
   const highest = Math.max(...sockets.map(({ port }) => port)) + portStep * replicas;
@@ -90,7 +101,7 @@ function socketsOf({ name = 'a listener', port, transports }: Draft<ClusterListe
   return [...protocolsOf(transports)].map((transport) => ({ transport, port, use: name }));
 }
 
-function checkListeners({ listeners, replicas }: DraftSpec, list: Location): void {
+function checkListeners({ listeners, replicas }: DraftSpec, list: DocumentPosition): void {
   if (listeners === undefined) return;
   checkVariables(listeners, list);
   const taken = new Map(Object.entries(POD_SOCKETS));
@@ -105,7 +116,11 @@ function checkListeners({ listeners, replicas }: DraftSpec, list: Location): voi
   }
 }
 
-function checkSockets(listener: Draft<ClusterListener>, taken: Map<string, string>, at: Location): void {
+function checkSockets(
+  listener: Draft<ClusterListener>,
+  taken: Map<string, string>,
+  at: DocumentPosition,
+): void {
   const { name = 'another listener', port, transports } = listener;
   if (port === undefined) return;
   for (const protocol of protocolsOf(transports)) {
@@ -117,7 +132,10 @@ function checkSockets(listener: Draft<ClusterListener>, taken: Map<string, strin
 }
 
 /** Two sources of an address need a field of their own, which the other sources exclude. */
-function checkAdvertise(advertise: Draft<ClusterListener['advertise']> | undefined, at: Location): void {
+function checkAdvertise(
+  advertise: Draft<ClusterListener['advertise']> | undefined,
+  at: DocumentPosition,
+): void {
   if (advertise?.from === undefined) return;
   const { from, annotation, map } = advertise;
   const fields = [
@@ -134,7 +152,7 @@ function checkAdvertise(advertise: Draft<ClusterListener['advertise']> | undefin
 }
 
 /** A pod gets the value of an annotation in a variable that is named after the listener. */
-function checkVariables(listeners: NonNullable<DraftSpec['listeners']>, list: Location): void {
+function checkVariables(listeners: NonNullable<DraftSpec['listeners']>, list: DocumentPosition): void {
   const taken = new Map<string, string>();
   for (const [index, { name, advertise } = {}] of listeners.entries()) {
     if (name === undefined || advertise?.from !== 'Annotation') continue;
@@ -155,7 +173,7 @@ function checkVariables(listeners: NonNullable<DraftSpec['listeners']>, list: Lo
 function checkMap(
   map: Draft<ClusterListener['advertise']['map']> | undefined,
   replicas: number | undefined,
-  at: Location,
+  at: DocumentPosition,
 ): void {
   if (map === undefined || replicas === undefined) return;
   const addresses = Object.keys(map).length;
@@ -163,7 +181,7 @@ function checkMap(
     at.problem('CONFIG_CONFLICT', `has ${addresses} addresses, but there are ${replicas} pods`);
 }
 
-function checkTargets({ targets }: DraftSpec, list: Location): void {
+function checkTargets({ targets }: DraftSpec, list: DocumentPosition): void {
   for (const [index, target] of (targets ?? []).entries()) {
     if (target?.addresses === undefined) continue;
     const at = list.index(index).key('addresses');
@@ -175,7 +193,7 @@ function checkTargets({ targets }: DraftSpec, list: Location): void {
   }
 }
 
-function checkService({ listeners, service }: DraftSpec, at: Location): void {
+function checkService({ listeners, service }: DraftSpec, at: DocumentPosition): void {
   if (service === undefined) return;
   checkKeys(service.labels, at.key('labels'));
   checkKeys(service.annotations, at.key('annotations'));
@@ -192,7 +210,7 @@ function checkService({ listeners, service }: DraftSpec, at: Location): void {
 }
 
 /** Checks what Kubernetes would reject when the pod is created. */
-function checkPodTemplate(template: Draft<PodTemplate> | undefined, at: Location): void {
+function checkPodTemplate(template: Draft<PodTemplate> | undefined, at: DocumentPosition): void {
   const { labels, annotations, tolerations = [], env = [] } = template ?? {};
   checkKeys(labels, at.key('labels'));
   checkKeys(annotations, at.key('annotations'));
@@ -208,7 +226,7 @@ function checkPodTemplate(template: Draft<PodTemplate> | undefined, at: Location
 
 function checkToleration(
   { key, operator, value, effect, tolerationSeconds }: Draft<Toleration>,
-  at: Location,
+  at: DocumentPosition,
 ): void {
   if (at.hasProblem()) return;
   if (key === undefined && operator !== 'Exists')
@@ -220,7 +238,7 @@ function checkToleration(
 }
 
 /** Checks the keys of labels or annotations. */
-function checkKeys(entries: Readonly<Record<string, unknown>> | undefined, at: Location): void {
+function checkKeys(entries: Readonly<Record<string, unknown>> | undefined, at: DocumentPosition): void {
   for (const key of Object.keys(entries ?? {})) {
     metadataKey.read(key, at.key(key));
     if (key.startsWith(RESERVED_PREFIX))

@@ -2,7 +2,7 @@ import { DEFAULT_REPLICATION_FACTOR } from '../common/mesh-limits.ts';
 import { DEPRECATED_CLUSTER_FIELDS } from '../compat/stored/deprecated-fields.ts';
 import { upgraded } from '../compat/stored/field-upgrade.ts';
 import { freeze } from './freeze.ts';
-import { Location } from './location.ts';
+import { DocumentPosition } from './document-position.ts';
 import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from './problem.ts';
 import { checkRecordTransports } from './register-checks.ts';
@@ -54,9 +54,10 @@ export const MAX_CLUSTER_NAME_LENGTH = 48;
  * valid spec as it was written. A cluster may be scaled down below the `replication.factor` that `former` already had.
  */
 export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<SipClusterSpec> {
-  const at = new Location('spec');
+  const at = new DocumentPosition('spec');
   const draft = sipClusterSchema.read(upgraded({ spec }, DEPRECATED_CLUSTER_FIELDS).spec, at);
-  const before = former === undefined ? undefined : sipClusterSchema.read(former, new Location('spec'));
+  const before =
+    former === undefined ? undefined : sipClusterSchema.read(former, new DocumentPosition('spec'));
   if (draft !== undefined) checkSipClusterSpec(draft, at, before?.replication?.factor);
   checkRecordTransports(spec, draft?.targets, at);
   if (draft !== undefined) checkSecuredTargets(draft, at, before);

@@ -1,5 +1,5 @@
 import { isSecure, socketProtocol, type Transport } from '../common/transport.ts';
-import type { Location } from './location.ts';
+import type { DocumentPosition } from './document-position.ts';
 
 type Entries<T> = readonly (T | undefined)[] | undefined;
 
@@ -36,14 +36,14 @@ export interface Transported {
 }
 
 /** Checks the transports of listeners against those of the targets that they send to. */
-export function checkTransports(document: Transported, root: Location): void {
+export function checkTransports(document: Transported, root: DocumentPosition): void {
   checkRoutes(document, root.key('routes'));
   for (const [index, listener] of (document.listeners ?? []).entries())
     if (listener) checkCertificate(listener, document, root.key('listeners').index(index).key('tls'));
 }
 
 /** Reports routes whose listener lacks a transport that an address of the target needs: calls to it would be rejected. */
-function checkRoutes({ listeners, routes, targets }: Transported, list: Location): void {
+function checkRoutes({ listeners, routes, targets }: Transported, list: DocumentPosition): void {
   for (const [index, { to, overflow = [], via } = {}] of (routes ?? []).entries()) {
     const transports = listeners?.find((each) => each?.name === via)?.transports;
     if (via === undefined || transports === undefined) continue;
@@ -81,7 +81,7 @@ export function sendersTo({ name, register }: Target, { routes = [] }: Transport
 function checkCertificate(
   { name, tls, transports = [] }: Listener,
   document: Transported,
-  at: Location,
+  at: DocumentPosition,
 ): void {
   if (tls !== undefined || at.hasProblem() || !transports.includes('TLS')) return;
   const hasOnlyTls = !transports.includes('UDP') && !transports.includes('TCP');
@@ -97,7 +97,7 @@ function checkCertificate(
 }
 
 /** Reports a listener that lacks the certificate for WSS, or has one that none of its transports uses. */
-export function checkTls({ tls, transports = [] }: Listener, listener: Location): void {
+export function checkTls({ tls, transports = [] }: Listener, listener: DocumentPosition): void {
   const at = listener.key('tls');
   if (at.hasProblem() || listener.key('transports').hasProblem()) return;
   if (tls === undefined && transports.includes('WSS'))

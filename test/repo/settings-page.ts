@@ -1,5 +1,5 @@
 import { proxySchema } from '../../src/schema/proxy-config-schema.ts';
-import type { Member } from '../../src/schema/schema.ts';
+import type { ObjectMember } from '../../src/schema/schema.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 
@@ -37,7 +37,7 @@ export function settingsPage(): string {
   return `${INTRO}\n${markdownTable(['setting', 'type', 'default', 'meaning'], rows)}`;
 }
 
-function settingsUnder(members: readonly Member[], prefix: string): string[][] {
+function settingsUnder(members: readonly ObjectMember[], prefix: string): string[][] {
   return members.flatMap(({ key, field }) => {
     const { json, members: inner } = field.schema;
     const path = `${prefix}${key}${json.type === 'array' && inner ? '[]' : ''}`;
@@ -46,7 +46,7 @@ function settingsUnder(members: readonly Member[], prefix: string): string[][] {
   });
 }
 
-function defaultText(field: Member['field']): string {
+function defaultText(field: ObjectMember['field']): string {
   if (field.default !== undefined) return `\`${JSON.stringify(field.default)}\``;
   return field.optional === true ? '–' : 'required';
 }

@@ -1,5 +1,5 @@
 /** The listeners and routes of a config file or a SipCluster. */
-export interface Routing {
+export interface ListenersAndRoutes {
   readonly listeners: readonly { readonly name: string; readonly sources?: readonly string[] }[];
   readonly routes: readonly Route[];
 }
@@ -15,7 +15,7 @@ interface Route {
  * One line for each listener without `sources` that expects other callers than targets. Release bf64d3f admitted everyone there. A route
  * expects them if it names their networks, or if no target but its own is reached through its listener.
  */
-export function closedListeners({ listeners, routes }: Routing): string[] {
+export function closedListeners({ listeners, routes }: ListenersAndRoutes): string[] {
   return listeners.flatMap(({ name, sources }) => {
     if (sources !== undefined) return [];
     const targets = new Set(routes.filter(({ via }) => via === name).map(({ to }) => to));

@@ -1,9 +1,11 @@
-import { closedListeners, type Routing } from './closed-listeners.ts';
+import { closedListeners, type ListenersAndRoutes } from './closed-listeners.ts';
 import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from './deprecated-fields.ts';
 import { deprecations } from './field-upgrade.ts';
 
 /** What the user of a valid config file should change, one line each. */
-export function configWarnings(config: Routing & { readonly deprecations?: readonly string[] }): string[] {
+export function configWarnings(
+  config: ListenersAndRoutes & { readonly deprecations?: readonly string[] },
+): string[] {
   return [...(config.deprecations ?? []), ...closedListeners(config)];
 }
 
@@ -16,7 +18,7 @@ export function specDeprecations({ kind, spec }: { kind: string; spec?: unknown 
 /** What the author of these objects should change, one line each. A cluster without a `spec` is invalid. */
 export function planWarnings(
   written: readonly { object: { kind: string; metadata: { name: string } } }[],
-  observed: readonly { cluster: { metadata: { name: string }; spec: Routing | undefined } }[],
+  observed: readonly { cluster: { metadata: { name: string }; spec: ListenersAndRoutes | undefined } }[],
 ): string[] {
   const named = (name: string, lines: string[]): string[] => lines.map((line) => `${name}: ${line}`);
   return [

@@ -30,7 +30,7 @@ export interface ConnectionOptions extends RequestOptions {
 }
 
 /** Provides agents and credentials for requests. */
-export interface Connections {
+export interface ApiConnections {
   /** Returns the options of a request. Watches have connections of their own, because they occupy them for minutes. */
   optionsFor(purpose: 'request' | 'watch'): ConnectionOptions | Promise<ConnectionOptions>;
   /** Called when the server rejected the credentials in these options: the next request gets the latest ones. */

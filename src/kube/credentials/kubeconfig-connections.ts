@@ -1,7 +1,7 @@
 import type { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { KEEP_ALIVE, type ConnectionOptions, type Connections } from './access.ts';
+import { KEEP_ALIVE, type ConnectionOptions, type ApiConnections } from './access.ts';
 
 /** Interval at which files are read and expired tokens are replaced. */
 const RENEWAL_MS = 60_000;
@@ -9,7 +9,7 @@ const RENEWAL_MS = 60_000;
 const TIMEOUT_MS = 60_000;
 
 /** Persistent connections with the credentials and the proxy of a kubeconfig. Concurrent requests share one run of a credential plugin. */
-export class KubeconfigConnections implements Connections {
+export class KubeconfigConnections implements ApiConnections {
   readonly #config: KubeConfig;
   #options: Promise<ConnectionOptions> | undefined;
   #latest: ConnectionOptions | undefined;

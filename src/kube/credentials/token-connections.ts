@@ -1,6 +1,6 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
-import { KEEP_ALIVE, type ApiAccess, type ConnectionOptions, type Connections } from './access.ts';
+import { KEEP_ALIVE, type ApiAccess, type ConnectionOptions, type ApiConnections } from './access.ts';
 import { CurrentText } from './current-text.ts';
 
 /** Concurrent requests, without watches. */
@@ -12,7 +12,7 @@ interface Agents {
 }
 
 /** Persistent connections with a bearer token. After a change of the CA certificates, new requests get new connections. */
-export class TokenConnections implements Connections {
+export class TokenConnections implements ApiConnections {
   readonly #isSecure: boolean;
   readonly #token: CurrentText | undefined;
   readonly #ca: CurrentText | undefined;

@@ -4,7 +4,7 @@ const HEAD_BYTES = MAGIC.length + 2;
 const MAX_NAMES_BYTES = 1024;
 
 /** Identity of a process in the mesh. */
-export interface Identity {
+export interface MeshIdentity {
   readonly cluster: string;
   readonly pod: string;
   /** Random, new at each start. */
@@ -12,7 +12,7 @@ export interface Identity {
 }
 
 /** The first bytes of a stream in each direction: the sender's identity and the pod that it means to reach. */
-export interface Introduction extends Identity {
+export interface Introduction extends MeshIdentity {
   readonly receiver: string;
 }
 
@@ -21,7 +21,7 @@ export type ReadIntroduction =
   { readonly introduction: Introduction; readonly rest: Buffer } | 'incomplete' | 'malformed';
 
 /** Encodes the introduction of `self` to `receiver`. */
-export function encodeIntroduction(self: Identity, receiver: string): Buffer {
+export function encodeIntroduction(self: MeshIdentity, receiver: string): Buffer {
   const names = [self.cluster, self.pod, receiver, self.bootId].flatMap((name) => {
     const bytes = Buffer.from(name);
     return [Buffer.of(bytes.length), bytes];

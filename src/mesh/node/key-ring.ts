@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 /** A secret shared by the members of the mesh. Its id is sent in clear text. */
-export interface MeshKey {
+export interface MeshKeyBytes {
   readonly id: string;
   readonly secret: Uint8Array;
 }
@@ -10,7 +10,7 @@ export interface MeshKey {
 export const BLOCK_BYTES = 64;
 
 /** A key with the precomputed inner and outer blocks of HMAC-SHA256 (RFC 2104 §2). */
-export interface RingKey extends MeshKey {
+export interface RingKey extends MeshKeyBytes {
   readonly inner: Buffer;
   readonly outer: Buffer;
 }
@@ -25,7 +25,7 @@ export class KeyRing {
   #ring: Ring;
 
   /** Throws RangeError if there is no key. */
-  constructor(keys: readonly MeshKey[]) {
+  constructor(keys: readonly MeshKeyBytes[]) {
     this.#ring = ringOf(keys);
   }
 
@@ -55,14 +55,14 @@ export class KeyRing {
   }
 }
 
-function ringOf(given: readonly MeshKey[]): Ring {
+function ringOf(given: readonly MeshKeyBytes[]): Ring {
   const keys = new Map(given.map((key) => [key.id, prepare(key)]));
   const [first] = keys.values();
   if (first === undefined) throw new RangeError('a mesh needs at least one key');
   return { first, keys };
 }
 
-function prepare(key: MeshKey): RingKey {
+function prepare(key: MeshKeyBytes): RingKey {
   const block = Buffer.alloc(BLOCK_BYTES);
   block.set(key.secret.length > BLOCK_BYTES ? hash('sha256', key.secret, 'buffer') : key.secret);
   return { id: key.id, secret: key.secret, inner: padded(block, 0x36), outer: padded(block, 0x5c) };

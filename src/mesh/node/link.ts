@@ -1,6 +1,11 @@
 import type { TLSSocket } from 'node:tls';
 import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
-import { encodeIntroduction, readIntroduction, type Identity, type Introduction } from './introduction.ts';
+import {
+  encodeIntroduction,
+  readIntroduction,
+  type MeshIdentity,
+  type Introduction,
+} from './introduction.ts';
 import { TlsRecords } from './tls-records.ts';
 
 /** Time limit from the first byte to the peer's introduction. */
@@ -44,7 +49,7 @@ export class Link {
   peer: Introduction | undefined;
   /** When the stream was opened. */
   openedAtMs = 0;
-  readonly #self: Identity;
+  readonly #self: MeshIdentity;
   readonly #socket: TLSSocket;
   readonly #events: LinkEvents;
   readonly #deadline: NodeJS.Timeout;
@@ -53,7 +58,7 @@ export class Link {
   #unflushedLength = 0;
   #state: 'handshake' | 'secure' | 'ended' = 'handshake';
 
-  constructor(self: Identity, origin: LinkOrigin, events: LinkEvents) {
+  constructor(self: MeshIdentity, origin: LinkOrigin, events: LinkEvents) {
     this.#self = self;
     this.#socket = origin.socket;
     this.#events = events;

@@ -1,7 +1,7 @@
 import { connect, createServer, type ConnectionOptions, type Server } from 'node:tls';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
 import { Dialler } from './dialler.ts';
-import type { Identity, Introduction } from './introduction.ts';
+import type { MeshIdentity, Introduction } from './introduction.ts';
 import type { KeyRing } from './key-ring.ts';
 import { Link, type LinkEnd, type LinkEvents } from './link.ts';
 import { clientSettings, serverSettings } from './tls-settings.ts';
@@ -32,7 +32,7 @@ export interface LinksEvents {
 
 /** Dependencies of the links. */
 export interface LinksParts {
-  readonly self: Identity;
+  readonly self: MeshIdentity;
   readonly keys: KeyRing;
   readonly bind: MeshAddress;
   /** The current peers; call `peersChanged` after a change. */

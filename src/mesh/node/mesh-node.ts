@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { parseHostPort } from '../../schema/address.ts';
 import {
   Mesh,
-  type Change,
+  type RecordChange,
   type ForwardedRecord,
   type MeshEffect,
   type MeshReport,
@@ -124,7 +124,7 @@ export class MeshNode {
   }
 
   /** Replicates a change with the next batch; see `Mesh.put`. */
-  put(change: Change): number {
+  put(change: RecordChange): number {
     const sequence = this.#mesh.put(change, this.#nowMs);
     if (this.#mesh.needsTurn) this.#performSoon();
     return sequence;

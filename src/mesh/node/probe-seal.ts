@@ -1,5 +1,5 @@
 import { hash, timingSafeEqual } from 'node:crypto';
-import type { Identity } from './introduction.ts';
+import type { MeshIdentity } from './introduction.ts';
 import { BLOCK_BYTES, type KeyRing, type RingKey } from './key-ring.ts';
 import { ReplayGuard } from './replay-guard.ts';
 
@@ -17,7 +17,7 @@ const MAX_PACKET_BYTES = 65_536;
 export type SealFailure = 'malformed' | 'key' | 'mac' | 'receiver' | 'replay';
 
 /** The sender and payload of a datagram, or why it was rejected. */
-export type Opened =
+export type OpenedDatagram =
   { readonly from: string; readonly payload: Uint8Array } | { readonly failure: SealFailure };
 
 /** The state of the datagrams to one pod. */
@@ -31,7 +31,7 @@ interface Receiver {
 /** Authenticates probes with a truncated HMAC-SHA256, and accepts each counter only once. */
 export class ProbeSeal {
   readonly replays: ReplayGuard = new ReplayGuard();
-  readonly #self: Identity;
+  readonly #self: MeshIdentity;
   readonly #keys: KeyRing;
   readonly #receivers = new Map<string, Receiver>();
   readonly #firstCounter: number;
@@ -39,7 +39,7 @@ export class ProbeSeal {
   readonly #outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES);
   readonly #result = Buffer.alloc(MAC_BYTES);
 
-  constructor(self: Identity, keys: KeyRing, wallClockMs: number) {
+  constructor(self: MeshIdentity, keys: KeyRing, wallClockMs: number) {
     this.#self = self;
     this.#keys = keys;
     this.#firstCounter = wallClockMs * COUNTERS_PER_MS;
@@ -58,7 +58,7 @@ export class ProbeSeal {
   }
 
   /** Verifies a datagram. The payload is a view of it. */
-  open(datagram: Buffer): Opened {
+  open(datagram: Buffer): OpenedDatagram {
     const head = readHead(datagram);
     if (head === undefined) return { failure: 'malformed' };
     const key = this.#keys.find(head.keyId);

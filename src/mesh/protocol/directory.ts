@@ -2,12 +2,12 @@ import type { MeshCore } from './core.ts';
 import type { Member, PeerConfig } from './options.ts';
 
 /** The node and zone of a process; '' where unknown. */
-export interface Location {
+export interface NodeAndZone {
   node: string;
   zone: string;
 }
 
-const UNKNOWN: Location = { node: '', zone: '' };
+const UNKNOWN: NodeAndZone = { node: '', zone: '' };
 
 /** The processes that the mesh talks to: the members of the roster, and the peers that the program configured. */
 export class Directory {
@@ -40,7 +40,7 @@ export class Directory {
   }
 
   /** Where a process runs. */
-  locate(pod: string): Location {
+  locate(pod: string): NodeAndZone {
     const configured = this.#configured?.get(pod);
     return configured ?? (pod === this.#core.pod ? this.#core.settings.self : UNKNOWN);
   }

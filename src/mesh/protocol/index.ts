@@ -1,6 +1,6 @@
 export { isNewer } from './copy-store.ts';
 export { Bits } from './digest.ts';
-export { Mesh, type Change, type ForwardedRecord } from './mesh.ts';
+export { Mesh, type RecordChange, type ForwardedRecord } from './mesh.ts';
 export type {
   Member,
   MeshOptions,

@@ -30,7 +30,7 @@ import { VoterMemory } from './voter-memory.ts';
 import { Voter } from './voter.ts';
 
 /** A new version of a record that the program holds. */
-export interface Change {
+export interface RecordChange {
   shard: string;
   key: string;
   /** Grows with every change of the record. */
@@ -203,7 +203,7 @@ export class Mesh {
   }
 
   /** Replicates a change. Returns its sequence, which an `acknowledged` effect will cover; 0 if this pod does not own the shard. */
-  put(change: Change, nowMs: number): number {
+  put(change: RecordChange, nowMs: number): number {
     this.#advance(nowMs);
     const state = this.#core.shards.get(change.shard);
     if (state?.tenure === undefined) return 0;
@@ -324,7 +324,7 @@ export class Mesh {
   }
 
   /** Logs a change for the standbys; returns its sequence. */
-  #log(state: ShardState, tenure: Tenure, { key, prompt }: Pick<Change, 'key' | 'prompt'>): number {
+  #log(state: ShardState, tenure: Tenure, { key, prompt }: Pick<RecordChange, 'key' | 'prompt'>): number {
     const sequence = logChange(this.#core, tenure, key, prompt);
     if (tenure.streams.size === 0) this.#streams.flush(state, tenure);
     else this.#dirty.add(state);

@@ -22,7 +22,7 @@ import type {
   OwnedShard,
   Position,
   RecordItem,
-  RosterMember,
+  RosterFrameMember,
   ShardEpoch,
   ShardHeartbeat,
   ShardOwner,
@@ -44,7 +44,7 @@ const position = struct<Position>({
 export const shardEpoch: FieldType<ShardEpoch> = struct<ShardEpoch>({ shard: [1, text], epoch: [2, uint] });
 
 /** Fields of a roster's member, in messages and in the voter file, which has field 6 of its own. */
-export const rosterMember: Fields<RosterMember> = {
+export const rosterMember: Fields<RosterFrameMember> = {
   pod: [1, text],
   role: [2, oneOf('proxy', 'witness')],
   mesh: [3, text],
@@ -123,7 +123,7 @@ export const meshMessage: MessageType<Message> = union<Message>({
     {
       number: [1, uint],
       resets: [5, uint],
-      members: [2, list(struct<RosterMember>(rosterMember))],
+      members: [2, list(struct<RosterFrameMember>(rosterMember))],
       floor: [3, list(shardEpoch)],
       granted: [4, list(shardEpoch)],
       lost: [6, list(lostMember)],

@@ -25,7 +25,7 @@ export interface RosterFrame {
   kind: 'roster';
   number: number;
   resets: number;
-  members: RosterMember[];
+  members: RosterFrameMember[];
   floor: ShardEpoch[];
   granted: ShardEpoch[];
   lost: LostMember[];
@@ -39,7 +39,7 @@ export interface LostMember {
 }
 
 /** A member as the sender of a roster knows it. */
-export interface RosterMember {
+export interface RosterFrameMember {
   pod: string;
   role: Role;
   /** host:port of its mesh listener; '' if unknown. */

@@ -5,7 +5,7 @@ import type { Role } from './options.ts';
 const FIRST_RTT_MS = 5;
 
 /** An open stream with a peer. */
-export interface Link {
+export interface PeerLink {
   decoder: FrameDecoder;
   /** Sequence of the last frame sent. */
   sequence: number;
@@ -21,7 +21,7 @@ export interface Link {
 }
 
 /** A stream that has just been opened. */
-export function newLink(): Link {
+export function newLink(): PeerLink {
   return {
     decoder: new FrameDecoder(),
     sequence: 0,
@@ -63,7 +63,7 @@ export interface Peer {
   /** When to probe again if there is no response; Infinity if there is one, or if the peer is dead. */
   repeatAtMs: number;
   tableSentAtMs: number;
-  link: Link | undefined;
+  link: PeerLink | undefined;
   /** Shards of which it has copies. */
   heldShards: Set<string>;
 }

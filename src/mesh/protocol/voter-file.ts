@@ -1,6 +1,6 @@
 import { decode, encode, list, record, struct, text, uint, type MessageType } from '../../common/codec.ts';
 import { decodeFirstLayout, isFirstLayout } from '../../compat/stored/first-voter-file.ts';
-import type { LostMember, RosterMember, ShardEpoch } from './message.ts';
+import type { LostMember, RosterFrameMember, ShardEpoch } from './message.ts';
 import { lostMember, rosterMember, shardEpoch } from './message-codec.ts';
 import type { Owner } from './owner.ts';
 
@@ -24,7 +24,7 @@ export interface StoredRoster {
 }
 
 /** A member with its voter ids. */
-export interface StoredMember extends RosterMember {
+export interface StoredMember extends RosterFrameMember {
   /** The voter id that an older roster has bound to this name; '' if none. */
   formerId: string;
 }

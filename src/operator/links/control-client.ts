@@ -1,6 +1,6 @@
 import { Agent, request, type RequestOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
-import type { HostPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/address.ts';
 import type { ControlProblem, ControlReport, ControlState } from '../../schema/control.ts';
 import { clientSettings } from '../../mesh/node/tls-settings.ts';
 import type { KeyRing } from '../../mesh/node/key-ring.ts';
@@ -40,7 +40,7 @@ export class ControlClient {
   readonly #base: RequestOptions;
 
   /** `pod` is the member id of the pod. */
-  constructor(pod: string, address: HostPort, { ring, signing }: ControlIdentity) {
+  constructor(pod: string, address: AddressAndPort, { ring, signing }: ControlIdentity) {
     this.#pod = pod;
     this.#signing = signing;
     this.#base = {

@@ -21,7 +21,7 @@ const RIVAL_TIMEOUT_MS = 120_000;
 const RIVAL_THRESHOLD = 5;
 
 /** Desired state of one pod; the link adds term and revision. */
-export type DesiredState = Omit<ControlState, 'term' | 'revision'>;
+export type StateForPod = Omit<ControlState, 'term' | 'revision'>;
 
 /** Input for the plan. */
 export interface LinkView {
@@ -56,7 +56,7 @@ export class PodLink {
   #view: LinkView;
   /** The last report as JSON, to detect changes. */
   #lastReport = '';
-  #desired: { state: DesiredState; digest: string } | undefined;
+  #desired: { state: StateForPod; digest: string } | undefined;
   #sending = false;
   #revision = 0;
   /** Higher than that of the leadership if the pod already had a higher one: someone deleted the Lease, which counts the leaders. */
@@ -94,7 +94,7 @@ export class PodLink {
   }
 
   /** Replaces the desired state. */
-  setState(state: DesiredState): void {
+  setState(state: StateForPod): void {
     const digest = stateDigest(state);
     if (digest === this.#desired?.digest) return;
     this.#desired = { state, digest };
@@ -129,7 +129,7 @@ export class PodLink {
     this.#sending = false;
   }
 
-  async #put({ state, digest }: { state: DesiredState; digest: string }): Promise<void> {
+  async #put({ state, digest }: { state: StateForPod; digest: string }): Promise<void> {
     const order = { term: Math.max(this.#parts.term(), this.#lowestTerm), revision: ++this.#revision };
     try {
       const report = await this.#parts.client.putState({ ...order, ...state });

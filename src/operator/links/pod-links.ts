@@ -1,16 +1,16 @@
-import type { HostPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { memberId } from '../../schema/member-id.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { MeshKey } from '../../schema/proxy-config.ts';
 import { ControlClient, type ControlIdentity } from './control-client.ts';
-import { PodLink, type LinkView, type PodLinkParts, type DesiredState } from './pod-link.ts';
+import { PodLink, type LinkView, type PodLinkParts, type StateForPod } from './pod-link.ts';
 
 /** A pod with an address. */
 export interface LinkedPod {
   uid: string;
   name: string;
-  control: HostPort;
+  control: AddressAndPort;
 }
 
 /** What all links of a cluster share. */
@@ -52,7 +52,7 @@ export class PodLinks {
   }
 
   /** Sends the desired state to a pod, if there is a link. */
-  setState(uid: string, state: DesiredState): void {
+  setState(uid: string, state: StateForPod): void {
     this.#entries.get(uid)?.link.setState(state);
   }
 

@@ -1,16 +1,16 @@
-import type { HostPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/address.ts';
 
 /** Assigns a port to each cluster in which the operator may be a voter, starting with the first one. */
 export class MeshPorts {
-  readonly #first: HostPort;
+  readonly #first: AddressAndPort;
   readonly #taken = new Map<string, number>();
 
-  constructor(first: HostPort) {
+  constructor(first: AddressAndPort) {
     this.#first = first;
   }
 
   /** The address for a cluster. It stays the same until it is released. */
-  of(clusterUid: string): HostPort {
+  of(clusterUid: string): AddressAndPort {
     const known = this.#taken.get(clusterUid);
     const port = known ?? this.#free();
     this.#taken.set(clusterUid, port);

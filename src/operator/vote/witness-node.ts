@@ -1,4 +1,4 @@
-import type { HostPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/address.ts';
 import type { ObjectMeta } from '../../schema/object-type.ts';
 import type { KubeApi } from '../../kube/api.ts';
 import type { MeshInstruments } from '../../mesh/node/instruments.ts';
@@ -18,7 +18,7 @@ export interface WitnessNodeParts {
   readonly cluster: ObjectMeta;
   /** Member id, and the address to bind. */
   readonly member: string;
-  readonly bind: HostPort;
+  readonly bind: AddressAndPort;
   /** Whether this operator is certainly the leader. */
   readonly leads: () => boolean;
   /** Highest epochs that pods and roster report. */

@@ -3,20 +3,20 @@ import { connect, type TLSSocket } from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { AddressLookup } from '../../../src/runtime/address-lookup.ts';
 import { encodeIntroduction } from '../../../src/mesh/node/introduction.ts';
-import { KeyRing, type MeshKey } from '../../../src/mesh/node/key-ring.ts';
+import { KeyRing, type MeshKeyBytes } from '../../../src/mesh/node/key-ring.ts';
 import { Links, type MeshAddress } from '../../../src/mesh/node/links.ts';
 import { FULL_RECORD_BYTES } from '../../../src/mesh/node/tls-records.ts';
 import { clientSettings } from '../../../src/mesh/node/tls-settings.ts';
 import { freePort, until } from './mesh-cluster.ts';
 
-const KEY: MeshKey = { id: 'k1', secret: Buffer.from('the secret of this mesh') };
-const OTHER: MeshKey = { id: 'k2', secret: Buffer.from('another secret') };
+const KEY: MeshKeyBytes = { id: 'k1', secret: Buffer.from('the secret of this mesh') };
+const OTHER: MeshKeyBytes = { id: 'k2', secret: Buffer.from('another secret') };
 
 interface SideOptions {
   pod: string;
   peers: Record<string, MeshAddress>;
   bind?: MeshAddress;
-  keys?: MeshKey[];
+  keys?: MeshKeyBytes[];
   cluster?: string;
 }
 

@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { ControlClient } from '../../../src/operator/links/control-client.ts';
-import { PodLink, type DesiredState } from '../../../src/operator/links/pod-link.ts';
+import { PodLink, type StateForPod } from '../../../src/operator/links/pod-link.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { OPERATOR_SIGNING } from '../../operator-key.ts';
 import { emptyReport, FakeControlServer, testRing } from './fake-control-server.ts';
 import { silentLog, until } from '../../unit/operator/support.ts';
 
-const WISH: DesiredState = {
+const WISH: StateForPod = {
   roster: { number: 1, resets: 0, members: [], floor: {} },
   peers: [],
   shards: [],

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { LeaderElection } from '../../../src/kube/leader-election.ts';
 import { LEASES } from '../../../src/kube/kinds.ts';
-import type { Lease } from '../../../src/kube/objects.ts';
+import type { KubeLease } from '../../../src/kube/objects.ts';
 import type { MemoryKubernetes } from '../../../workbench/kubernetes/api/memory-api.ts';
 import { FaultyApi, NO_FAULTS } from '../../sim/faulty-api.ts';
 import { seededRandom } from '../../sim/random.ts';
@@ -48,7 +48,7 @@ describe('LeaderElection', () => {
     return { election, api };
   }
 
-  function lease(): Promise<Lease> {
+  function lease(): Promise<KubeLease> {
     return memory.get(LEASES, LEASE);
   }
 

@@ -11,7 +11,7 @@ import {
   SERVICES,
   SIP_CLUSTERS,
 } from '../../../src/kube/kinds.ts';
-import type { Lease, Node, Pod, Secret, Service } from '../../../src/kube/objects.ts';
+import type { KubeLease, Node, Pod, Secret, Service } from '../../../src/kube/objects.ts';
 import type { MemoryKubernetes } from '../../../workbench/kubernetes/api/memory-api.ts';
 import { Caches } from '../../../src/operator/caches.ts';
 import { observeService } from '../../../src/operator/observe.ts';
@@ -33,7 +33,7 @@ afterEach(async () => {
 async function kubernetes(): Promise<MemoryKubernetes> {
   const api = newKubernetes();
   const node: Node = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n1' }, spec: {} };
-  const lease: Lease = {
+  const lease: KubeLease = {
     apiVersion: 'coordination.k8s.io/v1',
     kind: 'Lease',
     metadata: LEASE_REF,

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { Location } from '../../../src/schema/location.ts';
+import { DocumentPosition } from '../../../src/schema/document-position.ts';
 import type { Problem } from '../../../src/schema/problem.ts';
 import { checkRequestUriPatterns } from '../../../src/schema/request-uri-checks.ts';
 
 function problemsOf(requestUri: string): Problem[] {
-  const at = new Location();
+  const at = new DocumentPosition();
   checkRequestUriPatterns([{}, { match: { requestUri } }], at);
   return at.problems;
 }

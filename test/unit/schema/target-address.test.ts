@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Location } from '../../../src/schema/location.ts';
+import { DocumentPosition } from '../../../src/schema/document-position.ts';
 import { targetAddress } from '../../../src/schema/target-address.ts';
 
 test.each([
@@ -30,7 +30,7 @@ test.each([
   ['pbx.example;maddr=192.0.2.1', 'has the parameter "maddr=192.0.2.1"'],
   ['<sip:pbx.example', 'must be host:port'],
 ])('the address %s of a target is refused with its cause', (written, cause) => {
-  const at = new Location();
+  const at = new DocumentPosition();
   targetAddress.read(written, at);
   expect(at.problems.map(({ message }) => message)).toEqual([expect.stringContaining(cause)]);
 });

@@ -1,4 +1,4 @@
-import type { Container, Probe } from '../../../src/kube/objects.ts';
+import type { Container, ContainerProbe } from '../../../src/kube/objects.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { ProbeVerdict } from './probe-verdict.ts';
 
@@ -6,7 +6,7 @@ import { ProbeVerdict } from './probe-verdict.ts';
 export interface ContainerProbesOptions {
   readonly clock: Clock;
   readonly container: Container;
-  readonly ask: (probe: Probe) => Promise<boolean>;
+  readonly ask: (probe: ContainerProbe) => Promise<boolean>;
   /** Called when the readiness changes. */
   readonly onReady: (ready: boolean) => void;
   /** Called when the container must be restarted. */
@@ -58,7 +58,7 @@ export class ContainerProbes {
   }
 
   /** Runs a probe and reports every change of its state. */
-  #follow(probe: Probe, verdict: ProbeVerdict, onChange: (good: boolean) => void): void {
+  #follow(probe: ContainerProbe, verdict: ProbeVerdict, onChange: (good: boolean) => void): void {
     this.#ask(probe, verdict.periodMs, (success) => {
       if (verdict.note(success)) onChange(verdict.good);
       return true;
@@ -66,7 +66,7 @@ export class ContainerProbes {
   }
 
   /** Probes after the initial delay, and again after each answer while `take` returns true. */
-  #ask(probe: Probe, periodMs: number, take: (success: boolean) => boolean): void {
+  #ask(probe: ContainerProbe, periodMs: number, take: (success: boolean) => boolean): void {
     const { clock, ask } = this.#options;
     const askAfter = (delayMs: number): void => {
       clock.after(delayMs, () => {

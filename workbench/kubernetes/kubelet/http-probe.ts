@@ -1,11 +1,11 @@
 import { request } from 'node:http';
-import type { Container, Probe } from '../../../src/kube/objects.ts';
+import type { Container, ContainerProbe } from '../../../src/kube/objects.ts';
 
 const DEFAULT_TIMEOUT_SECONDS = 1;
 const FIRST_REFUSAL = 400;
 
 /** Probes a container at its pod's address; true for a status from 200 to 399 in time. */
-export type AskProbe = (address: string, container: Container, probe: Probe) => Promise<boolean>;
+export type AskProbe = (address: string, container: Container, probe: ContainerProbe) => Promise<boolean>;
 
 /** An HTTP probe; other kinds fail. Each opens a connection of its own, as a paused process could answer on an old one. */
 export const askHttpProbe: AskProbe = (address, container, { httpGet, timeoutSeconds }) => {

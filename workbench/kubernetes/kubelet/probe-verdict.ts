@@ -1,4 +1,4 @@
-import type { Probe } from '../../../src/kube/objects.ts';
+import type { ContainerProbe } from '../../../src/kube/objects.ts';
 
 /** Kubernetes has 10; local pods start and stop within seconds. */
 const DEFAULT_PERIOD_SECONDS = 1;
@@ -7,13 +7,13 @@ const DEFAULT_SUCCESSES = 1;
 
 /** The state that a probe found: it changes after enough contrary answers in a row. */
 export class ProbeVerdict {
-  readonly #probe: Probe;
+  readonly #probe: ContainerProbe;
   #good: boolean;
   /** Contrary answers in a row. */
   #against = 0;
 
   /** `good` is the state before the first answer. */
-  constructor(probe: Probe, good: boolean) {
+  constructor(probe: ContainerProbe, good: boolean) {
     this.#probe = probe;
     this.#good = good;
   }

@@ -1,7 +1,7 @@
 import { arch, availableParallelism, platform, release, totalmem, type } from 'node:os';
 import type { KubeApi } from '../../../src/kube/api.ts';
 import { LEASES, NODE_LEASE_NAMESPACE, NODES } from '../../../src/kube/kinds.ts';
-import { microTime, type Lease, type Node, type PodCondition } from '../../../src/kube/objects.ts';
+import { microTime, type KubeLease, type Node, type PodCondition } from '../../../src/kube/objects.ts';
 import { KUBERNETES_VERSION } from '../server/discovery.ts';
 import { ensureNamespace } from '../server/namespaces.ts';
 
@@ -94,7 +94,7 @@ function readyCondition(now: string): PodCondition {
   return { type: 'Ready', status: 'True', reason: 'KubeletReady', message, lastTransitionTime: now };
 }
 
-function leaseObject({ name }: LocalNode, now: string): Lease {
+function leaseObject({ name }: LocalNode, now: string): KubeLease {
   return {
     apiVersion: 'coordination.k8s.io/v1',
     kind: 'Lease',

@@ -1,4 +1,4 @@
-import { parseHostPort, type HostPort } from '../../../src/schema/address.ts';
+import { parseHostPort, type AddressAndPort } from '../../../src/schema/address.ts';
 import { formatHostPort } from '../../../src/common/host-port.ts';
 import { UsageError } from '../../../src/runtime/usage-error.ts';
 import type { CommandLine } from '../../../src/cli/command-line.ts';
@@ -24,8 +24,8 @@ export async function runPhones(line: CommandLine): Promise<number> {
 
 /** Addresses of the phones and of their HTTP server. */
 interface PhonesOptions {
-  sip: HostPort;
-  http: HostPort;
+  sip: AddressAndPort;
+  http: AddressAndPort;
 }
 
 /** Reads the options of `rehome phones`. Throws UsageError. */
@@ -36,7 +36,7 @@ function phonesOptions(line: CommandLine, podIp = '127.0.0.1'): PhonesOptions {
   };
 }
 
-function placeOf(option: string, text: string): HostPort {
+function placeOf(option: string, text: string): AddressAndPort {
   const place = parseHostPort(text);
   if (place === undefined) throw new UsageError(`${option} must be host:port, not ${text}`);
   return place;

@@ -1,15 +1,15 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import { KeyRing, type MeshKey } from '../../../../src/mesh/node/key-ring.ts';
+import { KeyRing, type MeshKeyBytes } from '../../../../src/mesh/node/key-ring.ts';
 import { ProbeSeal } from '../../../../src/mesh/node/probe-seal.ts';
 import fc from '../../../fast-check.ts';
 
-const OLD: MeshKey = { id: 'old', secret: Buffer.from('an older secret of the mesh') };
-const NEW: MeshKey = { id: 'new', secret: Buffer.from('a newer secret of the mesh') };
+const OLD: MeshKeyBytes = { id: 'old', secret: Buffer.from('an older secret of the mesh') };
+const NEW: MeshKeyBytes = { id: 'new', secret: Buffer.from('a newer secret of the mesh') };
 const START_MS = 1_790_000_000_000;
 const MAC_BYTES = 16;
 
-function seal(pod: string, keys: MeshKey[] = [NEW], bootId = `boot-${pod}`): ProbeSeal {
+function seal(pod: string, keys: MeshKeyBytes[] = [NEW], bootId = `boot-${pod}`): ProbeSeal {
   return new ProbeSeal({ cluster: 'edge', pod, bootId }, new KeyRing(keys), START_MS);
 }
 

@@ -2,7 +2,7 @@ import type {
   ConfigMap,
   EndpointSlice,
   KubeEvent,
-  Lease,
+  KubeLease,
   PodDisruptionBudget,
   Secret,
   Service,
@@ -58,7 +58,7 @@ export const SERVICE_COLUMNS: readonly Column<Service>[] = [
   { name: 'Selector', wide: true, cell: ({ spec }) => pairsText(spec.selector) },
 ];
 
-export const LEASE_COLUMNS: readonly Column<Lease>[] = [
+export const LEASE_COLUMNS: readonly Column<KubeLease>[] = [
   NAME,
   { name: 'Holder', cell: ({ spec }) => spec.holderIdentity ?? '' },
   { name: 'Renewed', wide: true, cell: ({ spec }, nowMs) => `${ageText(spec.renewTime, nowMs)} ago` },

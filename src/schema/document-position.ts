@@ -1,7 +1,7 @@
 import type { Problem, ProblemCode } from './problem.ts';
 
 /** A position in a document, and the problems found in the document so far. */
-export class Location {
+export class DocumentPosition {
   readonly path: string;
   readonly problems: Problem[];
   /** Unknown keys are ignored: a newer version may have written them. */
@@ -13,16 +13,16 @@ export class Location {
     this.ignoresUnknownKeys = ignoresUnknownKeys;
   }
 
-  key(name: string): Location {
-    return new Location(
+  key(name: string): DocumentPosition {
+    return new DocumentPosition(
       this.path === '' ? name : `${this.path}.${name}`,
       this.problems,
       this.ignoresUnknownKeys,
     );
   }
 
-  index(position: number): Location {
-    return new Location(`${this.path}[${position}]`, this.problems, this.ignoresUnknownKeys);
+  index(position: number): DocumentPosition {
+    return new DocumentPosition(`${this.path}[${position}]`, this.problems, this.ignoresUnknownKeys);
   }
 
   /** Whether this value or one inside it has a problem. */
