@@ -77,8 +77,10 @@ describe.each([...VALUES_CASES, MEDIA_RELAYS])('$name', ({ chart, values }) => {
     }
   });
 
-  test('puts all namespaced objects into one namespace', async () => {
-    for (const { kind, metadata } of await rendered(chart, values)) {
+  test('gives each namespaced object a namespace, and no other object', async () => {
+    const objects = await rendered(chart, values);
+    expect(objects).not.toEqual([]);
+    for (const { kind, metadata } of objects) {
       const { namespace } = metadata;
       const isWide = WIDE.includes(kind);
       expect([kind, metadata.name, namespace === undefined]).toEqual([kind, metadata.name, isWide]);
@@ -175,7 +177,9 @@ test('names that look like numbers remain texts', async () => {
     ['rehome-cluster', 'mediaRelays.enabled=true,mediaRelays.image=rtpengine'],
   ] as const) {
     const args = ['template', '2024', `helm/${chart}`, '-n', '1e3', '--set', set];
-    for (const { metadata } of objectsIn(await outputOf(runTool(HELM, args))))
+    const objects = objectsIn(await outputOf(runTool(HELM, args)));
+    expect(objects).not.toEqual([]);
+    for (const { metadata } of objects)
       for (const each of [metadata.name, metadata.namespace ?? '', ...Object.values(metadata.labels ?? {})])
         expect(typeof each).toBe('string');
   }

@@ -108,10 +108,12 @@ async function readyRelays(): Promise<Pod[]> {
   return (await listObjects<Pod>('pods', NAMESPACE)).filter(isReady);
 }
 
-/** What both ends of all lasting calls have heard. */
+/** What both ends of all lasting calls have heard. Fails unless each end has audio. */
 async function audioOf(scene: Scene): Promise<AudioLedger[]> {
   const { calls } = await scene.ledger();
-  return calls.flatMap(({ ends }) => [ends?.caller.audio ?? [], ends?.callee.audio ?? []].flat());
+  const audio = calls.flatMap(({ ends }) => [ends?.caller.audio ?? [], ends?.callee.audio ?? []].flat());
+  expect(audio).toHaveLength(2 * SCENE.calls);
+  return audio;
 }
 
 /** Waits until every phone has heard a second of speech from now on. */

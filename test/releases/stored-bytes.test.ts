@@ -33,6 +33,7 @@ describe.each(releasesWith('messages.json'))('release %s', (release) => {
       const format = formats[name];
 
       test('is read as it was written', () => {
+        expect(samples).not.toEqual([]);
         for (const { base64, leaves } of samples)
           expect(Object.entries(leavesOf(format?.decode(bytesOf(base64))))).toEqual(
             expect.arrayContaining(Object.entries(leaves)),

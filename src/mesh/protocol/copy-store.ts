@@ -18,7 +18,7 @@ interface Copy {
   bytes: Uint8Array | undefined;
   /** The call may have ended unnoticed: its endpoints must be asked before the record is used. */
   doubtful: boolean;
-  /** When this pod's program last changed it; in whole seconds, so that V8 stores a small integer. */
+  /** The time of the last change that this pod made to the record. It is in whole seconds, because small integers take less memory. */
   putAtSeconds: number;
 }
 

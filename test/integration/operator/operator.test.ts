@@ -305,7 +305,7 @@ describe('the operator', () => {
   );
 
   test(
-    'resets the roster on request, with a floor far above all epochs',
+    'resets the roster on request, with a higher number and without the former floor',
     async () => {
       const world = await settledWorld();
       const before = (await world.cluster()).status?.roster;
@@ -316,7 +316,7 @@ describe('the operator', () => {
       );
       const after = (await world.cluster()).status?.roster;
       expect(after?.number).toBeGreaterThan(before?.number ?? 0);
-      expect(Object.values(after?.floor ?? {}).every((epoch) => epoch > 1000)).toBe(true);
+      expect(after?.floor).toEqual({});
       await world.untilSaid('RosterReset');
       await world.untilSettled(3);
     },

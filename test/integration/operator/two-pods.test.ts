@@ -187,6 +187,7 @@ describe('with two pods and the operator as voters,', () => {
       await until(() => second.vote !== undefined);
       await until(() => two.owns('edge-1.bbbb'));
       const granted = (await two.votes()) as { epoch: number }[];
+      expect(granted).toHaveLength(SHARDS.length);
       expect(granted.every(({ epoch }) => epoch > 1)).toBe(true);
       expect(second.vote?.granted['edge-00']).toBe(granted[0]?.epoch);
     },

@@ -49,7 +49,7 @@ describe('when nodes are drained,', () => {
     for (const shard of cluster.ownership.values()) shard.dialogs = 10;
     expect(drain(cluster, ['n1', 'n2'], lag)).toEqual({ fewestReady: 2, mostGoing: 1, empty: true });
     cluster.settle();
-    expect(cluster.pods.every(({ node }) => node === 'n3')).toBe(true);
+    expect(cluster.pods.map(({ node }) => node)).toEqual(['n3', 'n3', 'n3']);
     for (const shard of cluster.ownership.values()) expect(shard.dialogs).toBe(10);
     expect(eventCounts(cluster)['CallsLost']).toBeUndefined();
   });

@@ -231,7 +231,7 @@ describe('an INVITE that the dead owner relayed just before its death', () => {
 });
 
 describe('an inherited UPDATE without a final response', () => {
-  test('is rejected with 491 and leads to no ACK', () => {
+  test('is rejected with 491, and only the re-homing INVITE gets an ACK', () => {
     const call = new RehomedCall(withOpen(1, { method: 'UPDATE' })).begin();
     const [reply] = call.replies(1);
     expect([reply?.message.status, reply?.message.cseqMethod]).toEqual([491, 'UPDATE']);
@@ -239,7 +239,7 @@ describe('an inherited UPDATE without a final response', () => {
     call.accept(0);
     call.accept(1);
     call.runUntil(60_000);
-    expect(call.acks(0).every(({ cseq }) => cseq >= 1_000)).toBe(true);
+    expect(call.acks(0).map(({ cseq }) => cseq)).toEqual(call.requests(0, 'INVITE').map(({ cseq }) => cseq));
     expect(call.job.state).toBe('done');
   });
 });

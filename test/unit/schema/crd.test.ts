@@ -107,7 +107,9 @@ describe.each<[string, CustomResourceDefinition]>([
 
   test('has only columns that show existing fields', () => {
     const paths = new Set(schemas.map(([path]) => path));
-    for (const { jsonPath } of spec.versions[0]?.additionalPrinterColumns ?? []) {
+    const columns = spec.versions[0]?.additionalPrinterColumns ?? [];
+    expect(columns).not.toEqual([]);
+    for (const { jsonPath } of columns) {
       const path = jsonPath.replace(/\[\?.*?\]/, '[]');
       expect(path === '.metadata.creationTimestamp' || paths.has(path)).toBe(true);
     }

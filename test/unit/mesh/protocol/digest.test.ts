@@ -44,7 +44,7 @@ describe('SetDigest', () => {
     const differing = a.differing(b.bytes());
     expect(differing.has(bucketOf(hashText('a')))).toBe(true);
     expect(differing.bytes.reduce((sum, byte) => sum + (byte === 0 ? 0 : 1), 0)).toBe(1);
-    expect(a.differing(new Uint8Array(3)).bytes.every((byte) => byte === 0xff)).toBe(true);
+    expect(new Set(a.differing(new Uint8Array(3)).bytes)).toEqual(new Set([0xff]));
   });
 
   it('distinguishes an ended record from every live version', () => {

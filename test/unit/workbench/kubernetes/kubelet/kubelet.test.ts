@@ -246,7 +246,7 @@ describe('Kubelet: a deleted pod', () => {
     expect(world.runner.processes).toHaveLength(1);
   });
 
-  test('is removed once the API answers again, if it did not when the process ended', async () => {
+  test('is removed by a later attempt if the API server fails when its process ends', async () => {
     await world.create();
     await world.api.delete(PODS, REF);
     await world.settle();
