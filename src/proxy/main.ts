@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import type { ProxyConfig } from '../schema/proxy-config.ts';
 import { configWarnings } from '../compat/stored/warnings.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
 import { serverSettings } from '../mesh/node/tls-settings.ts';
@@ -8,26 +7,27 @@ import { systemClock } from '../runtime/clock.ts';
 import { newLogger, type Logger } from '../runtime/logger.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
+import type { ProxyConfig } from '../schema/proxy-config.ts';
 import { AdminServer } from './admin/admin-server.ts';
 import { PodReports, Readiness } from './admin/pod-reports.ts';
-import type { Rehoming } from './rehoming/rehoming.ts';
-import { ReportFeed } from './control/control-reports.ts';
-import { Control, type ControlledPod } from './control/control.ts';
-import { SavedState, withState } from './control/desired-state.ts';
 import { PodKeys } from './base/keys.ts';
 import { LimitReports } from './base/limit-reports.ts';
-import { RelayClient } from './media/relay-client.ts';
-import { MeshEvents } from './takeover/mesh-events.ts';
 import { ProxyMetrics } from './base/metrics.ts';
-import { Pod } from './pod.ts';
 import { newRuntime, reportFailure, type Runtime } from './base/runtime.ts';
 import { MeshView } from './cluster/mesh-view.ts';
+import { Control, type ControlledPod } from './control/control.ts';
+import { ReportFeed } from './control/control-reports.ts';
+import { SavedState, withState } from './control/desired-state.ts';
+import { RelayClient } from './media/relay-client.ts';
+import { Pod } from './pod.ts';
+import type { Rehoming } from './rehoming/rehoming.ts';
+import { MeshEvents } from './takeover/mesh-events.ts';
+import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { ListenerTls } from './transport/listener-tls.ts';
 import { AddressAssignment } from './transport/listeners.ts';
-import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { TargetTls } from './transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TransportEvents } from './transport/tcp-listener.ts';
-import { Transports, type Binding } from './transport/transports.ts';
+import { Transports, type BoundListener } from './transport/transports.ts';
 import { SimulatedPod } from './warm-up/simulated-pod.ts';
 import { newSpecimens } from './warm-up/specimens.ts';
 import { WarmUp } from './warm-up/warm-up.ts';
@@ -130,7 +130,7 @@ function newTransports(
   runtime: Runtime,
   targetTls: TargetTls,
 ): Transports {
-  const bindings = listeners.map(({ tls, ...listener }): Binding => ({
+  const bindings = listeners.map(({ tls, ...listener }): BoundListener => ({
     ...listener,
     tls: tls && new ListenerTls(tls, runtime),
     targetTls,
@@ -162,7 +162,10 @@ function openMesh(
   events: MeshEvents,
 ): Promise<MeshNode> {
   return MeshNode.open({
-    ...{ config, log, metrics, clock: systemClock },
+    config,
+    log,
+    metrics,
+    clock: systemClock,
     keys: keys.mesh,
     store: new VoterFile(join(config.dataDir, VOTER_FILE)),
     random: () => random.next(),
@@ -179,24 +182,22 @@ function partsOf({
   handover: { handovers, history, requestedMoves },
 }: Pod): PodParts {
   return {
-    ...{
-      calls,
-      credentials,
-      handovers,
-      held,
-      history,
-      listeners,
-      placement,
-      rehoming,
-      relays,
-      requestedMoves,
-      routes,
-      shards,
-      sources,
-      limitedCalls,
-      targetRegistrations,
-      targets,
-    },
+    calls,
+    credentials,
+    handovers,
+    held,
+    history,
+    listeners,
+    placement,
+    rehoming,
+    relays,
+    requestedMoves,
+    routes,
+    shards,
+    sources,
+    limitedCalls,
+    targetRegistrations,
+    targets,
     transactions,
   };
 }

@@ -1,12 +1,12 @@
-import { Drain } from './takeover/drain.ts';
-import { FinalByes } from './takeover/final-byes.ts';
-import type { PlannedMove } from './takeover/handovers.ts';
-import type { MeshReceivers } from './takeover/mesh-events.ts';
 import { newCallParts, type CallParts } from './parts/call-parts.ts';
 import { newHandoverParts, type HandoverParts } from './parts/handover-parts.ts';
 import type { PodBase } from './parts/pod-base.ts';
 import { newRoutingParts, type RoutingParts } from './parts/routing-parts.ts';
 import { newTransportParts, type TransportParts } from './parts/transport-parts.ts';
+import { Drain } from './takeover/drain.ts';
+import { FinalByes } from './takeover/final-byes.ts';
+import type { PlannedMove } from './takeover/handovers.ts';
+import type { MeshReceivers } from './takeover/mesh-events.ts';
 
 /**
  * The SIP side of a pod. Its parts are built from the sockets up: each one gets those that it needs, and none refers to a
@@ -35,29 +35,27 @@ export class Pod {
     const { dispatcher, forwarded, limitedCalls, targetRegistrations } = this.routing;
     const { handovers, leaving, owners, pendingLegs } = this.handover;
     return {
-      ...{
-        absent,
-        addresses,
-        backlog,
-        calls: table,
-        dispatcher,
-        forwarded,
-        handovers,
-        leaving,
-        sharedConnections,
-        mesh,
-        moved,
-        owners,
-        peers,
-        pendingLegs,
-        reconnections,
-        registrations,
-        replicator,
-        ringing,
-        limitedCalls,
-        targetRegistrations,
-        transactions,
-      },
+      absent,
+      addresses,
+      backlog,
+      calls: table,
+      dispatcher,
+      forwarded,
+      handovers,
+      leaving,
+      sharedConnections,
+      mesh,
+      moved,
+      owners,
+      peers,
+      pendingLegs,
+      reconnections,
+      registrations,
+      replicator,
+      ringing,
+      limitedCalls,
+      targetRegistrations,
+      transactions,
       send: transports.send.bind(transports),
       touchReport,
     };
@@ -90,7 +88,9 @@ export class Pod {
     const { config, mesh, runtime } = this.#base;
     const { table, ...calls } = this.calls;
     const parts = {
-      ...{ config, mesh, calls: table },
+      config,
+      mesh,
+      calls: table,
       ...this.transport,
       ...this.routing,
       ...this.handover,

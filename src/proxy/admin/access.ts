@@ -1,5 +1,5 @@
-import { timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { timingSafeEqual } from 'node:crypto';
 
 /** Whether a client may use the private pages: on the machine of the pod always, from elsewhere with the token, if there is one. */
 export function hasAccess(

@@ -1,12 +1,12 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import type { DialogsReport, PodStatus } from '../../schema/pod-report.ts';
 import { dialogsWithFormerNames, statusWithFormerNames, upgradedQuery } from '../../compat/reports.ts';
-import type { Logger } from '../../runtime/logger.ts';
-import { hasAccess } from './access.ts';
-import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import { endServer, listenAt } from '../../runtime/listen.ts';
+import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
+import type { DialogsReport, PodStatus } from '../../schema/pod-report.ts';
+import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
+import { hasAccess } from './access.ts';
 
 const LOG_LEVELS: readonly string[] = ['error', 'warn', 'info', 'debug'];
 const MAX_BODY_BYTES = 1024;

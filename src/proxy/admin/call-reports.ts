@@ -1,21 +1,21 @@
-import type { DialogReport, DialogsReport, LegReport } from '../../schema/pod-report.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { DialogReport, DialogsReport, LegReport } from '../../schema/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { TokenKeys } from '../base/keys.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** Dependencies of `reportDialogs`. */
 export interface ListedCalls {
-  readonly calls: Pick<CallTable, 'values'>;
-  readonly mesh: Pick<MeshView, 'ownerOf' | 'pod'>;
-  readonly rehoming: Pick<Rehoming, 'isAwaiting' | 'isRehoming'>;
+  readonly calls: CallTable;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
 }
 
 /** Lists dialogs of this pod, oldest first. */
@@ -53,7 +53,7 @@ function reportDialog(
   };
 }
 
-function reportLeg(call: Call, leg: LegIndex, rehoming: ListedCalls['rehoming'], nowMs: number): LegReport {
+function reportLeg(call: Call, leg: LegIndex, rehoming: Rehoming, nowMs: number): LegReport {
   const { callId, remote, remoteTarget, listener, transport, peer, home, rehomeResult } =
     call.record.legs[leg];
   return {
@@ -95,9 +95,9 @@ export interface CallCounts {
 
 /** Dependencies of `CallCounter`. */
 export interface CountedCalls {
-  readonly calls: Pick<CallTable, 'values'>;
-  readonly mesh: Pick<MeshView, 'ownedShards' | 'owns' | 'pod'>;
-  readonly tokens: Pick<TokenKeys, 'inUse'>;
+  readonly calls: CallTable;
+  readonly mesh: MeshView;
+  readonly tokens: TokenKeys;
 }
 
 /** Counts the calls of a pod, and caches the result. */

@@ -1,23 +1,20 @@
+import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import type { DialogsReport, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { MediaRelays } from '../media/relays.ts';
-import type { HeldRequests } from '../inbound/held-requests.ts';
-import type { TargetRegistrations } from '../routes/target-registrations.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { AddressAssignment } from '../transport/listeners.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { DialogFilter } from '../calls/dialog-filter.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { HeldRequests } from '../inbound/held-requests.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import type { AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Transports } from '../transport/transports.ts';
-import {
-  CallCounter,
-  reportDialogs,
-  type CallCounts,
-  type CountedCalls,
-  type ListedCalls,
-} from './call-reports.ts';
-import type { DialogFilter } from '../calls/dialog-filter.ts';
+import { CallCounter, reportDialogs, type CallCounts } from './call-reports.ts';
 
 /** The delay of the event loop is kept for this long, since more than one server may scrape the pod. */
 const LAG_INTERVAL_MS = 15_000;
@@ -25,8 +22,8 @@ const US_PER_S = 1e6;
 
 /** What must be complete before a pod is ready. */
 export interface ReadinessParts {
-  readonly addresses: Pick<AddressAssignment, 'missing'>;
-  readonly transports: Pick<Transports, 'uncertified'>;
+  readonly addresses: AddressAssignment;
+  readonly transports: Transports;
 }
 
 /** What decides, besides the mesh, whether a pod is ready. */
@@ -86,17 +83,17 @@ function aliveOf(members: MeshReport['members']): string {
 /** The parts of a pod that its reports read. */
 export interface ReportedPod {
   readonly config: Pick<ProxyConfig, 'cluster' | 'pod' | 'role'>;
-  readonly calls: CountedCalls['calls'];
-  readonly held: Pick<HeldRequests, 'size'>;
-  readonly mesh: CountedCalls['mesh'] & ListedCalls['mesh'];
+  readonly calls: CallTable;
+  readonly held: HeldRequests;
+  readonly mesh: MeshView;
   readonly node: { report(): MeshReport };
   readonly readiness: Readiness;
-  readonly rehoming: Pick<Rehoming, 'isAwaiting' | 'isRehoming' | 'waiting'>;
-  readonly relays: Pick<MediaRelays, 'unavailable'>;
-  readonly targetRegistrations: Pick<TargetRegistrations, 'reports'>;
-  readonly targetTls: Pick<TargetTls, 'failures'>;
-  readonly tokens: CountedCalls['tokens'];
-  readonly transactions: Pick<Transactions, 'count'>;
+  readonly rehoming: Rehoming;
+  readonly relays: MediaRelays;
+  readonly targetRegistrations: TargetRegistrations;
+  readonly targetTls: TargetTls;
+  readonly tokens: TokenKeys;
+  readonly transactions: Transactions;
 }
 
 /** Health, reports and gauges of a running pod. */

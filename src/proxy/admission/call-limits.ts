@@ -1,13 +1,12 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { SourceTable } from '../base/source-table.ts';
+import { type MeterReason, type CallLimit, CallMeter, BURST_MS } from '../routes/call-meter.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from './limited-calls.ts';
-import type { Flow } from '../transport/flow.ts';
-import type { Transports } from '../transport/transports.ts';
-import { SourceTable } from '../base/source-table.ts';
 
-/** The burst that a rate allows: the number of calls in this time, in ms. */
-const BURST_MS = 1_000;
 /** The rate that a congested pod still accepts. The cause may be a flood of other datagrams, which must not stop all calls. */
 export const CONGESTED_CALLS_PER_SECOND = 100;
 
@@ -16,85 +15,35 @@ const LIMITED: ReadonlySet<string> = new Set(['INVITE', 'MESSAGE']);
 /** Methods that begin a dialog. Others count only towards the rates. */
 const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
 
-/** Limits of one source, route or target; without a number there is none. */
-export interface CallLimit {
-  /**
-   * Key of the route or name of the target, whose calls are counted on all pods. Absent for a source, whose calls each pod counts by
-   * itself.
-   */
-  key?: string;
-  maxCalls?: number;
-  callsPerSecond?: number;
-}
-
-/** The limit of a meter, as in `rehome_drops_total`. */
-export type MeterReason = 'source_call_limit' | 'route_call_limit' | 'target_call_limit';
-
 /** The limit that a call would exceed. */
 type LimitReason = MeterReason | 'overload';
-
-/** Counts the calls of one source, route or target against its limits. */
-export class CallMeter {
-  readonly reason: MeterReason;
-  readonly key: string | undefined;
-  readonly #maxCalls: number;
-  readonly #rate: TokenBucket | undefined;
-  #calls = 0;
-
-  constructor(reason: MeterReason, { callsPerSecond, key, maxCalls = Infinity }: CallLimit) {
-    this.reason = reason;
-    this.key = key;
-    this.#maxCalls = maxCalls;
-    this.#rate = callsPerSecond === undefined ? undefined : new TokenBucket(callsPerSecond, 0, BURST_MS);
-  }
-
-  /** `calls`: how many there are, if others count them. */
-  hasRoom(nowMs: number, calls = this.#calls): boolean {
-    return calls < this.#maxCalls && this.#rate?.has(nowMs) !== false;
-  }
-
-  /** Counts a new call until {@link leave}. */
-  enter(nowMs: number): void {
-    this.#calls++;
-    this.spend(nowMs);
-  }
-
-  /** Counts a request towards the rate only. */
-  spend(nowMs: number): void {
-    this.#rate?.take(nowMs);
-  }
-
-  leave(): void {
-    this.#calls--;
-  }
-}
 
 /** Dependencies of `CallLimits`. */
 export interface CallLimitsParts {
   readonly config: Pick<ProxyConfig, 'limits'>;
-  readonly limitedCalls: Pick<LimitedCalls, 'countOf'>;
-  readonly sources: Pick<CallSources, 'isNamed'>;
-  readonly transports: Pick<Transports, 'isCongested'>;
+  readonly limitedCalls: LimitedCalls;
+  readonly sources: CallSources;
+  readonly connections: SipConnections;
 }
 
 /** Decides whether sources, routes, targets and the pod itself have room for another call. */
 export class CallLimits {
   readonly #limit: CallLimit;
-  readonly #named: Pick<CallSources, 'isNamed'>;
+  readonly #named: CallSources;
   readonly #nowMs: () => number;
-  readonly #limited: Pick<LimitedCalls, 'countOf'>;
-  readonly #transports: Pick<Transports, 'isCongested'>;
+  readonly #limited: LimitedCalls;
+  readonly #connections: SipConnections;
   readonly #sources = new SourceTable<CallMeter>();
   readonly #overload = new TokenBucket(CONGESTED_CALLS_PER_SECOND, 0, BURST_MS);
 
   constructor(
-    { config: { limits }, limitedCalls, sources, transports }: CallLimitsParts,
+    { config: { limits }, limitedCalls, sources, connections }: CallLimitsParts,
     nowMs: () => number,
   ) {
     this.#limit = { maxCalls: limits.callsPerSource, callsPerSecond: limits.callsPerSecondPerSource };
     this.#named = sources;
     this.#limited = limitedCalls;
-    this.#transports = transports;
+    this.#connections = connections;
     this.#nowMs = nowMs;
   }
 
@@ -132,7 +81,7 @@ export class CallLimits {
 
   /** Whether the pod takes another call. A congested pod counts it towards its rate. */
   #passesOverloadLimit(nowMs: number): boolean {
-    if (!this.#transports.isCongested()) return true;
+    if (!this.#connections.isCongested()) return true;
     if (!this.#overload.has(nowMs)) return false;
     this.#overload.take(nowMs);
     return true;

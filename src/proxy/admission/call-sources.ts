@@ -1,7 +1,7 @@
-import type { ListenerConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
-import type { Flow } from '../transport/flow.ts';
+import type { ListenerConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
+import type { Flow } from '../transport/flow.ts';
 
 /** The setting by which a listener accepts calls from everyone. */
 const ANY = 'any';
@@ -14,12 +14,9 @@ interface Sources {
 /** Who may begin calls at each listener. */
 export class CallSources {
   readonly #byListener: ReadonlyMap<string, Sources>;
-  readonly #targets: Pick<TargetHosts, 'has' | 'replace'>;
+  readonly #targets: TargetHosts;
 
-  constructor(
-    listeners: readonly Pick<ListenerConfig, 'name' | 'sources'>[],
-    targets: Pick<TargetHosts, 'has' | 'replace'>,
-  ) {
+  constructor(listeners: readonly Pick<ListenerConfig, 'name' | 'sources'>[], targets: TargetHosts) {
     this.#targets = targets;
     this.#byListener = new Map(
       listeners.flatMap(({ name, sources }) => (sources === undefined ? [] : [[name, compile(sources)]])),

@@ -1,21 +1,21 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { CallSources } from './call-sources.ts';
-import type { Flow } from '../transport/flow.ts';
 import { SourceTable } from '../base/source-table.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { CallSources } from './call-sources.ts';
 
 /** How long a source may exceed the rate, in ms: phones that share an address may all start at once. */
 const BURST_MS = 5_000;
 
 /** Dependencies of `FloodGuard`. */
 export interface FloodGuardParts {
-  readonly addresses: Pick<ClusterAddresses, 'has'>;
+  readonly addresses: ClusterAddresses;
   readonly config: Pick<ProxyConfig, 'bans'>;
-  readonly limitReports: Pick<LimitReports, 'ban' | 'drop'>;
-  readonly sources: Pick<CallSources, 'isNamed'>;
+  readonly limitReports: LimitReports;
+  readonly sources: CallSources;
 }
 
 /** Bans sources that flood the pod with requests outside calls, and scanners. Existing calls of a banned source go on. */

@@ -1,11 +1,11 @@
-import type { ProxyConfig, RouteConfig } from '../../schema/proxy-config.ts';
-import { fnv1a } from '../../common/fnv.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { CallTable } from '../calls/call-table.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { CallTable } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
+import { routeKey } from '../routes/routes.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
 const ANNOUNCE_MS = 100;
@@ -16,15 +16,9 @@ const TTL_MS = 3_000;
 
 /** Dependencies of `LimitedCalls`. */
 export interface LimitedCallParts {
-  readonly calls: Pick<CallTable, 'countOf'>;
-  readonly mesh: Pick<MeshView, 'isAlive'>;
-  readonly peers: Pick<Peers, 'broadcast'>;
-}
-
-/** Identifies a route on all pods by its conditions: of several routes with the same ones, only the first gets calls. */
-export function routeKey({ from, match }: Pick<RouteConfig, 'from' | 'match'>): string {
-  const conditions = [from, match?.methods, match?.requestUri, match?.source];
-  return `#${fnv1a(JSON.stringify(conditions)).toString(36)}`;
+  readonly calls: CallTable;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
 }
 
 /** The calls of routes and targets with `maxCalls`, on all pods. Each pod sends the others its own counts. */
@@ -37,7 +31,7 @@ export class LimitedCalls {
   #lastSent = '';
   #unchanged = 0;
 
-  constructor({ monotonicMs, wheel }: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: LimitedCallParts) {
+  constructor({ monotonicMs, wheel }: Runtime, parts: LimitedCallParts) {
     this.#parts = parts;
     this.#nowMs = monotonicMs;
     this.#announcements = new RepeatedTask(wheel, ANNOUNCE_MS, () => this.#announce());

@@ -17,13 +17,13 @@ export function heapBytes(share: number): number {
 
 /** Decides whether the pod has room for another transaction. */
 export class TransactionLimits {
-  readonly #open: Pick<Transactions, 'bytes' | 'count'>;
+  readonly #open: Transactions;
   readonly #count: number;
   readonly #bytes: number;
 
   constructor(
     { transactions, transactionBytes }: Pick<ProxyConfig['limits'], 'transactionBytes' | 'transactions'>,
-    open: Pick<Transactions, 'bytes' | 'count'>,
+    open: Transactions,
   ) {
     this.#open = open;
     this.#count = transactions;

@@ -1,12 +1,12 @@
-import { readFile } from 'node:fs/promises';
 import { hash } from 'node:crypto';
-import { parseKeyFile, type KeySection } from '../../schema/proxy-config-keys.ts';
-import type { MeshKey, ProxyConfig } from '../../schema/proxy-config.ts';
+import { readFile } from 'node:fs/promises';
 import { mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
 import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
+import type { MeshKey, ProxyConfig } from '../../schema/proxy-config.ts';
+import { parseKeyFile, type KeySection } from '../../schema/proxy-config-keys.ts';
 import type { ProxyMetrics } from './metrics.ts';
 
 const RANDOM_DIGITS = 18;

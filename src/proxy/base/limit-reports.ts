@@ -1,8 +1,8 @@
 import type { Leg } from '../../dialog/record.ts';
 import type { Runtime } from './runtime.ts';
-import type { Flow } from '../transport/flow.ts';
 
-const LOG_INTERVAL_MS = 10_000;
+/** How often something that keeps happening is logged, in ms. */
+export const LOG_INTERVAL_MS = 10_000;
 
 /** Rejections for one reason since its last log line, and the time of that line. */
 interface Rejections {
@@ -10,12 +10,18 @@ interface Rejections {
   loggedMs: number;
 }
 
+/** Where a message came from. */
+interface Source {
+  readonly address: string;
+  readonly listener: string;
+}
+
 /** Counts what is rejected because of a setting, and logs the source from time to time. */
 export class LimitReports {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #byReason = new Map<string, Rejections>();
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
@@ -68,7 +74,7 @@ export class LimitReports {
   }
 
   /** A source is banned. */
-  ban(cause: 'flood' | 'scanner', { address: source, listener }: Flow): void {
+  ban(cause: 'flood' | 'scanner', { address: source, listener }: Source): void {
     this.#runtime.metrics.bans.inc({ cause });
     this.#logRarely(cause, (count) => {
       this.#runtime.log.warn('source banned', { code: 'SOURCE_BANNED', cause, source, listener, count });
@@ -76,7 +82,7 @@ export class LimitReports {
   }
 
   /** The source of a request may not begin calls at this listener. */
-  forbid({ address: source, listener }: Flow): void {
+  forbid({ address: source, listener }: Source): void {
     this.drop('forbidden_source');
     this.#logRarely('forbidden_source', (count) => {
       const event = 'request from a source that is not in listeners[].sources';

@@ -69,7 +69,7 @@ function flushLines(): void {
 
 /** Counts and logs the error that ended the handling of one message or event; everything else goes on (promise 7). */
 export function reportFailure(
-  { log, metrics }: Pick<Runtime, 'log' | 'metrics'>,
+  { log, metrics }: Runtime,
   code: 'MESSAGE_FAILED' | 'UNCAUGHT',
   error: unknown,
 ): void {

@@ -1,26 +1,23 @@
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import { flowTo, type Flow } from '../transport/flow.ts';
-import type { Transports } from '../transport/transports.ts';
+import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
+import { RECONNECT_CHECK_MS, ABSENT_MS } from '../cluster/shared-connections.ts';
 import type { NextHops } from '../routes/next-hop.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { Call } from './call.ts';
 
-/** Interval at which the pod checks whether an endpoint has connected again, in ms. */
-const CHECK_MS = 1_000;
-/** How long a call continues without one of its endpoints, in ms. */
-export const ABSENT_MS = 300_000;
 /** Maximum memory for requests that wait, in bytes. */
 const MAX_UNSENT_BYTES = 16 * 1024 * 1024;
 
 /** Dependencies of `AbsentEndpoints`. */
 export interface AbsentEndpointParts {
-  readonly connections: Pick<Transports, 'isConnected'>;
-  readonly mesh: Pick<MeshView, 'mayAct' | 'pod'>;
-  readonly nextHops: Pick<NextHops, 'isAwaited'>;
-  readonly reconnections: Pick<Reconnections, 'follow'>;
+  readonly connections: SipConnections;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly reconnections: Reconnections;
 }
 
 /** A request that could not be sent to an endpoint. */
@@ -43,7 +40,7 @@ interface UnsentRequests {
 
 /** Endpoints whose connection has ended, and that only they can open again: browsers, and phones behind NAT. */
 export class AbsentEndpoints {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wallMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: AbsentEndpointParts;
   /** The connections that have ended, by leg. */
   readonly #lost = new Map<Call, Map<LegIndex, string>>();
@@ -55,13 +52,10 @@ export class AbsentEndpoints {
   /** Called when an endpoint that has to be re-homed has connected again, or has stayed away for too long. */
   over: (call: Call, leg: LegIndex, isBack: boolean) => void = () => undefined;
 
-  constructor(
-    runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wallMs' | 'wheel'>,
-    parts: AbsentEndpointParts,
-  ) {
+  constructor(runtime: Runtime, parts: AbsentEndpointParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#checks = new RepeatedTask(runtime.wheel, CHECK_MS, () => {
+    this.#checks = new RepeatedTask(runtime.wheel, RECONNECT_CHECK_MS, () => {
       // Waiting requests leave first, because their CSeq numbers are lower than that of the re-INVITE.
       for (const [leg, unsent] of [...this.#unsent]) this.#checkUnsent(leg, unsent);
       for (const [call, legs] of [...this.#lost])

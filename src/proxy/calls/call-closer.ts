@@ -1,10 +1,10 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CdrWriter } from './cdr/cdr-writer.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Call } from './call.ts';
 import type { CallTable } from './call-table.ts';
+import type { CdrWriter } from './cdr/cdr-writer.ts';
 import type { Transfers } from './transfers.ts';
 
 /** Why an answered call ended, in CDR and metrics. */
@@ -13,21 +13,21 @@ export type EndCause =
 
 /** Dependencies of `CallCloser`. */
 export interface CallCloserParts {
-  readonly calls: Pick<CallTable, 'end'>;
-  readonly cdrs: Pick<CdrWriter, 'answered' | 'unanswered'>;
-  readonly media: Pick<MediaSessions, 'end'>;
-  readonly mesh: Pick<MeshView, 'end'>;
-  readonly transfers: Pick<Transfers, 'add'>;
+  readonly calls: CallTable;
+  readonly cdrs: CdrWriter;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly transfers: Transfers;
 }
 
 /** Ends calls for all pods, and subscriptions, which have no CDR. */
 export class CallCloser {
   /** Called when a call has ended that was in other shards before. */
   movedEnded: (record: DialogRecord) => void = () => undefined;
-  readonly #runtime: Pick<Runtime, 'metrics'>;
+  readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
 
-  constructor(runtime: Pick<Runtime, 'metrics'>, parts: CallCloserParts) {
+  constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,19 +1,15 @@
 import { Tally } from '../../common/tally.ts';
-import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
-import { publicPartOf } from '../../dialog/token.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
+import { publicPartOf } from '../../dialog/token.ts';
 import { parseReplaces, uriOf, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Call, type CallEvents } from './call.ts';
 import type { CallPhase, PhaseName } from './call-phase.ts';
 
-/** How long a former owner relays late messages and keeps its records, in ms (protocol §5). */
-export const RELAY_MS = 32_000;
-
 /** The calls on this pod, by token and by Call-ID. */
 export class CallTable {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
+  readonly #runtime: Runtime;
   readonly #byId = new Map<string, Call>();
   readonly #byCallId = new Map<string, Call | Call[]>();
 
@@ -24,7 +20,7 @@ export class CallTable {
   added: () => void = () => undefined;
   #bytes = 0;
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
     this.#events = {
       rejected: this.#reportRejected,
@@ -192,47 +188,4 @@ function hasTags(call: Call, request: SipMessage): boolean {
     (leg) =>
       leg.callId === request.callId && leg.remoteTag === request.fromTag && leg.localTag === request.toTag,
   );
-}
-
-/** Calls whose shard another pod owns by now. Their records go along with what their endpoints still send here. */
-export class RelayedCalls {
-  readonly #byShard = new Map<string, { calls: Set<Call>; untilMs: number }>();
-
-  get isEmpty(): boolean {
-    return this.#byShard.size === 0;
-  }
-
-  /** Relays for these calls, and for those added to the shard before, for another 32 s. */
-  add(shard: string, calls: readonly Call[], nowMs: number): void {
-    for (const call of calls) call.enter({ name: isFinishedHere(call) ? 'finishing' : 'relayed' });
-    const relayed = this.#byShard.get(shard)?.calls ?? new Set();
-    for (const call of calls) relayed.add(call);
-    this.#byShard.set(shard, { calls: relayed, untilMs: nowMs + RELAY_MS });
-  }
-
-  /** Calls of the shard with an exchange that this pod still finishes. */
-  finishing(shard: string): Call[] {
-    return [...(this.#byShard.get(shard)?.calls ?? [])].filter(({ phase }) => phase.name === 'finishing');
-  }
-
-  /** Removes and returns the calls of a shard that are still relayed. */
-  take(shard: string): Call[] {
-    const relayed = this.#byShard.get(shard)?.calls ?? [];
-    this.#byShard.delete(shard);
-    return [...relayed].filter(({ phase }) => phase.name === 'relayed' || phase.name === 'finishing');
-  }
-
-  /** Removes and returns the calls whose time is over. */
-  takeExpired(nowMs: number): Call[] {
-    const expired = [...this.#byShard].filter(([, { untilMs }]) => untilMs <= nowMs);
-    return expired.flatMap(([shard]) => this.take(shard));
-  }
-}
-
-/**
- * An exchange of an awaited call is under way at its former owner, not here. A subscription is early until this pod gets the
- * answer or the first NOTIFY.
- */
-function isFinishedHere({ phase, record }: Call): boolean {
-  return phase.name !== 'awaited' && (isBusy(record) || record.state === 'early');
 }

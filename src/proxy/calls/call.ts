@@ -1,19 +1,16 @@
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes } from '../../dialog/record-bytes.ts';
 import type { SkippedCSeqs } from '../../dialog/skipped-cseqs.ts';
+import type { CallGate } from '../media/delivery-queue.ts';
+import type { MediaCall } from '../media/media-sessions.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
 
+/** The caller's leg and the callee's. */
+export const BOTH_LEGS: readonly LegIndex[] = [0, 1];
+
 /** For each leg, its last CSeq in a copy of the record, and the epoch in which that was used (protocol §8). */
 export type CopiedCSeqs = Readonly<Record<LegIndex, { last: number; epoch: number }>>;
-
-/** Holds the messages of a call until a standby has a change. */
-export interface CallGate {
-  /** Whether no further request may wait behind it. */
-  readonly isFull: boolean;
-  /** Runs `deliver` when the gate opens, after all that was pushed before. */
-  push(deliver: () => void): void;
-}
 
 /** How the copies of a call stand. The replicator writes it. */
 export interface ReplicationState {
@@ -50,14 +47,13 @@ export interface CallEvents {
 }
 
 /** A call on this pod: the record that other pods have copies of, and what only this pod knows. */
-export class Call {
+export class Call implements MediaCall {
   record: DialogRecord;
   readonly replication: ReplicationState = { gate: undefined, acknowledged: undefined, sent: undefined };
   /** For each leg, the CSeqs that its endpoint has skipped so far. Written by `InDialogRequests`. */
   skipped: readonly [SkippedCSeqs, SkippedCSeqs] | undefined;
   /** What the keep-alive knows of the endpoints; undefined while it does not watch the call. */
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
-  /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. Set by `MediaSessions.noteLost`. */
   hasLostMedia = false;
   /**
    * An endpoint has rejected a CSeq of this pod, which had no lease: another pod may have taken the call over, so requests wait for the

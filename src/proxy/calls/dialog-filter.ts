@@ -7,8 +7,20 @@ const DEFAULT_LIMIT = 100;
 /** Bounds the time that one answer takes from the event loop. */
 const MAX_LIMIT = 10_000;
 const KEYS: readonly string[] = [
-  ...['limit', 'shard', 'callId', 'party', 'from', 'to'],
-  ...['source', 'endpoint', 'listener', 'relay', 'minAge', 'state', 'away', 'upTo'],
+  'limit',
+  'shard',
+  'callId',
+  'party',
+  'from',
+  'to',
+  'source',
+  'endpoint',
+  'listener',
+  'relay',
+  'minAge',
+  'state',
+  'away',
+  'upTo',
 ];
 
 /** Which dialogs to list; what is left out matches all. */

@@ -3,15 +3,18 @@ import { viaOver, type Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { recordBytes } from '../../dialog/record-bytes.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Flow, Send } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import { ABSENT_MS } from '../cluster/shared-connections.ts';
+import type { Credentials } from '../routes/credentials.ts';
 import type { NextHops } from '../routes/next-hop.ts';
 import type { ClientUser } from '../transactions/handles.ts';
-import { ABSENT_MS, connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import { InviteClient, TIMER_C_MS, type InviteClientParts } from './invite-client.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Flow, Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
+import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
 
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;
@@ -46,15 +49,15 @@ export interface ByeOptions {
 
 /** Dependencies of `OwnRequests`. */
 export interface OwnRequestParts {
-  readonly absent: Pick<AbsentEndpoints, 'hold' | 'isAway'>;
-  readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'newHop'>;
-  readonly mesh: Pick<MeshView, 'mayAct'>;
+  readonly absent: AbsentEndpoints;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
   readonly monotonicMs: () => number;
-  readonly nextHops: Pick<NextHops, 'ofLeg'>;
+  readonly nextHops: NextHops;
   readonly send: Send;
-  readonly transactions: InviteClientParts['transactions'];
-  readonly wheel: InviteClientParts['wheel'];
+  readonly transactions: Transactions;
+  readonly wheel: TimingWheel;
 }
 
 /** Sends requests of the pod's own inside dialogs, as their far endpoint would. */
@@ -174,7 +177,7 @@ export class OwnRequests {
       },
     };
     // The call may end or go to another pod before the final response, which some endpoints then never send.
-    if (method === 'INVITE') new InviteClient(this.#parts, sent, TIMER_C_MS).send(client);
+    if (method === 'INVITE') new OutgoingInvite(this.#parts, sent, TIMER_C_MS).send(client);
     else transactions.openClient(sent, client);
   }
 

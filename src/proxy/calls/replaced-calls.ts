@@ -16,8 +16,8 @@ import type { CallTable } from './call-table.ts';
 /** Dependencies of `ReplacedCalls`. */
 export interface ReplacedCallParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
-  readonly calls: Pick<CallTable, 'findReplaced'>;
-  readonly peers: Pick<Peers, 'findReplaced'>;
+  readonly calls: CallTable;
+  readonly peers: Peers;
 }
 
 /** Finds the calls that attended transfers replace (RFC 3891), here or at other pods. */

@@ -1,23 +1,23 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { Call, CallGate, CopiedCSeqs } from './call.ts';
-import type { RelayedCalls } from './call-table.ts';
-import { DeliveryQueue } from '../media/delivery-queue.ts';
+import { DeliveryQueue, type CallGate } from '../media/delivery-queue.ts';
+import type { Call, CopiedCSeqs } from './call.ts';
+import type { FormerCalls } from './former-calls.ts';
 
 /** Dependencies of `Replicator`. */
 export interface ReplicatorParts {
   readonly config: Pick<ProxyConfig, 'replication'>;
-  readonly mesh: Pick<MeshView, 'pod' | 'ownerOf' | 'put' | 'merge' | 'inSyncStandbys'>;
-  readonly peers: Pick<Peers, 'send'>;
-  readonly relayed: Pick<RelayedCalls, 'add'>;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly formerCalls: FormerCalls;
 }
 
 /**
@@ -32,14 +32,14 @@ const NEVER_HELD: ReadonlySet<string> = new Set(['ACK', 'BYE']);
 
 /** Sends changes of calls to the standbys, and holds messages back until they have them (promise 2). */
 export class Replicator {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: ReplicatorParts;
   /** The gates that are closed, by shard and in the order of their sequences. */
   readonly #gates = new Map<string, Gate[]>();
   /** By shard, the sequence up to which a standby has everything. */
   readonly #acknowledged = new Map<string, number>();
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>, parts: ReplicatorParts) {
+  constructor(runtime: Runtime, parts: ReplicatorParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
@@ -156,12 +156,12 @@ export class Replicator {
 
   /** Gives an answered call to the pod that owns its shard by now. That pod re-homes it once no exchange is open here. */
   #giveTo(owner: string, call: Call): void {
-    const { mesh, peers, relayed } = this.#parts;
+    const { mesh, peers, formerCalls } = this.#parts;
     const record = copyOf(call);
     // If the owner dies right after, this pod has the copy that the next one fetches.
     mesh.merge(record);
     peers.send(owner, { kind: 'adopt', record });
-    relayed.add(record.shard, [call], this.#runtime.monotonicMs());
+    formerCalls.add(record.shard, [call], this.#runtime.monotonicMs());
   }
 }
 
@@ -196,13 +196,13 @@ interface GateWait {
  */
 class Gate implements CallGate {
   readonly sequence: number;
-  readonly #runtime: Pick<Runtime, 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #opened: () => void;
   readonly #held: DeliveryQueue;
   readonly #timer: TimerEntry;
 
   /** `opened` is called before the messages leave. */
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics' | 'wheel'>, wait: GateWait, opened: () => void) {
+  constructor(runtime: Runtime, wait: GateWait, opened: () => void) {
     this.sequence = wait.sequence;
     this.#runtime = runtime;
     this.#opened = opened;

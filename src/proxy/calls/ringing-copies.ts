@@ -15,9 +15,9 @@ const COPY_INTERVAL_MS = 500;
 
 /** Dependencies of `RingingCopies`. */
 export interface RingingCopiesParts {
-  readonly calls: Pick<CallTable, 'get'>;
-  readonly mesh: Pick<MeshView, 'end' | 'isReady' | 'mayAct' | 'ownerOf' | 'put'>;
-  readonly peers: Pick<Peers, 'send'>;
+  readonly calls: CallTable;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
 }
 
 /**
@@ -26,9 +26,9 @@ export interface RingingCopiesParts {
  */
 export class RingingCopies {
   readonly #rounds: RepeatedTask;
-  readonly #calls: RingingCopiesParts['calls'];
-  readonly #mesh: RingingCopiesParts['mesh'];
-  readonly #peers: RingingCopiesParts['peers'];
+  readonly #calls: CallTable;
+  readonly #mesh: MeshView;
+  readonly #peers: Peers;
   /** The latest copy of each call that the standbys have. */
   readonly #copied = new Map<Call, { key: string; version: number; bytes: Uint8Array }>();
   /** Calls whose shard was taken from this pod while the standbys had a copy. */
@@ -36,7 +36,7 @@ export class RingingCopies {
   /** Ids of the calls that may still ring. A list of the calls themselves would keep ended ones in memory. */
   #watched: string[] = [];
 
-  constructor(runtime: Pick<Runtime, 'wheel'>, { calls, mesh, peers }: RingingCopiesParts) {
+  constructor(runtime: Runtime, { calls, mesh, peers }: RingingCopiesParts) {
     this.#rounds = new RepeatedTask(runtime.wheel, COPY_INTERVAL_MS, () => this.#copyAll());
     this.#calls = calls;
     this.#mesh = mesh;

@@ -1,7 +1,7 @@
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from './call.ts';
-import { TIMER_C_MS } from './invite-client.ts';
+import { TIMER_C_MS } from './outgoing-invite.ts';
 
 /** Maximum memory for calls that have ended, in bytes. */
 const MAX_BYTES = 8 * 1024 * 1024;
@@ -11,11 +11,11 @@ const MAX_BYTES = 8 * 1024 * 1024;
  * dialog, which outlives the BYE (RFC 3261 §15, RFC 5589 §6.1). No other pod has them.
  */
 export class Transfers {
-  readonly #runtime: Pick<Runtime, 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #calls = new Map<string, { call: Call; bytes: number }>();
   #bytes = 0;
 
-  constructor(runtime: Pick<Runtime, 'wheel'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 

@@ -19,9 +19,9 @@ type Announcement = PodMessage & { kind: 'addresses' };
 
 /** Dependencies of `ClusterAddresses`. */
 export interface ClusterAddressParts {
-  readonly listeners: Pick<Listeners, 'addresses' | 'hop' | 'nameOf'>;
-  readonly peers: Pick<Peers, 'broadcast' | 'send'>;
-  readonly tokens: Pick<TokenKeys, 'keyOf'>;
+  readonly listeners: Listeners;
+  readonly peers: Peers;
+  readonly tokens: TokenKeys;
 }
 
 /**
@@ -29,14 +29,14 @@ export interface ClusterAddressParts {
  * just started recognises those of pods that died before.
  */
 export class ClusterAddresses {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: ClusterAddressParts;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: ClusterAddressParts) {
+  constructor(runtime: Runtime, parts: ClusterAddressParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,5 +1,5 @@
-import type { MeshReport, Owner } from '../../mesh/protocol/index.ts';
 import type { MeshNode, ProgramEffect } from '../../mesh/node/mesh-node.ts';
+import type { MeshReport, Owner } from '../../mesh/protocol/index.ts';
 import type { RecordCopy } from './pod-message.ts';
 
 /** The part of the mesh that the view reads and writes. */

@@ -38,7 +38,7 @@ interface Question {
 }
 
 /** The connections to the other pods. */
-export interface PodLinks {
+export interface MeshLinks {
   alivePods(): string[];
   /** False if that pod cannot be reached now. */
   send(pod: string, payload: Uint8Array): boolean;
@@ -46,13 +46,13 @@ export interface PodLinks {
 
 /** Sends messages to the other pods. */
 export class Peers {
-  readonly #mesh: PodLinks;
+  readonly #mesh: MeshLinks;
   readonly #wheel: Runtime['wheel'];
   readonly #questions = new Map<number, Question>();
   #lastOffer = 0;
   #offersThisSecond = 0;
 
-  constructor(mesh: PodLinks, wheel: Runtime['wheel']) {
+  constructor(mesh: MeshLinks, wheel: Runtime['wheel']) {
     this.#mesh = mesh;
     this.#wheel = wheel;
   }

@@ -1,10 +1,8 @@
 import { Tally } from '../../common/tally.ts';
 import type { Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
-import type { Peers } from './peers.ts';
-import type { PodMessage } from './pod-message.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import { isSamePhone, type Binding, type NewBinding } from '../phones/binding.ts';
+import type { Peers } from './peers.ts';
 
 /** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
 const TTL_MS = 600_000;
@@ -13,41 +11,38 @@ const MAX_KNOWN = 20_000;
 /** How often a phone may have changed its connection since its leg was last looked at. */
 const MAX_CHANGES = 10;
 
-type Reconnection = PodMessage & { kind: 'reconnected' };
+/** A phone has changed its connection. `via` of both flows names the pod with the connection. */
+export interface Reconnection {
+  readonly aor: string;
+  readonly from: Flow;
+  readonly to: Flow;
+}
 
 /**
  * The connections over which phones have registered again after theirs had ended. Only a phone whose REGISTER a registrar has
  * accepted gets the requests of its calls over another connection.
  */
 export class Reconnections {
-  readonly #peers: Pick<Peers, 'broadcast'>;
+  readonly #peers: Peers;
   readonly #monotonicMs: () => number;
   /** By the old connection; the oldest come first. */
   readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
 
-  constructor(peers: Pick<Peers, 'broadcast'>, monotonicMs: () => number) {
+  constructor(peers: Peers, monotonicMs: () => number) {
     this.#peers = peers;
     this.#monotonicMs = monotonicMs;
   }
 
-  /** A registrar has accepted a phone; `before` are the bindings of its address of record until now. */
-  registered(phone: NewBinding, before: readonly Binding[]): void {
-    const to = { ...phone.flow, via: phone.pod };
-    for (const each of before) {
-      const from = { ...each.flow, via: each.pod };
-      const isOther = keyOf(from) !== keyOf(to) || from.via !== to.via;
-      if (!isOther || !isSamePhone(each, phone) || (from.transport === 'UDP') !== (to.transport === 'UDP'))
-        continue;
-      const reconnection: Reconnection = { kind: 'reconnected', aor: phone.aor, from, to };
-      this.learn(reconnection);
-      this.#peers.broadcast(reconnection);
-    }
+  /** A phone has registered here over another connection; all pods learn that. */
+  announce(reconnection: Reconnection): void {
+    this.learn(reconnection);
+    this.#peers.broadcast({ kind: 'reconnected', ...reconnection });
   }
 
   /** A phone has another connection, to whichever pod. */
-  learn({ aor, from, to }: Omit<Reconnection, 'kind'>): void {
+  learn({ aor, from, to }: Reconnection): void {
     const nowMs = this.#monotonicMs();
     for (const flow of [from, to]) this.#forget(keyOf(flow));
     this.#known.set(keyOf(from), { aor, from, to, untilMs: nowMs + TTL_MS });

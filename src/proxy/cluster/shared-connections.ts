@@ -1,10 +1,10 @@
-import { clientKey, type SipMessage } from '../../sip/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { keyOf } from './reconnections.ts';
-import type { Connections } from '../routes/next-hop.ts';
+import { clientKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Flow, Send } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import type { Peers } from './peers.ts';
+import { keyOf } from './reconnections.ts';
 
 /** How long a response may take, in ms: a re-INVITE may wait for someone to accept video. */
 const ANSWERED_WITHIN_MS = 240_000;
@@ -13,16 +13,16 @@ const MAX_OPEN = 50_000;
 /** Requests are forgotten in batches, because a Map is slow to find its first entry after many deletions: by age, and to make room. */
 const FORGET = { everyMs: 1_000, count: 500 };
 /** Interval at which the pod checks whether an endpoint has connected again, in ms. */
-const CHECK_MS = 1_000;
-/** How long another pod waits for an endpoint to connect again, in ms. */
-const ABSENT_MS = 300_000;
+export const RECONNECT_CHECK_MS = 1_000;
+/** How long a call waits for an endpoint to connect again, in ms. */
+export const ABSENT_MS = 300_000;
 /** Maximum number of ended connections that other pods wait for. */
 const MAX_ENDED = 20_000;
 
 /** Dependencies of `SharedConnections`. */
 export interface SharedConnectionParts {
-  readonly connections: Connections & { readonly send: Send };
-  readonly peers: Pick<Peers, 'send'>;
+  readonly connections: SipConnections & { readonly send: Send };
+  readonly peers: Peers;
 }
 
 /** The connections of this pod over which other pods send requests: only the endpoint can open another one (design §4). */
@@ -36,10 +36,10 @@ export class SharedConnections {
   readonly #checks: RepeatedTask;
   #forgetAtMs = -Infinity;
 
-  constructor(parts: SharedConnectionParts, { monotonicMs, wheel }: Pick<Runtime, 'monotonicMs' | 'wheel'>) {
+  constructor(parts: SharedConnectionParts, { monotonicMs, wheel }: Runtime) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
-    this.#checks = new RepeatedTask(wheel, CHECK_MS, () => {
+    this.#checks = new RepeatedTask(wheel, RECONNECT_CHECK_MS, () => {
       for (const [key, ended] of this.#ended) if (this.#isOver(ended)) this.#ended.delete(key);
       return this.#ended.size > 0;
     });

@@ -1,13 +1,13 @@
-import type { ControlReport } from '../../schema/control.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import type { CallCounts } from '../admin/call-reports.ts';
+import type { ControlReport } from '../../schema/control.ts';
 import type { PodStatus } from '../../schema/pod-report.ts';
+import type { CallCounts } from '../admin/call-reports.ts';
+import type { PodKeys } from '../base/keys.ts';
+import type { Credentials } from '../routes/credentials.ts';
 import type { Handovers } from '../takeover/handovers.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
 import type { TakeoverHistory } from '../takeover/takeover-progress.ts';
-import type { PodKeys } from '../base/keys.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Transports } from '../transport/transports.ts';
 import type { DesiredState } from './desired-state.ts';
@@ -19,19 +19,19 @@ const COALESCE_MS = 20;
 
 /** The parts of a pod that its reports read. */
 export interface ControlReportParts {
-  readonly credentials: Pick<Credentials, 'missing'>;
-  readonly desired: Pick<DesiredState, 'revision' | 'term'>;
-  readonly handovers: Pick<Handovers, 'refused'>;
-  readonly history: Pick<TakeoverHistory, 'reports'>;
-  readonly keys: Pick<PodKeys, 'mesh' | 'tokens' | 'control'>;
+  readonly credentials: Credentials;
+  readonly desired: DesiredState;
+  readonly handovers: Handovers;
+  readonly history: TakeoverHistory;
+  readonly keys: PodKeys;
   readonly node: { report(): MeshReport };
-  readonly requestedMoves: Pick<RequestedMoves, 'report'>;
+  readonly requestedMoves: RequestedMoves;
   readonly reports: {
     counts(maxAgeMs: number): CallCounts;
     status(maxAgeMs: number): PodStatus;
   };
-  readonly targetTls: Pick<TargetTls, 'missingCertificates'>;
-  readonly transports: Pick<Transports, 'missingCertificates'>;
+  readonly targetTls: TargetTls;
+  readonly transports: Transports;
 }
 
 /** Writes the reports that an operator reads. */

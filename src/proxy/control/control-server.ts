@@ -1,11 +1,11 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
 import type { Socket } from 'node:net';
 import type { TLSSocket, TlsOptions } from 'node:tls';
-import type { ControlProblem, ControlReport } from '../../schema/control.ts';
-import type { Logger } from '../../runtime/logger.ts';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:https';
 import { Connections } from '../../runtime/connections.ts';
 import { endServer, listenAt } from '../../runtime/listen.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import type { ControlProblem, ControlReport } from '../../schema/control.ts';
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 /** How much of a refused body is read: closing a connection with unread data resets it, and the client may lose the response. */

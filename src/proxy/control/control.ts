@@ -1,11 +1,10 @@
 import type { TLSSocket, TlsOptions } from 'node:tls';
-import { parseControlState } from '../../schema/control.ts';
-import type { ControlReport } from '../../schema/control.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { MountPaths } from '../../runtime/mount-paths.ts';
-import type { PlannedMove } from '../takeover/handovers.ts';
+import { parseControlState, type ControlReport } from '../../schema/control.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { PlannedMove } from '../takeover/handovers.ts';
 import { ControlReports, type ControlReportParts, type ReportFeed } from './control-reports.ts';
 import { ControlServer, Refused } from './control-server.ts';
 import { DesiredState, StateApplier, type ConfiguredPod, type SavedState } from './desired-state.ts';
@@ -19,7 +18,7 @@ export type ControlledPod = ConfiguredPod &
     readonly config: Pick<ProxyConfig, 'pod'>;
     readonly feed: ReportFeed;
     readonly node: { report(): MeshReport };
-    readonly saved: Pick<SavedState, 'save'>;
+    readonly saved: SavedState;
   };
 
 /** The control API of a pod: takes the desired state from an operator, and reports the observed one. */

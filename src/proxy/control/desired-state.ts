@@ -1,24 +1,22 @@
-import { parseControlState } from '../../schema/control.ts';
-import type { ControlState } from '../../schema/control.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import type { PeerConfig, RosterConfig, ShardConfig } from '../../mesh/protocol/index.ts';
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
+import type { PeerConfig, RosterConfig, ShardConfig } from '../../mesh/protocol/index.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Handovers } from '../takeover/handovers.ts';
-import type { RequestedMoves } from '../takeover/requested-moves.ts';
-import type { MediaRelays } from '../media/relays.ts';
+import { parseControlState, type ControlState } from '../../schema/control.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { CallSources } from '../admission/call-sources.ts';
+import type { LimitedCalls } from '../admission/limited-calls.ts';
 import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Credentials } from '../routes/credentials.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Targets } from '../routes/targets.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
-import type { LimitedCalls } from '../admission/limited-calls.ts';
-import type { CallSources } from '../admission/call-sources.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import type { Handovers } from '../takeover/handovers.ts';
+import type { RequestedMoves } from '../takeover/requested-moves.ts';
+import { type Listeners, withAddresses, type AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
-import { withAddresses, type AddressAssignment } from '../transport/listeners.ts';
 
 /** Far more than the leaders that an operator has in its lifetime. */
 const MAX_TERM_STEP = 1_000_000;
@@ -55,28 +53,28 @@ export class DesiredState {
 
 /** The parts of a pod that a state changes. */
 export interface ConfiguredPod {
-  readonly addresses: Pick<AddressAssignment, 'assign'>;
+  readonly addresses: AddressAssignment;
   readonly config: Pick<ProxyConfig, 'listeners' | 'routes' | 'targets'>;
-  readonly credentials: Pick<Credentials, 'replace'>;
-  readonly listeners: Pick<Listeners, 'learnNames'>;
-  readonly handovers: Pick<Handovers, 'plan'>;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly handovers: Handovers;
   readonly node: {
     adoptRoster(roster: RosterConfig): void;
     setPeers(peers: readonly PeerConfig[]): void;
     setShards(shards: readonly ShardConfig[]): void;
   };
-  readonly placement: Pick<NewCallPlacement, 'isCordoned'>;
+  readonly placement: NewCallPlacement;
   readonly readiness: { cordon: string | undefined; readonly isDraining: boolean };
-  readonly rehoming: Pick<Rehoming, 'adjust'>;
-  readonly relays: Pick<MediaRelays, 'replace'>;
-  readonly requestedMoves: Pick<RequestedMoves, 'replace'>;
-  readonly routes: Pick<RouteTable, 'replace'>;
-  readonly shards: Pick<ShardTable, 'replace'>;
-  readonly sources: Pick<CallSources, 'replace'>;
-  readonly limitedCalls: Pick<LimitedCalls, 'replace'>;
-  readonly targetRegistrations: Pick<TargetRegistrations, 'replace'>;
-  readonly targets: Pick<Targets, 'replace'>;
-  readonly targetTls: Pick<TargetTls, 'replace'>;
+  readonly rehoming: Rehoming;
+  readonly relays: MediaRelays;
+  readonly requestedMoves: RequestedMoves;
+  readonly routes: RouteTable;
+  readonly shards: ShardTable;
+  readonly sources: CallSources;
+  readonly limitedCalls: LimitedCalls;
+  readonly targetRegistrations: TargetRegistrations;
+  readonly targets: Targets;
+  readonly targetTls: TargetTls;
 }
 
 /** Applies the desired state to the pod. Calls that are up are not affected. */
@@ -222,7 +220,9 @@ export function withState(config: ProxyConfig, state: CallState | undefined): Pr
     ...config,
     shards: shards.map(({ shard }) => shard),
     shardGroups: Object.fromEntries(grouped.map(({ shard, group }) => [shard, group])),
-    ...{ routes, targets, rehoming },
+    routes,
+    targets,
+    rehoming,
     listeners: withAddresses(config.listeners, addresses),
   };
 }

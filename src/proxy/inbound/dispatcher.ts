@@ -1,64 +1,64 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { H, identifyingPart, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
+import type { FloodGuard } from '../admission/flood-guard.ts';
+import type { TransactionLimits } from '../admission/transaction-limits.ts';
+import type { TrustBoundary } from '../admission/trust-boundary.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { InDialogRequests } from '../proxying/in-dialog.ts';
 import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { Replicator } from '../calls/replicator.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
-import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { FlowProbes } from '../phones/flow-probes.ts';
-import type { Phones } from '../phones/phones.ts';
-import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { SharedConnections } from '../cluster/shared-connections.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MisroutedResponses } from './misrouted-responses.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import { responseFlow, type Flow } from '../transport/flow.ts';
-import type { FloodGuard } from '../admission/flood-guard.ts';
-import { acknowledgesStateless, type Answer, type Responder } from '../proxying/responder.ts';
-import type { TransactionLimits } from '../admission/transaction-limits.ts';
-import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
-import type { ServerEntry } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { TrustBoundary } from '../admission/trust-boundary.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
-import type { Backlog } from '../transport/backlog.ts';
-import type { Forwarder } from './forwarder.ts';
-import { unknownDialog, type RequestLocator } from './locate-request.ts';
-import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type Location } from './location.ts';
+import type { SharedConnections } from '../cluster/shared-connections.ts';
+import type { FlowProbes } from '../phones/flow-probes.ts';
+import type { Phones } from '../phones/phones.ts';
+import type { InDialogRequests } from '../proxying/in-dialog.ts';
 import type { NewRequests } from '../proxying/new-requests.ts';
+import { acknowledgesStateless, type Answer, type Responder } from '../proxying/responder.ts';
+import type { Addressee } from '../routes/destinations.ts';
+import type { ServerEntry } from '../transactions/handles.ts';
+import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import { responseFlow, type Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
+import type { Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
-import type { Addressee } from '../routes/routes.ts';
+import { unknownDialog, type RequestLocator } from './locate-request.ts';
+import type { MisroutedResponses } from './misrouted-responses.ts';
+import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts {
   readonly backlog: Backlog;
-  readonly callLimits: Pick<CallLimits, 'enter'>;
-  readonly floodGuard: Pick<FloodGuard, 'admits' | 'drops'>;
+  readonly callLimits: CallLimits;
+  readonly floodGuard: FloodGuard;
   readonly forwarded: ForwardedRequests;
-  readonly forwarder: Pick<Forwarder, 'forward'>;
+  readonly forwarder: Forwarder;
   readonly held: HeldRequests;
-  readonly inDialog: Pick<InDialogRequests, 'receive'>;
-  readonly flowProbes: Pick<FlowProbes, 'start'>;
-  readonly sharedConnections: Pick<SharedConnections, 'passBack'>;
-  readonly limitReports: Pick<LimitReports, 'add' | 'forbid' | 'targetFull'>;
-  readonly locator: Pick<RequestLocator, 'locate'>;
-  readonly mesh: Pick<MeshView, 'isBlocked' | 'isUp'>;
-  readonly misrouted: Pick<MisroutedResponses, 'forward'>;
-  readonly newRequests: Pick<NewRequests, 'begin'>;
-  readonly peers: Pick<Peers, 'offer'>;
-  readonly phones: Pick<Phones, 'received'>;
-  readonly refusedCalls: Pick<RefusedCalls, 'add'>;
-  readonly replaced: Pick<ReplacedCalls, 'ask'>;
-  readonly replicator: Pick<Replicator, 'gateFor'>;
+  readonly inDialog: InDialogRequests;
+  readonly flowProbes: FlowProbes;
+  readonly sharedConnections: SharedConnections;
+  readonly limitReports: LimitReports;
+  readonly locator: RequestLocator;
+  readonly mesh: MeshView;
+  readonly misrouted: MisroutedResponses;
+  readonly newRequests: NewRequests;
+  readonly peers: Peers;
+  readonly phones: Phones;
+  readonly refusedCalls: RefusedCalls;
+  readonly replaced: ReplacedCalls;
+  readonly replicator: Replicator;
   readonly responder: Responder;
-  readonly subscriptionLimits: Pick<CallLimits, 'enter'>;
-  readonly transactionLimits: Pick<TransactionLimits, 'hasRoom'>;
+  readonly subscriptionLimits: CallLimits;
+  readonly transactionLimits: TransactionLimits;
   readonly transactions: Transactions;
-  readonly trustBoundary: Pick<TrustBoundary, 'admit'>;
+  readonly trustBoundary: TrustBoundary;
 }
 
 /** A call that is within its limits. */
@@ -232,7 +232,7 @@ export class Dispatcher {
     return floodGuard.admits(flow, request.get(H.UserAgent));
   }
 
-  #act(location: Location, request: SipMessage, flow: Flow): void {
+  #act(location: RequestLocation, request: SipMessage, flow: Flow): void {
     switch (location.kind) {
       case 'transaction':
         this.#parts.transactions.receiveAgain(location.server, request);
@@ -273,7 +273,7 @@ export class Dispatcher {
     this.#retries.wake();
   }
 
-  #askOthers({ isTransfer }: Location & { kind: 'offer' }, request: SipMessage, flow: Flow): void {
+  #askOthers({ isTransfer }: RequestLocation & { kind: 'offer' }, request: SipMessage, flow: Flow): void {
     if (isTransfer)
       this.#parts.replaced.ask(request, () => {
         this.#retry(request, flow);
@@ -281,7 +281,7 @@ export class Dispatcher {
     else this.#offer(request, flow);
   }
 
-  #refuse({ answer, reason }: Location & { kind: 'refuse' }, request: SipMessage, flow: Flow): void {
+  #refuse({ answer, reason }: RequestLocation & { kind: 'refuse' }, request: SipMessage, flow: Flow): void {
     if (reason === 'forbidden_source') this.#parts.limitReports.forbid(flow);
     else this.#runtime.metrics.drops.inc({ reason });
     this.#parts.responder.respondStateless(request, flow, answer);
@@ -348,12 +348,16 @@ export class Dispatcher {
     }
   }
 
-  #forward(to: Location & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
+  #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
     const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#resumed.has(request));
     if (!isSent) this.#act(to.otherwise, request, flow);
   }
 
-  #start(location: Location & { kind: 'newCall' | 'standalone' }, request: SipMessage, flow: Flow): void {
+  #start(
+    location: RequestLocation & { kind: 'newCall' | 'standalone' },
+    request: SipMessage,
+    flow: Flow,
+  ): void {
     const { newRequests, transactions } = this.#parts;
     const entered = this.#admits(request, flow) && this.#enter(location.addressee, request, flow);
     if (entered === false) return;

@@ -1,5 +1,6 @@
 import { clientKey, type SipMessage } from '../../sip/index.ts';
-import { MAX_PENDING_BYTES, SENDER_TIMEOUT_MS, type PendingRequest } from './pending-request.ts';
+import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
+import { MAX_PENDING_BYTES, type PendingRequest } from './pending-request.ts';
 
 interface ForwardedRequest extends PendingRequest {
   pod: string;

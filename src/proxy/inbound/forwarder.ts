@@ -1,40 +1,44 @@
 import { buildResponse, type SipMessage } from '../../sip/index.ts';
-import { copyOf } from '../calls/replicator.ts';
-import { encodeBinding } from '../phones/binding.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { copyOf } from '../calls/replicator.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Peers } from '../cluster/peers.ts';
+import type { NewCallPlacement } from '../cluster/placement.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
+import { encodeBinding } from '../phones/binding.ts';
 import type { Flow, Send } from '../transport/flow.ts';
-import type { Location } from './location.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { PendingRequest } from './pending-request.ts';
-import type { NewCallPlacement } from '../cluster/placement.ts';
+import type { RequestLocation } from './request-location.ts';
 
 /** When an INVITE is forwarded again in place of its caller, in ms: as by timer A (RFC 3261 §17.1.1.2). */
 const REPEAT_AFTER_MS = [500, 1_500, 3_500, 7_500];
 
 /** Dependencies of `Forwarder`. */
 export interface ForwarderParts {
-  readonly addresses: Pick<ClusterAddresses, 'announceTo'>;
-  readonly forwarded: Pick<ForwardedRequests, 'add' | 'isUnanswered' | 'podOf'>;
-  readonly peers: Pick<Peers, 'send'>;
-  readonly placement: Pick<NewCallPlacement, 'isHandingOver'>;
+  readonly addresses: ClusterAddresses;
+  readonly forwarded: ForwardedRequests;
+  readonly peers: Peers;
+  readonly placement: NewCallPlacement;
   readonly send: Send;
 }
 
 /** Forwards requests to the pods that handle them. */
 export class Forwarder {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: ForwarderParts;
 
-  constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>, parts: ForwarderParts) {
+  constructor(runtime: Runtime, parts: ForwarderParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
 
   /** False if the pod cannot be reached now. `isResumed`: see `PodMessage`. */
-  forward(to: Location & { kind: 'pod' }, { request, flow }: PendingRequest, isResumed: boolean): boolean {
+  forward(
+    to: RequestLocation & { kind: 'pod' },
+    { request, flow }: PendingRequest,
+    isResumed: boolean,
+  ): boolean {
     const { addresses, forwarded, peers } = this.#parts;
     const { binding, call, pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.

@@ -1,6 +1,7 @@
 import { tokenOfUri } from '../../dialog/token.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import { MAX_PENDING_BYTES, SENDER_TIMEOUT_MS, type PendingRequest } from './pending-request.ts';
+import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
+import { MAX_PENDING_BYTES, type PendingRequest } from './pending-request.ts';
 
 /** A request that has to wait. */
 export interface HeldRequest extends PendingRequest {

@@ -1,38 +1,39 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
 import { aorOf, phoneOf, registeredContact, type Binding } from '../phones/binding.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { Phones } from '../phones/phones.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
 import type { Registrations } from '../phones/registrations.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Addressee } from '../routes/destinations.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
 import type { HeldRequests } from './held-requests.ts';
-import type { ShardTable } from '../cluster/placement.ts';
-import type { Addressee, RouteTable } from '../routes/routes.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation, type OtherLocations } from './request-location.ts';
 
 /** Dependencies of `PhoneLocator`. */
 export interface PhoneLocatorParts {
   readonly config: Pick<ProxyConfig, 'limits'>;
-  readonly held: Pick<HeldRequests, 'waitedMs'>;
-  readonly mesh: Pick<MeshView, 'isReady'>;
-  readonly phones: Pick<Phones, 'find'>;
-  readonly refreshes: Pick<Refreshes, 'covers'>;
-  readonly registrations: Pick<Registrations, 'find' | 'ofAor' | 'size'>;
-  readonly routes: Pick<RouteTable, 'find'>;
-  readonly shards: Pick<ShardTable, 'find' | 'inGroup'>;
-  readonly tokens: Pick<TokenKeys, 'keyOf'>;
+  readonly held: HeldRequests;
+  readonly mesh: MeshView;
+  readonly phones: Phones;
+  readonly refreshes: Refreshes;
+  readonly registrations: Registrations;
+  readonly routes: RouteTable;
+  readonly shards: ShardTable;
+  readonly tokens: TokenKeys;
 }
 
 /** RFC 3261 §21.4.18. */
-const UNREGISTERED: Location = { kind: 'respond', answer: { status: 480 } };
-const BAD_CONTACT: Location = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
+const UNREGISTERED: RequestLocation = { kind: 'respond', answer: { status: 480 } };
+const BAD_CONTACT: RequestLocation = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
 /** What registrars send to phones outside dialogs, besides calls: the number of voice messages, for example. */
 const TO_PHONES: ReadonlySet<string> = new Set(['MESSAGE', 'NOTIFY', 'OPTIONS']);
 
@@ -56,7 +57,7 @@ export class PhoneLocator {
   /**
    * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
    */
-  register(request: SipMessage, flow: Flow): Location {
+  register(request: SipMessage, flow: Flow): RequestLocation {
     const { config, mesh, refreshes, registrations, shards } = this.#parts;
     const route = this.#parts.routes.find(request, flow);
     if (!route) return NOT_ALLOWED;
@@ -77,7 +78,7 @@ export class PhoneLocator {
   }
 
   /** A request of the registrar for a phone: the pod with the phone's flow relays it. */
-  locate(request: SipMessage, flow: Flow, { id, shardHash }: ParsedToken): Location {
+  locate(request: SipMessage, flow: Flow, { id, shardHash }: ParsedToken): RequestLocation {
     const { held, phones, shards, tokens } = this.#parts;
     const shard = tokens.keyOf(id) === undefined ? undefined : shards.find(shardHash);
     if (shard === undefined) return UNREGISTERED;
@@ -106,7 +107,7 @@ export class PhoneLocator {
     }
   }
 
-  #atPhone(request: SipMessage, flow: Flow, binding: Binding): Location {
+  #atPhone(request: SipMessage, flow: Flow, binding: Binding): RequestLocation {
     const addressee: Addressee = { kind: 'phone', binding };
     if (request.method === 'INVITE' || beginsSubscription(request))
       return this.#others.newCallHere(flow, addressee);

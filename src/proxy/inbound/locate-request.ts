@@ -1,45 +1,46 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
+import type { CallSources } from '../admission/call-sources.ts';
+import { CALLS_SHARE, heapBytes } from '../admission/transaction-limits.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { Transfers } from '../calls/transfers.ts';
-import type { TokenKeys } from '../base/keys.ts';
-import { phoneToken } from '../phones/phones.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { CallSources } from '../admission/call-sources.ts';
+import type { NewCallPlacement, Placement, ShardTable } from '../cluster/placement.ts';
+import { phoneToken } from '../phones/phones.ts';
+import { ALLOW } from '../proxying/responder.ts';
+import type { Addressee } from '../routes/destinations.ts';
+import type { RouteTable } from '../routes/routes.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { ALLOW } from '../proxying/responder.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import { CALLS_SHARE, heapBytes } from '../admission/transaction-limits.ts';
+import type { HeldRequests } from './held-requests.ts';
 import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
 import { TransferLocator, type TransferLocatorParts } from './locate-transfer.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
-import type { HeldRequests } from './held-requests.ts';
-import type { NewCallPlacement, Placement, ShardTable } from '../cluster/placement.ts';
-import type { Addressee, RouteTable } from '../routes/routes.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation, type OtherLocations } from './request-location.ts';
 import { unlessUnrewritable } from './unrewritable.ts';
 
 /** Dependencies of `RequestLocator`. */
 export interface LocatorParts extends PhoneLocatorParts, TransferLocatorParts {
-  readonly addresses: Pick<ClusterAddresses, 'isNamedBy' | 'isOtherCall' | 'isReachedBy'>;
+  readonly addresses: ClusterAddresses;
   readonly config: Pick<ProxyConfig, 'limits'>;
-  readonly calls: Pick<CallTable, 'bytes' | 'findByTags' | 'findReplaced' | 'get' | 'isRinging' | 'size'>;
-  readonly held: Pick<HeldRequests, 'waitedMs' | 'wasHeld'>;
-  readonly listeners: Pick<Listeners, 'hop'>;
-  readonly mesh: Pick<MeshView, 'hasJustWoken' | 'isAlive' | 'isReady' | 'mayAct' | 'owns' | 'ownerOf'>;
-  readonly placement: Pick<NewCallPlacement, 'nextShard' | 'place' | 'turnsAway'>;
-  readonly routes: Pick<RouteTable, 'find'>;
-  readonly shards: Pick<ShardTable, 'all' | 'find' | 'groupOf' | 'inGroup'>;
-  readonly sources: Pick<CallSources, 'admits'>;
-  readonly tokens: Pick<TokenKeys, 'keyOf'>;
-  readonly transactions: Pick<Transactions, 'find' | 'findCancelled'>;
-  readonly transfers: Pick<Transfers, 'find'>;
+  readonly calls: CallTable;
+  readonly held: HeldRequests;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly placement: NewCallPlacement;
+  readonly routes: RouteTable;
+  readonly shards: ShardTable;
+  readonly sources: CallSources;
+  readonly tokens: TokenKeys;
+  readonly transactions: Transactions;
+  readonly transfers: Transfers;
 }
 
 /** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */
@@ -74,17 +75,17 @@ const EXTENSIONS: readonly string[] = [
 const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE', 'INFO', 'NOTIFY']);
 
 /** Methods whose Contact is the sender's new address (RFC 3261 §12.2, RFC 3311). */
-const TARGET_REFRESH: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'REFER']);
+const WITH_CONTACT: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'REFER']);
 
-const LOOP: Location = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
-const LOOP_DETECTED: Location = { kind: 'respond', answer: { status: 482 } };
-const STRANGER: Location = { kind: 'refuse', reason: 'unknown_source', answer: { status: 481 } };
-const FORBIDDEN: Location = { kind: 'refuse', reason: 'forbidden_source', answer: { status: 403 } };
-const OFFER: Location = { kind: 'offer' };
-const UNKNOWN_FORWARDED: Location = { kind: 'drop', reason: 'unknown_forwarded' };
-const STRAY_ACK: Location = { kind: 'drop', reason: 'stray_ack' };
-const NOT_FOUND: Location = { kind: 'respond', answer: { status: 404 } };
-const CAPABILITIES: Location = {
+const LOOP: RequestLocation = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
+const LOOP_DETECTED: RequestLocation = { kind: 'respond', answer: { status: 482 } };
+const STRANGER: RequestLocation = { kind: 'refuse', reason: 'unknown_source', answer: { status: 481 } };
+const FORBIDDEN: RequestLocation = { kind: 'refuse', reason: 'forbidden_source', answer: { status: 403 } };
+const OFFER: RequestLocation = { kind: 'offer' };
+const UNKNOWN_FORWARDED: RequestLocation = { kind: 'drop', reason: 'unknown_forwarded' };
+const STRAY_ACK: RequestLocation = { kind: 'drop', reason: 'stray_ack' };
+const NOT_FOUND: RequestLocation = { kind: 'respond', answer: { status: 404 } };
+const CAPABILITIES: RequestLocation = {
   kind: 'respond',
   answer: {
     status: 200,
@@ -117,13 +118,13 @@ export class RequestLocator {
     this.#transfers = new TransferLocator(parts, others);
   }
 
-  locate(request: SipMessage, flow: Flow): Location {
+  locate(request: SipMessage, flow: Flow): RequestLocation {
     const { transactions } = this.#parts;
     const server = transactions.find(request);
     if (server) return { kind: 'transaction', server };
     const verdict = validateRequest(request, this.#rulesFor(request));
     if (!verdict.ok) return { kind: 'refuse', reason: 'invalid_request', answer: verdict };
-    if (TARGET_REFRESH.has(request.method) && this.#leadsBack(request)) return LOOP;
+    if (WITH_CONTACT.has(request.method) && this.#leadsBack(request)) return LOOP;
     if (request.method === 'CANCEL') {
       const invite = transactions.findCancelled(request);
       return invite ? { kind: 'cancel', invite } : this.#unknownHere(flow);
@@ -153,7 +154,7 @@ export class RequestLocator {
     return !addresses.isOtherCall(contact.uri, tokenOfUri(requestUri)?.id ?? '');
   }
 
-  #byDialog(request: SipMessage, flow: Flow, token: ParsedToken | undefined): Location {
+  #byDialog(request: SipMessage, flow: Flow, token: ParsedToken | undefined): RequestLocation {
     const { calls } = this.#parts;
     const call = token && this.#callOf(token, request);
     // The INVITE of an attended transfer names a dialog by its token: only the owner of that dialog knows the endpoint.
@@ -175,7 +176,7 @@ export class RequestLocator {
     flow: Flow,
     token: ParsedToken | undefined,
     call: Call | undefined,
-  ): Location {
+  ): RequestLocation {
     if (call && this.#isHandledHere(call)) return this.#handledHere(call, request);
     // No pod of this cluster has made the token.
     if (!call && token && this.#parts.tokens.keyOf(token.id) === undefined) return unknownDialog(request);
@@ -186,7 +187,7 @@ export class RequestLocator {
   }
 
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */
-  #handledHere(call: Call, { text }: SipMessage): Location {
+  #handledHere(call: Call, { text }: SipMessage): RequestLocation {
     const fits = text.length <= this.#parts.config.limits.messageBytes || this.#hasRoom();
     return fits ? { kind: 'call', call } : UNAVAILABLE;
   }
@@ -216,11 +217,11 @@ export class RequestLocator {
    * A request that matches nothing here. The other pods are asked for it once, by the pod that it reached first, and not
    * before every shard has an owner: until then nobody knows its calls.
    */
-  #unknownHere({ via }: Flow): Location {
+  #unknownHere({ via }: Flow): RequestLocation {
     return this.#untilSettled() ?? (via === undefined ? OFFER : UNKNOWN_FORWARDED);
   }
 
-  #untilSettled(): Location | undefined {
+  #untilSettled(): RequestLocation | undefined {
     const { shards } = this.#parts;
     // A pod that has just started knows no shards until its operator names them.
     const shard = shards.all.length === 0 ? '' : shards.all.find((each) => !this.#isSettled(each));
@@ -235,9 +236,9 @@ export class RequestLocator {
     return owner !== undefined && mesh.isAlive(owner);
   }
 
-  #atOwner(request: SipMessage, flow: Flow, shard: string, call: Call | undefined): Location {
+  #atOwner(request: SipMessage, flow: Flow, shard: string, call: Call | undefined): RequestLocation {
     const { mesh } = this.#parts;
-    const hold: Location = { kind: 'hold', shard };
+    const hold: RequestLocation = { kind: 'hold', shard };
     const owner = mesh.ownerOf(shard)?.pod;
     if (owner === undefined || mesh.owns(shard) || !mesh.isAlive(owner)) return hold;
     return this.#mayForward(request, flow) ? { kind: 'pod', pod: owner, call, otherwise: hold } : hold;
@@ -249,7 +250,7 @@ export class RequestLocator {
   }
 
   /** `endpoint`: the one that the Request-URI names by a token of a call here. */
-  #outsideDialog(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): Location {
+  #outsideDialog(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): RequestLocation {
     switch (request.method) {
       case 'INVITE':
         return this.#invite(request, flow, endpoint);
@@ -270,7 +271,7 @@ export class RequestLocator {
     }
   }
 
-  #invite(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): Location {
+  #invite(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): RequestLocation {
     const addressee = endpoint ?? this.#routed(request, flow);
     if (!addressee) return NOT_FOUND;
     const route = addressee.kind === 'route' ? addressee.route.key : '';
@@ -280,13 +281,13 @@ export class RequestLocator {
   }
 
   /** A REFER can make a phone call any number, so the token of an earlier call is not enough. */
-  #refer(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): Location {
+  #refer(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): RequestLocation {
     const routed = this.#routed(request, flow);
     return this.#subscribe(request, flow, routed && (endpoint ?? routed));
   }
 
   /** Subscriptions leave room for calls. */
-  #subscribe(request: SipMessage, flow: Flow, addressee: Addressee | undefined): Location {
+  #subscribe(request: SipMessage, flow: Flow, addressee: Addressee | undefined): RequestLocation {
     const { calls, config } = this.#parts;
     if (!addressee) return NOT_ALLOWED;
     const hasRoom =
@@ -295,7 +296,7 @@ export class RequestLocator {
     return hasRoom ? this.#newCall(request, flow, addressee) : UNAVAILABLE;
   }
 
-  #standalone(addressee: Addressee | undefined, otherwise: Location): Location {
+  #standalone(addressee: Addressee | undefined, otherwise: RequestLocation): RequestLocation {
     return addressee ? { kind: 'standalone', addressee } : otherwise;
   }
 
@@ -303,7 +304,7 @@ export class RequestLocator {
    * An OPTIONS for the pod itself gets the status that an INVITE would get (RFC 3261 §11), unless another pod would get that INVITE. An
    * OPTIONS for anyone else is relayed if it has a hop left and comes from a source that may begin calls.
    */
-  #options(request: SipMessage, flow: Flow): Location {
+  #options(request: SipMessage, flow: Flow): RequestLocation {
     const { addresses, placement, sources } = this.#parts;
     const { maxForwards, target } = request;
     const isForPod = target?.user === '' && addresses.isNamedBy(target);
@@ -321,13 +322,13 @@ export class RequestLocator {
     return route && { kind: 'route', route };
   }
 
-  #newCall(request: SipMessage, flow: Flow, addressee: Addressee): Location {
+  #newCall(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation {
     const group = this.#groupOf(addressee);
     const placement = this.#placementOf(request, flow, group);
     if (placement.kind === 'here' || placement.kind === 'nowhere')
       return this.#newCallHere(flow, addressee, group);
     const { shard } = placement;
-    const otherwise: Location = this.#hasWaited(request)
+    const otherwise: RequestLocation = this.#hasWaited(request)
       ? this.#newCallHere(flow, addressee, group)
       : { kind: 'hold', shard };
     if (placement.kind === 'later' || !this.#mayForward(request, flow)) return otherwise;
@@ -348,7 +349,7 @@ export class RequestLocator {
     return placement.place(group, request.callId, flow.via !== undefined);
   }
 
-  #newCallHere(flow: Flow, addressee: Addressee, group: string): Location {
+  #newCallHere(flow: Flow, addressee: Addressee, group: string): RequestLocation {
     const { calls, config, listeners, placement } = this.#parts;
     const callerHop = listeners.hop(flow.listener, flow.transport);
     const shard = placement.nextShard(group);
@@ -359,7 +360,7 @@ export class RequestLocator {
 }
 
 /** A request of a dialog that does not exist. */
-export function unknownDialog({ method }: SipMessage): Location {
+export function unknownDialog({ method }: SipMessage): RequestLocation {
   return method === 'ACK' ? STRAY_ACK : { kind: 'respond', answer: { status: 481 } };
 }
 

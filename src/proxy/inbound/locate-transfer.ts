@@ -2,17 +2,17 @@ import { H, type SipMessage } from '../../sip/index.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
-import { UNAVAILABLE, type Location, type OtherLocations } from './location.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
-import type { Addressee } from '../routes/routes.ts';
+import { UNAVAILABLE, type RequestLocation, type OtherLocations } from './request-location.ts';
 
 /** Dependencies of `TransferLocator`. */
 export interface TransferLocatorParts {
-  readonly calls: Pick<CallTable, 'findReplaced' | 'get'>;
-  readonly forwarded: Pick<ForwardedRequests, 'hasReturned' | 'podOf'>;
-  readonly mesh: Pick<MeshView, 'isReady'>;
-  readonly replaced: Pick<ReplacedCalls, 'podOf'>;
+  readonly calls: CallTable;
+  readonly forwarded: ForwardedRequests;
+  readonly mesh: MeshView;
+  readonly replaced: ReplacedCalls;
 }
 
 /** Decides where an INVITE that replaces a call is handled (RFC 3891). Changes nothing. */
@@ -26,7 +26,7 @@ export class TransferLocator {
   }
 
   /** The INVITE is for the endpoint of the replaced call, wherever its route leads. Undefined if it is located like any other new call. */
-  locate(invite: SipMessage, flow: Flow): Location | undefined {
+  locate(invite: SipMessage, flow: Flow): RequestLocation | undefined {
     const { calls, forwarded } = this.#parts;
     const replaces = invite.get(H.Replaces);
     // A retransmission goes to the same pod as the first INVITE.
@@ -36,7 +36,7 @@ export class TransferLocator {
   }
 
   /** Only this pod and the owner of the replaced call know its endpoint, and only this pod while it rings. */
-  #known(invite: SipMessage, flow: Flow, endpoint: Addressee & { kind: 'endpoint' }): Location {
+  #known(invite: SipMessage, flow: Flow, endpoint: Addressee & { kind: 'endpoint' }): RequestLocation {
     const { calls, mesh } = this.#parts;
     const { id, shard } = endpoint.record;
     const call = calls.get(id);
@@ -46,7 +46,7 @@ export class TransferLocator {
   }
 
   /** The pod that the INVITE reached first asks the others. If none has the call, it may be in a shard that is being taken over. */
-  #unknown(invite: SipMessage, flow: Flow): Location | undefined {
+  #unknown(invite: SipMessage, flow: Flow): RequestLocation | undefined {
     const { forwarded, replaced } = this.#parts;
     const pod = flow.via !== undefined || forwarded.hasReturned(invite) ? '' : replaced.podOf(invite);
     if (pod === undefined) return { kind: 'offer', isTransfer: true };

@@ -1,11 +1,11 @@
-import { SIP_PORT } from '../../common/transport.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
+import { SIP_PORT } from '../../common/transport.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import { SourceTable } from '../base/source-table.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Flow } from '../transport/flow.ts';
+import { SourceTable } from '../base/source-table.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Peers } from '../cluster/peers.ts';
+import type { Flow } from '../transport/flow.ts';
 
 /** Responses that are forwarded per second, of all sources and of one: anyone can send a response that names another pod. */
 export const MAX_PER_SECOND = { total: 500, source: 100 } as const;
@@ -15,8 +15,8 @@ const BURST_MS = 1_000;
 
 /** Dependencies of `MisroutedResponses`. */
 export interface MisroutedResponseParts {
-  readonly addresses: Pick<ClusterAddresses, 'podAt'>;
-  readonly peers: Pick<Peers, 'send'>;
+  readonly addresses: ClusterAddresses;
+  readonly peers: Peers;
 }
 
 /**
@@ -24,12 +24,12 @@ export interface MisroutedResponseParts {
  * called. The endpoint then responds to the Service, which may lead to another pod by now (design §5).
  */
 export class MisroutedResponses {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: MisroutedResponseParts;
   readonly #total: TokenBucket;
   readonly #bySource = new SourceTable<TokenBucket>();
 
-  constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs'>, parts: MisroutedResponseParts) {
+  constructor(runtime: Runtime, parts: MisroutedResponseParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);

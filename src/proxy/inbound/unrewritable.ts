@@ -1,10 +1,10 @@
 import { unrewritablePart } from '../../dialog/rewrite.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
-import type { Location } from './location.ts';
-import { rewritesFor } from '../routes/routes.ts';
+import { rewritesFor } from '../routes/destinations.ts';
+import type { RequestLocation } from './request-location.ts';
 
 /** The location of a request, or its refusal if it has an address that the rules of its addressee cannot be applied to. */
-export function unlessUnrewritable(location: Location, request: SipMessage): Location {
+export function unlessUnrewritable(location: RequestLocation, request: SipMessage): RequestLocation {
   const part =
     'addressee' in location ? unrewritablePart(request, rewritesFor(location.addressee)) : undefined;
   if (part === undefined) return location;

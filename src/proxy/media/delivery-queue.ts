@@ -3,16 +3,23 @@ import { reportFailure, type Runtime } from '../base/runtime.ts';
 /** How many messages of one call wait; further requests are dropped, and their senders repeat them. */
 const MAX_WAITING = 64;
 
+/** Holds the messages of a call until a standby has a change, or a media relay has answered. */
+export interface CallGate {
+  /** Whether no further request may wait behind it. */
+  readonly isFull: boolean;
+  /** Runs `deliver` when the gate opens, after all that was pushed before. */
+  push(deliver: () => void): void;
+}
+
 /** Messages of a call that wait, in order. */
-export class DeliveryQueue {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
+export class DeliveryQueue implements CallGate {
+  readonly #runtime: Runtime;
   readonly #held: (() => void)[] = [];
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
-  /** Whether no further request may wait. */
   get isFull(): boolean {
     return this.#held.length >= MAX_WAITING;
   }

@@ -1,17 +1,24 @@
 import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts';
 import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
 import { asAnswer, flat, nextDescription, sdpOf, withDescription, type SipMessage } from '../../sip/index.ts';
-import type { Call } from '../calls/call.ts';
-import { DeliveryQueue } from './delivery-queue.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { DeliveryQueue, type CallGate } from './delivery-queue.ts';
 import type { MediaQuality } from './media-quality.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
 import { SessionCommands, type Description, type SessionCommandParts } from './session-commands.ts';
 
+/** A call as its media session sees it. */
+export interface MediaCall {
+  readonly record: DialogRecord;
+  readonly replication: { gate: CallGate | undefined };
+  /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. */
+  hasLostMedia: boolean;
+}
+
 /** Dependencies of `MediaSessions`. */
 export interface MediaSessionParts extends SessionCommandParts {
-  readonly relays: Pick<MediaRelays, 'avoid' | 'externalOf' | 'inOrder' | 'isUsable' | 'settingsOf'>;
+  readonly relays: MediaRelays;
 }
 
 /** The relay that a call had last, and what it has measured; undefined if it did not answer. */
@@ -41,13 +48,13 @@ interface Attempt {
  * has what the other endpoint gets, and the next owner of the call can repeat it without asking the relay.
  */
 export class MediaSessions {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
+  readonly #runtime: Runtime;
   readonly #parts: MediaSessionParts;
   readonly #commands: SessionCommands;
-  readonly #offers = new WeakMap<Call, Offer>();
+  readonly #offers = new WeakMap<MediaCall, Offer>();
   #losses = 0;
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics'>, parts: MediaSessionParts) {
+  constructor(runtime: Runtime, parts: MediaSessionParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#commands = new SessionCommands(parts);
@@ -57,7 +64,12 @@ export class MediaSessions {
    * Starts the session of a new call at a relay of this target, and calls `use` with the INVITE for the callee: undefined if
    * no relay takes the call, and it must not go on without.
    */
-  begin(call: Call, target: string, invite: SipMessage, use: (invite: SipMessage | undefined) => void): void {
+  begin(
+    call: MediaCall,
+    target: string,
+    invite: SipMessage,
+    use: (invite: SipMessage | undefined) => void,
+  ): void {
     const { metrics } = this.#runtime;
     const { relays } = this.#parts;
     const { record } = call;
@@ -88,7 +100,7 @@ export class MediaSessions {
   }
 
   /** Calls `use` with a message from the endpoint of leg `from` as the other endpoint gets it; later messages of the call wait. */
-  translate(call: Call, from: LegIndex, message: SipMessage, use: (message: SipMessage) => void): void {
+  translate(call: MediaCall, from: LegIndex, message: SipMessage, use: (message: SipMessage) => void): void {
     const { record, replication } = call;
     const original = record.media ? streamsIn(message) : '';
     if (!record.media || original === '') {
@@ -127,7 +139,12 @@ export class MediaSessions {
    * Calls `use` with a response that has an offer, because the pod has sent an INVITE without one, as the other endpoint would get it. The
    * description in force of the other endpoint answers it: the record then has the answer as the last one sent.
    */
-  answerOffer(call: Call, from: LegIndex, message: SipMessage, use: (message: SipMessage) => void): void {
+  answerOffer(
+    call: MediaCall,
+    from: LegIndex,
+    message: SipMessage,
+    use: (message: SipMessage) => void,
+  ): void {
     const { record, replication } = call;
     const { legs, media } = record;
     const leg = legs[from];
@@ -158,14 +175,14 @@ export class MediaSessions {
   }
 
   /** A request was refused. If it had an offer, the relay goes back to the descriptions in force. */
-  refused(call: Call, { cseq }: SipMessage): void {
+  refused(call: MediaCall, { cseq }: SipMessage): void {
     if (this.#offers.get(call)?.cseq !== cseq) return;
     this.#offers.delete(call);
     this.restore(call);
   }
 
   /** Gives the relay of a call the descriptions in force again; later messages of the call wait. */
-  restore(call: Call): void {
+  restore(call: MediaCall): void {
     const { record, replication } = call;
     const { legs, media } = record;
     if (!media || legs.some(({ sdpOriginal }) => sdpOriginal === '')) return;
@@ -207,7 +224,7 @@ export class MediaSessions {
   }
 
   /** Marks a call whose relay does not know what its endpoints have agreed on. */
-  noteLost(call: Call): void {
+  noteLost(call: MediaCall): void {
     call.hasLostMedia = true;
     this.#losses++;
   }
@@ -231,7 +248,7 @@ export class MediaSessions {
    * Who may translate a description: the relay of the call. If that fails, another one does for an endpoint that knows nothing else of the
    * media: it may be unable to use the description as it is. The call moves when it is up.
    */
-  #attemptsFor(call: Call, description: Description): Attempt[] {
+  #attemptsFor(call: MediaCall, description: Description): Attempt[] {
     const { relays } = this.#parts;
     const { id, legs, media } = call.record;
     if (!media) return [];
@@ -247,7 +264,7 @@ export class MediaSessions {
   }
 
   /** The offer of the other endpoint that an answer belongs to, if the relay has not seen it: it is new, or the pod has repeated the offer. */
-  #offerBefore(call: Call, { from, role }: Description, isNew: boolean): Description[] {
+  #offerBefore(call: MediaCall, { from, role }: Description, isNew: boolean): Description[] {
     const far = otherLeg(from);
     const open = this.#offers.get(call)?.original;
     const sdp = open ?? call.record.legs[far].sdpOriginal;
@@ -260,7 +277,7 @@ export class MediaSessions {
    * them as the other endpoint needs each, and none if all relays fail.
    */
   #ask(
-    call: Call,
+    call: MediaCall,
     attempts: readonly Attempt[],
     use: (sdps: readonly string[], relay: PeerAddress | undefined) => void,
   ): void {
@@ -294,7 +311,7 @@ export class MediaSessions {
   }
 
   /** Remembers what the endpoints sent: an offer only when it is answered. */
-  #note(call: Call, { from, role, sdp: original }: Description, cseq: number): void {
+  #note(call: MediaCall, { from, role, sdp: original }: Description, cseq: number): void {
     if (role === 'offer') {
       this.#offers.set(call, { from, cseq, original });
       return;

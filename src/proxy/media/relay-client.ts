@@ -1,12 +1,12 @@
-import { isIPv6 } from '../../common/ip-address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
+import { isIPv6 } from '../../common/ip-address.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { UdpSocket } from '../transport/udp-socket.ts';
 import { decode, encode, type Bencodable } from './bencode.ts';
 import { qualityIn, type MediaQuality } from './media-quality.ts';
-import { UdpSocket } from '../transport/udp-socket.ts';
 
 /** A command of the ng protocol. */
 export interface RelayCommand {
@@ -32,6 +32,13 @@ export interface RelayReply {
  */
 export type RelaySettled = (reply: RelayReply | undefined, wasWorking?: boolean) => void;
 
+/** Carries commands to media relays: `RelayClient`, or that of a simulation. */
+export interface RelayChannel {
+  /** Calls `settled` once. */
+  ask(relay: PeerAddress, command: RelayCommand, settled?: RelaySettled): void;
+  close(): Promise<void>;
+}
+
 /** A relay executes a repeated command once, so a lost one is sent again. */
 const REPEAT_MS = 250;
 const MAX_SENT = 4;
@@ -54,16 +61,15 @@ interface Open {
  * Sends commands to media relays by the ng protocol of rtpengine: bencode over UDP, after a cookie. Its JSON form takes only UTF-8, which
  * a session description need not be (RFC 8866 §6.10).
  */
-export class RelayClient {
-  readonly #runtime: Pick<Runtime, 'random' | 'wheel'>;
+export class RelayClient implements RelayChannel {
+  readonly #runtime: Runtime;
   readonly #open = new Map<string, Open>();
   readonly #sockets = new Map<4 | 6, Promise<UdpSocket>>();
 
-  constructor(runtime: Pick<Runtime, 'random' | 'wheel'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
-  /** Calls `settled` once. */
   ask(relay: PeerAddress, command: RelayCommand, settled: RelaySettled = () => undefined): void {
     const cookie = this.#runtime.random.hex(COOKIE_DIGITS);
     const text = `${cookie} ${encode(command)}`;

@@ -1,8 +1,8 @@
-import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
+import type { TargetConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { nameOfRelay, type RelayClient } from './relay-client.ts';
+import { nameOfRelay, type RelayChannel } from './relay-client.ts';
 
 const PING_EVERY_MS = 250;
 /** Pings without an answer after which a relay takes no calls, and loses those that it has. A pause of this pod counts as one. */
@@ -22,8 +22,8 @@ interface Relay {
 
 /** The media relays of the targets, and which of them work. */
 export class MediaRelays {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>;
-  readonly #client: Pick<RelayClient, 'ask' | 'close'>;
+  readonly #runtime: Runtime;
+  readonly #client: RelayChannel;
   readonly #touchReport: () => void;
   /** By host:port. */
   readonly #relays = new Map<string, Relay>();
@@ -36,11 +36,7 @@ export class MediaRelays {
   #isConfigured = false;
   #checked: () => void = () => undefined;
 
-  constructor(
-    runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>,
-    client: Pick<RelayClient, 'ask' | 'close'>,
-    touchReport: () => void,
-  ) {
+  constructor(runtime: Runtime, client: RelayChannel, touchReport: () => void) {
     this.#runtime = runtime;
     this.#client = client;
     this.#touchReport = touchReport;

@@ -5,16 +5,16 @@ import { flat } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { forRelay, profileFor } from './profile.ts';
-import { nameOfRelay, type RelayClient, type RelayCommand, type RelayReply } from './relay-client.ts';
+import { nameOfRelay, type RelayCommand, type RelayReply, type RelayChannel } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
 import { SuspectDescriptions } from './suspect-descriptions.ts';
 
 /** Dependencies of `SessionCommands`. */
 export interface SessionCommandParts {
-  readonly client: Pick<RelayClient, 'ask'>;
-  readonly limitReports: Pick<LimitReports, 'relayFailed' | 'suspectDescription'>;
-  readonly listeners: Pick<Listeners, 'familyOf' | 'isExternal' | 'mediaOf'>;
-  readonly relays: Pick<MediaRelays, 'avoid' | 'externalOf' | 'settingsOf'>;
+  readonly client: RelayChannel;
+  readonly limitReports: LimitReports;
+  readonly listeners: Listeners;
+  readonly relays: MediaRelays;
 }
 
 /** A session description of one endpoint. */

@@ -1,22 +1,23 @@
+import { LimitReports } from '../base/limit-reports.ts';
 import { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import { CallCloser } from '../calls/call-closer.ts';
-import { CallTable, RelayedCalls } from '../calls/call-table.ts';
-import { CallTimers } from '../proxying/call-timers.ts';
-import { Credentials } from '../routes/credentials.ts';
-import { InDialogRequests } from '../proxying/in-dialog.ts';
+import { CallTable } from '../calls/call-table.ts';
+import { CdrWriter } from '../calls/cdr/cdr-writer.ts';
+import { FormerCalls } from '../calls/former-calls.ts';
 import { OwnRequests } from '../calls/own-requests.ts';
-import { Rehoming } from '../rehoming/rehoming.ts';
 import { ReplacedCalls } from '../calls/replaced-calls.ts';
 import { Replicator } from '../calls/replicator.ts';
 import { RingingCopies } from '../calls/ringing-copies.ts';
 import { Transfers } from '../calls/transfers.ts';
-import { CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import { MovedCalls } from '../takeover/moved-calls.ts';
-import { LimitReports } from '../base/limit-reports.ts';
-import { MediaMoves } from '../rehoming/media-moves.ts';
 import { MediaSessions } from '../media/media-sessions.ts';
 import { MediaRelays } from '../media/relays.ts';
 import { Registrations } from '../phones/registrations.ts';
+import { CallTimers } from '../proxying/call-timers.ts';
+import { InDialogRequests } from '../proxying/in-dialog.ts';
+import { MediaMoves } from '../rehoming/media-moves.ts';
+import { Rehoming } from '../rehoming/rehoming.ts';
+import { Credentials } from '../routes/credentials.ts';
+import { MovedCalls } from '../takeover/moved-calls.ts';
 import type { PodBase } from './pod-base.ts';
 import type { TransportParts } from './transport-parts.ts';
 
@@ -32,7 +33,7 @@ export interface CallParts {
   moved: MovedCalls;
   rehoming: Rehoming;
   registrations: Registrations;
-  relayed: RelayedCalls;
+  formerCalls: FormerCalls;
   relays: MediaRelays;
   replaced: ReplacedCalls;
   replicator: Replicator;
@@ -50,8 +51,8 @@ export function newCallParts(
 ): CallParts {
   const { peers } = transport;
   const table = new CallTable(runtime);
-  const relayed = new RelayedCalls();
-  const replicator = new Replicator(runtime, { config, mesh, peers, relayed });
+  const formerCalls = new FormerCalls();
+  const replicator = new Replicator(runtime, { config, mesh, peers, formerCalls });
   const cdrs = new CdrWriter(runtime, { config, mesh, peers });
   const relays = new MediaRelays(runtime, relayClient, touchReport);
   const limitReports = new LimitReports(runtime);
@@ -64,7 +65,7 @@ export function newCallParts(
   const requests = new OwnRequests({ ...transport, absent, credentials, mesh, monotonicMs, wheel });
   const shared = { ...transport, absent, closer, config, credentials, media, mesh, replicator, requests };
   const rehoming = new Rehoming(runtime, { ...shared, calls: table });
-  const moved = new MovedCalls(runtime, { ...shared, calls: table, rehoming, relayed });
+  const moved = new MovedCalls(runtime, { ...shared, calls: table, rehoming, formerCalls });
   const replaced = new ReplacedCalls({ calls: table, config, peers });
   const inDialog = new InDialogRequests(runtime, { ...shared, rehoming, replaced });
   const timers = new CallTimers(runtime, { ...shared, calls: table, rehoming });
@@ -90,7 +91,7 @@ export function newCallParts(
     mediaMoves,
     moved,
     registrations,
-    relayed,
+    formerCalls,
     relays,
     table,
     ...perCall,

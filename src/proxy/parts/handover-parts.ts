@@ -1,3 +1,4 @@
+import { LeavingPods } from '../cluster/peers.ts';
 import { CallMoves } from '../takeover/call-moves.ts';
 import { Handovers } from '../takeover/handovers.ts';
 import { OwnerChanges } from '../takeover/owner-changes.ts';
@@ -5,7 +6,6 @@ import { PendingLegs } from '../takeover/pending-legs.ts';
 import { RequestedMoves } from '../takeover/requested-moves.ts';
 import { RingingTakeover } from '../takeover/ringing-takeover.ts';
 import { TakeoverHistory } from '../takeover/takeover-progress.ts';
-import { LeavingPods } from '../cluster/peers.ts';
 import type { CallParts } from './call-parts.ts';
 import type { PodBase } from './pod-base.ts';
 import type { RoutingParts } from './routing-parts.ts';
@@ -43,6 +43,8 @@ export function newHandoverParts(
     pendingLegs: new PendingLegs({ ...shared, shards }),
     requestedMoves: new RequestedMoves(runtime, { ...shared, callMoves }),
     handovers: new Handovers(runtime, { ...shared, leaving, changed: touchReport }),
-    ...{ history, leaving, owners },
+    history,
+    leaving,
+    owners,
   };
 }

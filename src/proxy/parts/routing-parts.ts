@@ -1,24 +1,25 @@
 import { CallLimits } from '../admission/call-limits.ts';
 import { CallSources } from '../admission/call-sources.ts';
 import { FloodGuard } from '../admission/flood-guard.ts';
+import { LimitedCalls } from '../admission/limited-calls.ts';
 import { TransactionLimits } from '../admission/transaction-limits.ts';
 import { TrustBoundary } from '../admission/trust-boundary.ts';
 import { LimitReports } from '../base/limit-reports.ts';
+import { NewCallPlacement, NO_GROUP, ShardTable } from '../cluster/placement.ts';
+import { Dispatcher } from '../inbound/dispatcher.ts';
+import { ForwardedRequests } from '../inbound/forwarded-requests.ts';
+import { Forwarder } from '../inbound/forwarder.ts';
+import { HeldRequests } from '../inbound/held-requests.ts';
+import { RequestLocator } from '../inbound/locate-request.ts';
+import { MisroutedResponses } from '../inbound/misrouted-responses.ts';
 import { FlowProbes } from '../phones/flow-probes.ts';
 import { Phones } from '../phones/phones.ts';
 import { Refreshes } from '../phones/refreshes.ts';
-import { Dispatcher } from '../inbound/dispatcher.ts';
-import { Forwarder } from '../inbound/forwarder.ts';
-import { RequestLocator } from '../inbound/locate-request.ts';
 import { NewRequests } from '../proxying/new-requests.ts';
-import { ForwardedRequests } from '../inbound/forwarded-requests.ts';
-import { HeldRequests } from '../inbound/held-requests.ts';
-import { NewCallPlacement, NO_GROUP, ShardTable } from '../cluster/placement.ts';
-import { Destinations, RouteTable } from '../routes/routes.ts';
+import { Destinations } from '../routes/destinations.ts';
+import { RouteTable } from '../routes/routes.ts';
 import { TargetRegistrations } from '../routes/target-registrations.ts';
 import { Targets } from '../routes/targets.ts';
-import { LimitedCalls } from '../admission/limited-calls.ts';
-import { MisroutedResponses } from '../inbound/misrouted-responses.ts';
 import type { CallParts } from './call-parts.ts';
 import type { PodBase } from './pod-base.ts';
 import type { TransportParts } from './transport-parts.ts';
@@ -72,12 +73,16 @@ export function newRoutingParts(
   const limitReports = new LimitReports(runtime);
   const transactionLimits = new TransactionLimits(config.limits, transport.transactions);
   const locator = new RequestLocator({ ...shared, ...located }, runtime.monotonicMs);
-  const limitParts = { config, limitedCalls, sources, transports };
+  const limitParts = { config, limitedCalls, sources, connections };
   const callLimits = new CallLimits(limitParts, runtime.monotonicMs);
   const destinations = new Destinations({ ...transport, targets });
   const dispatcher = new Dispatcher(runtime, {
     ...shared,
-    ...{ callLimits, limitReports, locator, phones, transactionLimits },
+    callLimits,
+    limitReports,
+    locator,
+    phones,
+    transactionLimits,
     newRequests: new NewRequests(runtime, { ...shared, callLimits, destinations, limitReports, refreshes }),
     forwarder: new Forwarder(runtime, { ...shared, placement }),
     misrouted: new MisroutedResponses(runtime, transport),

@@ -1,17 +1,17 @@
+import { LimitReports } from '../base/limit-reports.ts';
 import { RefusedCalls } from '../calls/cdr/refused-calls.ts';
+import { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import { Peers } from '../cluster/peers.ts';
+import { Reconnections } from '../cluster/reconnections.ts';
+import { SharedConnections } from '../cluster/shared-connections.ts';
+import { Responder } from '../proxying/responder.ts';
+import { NextHops } from '../routes/next-hop.ts';
+import { fallbackOf, hasFallback } from '../transactions/fallback.ts';
+import { Transactions } from '../transactions/transactions.ts';
+import { Backlog } from '../transport/backlog.ts';
 import { newDns } from '../transport/dns/domain-servers.ts';
 import { EndpointNames } from '../transport/dns/endpoint-names.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
-import { LimitReports } from '../base/limit-reports.ts';
-import { Reconnections } from '../cluster/reconnections.ts';
-import { NextHops } from '../routes/next-hop.ts';
-import { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import { Peers } from '../cluster/peers.ts';
-import { SharedConnections } from '../cluster/shared-connections.ts';
-import { fallbackOf, hasFallback } from '../transactions/fallback.ts';
-import { Responder } from '../proxying/responder.ts';
-import { Transactions } from '../transactions/transactions.ts';
-import { Backlog } from '../transport/backlog.ts';
 import type { Send } from '../transport/flow.ts';
 import { Listeners } from '../transport/listeners.ts';
 import type { PodBase } from './pod-base.ts';
@@ -66,9 +66,22 @@ export function newTransportParts({
     backlog: new Backlog(runtime),
     sharedConnections: new SharedConnections({ connections: transports, peers }, runtime),
     nextHops: new NextHops({
-      ...{ addresses, connections: transports, listeners, mesh, names, reconnections, targetHosts },
+      addresses,
+      connections: transports,
+      listeners,
+      mesh,
+      names,
+      reconnections,
+      targetHosts,
     }),
     responder: new Responder({ random, refusedCalls, send, transactions }),
-    ...{ addresses, targetHosts, listeners, peers, reconnections, refusedCalls, send, transactions },
+    addresses,
+    targetHosts,
+    listeners,
+    peers,
+    reconnections,
+    refusedCalls,
+    send,
+    transactions,
   };
 }

@@ -1,8 +1,8 @@
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import { writeOptions } from '../transactions/options-request.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { Binding } from './binding.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -11,10 +11,10 @@ export const PHONE_WAIT_MS = 10_000;
 
 /** Dependencies of `FlowProbes`. */
 export interface FlowProbeParts {
-  readonly listeners: Pick<Listeners, 'nameOf' | 'newHop'>;
-  readonly mesh: Pick<MeshView, 'pod'>;
-  readonly registrations: Pick<Registrations, 'get' | 'save'>;
-  readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly registrations: Registrations;
+  readonly transactions: Transactions;
 }
 
 /**
@@ -22,12 +22,12 @@ export interface FlowProbeParts {
  * in only that pod. If the phone answers, its flow is this pod's.
  */
 export class FlowProbes {
-  readonly #runtime: Pick<Runtime, 'random' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: FlowProbeParts;
   /** Ids of the bindings that were probed in the last 10 s. */
   readonly #probed = new Set<string>();
 
-  constructor(runtime: Pick<Runtime, 'random' | 'wheel'>, parts: FlowProbeParts) {
+  constructor(runtime: Runtime, parts: FlowProbeParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,9 +1,9 @@
 import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Connections } from '../routes/next-hop.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import { decodeBinding, type Binding } from './binding.ts';
 import type { Registrations } from './registrations.ts';
 
@@ -21,20 +21,20 @@ export type PhoneLocation =
 
 /** Dependencies of `Phones`. */
 export interface PhoneParts {
-  readonly connections: Connections;
-  readonly mesh: Pick<MeshView, 'isAlive' | 'isReady' | 'ownerOf' | 'pod'>;
-  readonly registrations: Pick<Registrations, 'get' | 'save'>;
-  readonly shards: Pick<ShardTable, 'groupOf' | 'inGroup'>;
+  readonly connections: SipConnections;
+  readonly mesh: MeshView;
+  readonly registrations: Registrations;
+  readonly shards: ShardTable;
 }
 
 /** Finds the flow over which a registered phone is reached: the pod that has it sends the requests (RFC 5626 §5.3). */
 export class Phones {
-  readonly #runtime: Pick<Runtime, 'wallMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: PhoneParts;
   /** Bindings that came with a request from the owner of their shard. */
   readonly #forwarded = new WeakMap<SipMessage, Binding>();
 
-  constructor(runtime: Pick<Runtime, 'wallMs'>, parts: PhoneParts) {
+  constructor(runtime: Runtime, parts: PhoneParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

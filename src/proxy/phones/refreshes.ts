@@ -8,16 +8,16 @@ import type { Registrations } from './registrations.ts';
 
 /** Dependencies of `Refreshes`. */
 export interface RefreshParts {
-  readonly mesh: Pick<MeshView, 'pod'>;
-  readonly registrations: Pick<Registrations, 'save'>;
+  readonly mesh: MeshView;
+  readonly registrations: Registrations;
 }
 
 /** Answers phones that refresh a registration which lasts longer at the registrar (`registrations.expires`). */
 export class Refreshes {
-  readonly #runtime: Pick<Runtime, 'wallMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: RefreshParts;
 
-  constructor(runtime: Pick<Runtime, 'wallMs'>, parts: RefreshParts) {
+  constructor(runtime: Runtime, parts: RefreshParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
@@ -61,12 +61,10 @@ export class Refreshes {
 export function proofOf(request: SipMessage): string {
   const contact = registeredContact(request) ?? '';
   const parts = [
-    ...[
-      request.callId,
-      request.count(H.Contact),
-      withoutParam(contact, 'expires'),
-      expiresIn(contact, request),
-    ],
+    request.callId,
+    request.count(H.Contact),
+    withoutParam(contact, 'expires'),
+    expiresIn(contact, request),
     ...request.all(H.Authorization).map(digestIdentity),
   ];
   return hash('sha256', JSON.stringify(parts));

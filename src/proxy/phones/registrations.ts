@@ -11,13 +11,13 @@ const EXPIRY_MS = 5_000;
 
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'wallMs'>;
+  readonly #runtime: Runtime;
   readonly #expiry: RepeatedTask;
-  readonly #mesh: Pick<MeshView, 'end' | 'put'>;
+  readonly #mesh: MeshView;
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new Map<string, Set<Binding>>();
 
-  constructor(runtime: Pick<Runtime, 'metrics' | 'wallMs' | 'wheel'>, mesh: Pick<MeshView, 'end' | 'put'>) {
+  constructor(runtime: Runtime, mesh: MeshView) {
     this.#runtime = runtime;
     this.#mesh = mesh;
     this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {

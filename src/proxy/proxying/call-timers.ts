@@ -1,26 +1,25 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NextHops } from '../routes/next-hop.ts';
-import type { Call } from '../calls/call.ts';
+import { type Call, BOTH_LEGS } from '../calls/call.ts';
 import type { CallCloser, EndCause } from '../calls/call-closer.ts';
-import { CallRounds } from '../calls/call-rounds.ts';
 import type { CallTable } from '../calls/call-table.ts';
-import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Replicator } from '../calls/replicator.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import { CallRounds } from './call-rounds.ts';
+import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
-const BOTH: readonly LegIndex[] = [0, 1];
 
 /** Why the pod ends a call, and the Reason in its BYE (RFC 3326). */
 interface Ending {
@@ -44,17 +43,14 @@ const KEEP_ALIVE: Ending = {
 /** Dependencies of `CallTimers`. */
 export interface CallTimerParts {
   readonly config: Pick<ProxyConfig, 'calls'>;
-  readonly calls: Pick<CallTable, 'size' | 'values'>;
-  readonly closer: Pick<CallCloser, 'close'>;
-  readonly mesh: Pick<MeshView, 'mayAct' | 'ownedShards' | 'ownerOf' | 'pod'>;
-  readonly nextHops: Pick<NextHops, 'hasLostPod'>;
-  readonly reconnections: Pick<Reconnections, 'follow' | 'hasMoved'>;
-  readonly rehoming: Pick<
-    Rehoming,
-    'begin' | 'isActive' | 'isAsking' | 'isRehoming' | 'pace' | 'refresh' | 'stop'
-  >;
-  readonly replicator: Pick<Replicator, 'prepareCSeq' | 'replicate'>;
-  readonly requests: Pick<OwnRequests, 'hangUp' | 'ping'>;
+  readonly calls: CallTable;
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly reconnections: Reconnections;
+  readonly rehoming: Rehoming;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
 }
 
 /**
@@ -62,7 +58,7 @@ export interface CallTimerParts {
  * keep-alive; subscriptions too. All deadlines follow from the records, so no call has a timer of its own: rounds over all calls find what is due.
  */
 export class CallTimers {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: CallTimerParts;
   readonly #keepAlive: KeepAlive | undefined;
   /** Since when this pod has owned each shard, by its wall clock. */
@@ -85,10 +81,7 @@ export class CallTimers {
     settled: () => undefined,
   };
 
-  constructor(
-    runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>,
-    parts: CallTimerParts,
-  ) {
+  constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     const { calls, rehoming } = parts;
@@ -168,7 +161,7 @@ export class CallTimers {
       return;
     }
     const ending = this.#endingOf(record, owned.sinceMs, nowMs);
-    if (ending) this.#deadlines.spend(this.#end(call, ending, BOTH));
+    if (ending) this.#deadlines.spend(this.#end(call, ending, BOTH_LEGS));
     else this.#refreshDue(call, nowMs);
   }
 
@@ -219,7 +212,7 @@ export class CallTimers {
   /** Starts to refresh one leg that needs it; the other one follows in a later round. */
   #refreshDue(call: Call, nowMs: number): void {
     const { rehoming } = this.#parts;
-    const due = BOTH.find(
+    const due = BOTH_LEGS.find(
       (leg) => this.#needsRefresh(call.record, leg, nowMs) && !rehoming.isRehoming(call, leg),
     );
     if (due !== undefined) this.#refresh(call, due);

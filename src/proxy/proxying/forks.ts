@@ -8,11 +8,11 @@ const MAX_FORKS = 50;
 
 /** The branches of one INVITE that have answered after the call was answered, given up or sent elsewhere. */
 export class Forks {
-  readonly #requests: Pick<OwnRequests, 'acknowledge' | 'endFork'>;
+  readonly #requests: OwnRequests;
   /** To tags of those that have got a BYE. */
   readonly #ended: string[] = [];
 
-  constructor(requests: Pick<OwnRequests, 'acknowledge' | 'endFork'>) {
+  constructor(requests: OwnRequests) {
     this.#requests = requests;
   }
 

@@ -1,56 +1,53 @@
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
 import { forwardRequest, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
-import { viaOver, withBranch, type LegHop } from '../../dialog/hop.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
+import { viaOver, withBranch, type LegHop } from '../../dialog/hop.ts';
 import { endsCall, legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, H, MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { NextHops } from '../routes/next-hop.ts';
-import { requestHash } from '../transactions/request-hash.ts';
-import type { Responder } from './responder.ts';
-import { acceptsInvite } from '../transactions/responses.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser, EndCause } from '../calls/call-closer.ts';
-import type { Credentials, SentRequest } from '../routes/credentials.ts';
-import { entersDialog } from './enter-dialog.ts';
-import { InviteClient, TIMER_C_MS } from '../calls/invite-client.ts';
-import { LogIn } from '../routes/log-in.ts';
+import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
-import { statusOfRefusal } from './refused-request.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import { repeatAnswer } from './repeated-answer.ts';
 import { withHeader, type ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { Replicator } from '../calls/replicator.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import { requestHash } from '../transactions/request-hash.ts';
+import { acceptsInvite } from '../transactions/responses.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { entersDialog } from './enter-dialog.ts';
+import { statusOfRefusal } from './refused-request.ts';
+import { repeatAnswer } from './repeated-answer.ts';
+import type { Responder } from './responder.ts';
 
 /** Dependencies of `InDialogRequests`. */
 export interface InDialogParts {
-  readonly absent: Pick<AbsentEndpoints, 'hold' | 'isAway' | 'isHolding'>;
-  readonly closer: Pick<CallCloser, 'close'>;
-  readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'hop' | 'newHop'>;
-  readonly media: Pick<MediaSessions, 'refused' | 'translate'>;
-  readonly mesh: Pick<MeshView, 'isAlive' | 'mayAct' | 'pod'>;
-  readonly nextHops: Pick<NextHops, 'ofLeg'>;
-  readonly rehoming: Pick<Rehoming, 'answered' | 'reached' | 'refusal' | 'stop'>;
-  readonly replaced: Pick<ReplacedCalls, 'translate'>;
-  readonly replicator: Pick<Replicator, 'protect' | 'replicate'>;
-  readonly requests: Pick<OwnRequests, 'acknowledge' | 'hangUp'>;
-  readonly responder: Pick<Responder, 'respond'>;
+  readonly absent: AbsentEndpoints;
+  readonly closer: CallCloser;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly rehoming: Rehoming;
+  readonly replaced: ReplacedCalls;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
+  readonly responder: Responder;
   readonly send: Send;
-  readonly transactions: Pick<
-    Transactions,
-    'abandon' | 'giveUp' | 'handOn' | 'openClient' | 'openServer' | 'respond' | 'timers'
-  >;
+  readonly transactions: Transactions;
 }
 
 /** One request on its way through the pod. */
@@ -80,10 +77,10 @@ const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an
 
 /** Relays requests inside dialogs: each is a server transaction on one leg and a client transaction on the other. */
 export class InDialogRequests {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wallMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: InDialogParts;
 
-  constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wallMs' | 'wheel'>, parts: InDialogParts) {
+  constructor(runtime: Runtime, parts: InDialogParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
@@ -190,7 +187,7 @@ export class InDialogRequests {
     const { absent, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
     const request = { text: sent.text, method, branch: sent.branch, flow, account: call.transactions };
-    const invite = method === 'INVITE' && new InviteClient(client, request, TIMER_C_MS);
+    const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
     const cancel = (message: SipMessage): void => {
       relay.isCancelled = true;
       if (invite) invite.cancel(message.all(H.Reason));

@@ -1,55 +1,52 @@
-import type { CdrCause } from '../../schema/cdr.ts';
 import { applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
 import { retargetCall, type LegStart } from '../../dialog/call-start.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
+import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import type { Hop, LegHop } from '../../dialog/hop.ts';
-import { H, type SipMessage } from '../../sip/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import type { CdrCause } from '../../schema/cdr.ts';
+import { H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { flowTo } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { RequestTargets } from './request-targets.ts';
-import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
-import type { Responder } from './responder.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
-import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
 import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { CallTable } from '../calls/call-table.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import { Forks } from './forks.ts';
-import { InviteClient, TIMER_C_MS } from '../calls/invite-client.ts';
-import { LateAnswers } from './late-answers.ts';
-import { LogIn } from '../routes/log-in.ts';
-import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
+import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
+import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
-import { repeatAnswer } from './repeated-answer.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Credentials } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
+import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { Forks } from './forks.ts';
+import { LateAnswers } from './late-answers.ts';
+import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
+import { repeatAnswer } from './repeated-answer.ts';
+import type { RequestTargets } from './request-targets.ts';
+import type { Responder } from './responder.ts';
 
 /** Dependencies of `InitialInvite`. */
 export interface InitialInviteParts extends NewRecordParts {
-  readonly calls: Pick<CallTable, 'add' | 'end' | 'retarget'>;
-  readonly cdrs: Pick<CdrWriter, 'unanswered'>;
-  readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'newHop'>;
-  readonly media: Pick<MediaSessions, 'begin' | 'end' | 'restore' | 'translate'>;
-  readonly replicator: Pick<Replicator, 'protect'>;
-  readonly requests: Pick<OwnRequests, 'acknowledge' | 'endFork'>;
-  readonly responder: Pick<Responder, 'respond'>;
-  readonly ringing: Pick<RingingCopies, 'end' | 'isTakenOver' | 'watch'>;
-  readonly transactions: Pick<
-    Transactions,
-    'abandon' | 'giveUp' | 'handOn' | 'openClient' | 'release' | 'respond' | 'timers'
-  >;
+  readonly calls: CallTable;
+  readonly cdrs: CdrWriter;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
+  readonly responder: Responder;
+  readonly ringing: RingingCopies;
+  readonly transactions: Transactions;
 }
 
 /** Reason of the CANCEL by the next owner: phones then list no missed call (RFC 3326). */
@@ -61,7 +58,7 @@ interface Attempt {
   target: LegStart;
   logIn: LogIn;
   sent: ClientRequest;
-  invite: InviteClient;
+  invite: OutgoingInvite;
   isAbandoned: boolean;
   silence: TimerEntry | undefined;
 }
@@ -183,7 +180,10 @@ export class InitialInvite implements Setup {
       target,
       logIn,
       sent,
-      invite: new InviteClient({ transactions: this.#parts.transactions, wheel: this.#runtime.wheel }, sent),
+      invite: new OutgoingInvite(
+        { transactions: this.#parts.transactions, wheel: this.#runtime.wheel },
+        sent,
+      ),
       isAbandoned: false,
       silence: undefined,
     };

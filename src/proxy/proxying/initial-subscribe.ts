@@ -6,28 +6,28 @@ import { forwardResponse } from '../../dialog/forward-response.ts';
 import { confirmSubscription, newSubscription } from '../../dialog/subscription.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { flowTo } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { Responder } from './responder.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallTable } from '../calls/call-table.ts';
+import type { Replicator } from '../calls/replicator.ts';
 import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
-import type { Replicator } from '../calls/replicator.ts';
+import type { Responder } from './responder.ts';
 
 /** Dependencies of `InitialSubscribe`. */
 export interface InitialSubscribeParts extends NewRecordParts {
-  readonly calls: Pick<CallTable, 'add' | 'end'>;
-  readonly closer: Pick<CallCloser, 'close'>;
-  readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'newHop'>;
-  readonly replicator: Pick<Replicator, 'replicate'>;
-  readonly responder: Pick<Responder, 'respond'>;
-  readonly transactions: Pick<Transactions, 'openClient' | 'respond'>;
+  readonly calls: CallTable;
+  readonly closer: CallCloser;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly replicator: Replicator;
+  readonly responder: Responder;
+  readonly transactions: Transactions;
 }
 
 /**
@@ -35,18 +35,13 @@ export interface InitialSubscribeParts extends NewRecordParts {
  * the pod's calls from the start, since the first NOTIFY may come before the 2xx.
  */
 export class InitialSubscribe {
-  readonly #runtime: Pick<Runtime, 'wallMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: InitialSubscribeParts;
   readonly #server: ServerHandle;
   readonly #start: NewCall;
   readonly #call: Call;
 
-  constructor(
-    runtime: Pick<Runtime, 'random' | 'wallMs'>,
-    parts: InitialSubscribeParts,
-    server: ServerHandle,
-    start: NewCall,
-  ) {
+  constructor(runtime: Runtime, parts: InitialSubscribeParts, server: ServerHandle, start: NewCall) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#server = server;

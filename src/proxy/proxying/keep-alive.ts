@@ -1,23 +1,22 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { giveUpAcks } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Call, KeepAliveState } from '../calls/call.ts';
+import { type Call, type KeepAliveState, BOTH_LEGS } from '../calls/call.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Replicator } from '../calls/replicator.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
-const BOTH: readonly LegIndex[] = [0, 1];
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
 const ACK_LIMIT_MS = 32_000;
 
 /** Dependencies of `KeepAlive`. */
 export interface KeepAliveParts {
-  readonly mesh: Pick<MeshView, 'mayAct'>;
-  readonly rehoming: Pick<Rehoming, 'isRehoming'>;
-  readonly replicator: Pick<Replicator, 'prepareCSeq'>;
-  readonly requests: Pick<OwnRequests, 'ping'>;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
   /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
   readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
   /** The call is over; `legs` are the sides that may still know it. */
@@ -26,12 +25,12 @@ export interface KeepAliveParts {
 
 /** Asks endpoints that have been silent for a response, and finds calls whose endpoints are gone (RFC 5057 §5.1). */
 export class KeepAlive {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'random'>;
+  readonly #runtime: Runtime;
   readonly #parts: KeepAliveParts;
   readonly #settings: NonNullable<ProxyConfig['calls']['keepAlive']>;
 
   constructor(
-    runtime: Pick<Runtime, 'monotonicMs' | 'random'>,
+    runtime: Runtime,
     parts: KeepAliveParts,
     settings: NonNullable<ProxyConfig['calls']['keepAlive']>,
   ) {
@@ -47,7 +46,7 @@ export class KeepAlive {
   check(call: Call): number {
     const states = (call.keepAlive ??= this.#newStates());
     const nowMs = this.#runtime.monotonicMs();
-    return BOTH.filter((leg) => {
+    return BOTH_LEGS.filter((leg) => {
       const state = states[leg];
       if (!this.#isDue(state, nowMs) || this.#parts.rehoming.isRehoming(call, leg)) return false;
       if (!this.#parts.mesh.mayAct(call.record.shard)) return false;
@@ -95,7 +94,7 @@ export class KeepAlive {
       state.misses++;
       if (state.isHeard) noteAlive(state, this.#runtime.monotonicMs());
       else if (state.misses < this.#settings.misses) return;
-      else if (state.answers) lost(call, BOTH);
+      else if (state.answers) lost(call, BOTH_LEGS);
       else if (!this.#refresh(call, leg, state)) state.misses--;
     }
   }
@@ -109,7 +108,7 @@ export class KeepAlive {
     if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS) giveUpAcks(call.record, leg);
     return refresh(call, leg, (hasResponded) => {
       if (hasResponded) noteAlive(state, this.#runtime.monotonicMs());
-      else if (mesh.mayAct(call.record.shard)) lost(call, BOTH);
+      else if (mesh.mayAct(call.record.shard)) lost(call, BOTH_LEGS);
     });
   }
 }

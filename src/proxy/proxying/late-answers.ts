@@ -1,9 +1,9 @@
 import { emptyLeg, emptyRecord } from '../../dialog/empty-record.ts';
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import type { Forks } from './forks.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
 
 /**
  * Takes the 2xx that still come to the INVITE of a call that has ended: a repeated one gets its ACK, and the dialog of another
@@ -13,10 +13,10 @@ export class LateAnswers implements ClientUser {
   // Only what an ACK and a BYE need, because this object stays in memory for up to 32 s.
   readonly #call: Partial<DialogRecord>;
   readonly #callee: Partial<Leg>;
-  readonly #requests: Pick<OwnRequests, 'acknowledge'>;
+  readonly #requests: OwnRequests;
   readonly #forks: Forks;
 
-  constructor(record: DialogRecord, requests: Pick<OwnRequests, 'acknowledge'>, forks: Forks) {
+  constructor(record: DialogRecord, requests: OwnRequests, forks: Forks) {
     const { epoch, id, legs, rewrites, shard, target } = record;
     this.#call = { epoch, id, rewrites, shard, target };
     this.#callee = dialogState(legs[1]);

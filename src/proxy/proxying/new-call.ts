@@ -1,13 +1,13 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import { legAt } from '../transport/flow.ts';
 import type { RequestTargets } from './request-targets.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
 
 /** How a call or subscription starts, besides its request. */
 export interface NewCall {
@@ -26,12 +26,12 @@ export interface NewCall {
 /** Dependencies of `newRecord`. */
 export interface NewRecordParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
-  readonly mesh: Pick<MeshView, 'mayAct' | 'ownerOf' | 'pod'>;
+  readonly mesh: MeshView;
 }
 
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
-  { random, wallMs }: Pick<Runtime, 'random' | 'wallMs'>,
+  { random, wallMs }: Runtime,
   { config, mesh }: NewRecordParts,
   { flow, request }: ServerHandle,
   { id, shard, targets, isResumed }: NewCall,

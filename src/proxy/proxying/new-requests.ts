@@ -1,24 +1,24 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
+import type { TokenKeys } from '../base/keys.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { RequestLocation, Registering } from '../inbound/request-location.ts';
+import type { Refreshes } from '../phones/refreshes.ts';
+import type { Destinations } from '../routes/destinations.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import { InitialInvite, type InitialInviteParts } from './initial-invite.ts';
 import { InitialSubscribe, type InitialSubscribeParts } from './initial-subscribe.ts';
-import { StandaloneRequest } from './standalone-request.ts';
-import type { TokenKeys } from '../base/keys.ts';
 import { RegisterTranslation, type RegisterParts } from './register-translation.ts';
-import type { Refreshes } from '../phones/refreshes.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
-import type { Location, Registering } from '../inbound/location.ts';
 import { RequestTargets, type RequestTargetParts } from './request-targets.ts';
-import type { Destinations } from '../routes/routes.ts';
+import { StandaloneRequest } from './standalone-request.ts';
 
 /** Dependencies of `NewRequests`. */
 export type NewRequestParts = InitialInviteParts &
   InitialSubscribeParts &
   RegisterParts &
   RequestTargetParts & {
-    readonly destinations: Pick<Destinations, 'find'>;
-    readonly refreshes: Pick<Refreshes, 'accept'>;
-    readonly tokens: Pick<TokenKeys, 'mint'>;
+    readonly destinations: Destinations;
+    readonly refreshes: Refreshes;
+    readonly tokens: TokenKeys;
   };
 
 /** Relays what is outside dialogs: calls, subscriptions, registrations and single requests. */
@@ -33,7 +33,7 @@ export class NewRequests {
 
   /** `isResumed` and `left`: see `NewCall`. */
   begin(
-    location: Location & { kind: 'newCall' | 'standalone' },
+    location: RequestLocation & { kind: 'newCall' | 'standalone' },
     server: ServerHandle,
     { isResumed, left }: { isResumed: boolean; left: () => void },
   ): void {

@@ -4,7 +4,7 @@ import type { LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import { entersDialog } from './enter-dialog.ts';
-import { isLate, noteSkipped } from '../calls/late-requests.ts';
+import { isLate, noteSkipped } from './late-requests.ts';
 
 /** The status of the response to a request that its call cannot take, at least not now; undefined if it can. */
 export function statusOfRefusal(call: Call, from: LegIndex, request: SipMessage): number | undefined {

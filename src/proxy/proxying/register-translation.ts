@@ -1,6 +1,6 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import {
   flat,
   H,
@@ -13,11 +13,10 @@ import {
   type MessageEdit,
   type SipMessage,
 } from '../../sip/index.ts';
-import type { Translation } from './standalone-request.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { localFlow } from '../cluster/peers.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
 import {
   aorOf,
   expiresIn,
@@ -28,10 +27,12 @@ import {
   type AcceptedRegister,
   type Binding,
 } from '../phones/binding.ts';
+import { reconnectionsOf } from '../phones/changed-flows.ts';
 import { listedForPhone } from '../phones/listed-contact.ts';
 import { proofOf } from '../phones/refreshes.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
 import type { Registrations } from '../phones/registrations.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Translation } from './standalone-request.ts';
 
 /** How long a registration lasts if neither side says so, in seconds (RFC 3261 §10.2.1.1). */
 const DEFAULT_EXPIRES_SECONDS = 3600;
@@ -45,9 +46,9 @@ const NOT_LISTED = '';
 /** Dependencies of `RegisterTranslation`. */
 export interface RegisterParts {
   readonly config: Pick<ProxyConfig, 'registrations'>;
-  readonly mesh: Pick<MeshView, 'pod'>;
-  readonly reconnections: Pick<Reconnections, 'registered'>;
-  readonly registrations: Pick<Registrations, 'end' | 'find' | 'ofAor' | 'save'>;
+  readonly mesh: MeshView;
+  readonly reconnections: Reconnections;
+  readonly registrations: Registrations;
 }
 
 /**
@@ -55,7 +56,7 @@ export interface RegisterParts {
  * binding, so nobody gets the calls of a phone without its credentials.
  */
 export class RegisterTranslation implements Translation {
-  readonly #runtime: Pick<Runtime, 'wallMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: RegisterParts;
   readonly #server: ServerHandle;
   readonly #shard: string;
@@ -67,7 +68,7 @@ export class RegisterTranslation implements Translation {
 
   /** `newId` makes the token of a phone that has none. */
   constructor(
-    runtime: Pick<Runtime, 'wallMs'>,
+    runtime: Runtime,
     parts: RegisterParts,
     server: ServerHandle,
     { media, newId, shard }: { media: string; newId: () => string; shard: string },
@@ -179,7 +180,7 @@ export class RegisterTranslation implements Translation {
     const binding = { ...this.#newBinding(contact, seconds), accepted };
     if (!isOver) registrations.save(binding);
     // Many phones unregister first when they have connected again.
-    reconnections.registered(binding, before);
+    for (const reconnection of reconnectionsOf(binding, before)) reconnections.announce(reconnection);
   }
 
   #askedSeconds(): number {

@@ -1,15 +1,15 @@
 import { findOpen } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Call } from '../calls/call.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
-import type { Call } from '../calls/call.ts';
 
 /** Dependencies of `repeatAnswer`. */
 interface AnswerParts {
-  readonly mesh: Pick<MeshView, 'mayAct'>;
-  readonly transactions: Pick<Transactions, 'respond' | 'timers'>;
+  readonly mesh: MeshView;
+  readonly transactions: Transactions;
   readonly wheel: TimingWheel;
 }
 

@@ -2,18 +2,17 @@ import type { LegStart } from '../../dialog/call-start.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
+import type { Addressee, Destinations } from '../routes/destinations.ts';
 import type { Destination } from '../routes/next-hop.ts';
-import type { Addressee, Destinations, Route } from '../routes/routes.ts';
+import type { Route } from '../routes/routes.ts';
+import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 
 /** Dependencies of `RequestTargets`. */
 export interface RequestTargetParts {
-  readonly callLimits: Pick<CallLimits, 'enterFurther'>;
-  readonly destinations: Pick<Destinations, 'atRoute'>;
-  readonly limitReports: Pick<LimitReports, 'targetFailed'>;
+  readonly callLimits: CallLimits;
+  readonly destinations: Destinations;
+  readonly limitReports: LimitReports;
 }
-
-/** How long the sender of a request waits, unless it is an INVITE, in ms (RFC 3261 §17.1.2.2, timer F). */
-const SENDER_TIMEOUT_MS = 32_000;
 
 /**
  * Where a request outside dialogs is sent: the addresses of its target in order, then the further targets of its route, each

@@ -1,10 +1,10 @@
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
-import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { RandomSource } from '../base/runtime.ts';
-import type { Flow, Send } from '../transport/flow.ts';
-import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
+import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import type { Flow, Send } from '../transport/flow.ts';
 
 /** Methods that the pod relays inside a dialog, as Allow names them (RFC 3261 §20.5). */
 export const ALLOW =
@@ -18,10 +18,10 @@ export interface Answer {
 
 /** Dependencies of `Responder`. */
 export interface ResponderParts {
-  readonly random: Pick<RandomSource, 'hex'>;
-  readonly refusedCalls: Pick<RefusedCalls, 'add'>;
+  readonly random: RandomSource;
+  readonly refusedCalls: RefusedCalls;
   readonly send: Send;
-  readonly transactions: Pick<Transactions, 'respond'>;
+  readonly transactions: Transactions;
 }
 
 /** Answers requests with responses of the pod's own. */

@@ -5,21 +5,21 @@ import { viaOf, type Hop } from '../../dialog/hop.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from '../../dialog/rewrite.ts';
 import { hideIdentities } from '../../dialog/withheld-identity.ts';
 import { H, MessageEdit, withTag, type SipMessage } from '../../sip/index.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { RequestTargets } from './request-targets.ts';
 import type { Responder } from './responder.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { Credentials, SentRequest } from '../routes/credentials.ts';
-import { LogIn } from '../routes/log-in.ts';
 
 /** Dependencies of `StandaloneRequest`. */
 export interface StandaloneRequestParts {
-  readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'newHop'>;
-  readonly responder: Pick<Responder, 'respond'>;
-  readonly transactions: Pick<Transactions, 'openClient' | 'respond'>;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly responder: Responder;
+  readonly transactions: Transactions;
 }
 
 /** What a method changes in its request and final response, besides what every relayed message needs. */

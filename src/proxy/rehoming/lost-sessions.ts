@@ -9,9 +9,9 @@ const FAST = 250;
 
 /** Dependencies of `LostSessions`. */
 export interface LostSessionParts {
-  readonly calls: Pick<CallTable, 'get' | 'size' | 'values'>;
-  readonly media: Pick<MediaSessions, 'find' | 'noteLost'>;
-  readonly relays: Pick<MediaRelays, 'avoid' | 'isUsable'>;
+  readonly calls: CallTable;
+  readonly media: MediaSessions;
+  readonly relays: MediaRelays;
 }
 
 /** Finds calls that a working relay does not know: it was restarted, or has dropped a session without packets. */

@@ -1,29 +1,26 @@
 import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord, LegIndex, MediaSession, PeerAddress } from '../../dialog/record.ts';
 import { asOffer, nextDescription } from '../../sip/index.ts';
-import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { RehomeObserver } from './rehome-observer.ts';
-import type { Rehoming } from './rehoming.ts';
-import type { Replicator } from '../calls/replicator.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { type Call, BOTH_LEGS } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { Replicator } from '../calls/replicator.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
-import { LostSessions } from './lost-sessions.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
 import type { MediaRelays } from '../media/relays.ts';
+import { LostSessions } from './lost-sessions.ts';
+import type { RehomeObserver } from './rehome-observer.ts';
+import type { Rehoming } from './rehoming.ts';
 
 /** Dependencies of `MediaMoves`. */
 export interface MediaMoveParts {
-  readonly calls: Pick<CallTable, 'get' | 'size' | 'values'>;
-  readonly media: Pick<MediaSessions, 'describe' | 'endAt' | 'find' | 'losses' | 'noteLost'>;
-  readonly mesh: Pick<MeshView, 'mayAct'>;
-  readonly rehoming: Pick<Rehoming, 'isActive' | 'isAsking' | 'keepRelay' | 'reoffer'>;
-  readonly relays: Pick<
-    MediaRelays,
-    'avoid' | 'changes' | 'confirm' | 'inOrder' | 'isAnswering' | 'isListed' | 'isUsable'
-  >;
-  readonly replicator: Pick<Replicator, 'replicate'>;
+  readonly calls: CallTable;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
+  readonly relays: MediaRelays;
+  readonly replicator: Replicator;
 }
 
 /**
@@ -49,9 +46,8 @@ interface Move extends MediaSession {
 const MAX_OPEN = 20;
 /** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
 const FORMER_MS = 5_000;
-const BOTH_LEGS: ReadonlySet<LegIndex> = new Set([0, 1]);
 /** What moves have in common that nobody has requested. */
-const AUTOMATIC = { others: [], legs: BOTH_LEGS, isFinal: true, settled: (): void => undefined };
+const AUTOMATIC = { others: [], legs: new Set(BOTH_LEGS), isFinal: true, settled: (): void => undefined };
 /** How long a call stays as it is after all relays have refused it, or one has lost it, in ms: twice as long each time. */
 const PAUSE_MS = { first: 1_000, longest: 60_000 };
 /** How long after a pause a further failure counts as the first one again, in ms. */
@@ -63,7 +59,7 @@ const SEARCH_MS = 5_000;
  * Moves the media of calls to other relays (RFC 3264 §8.3.1), by itself if theirs is silent, no longer in the config, or has lost them.
  */
 export class MediaMoves {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: MediaMoveParts;
   readonly #open = new Set<Call>();
   /** Calls whose turn comes when others have been described. */
@@ -78,7 +74,7 @@ export class MediaMoves {
   #changesSeen = 0;
   #nextSearchMs = -Infinity;
 
-  constructor(runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'wheel'>, parts: MediaMoveParts) {
+  constructor(runtime: Runtime, parts: MediaMoveParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#lost = new LostSessions(parts);

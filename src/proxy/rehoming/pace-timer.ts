@@ -5,7 +5,8 @@ import type { Backlog } from '../transport/backlog.ts';
 
 /**
  * Number of legs that start in one turn of the event loop, at most. A turn reads 32 datagrams from each socket, and legs use two sockets as a
- * rule. If it sent more requests, responses would pile up until their requests are retransmitted.
+ * rule. If it sent more requests, responses would pile up until their requests are retransmitted. A higher limit saves no
+ * measurable CPU time.
  */
 const LEGS_PER_TURN = 64;
 /** How long a turn may take for that, in ms. */
@@ -17,14 +18,14 @@ const BEHIND_MS = 250;
 
 /** Dependencies of `PaceTimer`. */
 export interface PaceParts {
-  readonly backlog: Pick<Backlog, 'isEmpty'>;
+  readonly backlog: Backlog;
   readonly pacing: Pacing;
 }
 
 /** Starts each queued leg when pacing allows it. */
 export class PaceTimer {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel'>;
-  readonly #backlog: PaceParts['backlog'];
+  readonly #runtime: Runtime;
+  readonly #backlog: Backlog;
   readonly #pacing: Pacing;
   readonly #start: (leg: PacedLeg) => void;
   #timer: TimerEntry | undefined;
@@ -32,11 +33,7 @@ export class PaceTimer {
   #atMs = Infinity;
   #startedAtMs = -Infinity;
 
-  constructor(
-    runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel'>,
-    { backlog, pacing }: PaceParts,
-    start: (leg: PacedLeg) => void,
-  ) {
+  constructor(runtime: Runtime, { backlog, pacing }: PaceParts, start: (leg: PacedLeg) => void) {
     this.#runtime = runtime;
     this.#backlog = backlog;
     this.#pacing = pacing;

@@ -1,4 +1,3 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import {
   bringsOffer,
@@ -15,36 +14,37 @@ import {
   type RehomeJob,
   type RehomePolicy,
 } from '../../rehoming/index.ts';
-import { formatReason, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { formatReason, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Backlog } from '../transport/backlog.ts';
-import { flowTo, type Flow, type Send } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import { PaceTimer } from './pace-timer.ts';
 import { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
-import type { Replicator } from '../calls/replicator.ts';
 
 /** Dependencies of `Rehoming`. */
 export interface RehomingParts {
-  readonly absent: Pick<AbsentEndpoints, 'add' | 'forget' | 'has' | 'over'>;
-  readonly backlog: Pick<Backlog, 'append' | 'isEmpty'>;
+  readonly absent: AbsentEndpoints;
+  readonly backlog: Backlog;
   readonly config: Pick<ProxyConfig, 'rehoming' | 'sip'>;
-  readonly calls: Pick<CallTable, 'get'>;
-  readonly closer: Pick<CallCloser, 'close'>;
-  readonly listeners: Pick<Listeners, 'hop' | 'isOwnUri'>;
-  readonly media: Pick<MediaSessions, 'answerOffer' | 'restore' | 'translate'>;
-  readonly mesh: Pick<MeshView, 'isBlocked' | 'mayAct' | 'pod'>;
-  readonly replicator: Pick<Replicator, 'replicate'>;
-  readonly requests: Pick<OwnRequests, 'acknowledge' | 'acknowledgeRepeats' | 'hangUp' | 'open'>;
+  readonly calls: CallTable;
+  readonly closer: CallCloser;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
   readonly send: Send;
 }
 
@@ -68,7 +68,7 @@ const REHOMES: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE']);
 
 /** Re-homes the calls of this pod: paces it, sends the requests, and passes responses to the jobs. */
 export class Rehoming {
-  readonly #runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: RehomingParts;
   readonly #pacing: Pacing;
   readonly #paceTimer: PaceTimer;
@@ -77,10 +77,7 @@ export class Rehoming {
   #policy: RehomePolicy;
   #pace: PacingPolicy;
 
-  constructor(
-    runtime: Pick<Runtime, 'metrics' | 'monotonicMs' | 'random' | 'wallMs' | 'wheel'>,
-    parts: RehomingParts,
-  ) {
+  constructor(runtime: Runtime, parts: RehomingParts) {
     const { rehoming, sip } = parts.config;
     this.#runtime = runtime;
     this.#parts = parts;

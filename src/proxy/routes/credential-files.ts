@@ -10,7 +10,7 @@ const MEANINGS = { username: 'user name', password: 'password' } as const;
 type FileName = (typeof FILES)[number];
 
 /** User name and password for digest authentication. */
-export type Identity = Record<FileName, string>;
+export type DigestIdentity = Record<FileName, string>;
 
 /** One file of credentials. */
 export interface CredentialFile {
@@ -44,15 +44,15 @@ function openFile(name: FileName, path: string): CredentialFile {
 
 /** Credentials in directories, as a mounted Secret has them. Changes need no restart. */
 export class CredentialFiles {
-  readonly #runtime: Pick<Runtime, 'log' | 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #known = new Map<string, { files: readonly CredentialFile[]; untilMs: number }>();
 
-  constructor(runtime: Pick<Runtime, 'log' | 'monotonicMs'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
   /** The credentials in a directory; undefined if they are not complete. */
-  read(directory: string): Identity | undefined {
+  read(directory: string): DigestIdentity | undefined {
     const [username, password] = this.#filesIn(directory).map(({ text }) => text);
     return username === undefined || password === undefined ? undefined : { username, password };
   }

@@ -11,16 +11,15 @@ import {
   type HeaderId,
   type HeaderLine,
 } from '../../sip/index.ts';
+import { LOG_INTERVAL_MS } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Flow } from '../transport/flow.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
-import { CredentialFiles, problemsOf, type Identity } from './credential-files.ts';
+import type { Flow } from '../transport/flow.ts';
+import { CredentialFiles, problemsOf, type DigestIdentity } from './credential-files.ts';
 
 /** Servers choose the nonces, so the number of those that are counted is bounded. */
 const MAX_NONCES = 1_000;
 const CNONCE_DIGITS = 16;
-/** How often the refusals of one target are logged, in ms. */
-const LOG_INTERVAL_MS = 10_000;
 
 /** The headers of a challenge and of its answer, by status code. */
 const HEADERS: ReadonlyMap<number, readonly [asks: HeaderId, answers: HeaderId]> = new Map([
@@ -34,8 +33,6 @@ const HASHES = {
 };
 
 type CredentialSource = NonNullable<TargetConfig['credentials']>;
-type CredentialRuntime = Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'random'>;
-
 /** A target that may challenge requests. */
 interface ChallengingTarget {
   name: string;
@@ -59,19 +56,15 @@ export type ChallengeAnswer = HeaderLine | 'refused' | undefined;
 
 /** Answers the challenges of targets with their credentials (RFC 3261 §22, RFC 8760). */
 export class Credentials {
-  readonly #runtime: CredentialRuntime;
-  readonly #hosts: Pick<TargetHosts, 'hostsAt'>;
+  readonly #runtime: Runtime;
+  readonly #hosts: TargetHosts;
   readonly #files: CredentialFiles;
   readonly #nonceCounts = new Map<string, number>();
   /** When the last refusal by each target was logged. */
   readonly #loggedMs = new Map<string, number>();
   #targets: readonly ChallengingTarget[] = [];
 
-  constructor(
-    runtime: CredentialRuntime,
-    targets: readonly TargetConfig[],
-    hosts: Pick<TargetHosts, 'hostsAt'>,
-  ) {
+  constructor(runtime: Runtime, targets: readonly TargetConfig[], hosts: TargetHosts) {
     this.#runtime = runtime;
     this.#hosts = hosts;
     this.#files = new CredentialFiles(runtime);
@@ -133,7 +126,11 @@ export class Credentials {
     log.error('target rejected its credentials', { code: 'CREDENTIALS_REFUSED', target, realm });
   }
 
-  #answerTo(challenge: DigestChallenge, identity: Identity, { method, requestUri }: SipMessage): string {
+  #answerTo(
+    challenge: DigestChallenge,
+    identity: DigestIdentity,
+    { method, requestUri }: SipMessage,
+  ): string {
     const cnonce = this.#runtime.random.hex(CNONCE_DIGITS);
     const nonceCount = this.#countOf(challenge.nonce);
     return answerDigest(challenge, { ...identity, method, uri: requestUri, nonceCount, cnonce }, HASHES);

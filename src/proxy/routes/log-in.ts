@@ -16,11 +16,11 @@ export type LogInStep =
 
 /** Answers the challenges to one relayed request, so that its sender does not see them (RFC 3261 §22). */
 export class LogIn {
-  readonly #credentials: Pick<Credentials, 'answer'>;
+  readonly #credentials: Credentials;
   #answered = 0;
   #added: AddedCredentials | undefined;
 
-  constructor(credentials: Pick<Credentials, 'answer'>) {
+  constructor(credentials: Credentials) {
     this.#credentials = credentials;
   }
 

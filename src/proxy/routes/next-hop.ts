@@ -6,12 +6,13 @@ import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/reco
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriTransport } from '../../sip/index.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
 import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 
 /** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
 const INVALID = /(?:^|\.)invalid$/;
@@ -33,21 +34,15 @@ export interface Destination extends TargetStart {
   replaces?: string;
 }
 
-/** The open connections of the pod. */
-export interface Connections {
-  /** Whether this pod has a live connection for a flow. */
-  hasConnection(flow: Flow): boolean;
-}
-
 /** Dependencies of `NextHops`. */
 export interface NextHopParts {
-  readonly addresses: Pick<ClusterAddresses, 'has' | 'isOtherCall'>;
-  readonly connections: Connections;
-  readonly listeners: Pick<Listeners, 'has' | 'reachOf'>;
-  readonly mesh: Pick<MeshView, 'isAlive' | 'pod'>;
-  readonly names: Pick<EndpointNames, 'find'>;
-  readonly reconnections: Pick<Reconnections, 'follow'>;
-  readonly targetHosts: Pick<TargetHosts, 'hostsAt'>;
+  readonly addresses: ClusterAddresses;
+  readonly connections: SipConnections;
+  readonly listeners: Listeners;
+  readonly mesh: MeshView;
+  readonly names: EndpointNames;
+  readonly reconnections: Reconnections;
+  readonly targetHosts: TargetHosts;
 }
 
 /** Finds where a request to a leg's endpoint is sent (design §5). */

@@ -1,11 +1,12 @@
-import type { RouteConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { startCall } from '../../dialog/call-start.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import { unrewritablePart } from '../../dialog/rewrite.ts';
+import type { RouteConfig, TargetConfig } from '../../schema/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
-import type { Flow } from '../transport/flow.ts';
 import { withoutServers } from '../transport/dns/target-hosts.ts';
-import { Destinations, RouteTable } from './routes.ts';
+import type { Flow } from '../transport/flow.ts';
+import { Destinations } from './destinations.ts';
+import { RouteTable } from './routes.ts';
 
 /** A pod that does not exist yet. */
 const POD = 'pod.invalid:5060';
@@ -19,7 +20,7 @@ export interface Preview {
 }
 
 /** The routes and targets that requests follow. */
-export interface Routing {
+export interface PreviewedRouting {
   routes: readonly RouteConfig[];
   targets: readonly Omit<TargetConfig, 'credentials'>[];
 }
@@ -30,7 +31,7 @@ export interface Routing {
  */
 export function previewInvite(
   text: string,
-  routing: Routing,
+  routing: PreviewedRouting,
   from: Pick<Flow, 'address' | 'listener'>,
 ): Preview | string {
   // Editors end lines without CR, and files often lack the empty line after the headers.
@@ -58,7 +59,10 @@ export function previewInvite(
     const record = startCall({ ...destination, ...call, invite });
     const { transport } = legs.calleeLeg;
     const hop = {
-      ...{ transport, sentBy: POD, contact: POD, branch: 'z9hG4bKpreview' },
+      transport,
+      sentBy: POD,
+      contact: POD,
+      branch: 'z9hG4bKpreview',
       mayRepeat: destination.hasCredentials,
     };
     preview = { target: destination.target, invite: forwardInvite(record, invite, hop).text };

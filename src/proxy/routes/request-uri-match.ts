@@ -1,5 +1,5 @@
-import { parseRequestUriPattern, withoutSeparators } from '../../common/request-uri-pattern.ts';
 import { bracketed } from '../../common/host-port.ts';
+import { parseRequestUriPattern, withoutSeparators } from '../../common/request-uri-pattern.ts';
 import { isTelephoneNumber, uriPort, type SipMessage } from '../../sip/index.ts';
 
 /** What patterns see of a Request-URI, in lower case. It is read once for all routes. */

@@ -1,16 +1,16 @@
+import { shardHash } from '../../dialog/token.ts';
 import type { TargetRegistrationStatus } from '../../schema/pod-report.ts';
 import type { ProxyConfig, TargetConfig } from '../../schema/proxy-config.ts';
-import { shardHash } from '../../dialog/token.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
-import { Registration, type RegisteringTarget, type RegistrationParts } from './registration.ts';
+import { TargetRegistration, type RegisteringTarget, type RegistrationParts } from './target-registration.ts';
 
 /** Dependencies of `TargetRegistrations`. */
 export interface TargetRegistrationParts extends RegistrationParts {
   readonly config: Pick<ProxyConfig, 'targets'>;
-  readonly mesh: Pick<MeshView, 'isReady' | 'mayAct'>;
-  readonly shards: Pick<ShardTable, 'all'>;
+  readonly mesh: MeshView;
+  readonly shards: ShardTable;
   /** The pod's report may have changed. */
   readonly touchReport: () => void;
 }
@@ -20,7 +20,7 @@ export class TargetRegistrations {
   readonly #runtime: Runtime;
   readonly #parts: TargetRegistrationParts;
   /** By the config of their target and its shard. */
-  readonly #active = new Map<string, { target: string; registration: Registration }>();
+  readonly #active = new Map<string, { target: string; registration: TargetRegistration }>();
   #targets: readonly RegisteringTarget[];
   #isStarted = false;
 
@@ -52,7 +52,7 @@ export class TargetRegistrations {
     }
     for (const [key, { shard, target }] of wanted) {
       if (this.#active.has(key)) continue;
-      const registration = new Registration(this.#runtime, this.#parts, target, {
+      const registration = new TargetRegistration(this.#runtime, this.#parts, target, {
         mayAct: () => this.#parts.mesh.mayAct(shard),
         changed: this.#parts.touchReport,
       });
@@ -68,7 +68,9 @@ export class TargetRegistrations {
 
   get reports(): TargetRegistrationStatus[] {
     return [...this.#active.values()].map(({ registration: { isRegistered, why }, target }) => ({
-      ...{ target, registered: isRegistered, why },
+      target,
+      registered: isRegistered,
+      why,
     }));
   }
 

@@ -1,21 +1,21 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import { orderForCall } from '../../common/rendezvous.ts';
+import { isSecure, type Transport } from '../../common/transport.ts';
+import { transportParameter, type Hop } from '../../dialog/hop.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import {
   formatTarget,
   type ProxyConfig,
   type TargetAddress,
   type TargetProbe,
 } from '../../schema/proxy-config.ts';
-import { formatHostPort } from '../../common/host-port.ts';
-import { orderForCall } from '../../common/rendezvous.ts';
-import { isSecure, type Transport } from '../../common/transport.ts';
-import { transportParameter, type Hop } from '../../dialog/hop.ts';
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import { writeOptions } from '../transactions/options-request.ts';
-import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
+import { writeOptions } from '../transactions/options-request.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
+import type { Listeners } from '../transport/listeners.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;
@@ -38,9 +38,9 @@ export interface ListenerTarget {
 
 /** Dependencies of `Targets`. */
 export interface TargetParts {
-  readonly listeners: Pick<Listeners, 'familyOf' | 'has' | 'hop' | 'newHop'>;
-  readonly targetHosts: Pick<TargetHosts, 'follow' | 'serversAt'>;
-  readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
+  readonly listeners: Listeners;
+  readonly targetHosts: TargetHosts;
+  readonly transactions: Transactions;
 }
 
 /** The order in which the servers of a target are tried. Probes those that have a probe, and puts unavailable ones last. */

@@ -1,20 +1,20 @@
 import { changeShard } from '../../dialog/epoch-cseq.ts';
 import type { Call } from '../calls/call.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Replicator } from '../calls/replicator.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { MediaMoves } from '../rehoming/media-moves.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** Dependencies of `CallMoves`. */
 export interface CallMoveParts {
-  readonly mediaMoves: Pick<MediaMoves, 'mayMove'>;
-  readonly mesh: Pick<MeshView, 'inSyncStandbys' | 'isAlive' | 'mayAct' | 'ownerOf' | 'put'>;
-  readonly moved: Pick<MovedCalls, 'leave' | 'offer' | 'withdraw'>;
-  readonly rehoming: Pick<Rehoming, 'isAsking'>;
-  readonly replicator: Pick<Replicator, 'hold' | 'replicate'>;
-  readonly shards: Pick<ShardTable, 'groupOf' | 'inGroup'>;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
+  readonly moved: MovedCalls;
+  readonly rehoming: Rehoming;
+  readonly replicator: Replicator;
+  readonly shards: ShardTable;
 }
 
 /** How a move ended. `interrupted`: it can be tried again, unless the call has ended or another pod acts for it. */

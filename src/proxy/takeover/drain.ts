@@ -1,12 +1,12 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
-import type { HeldRequests } from '../inbound/held-requests.ts';
-import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { CallTable } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { LeavingPods, Peers } from '../cluster/peers.ts';
+import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
+import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
+import type { HeldRequests } from '../inbound/held-requests.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import type { FinalByes } from './final-byes.ts';
@@ -34,19 +34,19 @@ const REASON = 'the pod is shutting down';
 
 /** Dependencies of `Drain`. */
 export interface DrainParts {
-  readonly backlog: Pick<Backlog, 'isEmpty'>;
+  readonly backlog: Backlog;
   readonly config: Pick<ProxyConfig, 'drain'>;
-  readonly calls: Pick<CallTable, 'size' | 'values'>;
-  readonly finalByes: Pick<FinalByes, 'add' | 'left' | 'progressMs' | 'step'>;
-  readonly forwarded: Pick<ForwardedRequests, 'isAwaited'>;
-  readonly handovers: Pick<Handovers, 'plan'>;
-  readonly held: Pick<HeldRequests, 'size'>;
-  readonly leaving: Pick<LeavingPods, 'has' | 'haveCalls'>;
-  readonly mesh: Pick<MeshView, 'alivePods' | 'isRemoved' | 'ownedShards' | 'owns' | 'silentPods'>;
-  readonly peers: Pick<Peers, 'askIfNeeded' | 'broadcast'>;
-  readonly placement: Pick<NewCallPlacement, 'isClosed' | 'isCordoned' | 'isPastGrace'>;
-  readonly shards: Pick<ShardTable, 'all'>;
-  readonly transactions: Pick<Transactions, 'count'>;
+  readonly calls: CallTable;
+  readonly finalByes: FinalByes;
+  readonly forwarded: ForwardedRequests;
+  readonly handovers: Handovers;
+  readonly held: HeldRequests;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly placement: NewCallPlacement;
+  readonly shards: ShardTable;
+  readonly transactions: Transactions;
 }
 
 /**

@@ -1,14 +1,14 @@
-import { Pacing } from '../../rehoming/index.ts';
 import type { LegIndex } from '../../dialog/record.ts';
+import { Pacing } from '../../rehoming/index.ts';
 import { formatReason } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Replicator } from '../calls/replicator.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** How soon a BYE that may not leave yet is tried again, in ms. */
 const RETRY_MS = 100;
@@ -18,19 +18,19 @@ const REASON = formatReason({ protocol: 'SIP', cause: 503, text: 'Service Unavai
 
 /** Dependencies of `FinalByes`. */
 export interface FinalByeParts {
-  readonly calls: Pick<CallTable, 'get'>;
-  readonly closer: Pick<CallCloser, 'close'>;
-  readonly mesh: Pick<MeshView, 'mayAct' | 'owns'>;
-  readonly rehoming: Pick<Rehoming, 'pace' | 'stop'>;
-  readonly replicator: Pick<Replicator, 'prepareCSeq' | 'replicate'>;
-  readonly requests: Pick<OwnRequests, 'hangUp'>;
+  readonly calls: CallTable;
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
 }
 
 type Turn = Parameters<Pacing['queue']>[0];
 
 /** Sends BYE to both sides of calls that no pod can continue, at the pace of re-homing. */
 export class FinalByes {
-  readonly #runtime: Pick<Runtime, 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: FinalByeParts;
   readonly #pacing: Pacing;
   /** Calls that are not over, with the number of sides that have not answered. */
@@ -38,7 +38,7 @@ export class FinalByes {
   readonly #begun = new Set<Call>();
   #progressMs: number;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs'>, parts: FinalByeParts) {
+  constructor(runtime: Runtime, parts: FinalByeParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#pacing = new Pacing(parts.rehoming.pace, runtime.monotonicMs());

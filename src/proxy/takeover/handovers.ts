@@ -1,11 +1,11 @@
 import { isBusy } from '../../dialog/open-request.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { LeavingPods } from '../cluster/peers.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
@@ -32,10 +32,10 @@ export interface RefusedMove {
 
 /** Dependencies of `Handovers`. */
 export interface HandoverParts {
-  readonly calls: Pick<CallTable, 'values'>;
-  readonly leaving: Pick<LeavingPods, 'has'>;
-  readonly mesh: Pick<MeshView, 'handOver' | 'ownedShards' | 'successor'>;
-  readonly rehoming: Pick<Rehoming, 'isAsking'>;
+  readonly calls: CallTable;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
   /** Called when a handover is refused, or no longer refused. */
   readonly changed: () => void;
 }

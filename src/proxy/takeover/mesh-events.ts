@@ -1,44 +1,44 @@
+import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { ProgramEffect } from '../../mesh/node/mesh-node.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
+import type { LimitedCalls } from '../admission/limited-calls.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
-import { encodeRecord } from '../../dialog/snapshot.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import { localFlow, type LeavingPods, type Peers } from '../cluster/peers.ts';
+import { decodePodMessage, type PodMessage } from '../cluster/pod-message.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
+import type { SharedConnections } from '../cluster/shared-connections.ts';
+import type { Dispatcher } from '../inbound/dispatcher.ts';
+import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
+import type { Registrations } from '../phones/registrations.ts';
+import type { TargetRegistrations } from '../routes/target-registrations.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import type { Flow, Send } from '../transport/flow.ts';
 import type { Handovers } from './handovers.ts';
 import type { MovedCalls } from './moved-calls.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 import type { PendingLegs } from './pending-legs.ts';
-import type { Dispatcher } from '../inbound/dispatcher.ts';
-import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
-import type { TargetRegistrations } from '../routes/target-registrations.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
-import type { Registrations } from '../phones/registrations.ts';
-import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { SharedConnections } from '../cluster/shared-connections.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import { localFlow, type LeavingPods, type Peers } from '../cluster/peers.ts';
-import type { LimitedCalls } from '../admission/limited-calls.ts';
-import { decodePodMessage, type PodMessage } from '../cluster/pod-message.ts';
-import type { Backlog } from '../transport/backlog.ts';
-import type { Flow, Send } from '../transport/flow.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 
 /** The parts that act on what the mesh reports. */
 export interface MeshReceivers {
-  readonly absent: Pick<AbsentEndpoints, 'connected'>;
-  readonly addresses: Pick<ClusterAddresses, 'announce' | 'learn'>;
+  readonly absent: AbsentEndpoints;
+  readonly addresses: ClusterAddresses;
   /** Messages of other pods may wait there, and later events must not overtake them. */
-  readonly backlog: Pick<Backlog, 'append'>;
-  readonly calls: Pick<CallTable, 'findReplaced' | 'get'>;
-  readonly dispatcher: Pick<Dispatcher, 'receiveForwarded' | 'hasPlaceFor' | 'retryForwarded' | 'retryHeld'>;
-  readonly forwarded: Pick<ForwardedRequests, 'answered' | 'copied' | 'size'>;
-  readonly handovers: Pick<Handovers, 'settled'>;
-  readonly leaving: Pick<LeavingPods, 'add' | 'remove'>;
-  readonly sharedConnections: Pick<SharedConnections, 'send'>;
-  readonly mesh: Pick<MeshView, 'pod' | 'setReady' | 'update'>;
-  readonly moved: Pick<MovedCalls, 'learn' | 'read'>;
+  readonly backlog: Backlog;
+  readonly calls: CallTable;
+  readonly dispatcher: Dispatcher;
+  readonly forwarded: ForwardedRequests;
+  readonly handovers: Handovers;
+  readonly leaving: LeavingPods;
+  readonly sharedConnections: SharedConnections;
+  readonly mesh: MeshView;
+  readonly moved: MovedCalls;
   readonly owners: Pick<
     OwnerChanges,
     | 'actsFor'
@@ -52,16 +52,16 @@ export interface MeshReceivers {
     | 'received'
     | 'takenOver'
   >;
-  readonly peers: Pick<Peers, 'accepted' | 'declined' | 'send'>;
-  readonly pendingLegs: Pick<PendingLegs, 'need'>;
-  readonly reconnections: Pick<Reconnections, 'learn'>;
-  readonly registrations: Pick<Registrations, 'isKey' | 'read'>;
-  readonly replicator: Pick<Replicator, 'acknowledged' | 'releaseAll'>;
-  readonly ringing: Pick<RingingCopies, 'isKey' | 'read'>;
+  readonly peers: Peers;
+  readonly pendingLegs: PendingLegs;
+  readonly reconnections: Reconnections;
+  readonly registrations: Registrations;
+  readonly replicator: Replicator;
+  readonly ringing: RingingCopies;
   readonly send: Send;
-  readonly limitedCalls: Pick<LimitedCalls, 'learn'>;
-  readonly targetRegistrations: Pick<TargetRegistrations, 'update'>;
-  readonly transactions: Pick<Transactions, 'podDied' | 'unsent'>;
+  readonly limitedCalls: LimitedCalls;
+  readonly targetRegistrations: TargetRegistrations;
+  readonly transactions: Transactions;
   /** The pod's report may have changed. */
   readonly touchReport: () => void;
 }
@@ -82,10 +82,10 @@ const COUNTS_ONLY: ReadonlySet<ProgramEffect['kind']> = new Set<ProgramEffect['k
  * 3. the report for the operator.
  */
 export class MeshEvents {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
+  readonly #runtime: Runtime;
   #receivers: MeshReceivers | undefined;
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 

@@ -1,23 +1,24 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
-import type { CallTable, RelayedCalls } from '../calls/call-table.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Runtime } from '../base/runtime.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { FormerCalls } from '../calls/former-calls.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** Dependencies of `MovedCalls`. */
 export interface MovedCallsParts {
-  readonly calls: Pick<CallTable, 'add' | 'end' | 'get'>;
-  readonly closer: Pick<CallCloser, 'movedEnded'>;
-  readonly mesh: Pick<MeshView, 'end' | 'isReady' | 'ownerOf' | 'owns' | 'pod' | 'put'>;
-  readonly peers: Pick<Peers, 'send'>;
-  readonly rehoming: Pick<Rehoming, 'stop'>;
-  readonly relayed: Pick<RelayedCalls, 'add'>;
+  readonly calls: CallTable;
+  readonly closer: CallCloser;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly rehoming: Rehoming;
+  readonly formerCalls: FormerCalls;
 }
 
 /** How often the owners of two shards compare what they know of a call that has moved between them, in ms: an end may have got lost. */
@@ -42,7 +43,7 @@ interface Departure {
  * call, and in case the new one has lost the call.
  */
 export class MovedCalls {
-  readonly #runtime: Pick<Runtime, 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: MovedCallsParts;
   /** By former shard and id. */
   readonly #departures = new Map<string, Map<string, Departure>>();
@@ -55,7 +56,7 @@ export class MovedCalls {
   /** Takes the copy of a record for a shard that this pod owns. */
   received: (copy: RecordCopy) => void = () => undefined;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: MovedCallsParts) {
+  constructor(runtime: Runtime, parts: MovedCallsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#remind());
@@ -222,12 +223,13 @@ export class MovedCalls {
 
   /** Another pod owns the shard, and knows which calls have left it. This one relays late messages. */
   #lose(shard: string): void {
-    const { calls, relayed } = this.#parts;
+    const { calls, formerCalls } = this.#parts;
     const departures = this.#departures.get(shard);
     this.#departures.delete(shard);
     for (const { record } of departures?.values() ?? []) {
       const call = calls.get(record.id);
-      if (call?.phase.name === 'relayed') relayed.add(call.record.shard, [call], this.#runtime.monotonicMs());
+      if (call?.phase.name === 'relayed')
+        formerCalls.add(call.record.shard, [call], this.#runtime.monotonicMs());
     }
   }
 

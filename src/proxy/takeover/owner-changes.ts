@@ -1,54 +1,55 @@
-import {
-  isNewer,
-  type Merged,
-  type ReplicatedRecord as MeshCopy,
-  type TakenOver,
-} from '../../mesh/protocol/index.ts';
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import { noteFormerPods } from '../../dialog/former-pods.ts';
 import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import type { Call } from '../calls/call.ts';
-import { RELAY_MS, type CallTable, type RelayedCalls } from '../calls/call-table.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { AnsweredCdr, CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import type { RingingCopies } from '../calls/ringing-copies.ts';
+import {
+  isNewer,
+  type Merged,
+  type ReplicatedRecord as MeshCopy,
+  type TakenOver,
+} from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { Registrations } from '../phones/registrations.ts';
-import type { RouteTable } from '../routes/routes.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { AnsweredCdr, CdrWriter } from '../calls/cdr/cdr-writer.ts';
+import { FORMER_OWNER_MS, type FormerCalls } from '../calls/former-calls.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import { UnmergedRecords } from './unmerged-records.ts';
+import type { Registrations } from '../phones/registrations.ts';
+import type { MediaMoves } from '../rehoming/media-moves.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { RouteTable } from '../routes/routes.ts';
 import type { MovedCalls } from './moved-calls.ts';
 import type { RingingTakeover } from './ringing-takeover.ts';
 import { TakeoverProgress, type TakeoverHistory } from './takeover-progress.ts';
+import { UnmergedRecords } from './unmerged-records.ts';
 
 /** How often this pod checks whether it has waited or relayed long enough, in ms. */
 const EXPIRY_MS = 100;
 
 /** What a change of owner affects. */
 export interface OwnerChangeParts {
-  readonly addresses: Pick<ClusterAddresses, 'redirect'>;
+  readonly addresses: ClusterAddresses;
   readonly calls: CallTable;
-  readonly cdrs: Pick<CdrWriter, 'received'>;
-  readonly history: Pick<TakeoverHistory, 'add'>;
-  readonly mediaMoves: Pick<MediaMoves, 'mayNeedRelay'>;
-  readonly mesh: Pick<MeshView, 'end' | 'isAlive' | 'merge' | 'ownerOf' | 'owns' | 'pod'>;
-  readonly moved: Pick<MovedCalls, 'arrived' | 'ended' | 'follow' | 'has' | 'ownerChanged'>;
-  readonly rehoming: Pick<Rehoming, 'begin' | 'renewsMedia' | 'stop'>;
-  readonly relayed: RelayedCalls;
-  readonly registrations: Pick<Registrations, 'ended' | 'isKey' | 'lost' | 'takeOver'>;
-  readonly replicator: Pick<Replicator, 'releaseAll' | 'replicate' | 'reset'>;
-  readonly ringing: Pick<RingingCopies, 'isKey' | 'lost' | 'withdraw'>;
-  readonly ringingTakeover: Pick<RingingTakeover, 'takeOver'>;
-  readonly routes: Pick<RouteTable, 'mediaOf'>;
+  readonly cdrs: CdrWriter;
+  readonly history: TakeoverHistory;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
+  readonly moved: MovedCalls;
+  readonly rehoming: Rehoming;
+  readonly formerCalls: FormerCalls;
+  readonly registrations: Registrations;
+  readonly replicator: Replicator;
+  readonly ringing: RingingCopies;
+  readonly ringingTakeover: RingingTakeover;
+  readonly routes: RouteTable;
 }
 
 /** A shard that this pod acts for. */
@@ -86,7 +87,7 @@ export class OwnerChanges {
     this.#slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
     this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
       this.#expire();
-      return this.#awaited.size > 0 || this.#unfinished.size > 0 || !parts.relayed.isEmpty;
+      return this.#awaited.size > 0 || this.#unfinished.size > 0 || !parts.formerCalls.isEmpty;
     });
   }
 
@@ -122,7 +123,7 @@ export class OwnerChanges {
 
   /** Another pod owns the shard. This one finishes open exchanges, and relays late messages. */
   lost(shard: string): void {
-    const { calls, moved, registrations, rehoming, relayed, replicator, ringing } = this.#parts;
+    const { calls, moved, registrations, rehoming, formerCalls, replicator, ringing } = this.#parts;
     this.#owned.delete(shard);
     this.#unmerged.delete(shard);
     ringing.lost(shard);
@@ -137,7 +138,7 @@ export class OwnerChanges {
       this.#awaited.delete(call);
       this.#unfinished.delete(call);
     }
-    relayed.add(shard, lost, this.#runtime.monotonicMs());
+    formerCalls.add(shard, lost, this.#runtime.monotonicMs());
     moved.ownerChanged(shard);
     this.#expiry.wake();
     replicator.releaseAll(shard);
@@ -145,11 +146,11 @@ export class OwnerChanges {
 
   /** A new owner is known. If it is another pod, it gets the calls that this one finishes. */
   ownerChanged(shard: string): void {
-    const { mesh, moved, relayed, replicator } = this.#parts;
+    const { mesh, moved, formerCalls, replicator } = this.#parts;
     if (mesh.owns(shard)) this.#unmerged.set(shard, new UnmergedRecords());
     else this.#unmerged.delete(shard);
     moved.ownerChanged(shard);
-    if (!mesh.owns(shard)) for (const call of relayed.finishing(shard)) replicator.replicate(call, true);
+    if (!mesh.owns(shard)) for (const call of formerCalls.finishing(shard)) replicator.replicate(call, true);
   }
 
   /** Whether this pod still handles the calls of the shard: until `lost`, even if the mesh knows another owner already. */
@@ -165,8 +166,8 @@ export class OwnerChanges {
   /** Forgets calls that were relayed long enough, and stops waiting for former owners that take too long. */
   #expire(): void {
     const nowMs = this.#runtime.monotonicMs();
-    const { calls, moved, relayed } = this.#parts;
-    for (const call of relayed.takeExpired(nowMs)) if (!moved.has(call.record.id)) calls.remove(call);
+    const { calls, moved, formerCalls } = this.#parts;
+    for (const call of formerCalls.takeExpired(nowMs)) if (!moved.has(call.record.id)) calls.remove(call);
     for (const [call, untilMs] of this.#unfinished)
       if (untilMs <= nowMs || !isBusy(call.record)) this.#finish(call);
     this.#resume(({ phase }) => phase.name === 'awaited' && phase.untilMs <= nowMs);
@@ -240,8 +241,8 @@ export class OwnerChanges {
 
   /** The calls of a shard that this pod knows: it goes on with those that it acts for, and the others wait for their turn. */
   #takeBack(shard: string, waiting: OwnedShard['waiting']): void {
-    const { calls, relayed } = this.#parts;
-    relayed.take(shard);
+    const { calls, formerCalls } = this.#parts;
+    formerCalls.take(shard);
     for (const call of calls.values()) {
       const { phase, record } = call;
       if (record.shard !== shard) continue;
@@ -286,7 +287,7 @@ export class OwnerChanges {
   }
 
   #leaveUnfinished(call: Call): void {
-    this.#unfinished.set(call, this.#runtime.monotonicMs() + RELAY_MS);
+    this.#unfinished.set(call, this.#runtime.monotonicMs() + FORMER_OWNER_MS);
     this.#expiry.wake();
   }
 
@@ -341,7 +342,7 @@ export class OwnerChanges {
     const { formerOwner } = how;
     if (this.#unfinished.has(call)) return;
     if (formerOwner !== undefined && isBusy(record) && mesh.isAlive(formerOwner)) {
-      const untilMs = this.#runtime.monotonicMs() + RELAY_MS;
+      const untilMs = this.#runtime.monotonicMs() + FORMER_OWNER_MS;
       if (call.enter({ name: 'awaited', pod: formerOwner, untilMs })) this.#awaited.add(call);
       this.#expiry.wake();
       return;

@@ -1,16 +1,16 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ShardTable } from '../cluster/placement.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** Dependencies of `PendingLegs`. */
 export interface PendingLegsParts {
-  readonly calls: Pick<CallTable, 'values'>;
-  readonly mesh: Pick<MeshView, 'isBlocked'>;
-  readonly rehoming: Pick<Rehoming, 'isPending'>;
-  readonly shards: Pick<ShardTable, 'all'>;
+  readonly calls: CallTable;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
+  readonly shards: ShardTable;
 }
 
 /** The legs that this pod has yet to re-home. Until it has, their endpoints send to a former owner, which has to relay. */

@@ -4,12 +4,12 @@ const ASK_INTERVAL_MS = 500;
 
 /** Finds out, for a pod that has handed over its shards, when the other pods have re-homed its calls. */
 export class RehomingWatch {
-  readonly #peers: Pick<Peers, 'askIfNeeded'>;
+  readonly #peers: Peers;
   readonly #monotonicMs: () => number;
   /** `reset` replaces this object, so that answers to earlier questions do not count. */
   #state = { askedMs: -Infinity, isDone: false };
 
-  constructor(peers: Pick<Peers, 'askIfNeeded'>, monotonicMs: () => number) {
+  constructor(peers: Peers, monotonicMs: () => number) {
     this.#peers = peers;
     this.#monotonicMs = monotonicMs;
   }

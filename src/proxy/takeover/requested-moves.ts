@@ -1,25 +1,25 @@
+import { splitHostPort } from '../../common/host-port.ts';
+import { TokenBucket } from '../../common/token-bucket.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { CallMoveReport, StartedCallMove } from '../../schema/control.ts';
 import { isPodName, podNameOf } from '../../schema/member-id.ts';
-import { splitHostPort } from '../../common/host-port.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
-import { TokenBucket } from '../../common/token-bucket.ts';
-import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { matches, readDialogFilter, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { MediaRelays } from '../media/relays.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaRelays } from '../media/relays.ts';
+import type { MediaMoves } from '../rehoming/media-moves.ts';
 import type { CallMoves, MoveResult } from './call-moves.ts';
 
 /** Dependencies of `RequestedMoves`. */
 export interface RequestedMoveParts {
-  readonly calls: Pick<CallTable, 'values'>;
-  readonly callMoves: Pick<CallMoves, 'mayMove' | 'move'>;
-  readonly mediaMoves: Pick<MediaMoves, 'mayMove' | 'move'>;
-  readonly mesh: Pick<MeshView, 'alivePods' | 'owns' | 'pod'>;
-  readonly relays: Pick<MediaRelays, 'isListed' | 'isUsable'>;
+  readonly calls: CallTable;
+  readonly callMoves: CallMoves;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
+  readonly relays: MediaRelays;
 }
 
 type Settled = (result: MoveResult, reason: string) => void;
@@ -45,12 +45,12 @@ const MAX_FAILURES = 20;
 
 /** The move of calls that an operator has requested last. */
 export class RequestedMoves {
-  readonly #runtime: Pick<Runtime, 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: RequestedMoveParts;
   readonly #checks: RepeatedTask;
   #current: RequestedMove | undefined;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>, parts: RequestedMoveParts) {
+  constructor(runtime: Runtime, parts: RequestedMoveParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#checks = new RepeatedTask(runtime.wheel, CHECK_MS, () => {
@@ -80,7 +80,7 @@ export class RequestedMoves {
 class RequestedMove {
   readonly id: string;
   readonly #startedAtMs: number;
-  readonly #runtime: Pick<Runtime, 'monotonicMs'>;
+  readonly #runtime: Runtime;
   readonly #parts: RequestedMoveParts;
   readonly #to: Destination;
   readonly #filter: DialogFilter | string;
@@ -95,7 +95,7 @@ class RequestedMove {
   #waiting = 0;
 
   constructor(
-    runtime: Pick<Runtime, 'monotonicMs'>,
+    runtime: Runtime,
     parts: RequestedMoveParts,
     { id, calls, paused = false, rate, startedAtMs, to }: StartedCallMove,
   ) {
@@ -139,12 +139,10 @@ class RequestedMove {
   report(isFresh: boolean): CallMoveReport {
     if (isFresh) this.#select();
     return {
-      ...{
-        id: this.id,
-        waiting: this.#waiting,
-        ...this.#counts,
-        failures: [...this.#failures],
-      },
+      id: this.id,
+      waiting: this.#waiting,
+      ...this.#counts,
+      failures: [...this.#failures],
       ...(typeof this.#filter === 'string' && { problem: this.#filter }),
     };
   }

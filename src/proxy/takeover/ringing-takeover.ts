@@ -1,29 +1,29 @@
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
+import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
 import { decodeRingingCall, type RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
-import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Dispatcher } from '../inbound/dispatcher.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import { flowTo } from '../transport/flow.ts';
+import type { Dispatcher } from '../inbound/dispatcher.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import { flowTo } from '../transport/flow.ts';
 
 /** Dependencies of `RingingTakeover`. */
 export interface RingingTakeoverParts {
-  readonly calls: Pick<CallTable, 'get'>;
-  readonly cdrs: Pick<CdrWriter, 'unanswered'>;
-  readonly dispatcher: Pick<Dispatcher, 'resumeInvite'>;
-  readonly media: Pick<MediaSessions, 'end'>;
-  readonly mesh: Pick<MeshView, 'end' | 'mayAct' | 'silentPods'>;
-  readonly rehoming: Pick<Rehoming, 'pace'>;
-  readonly requests: Pick<OwnRequests, 'endFork'>;
-  readonly ringing: Pick<RingingCopies, 'isOwn'>;
-  readonly transactions: Pick<Transactions, 'openClient'>;
+  readonly calls: CallTable;
+  readonly cdrs: CdrWriter;
+  readonly dispatcher: Dispatcher;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly rehoming: Rehoming;
+  readonly requests: OwnRequests;
+  readonly ringing: RingingCopies;
+  readonly transactions: Transactions;
 }
 
 /** How long a callee may take to answer the CANCEL before it is called again, in ms. */

@@ -1,10 +1,10 @@
-import type { TakeoverReport } from '../../schema/control.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { RehomeEffect } from '../../rehoming/index.ts';
+import type { TakeoverReport } from '../../schema/control.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
-import type { Runtime } from '../base/runtime.ts';
 
 /** How many takeovers are kept: more than a pod has shards, so that none is missed between two reports. */
 const MAX_TAKEOVERS = 256;

@@ -1,6 +1,9 @@
 import type { ClientTransaction, ServerTransaction, SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 
+/** After this time the sender of a request other than INVITE has given up, in ms (timer F, RFC 3261 §17.1.2.2). */
+export const SENDER_TIMEOUT_MS = 32_000;
+
 /** What the sender of a request is notified of. */
 export interface ClientUser {
   /** Every provisional, the final response, and for an INVITE each 2xx after it. */

@@ -6,7 +6,7 @@ const FROM_TAG_DIGITS = 16;
 const CALL_ID_DIGITS = 32;
 
 /** Writes an OPTIONS outside dialogs, which checks that its receiver is reachable (RFC 3261 §11). */
-export function writeOptions(uri: string, hop: Hop, random: Pick<RandomSource, 'hex'>): string {
+export function writeOptions(uri: string, hop: Hop, random: RandomSource): string {
   return buildRequest({
     method: 'OPTIONS',
     uri,

@@ -1,3 +1,4 @@
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import {
   cancelKey,
   clientKey,
@@ -16,7 +17,6 @@ import {
   type TimerName,
   type TransactionOptions,
 } from '../../sip/index.ts';
-import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';

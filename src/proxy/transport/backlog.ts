@@ -21,7 +21,7 @@ interface Task {
  * bursts: the requests that were held, and those that the former owner forwards. Events that must not overtake a message wait here, too.
  */
 export class Backlog {
-  readonly #runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   #tasks: Task[] = [];
   /** Tasks that run before those in `#tasks`. */
   readonly #urgent: Task[] = [];
@@ -32,7 +32,7 @@ export class Backlog {
   /** When the current slice ends; undefined once the event loop has gone on. */
   #endsAtMs: number | undefined;
 
-  constructor(runtime: Pick<Runtime, 'log' | 'metrics' | 'monotonicMs' | 'wheel'>) {
+  constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 

@@ -1,7 +1,7 @@
+import { createSecureContext } from 'node:tls';
 import type { X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createSecureContext } from 'node:tls';
 import { FileError, readTextFile, type TextFile } from '../../runtime/text-file.ts';
 import { areSwapped, certificatesIn, privateKeyIn } from './pem.ts';
 import { TLS_SETTINGS } from './tls-identity.ts';
@@ -11,7 +11,7 @@ const SECRET_NAMES = ['tls.crt', 'tls.key'] as const;
 const CERTBOT_NAMES = ['fullchain.pem', 'privkey.pem'] as const;
 
 /** A certificate with its chain, and its key, as PEM. */
-export interface Identity {
+export interface CertificateAndKey {
   readonly cert: string;
   readonly key: string;
   /** The certificate itself, which comes first in the chain. */
@@ -35,7 +35,7 @@ export interface DirectoryKind<Files, Value> {
 export type IdentityFiles = readonly [certificate: TextFile, key: TextFile];
 
 /** A directory with a certificate and its key. */
-export const IDENTITY_DIRECTORY: DirectoryKind<IdentityFiles, Identity> = {
+export const IDENTITY_DIRECTORY: DirectoryKind<IdentityFiles, CertificateAndKey> = {
   read: readIdentity,
   parse: parseIdentity,
 };
@@ -66,7 +66,7 @@ async function namesIn(directory: string): Promise<readonly [string, string]> {
   throw new FileError(`${directory} has neither ${wanted}${hint}`, false);
 }
 
-function parseIdentity([ofCertificate, ofKey]: IdentityFiles, nowMs: number): Opened<Identity> {
+function parseIdentity([ofCertificate, ofKey]: IdentityFiles, nowMs: number): Opened<CertificateAndKey> {
   const { path } = ofCertificate;
   if (areSwapped(ofCertificate, ofKey))
     throw new FileError(
@@ -93,7 +93,7 @@ function parseIdentity([ofCertificate, ofKey]: IdentityFiles, nowMs: number): Op
 }
 
 /** OpenSSL has rules of its own, such as the shortest key. */
-function checkUsable({ cert, key }: Identity, path: string): void {
+function checkUsable({ cert, key }: CertificateAndKey, path: string): void {
   try {
     createSecureContext({ ...TLS_SETTINGS, cert, key });
   } catch (error) {

@@ -1,16 +1,13 @@
-import type { ControlReport } from '../../schema/control.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
+import type { ControlReport } from '../../schema/control.ts';
 import type { Runtime } from '../base/runtime.ts';
 import {
   AUTHORITY_DIRECTORY,
   IDENTITY_DIRECTORY,
   type DirectoryKind,
-  type Identity,
+  type CertificateAndKey,
 } from './certificate-directory.ts';
-
-/** What certificate files need of the pod. */
-export type CertificateRuntime = Pick<Runtime, 'log' | 'metrics' | 'wallMs'>;
 
 /** A directory whose files were never valid, and why. */
 export type MissingCertificate = NonNullable<ControlReport['certificateProblems']>[number];
@@ -20,7 +17,7 @@ export class CertificateFiles<Value> {
   #value: Value | undefined;
   #problem = 'the files have not been read yet';
   readonly #directory: string;
-  readonly #runtime: CertificateRuntime;
+  readonly #runtime: Runtime;
   readonly #files: WatchedFiles<unknown>;
 
   /** `changed` is called after each valid change. */
@@ -28,7 +25,7 @@ export class CertificateFiles<Value> {
     directory: string,
     kind: DirectoryKind<unknown, Value>,
     changed: (value: Value) => void,
-    runtime: CertificateRuntime,
+    runtime: Runtime,
   ) {
     this.#directory = directory;
     this.#runtime = runtime;
@@ -85,9 +82,9 @@ export class CertificateFiles<Value> {
 export function identityFiles(
   directory: string,
   changed: () => void,
-  runtime: CertificateRuntime,
-): CertificateFiles<Identity> {
-  const taken = ({ certificate: { subjectAltName: names, validTo } }: Identity): void => {
+  runtime: Runtime,
+): CertificateFiles<CertificateAndKey> {
+  const taken = ({ certificate: { subjectAltName: names, validTo } }: CertificateAndKey): void => {
     const expires = new Date(validTo);
     runtime.metrics.certificateExpiry.set({ directory }, expires.getTime() / 1000);
     runtime.log.info('certificate read', { directory, names, expires: expires.toISOString() });
@@ -100,7 +97,7 @@ export function identityFiles(
 export function authorityFiles(
   directory: string,
   changed: () => void,
-  runtime: CertificateRuntime,
+  runtime: Runtime,
 ): CertificateFiles<string> {
   return new CertificateFiles(directory, AUTHORITY_DIRECTORY, changed, runtime);
 }

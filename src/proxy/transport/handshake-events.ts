@@ -1,5 +1,5 @@
-import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
+import type { Socket } from 'node:net';
 import type { Transport } from '../../common/transport.ts';
 
 /** A transport over TCP. */

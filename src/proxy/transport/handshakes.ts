@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
-import type { Transport } from '../../common/transport.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
+import type { Transport } from '../../common/transport.ts';
+import { SourceTable } from '../base/source-table.ts';
 import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import type { ListenerTls } from './listener-tls.ts';
-import { SourceTable } from '../base/source-table.ts';
 import { WebSocketUpgrades } from './web-socket-upgrades.ts';
 
 /** First bytes: of a TLS record with a handshake (RFC 8446 §5.1), and of GET. No SIP message begins with either. */

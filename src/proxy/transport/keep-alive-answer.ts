@@ -1,3 +1,6 @@
+/** The answer to a keep-alive (RFC 5626 §3.5.1). */
+export const CRLF = '\r\n';
+
 /**
  * Answers the keep-alives of one connection, but none while an answer is unsent. The limits of a connection count bytes, and a waiting
  * answer of two bytes takes hundreds.

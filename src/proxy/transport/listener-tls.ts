@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type Server, type TLSSocket } from 'node:tls';
 import type { ListenerConfig } from '../../schema/proxy-config.ts';
-import type { Identity } from './certificate-directory.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CertificateAndKey } from './certificate-directory.ts';
 import {
   authorityFiles,
   identityFiles,
   missingIn,
   type CertificateFiles,
-  type CertificateRuntime,
   type MissingCertificate,
 } from './certificate-files.ts';
 import type { HandshakeEvents } from './handshake-events.ts';
@@ -22,13 +22,13 @@ export interface TlsEvents extends Pick<HandshakeEvents, 'refused'> {
 
 /** The server side of TLS at one listener. Renewed certificates count for new connections; open ones stay. */
 export class ListenerTls {
-  readonly #identities: readonly CertificateFiles<Identity>[];
+  readonly #identities: readonly CertificateFiles<CertificateAndKey>[];
   readonly #authorities: CertificateFiles<string> | undefined;
   readonly #names: readonly string[] | undefined;
-  #contexts: readonly { identity: Identity; context: SecureContext }[] = [];
+  #contexts: readonly { identity: CertificateAndKey; context: SecureContext }[] = [];
   #server: Server | undefined;
 
-  constructor({ directories, clients }: TlsConfig, runtime: CertificateRuntime) {
+  constructor({ directories, clients }: TlsConfig, runtime: Runtime) {
     const changed = (): void => {
       this.#renew();
     };

@@ -2,8 +2,8 @@ import { isIPv6 } from 'node:net';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
-import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/proxy-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/proxy-config.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
 
@@ -11,7 +11,7 @@ const BRANCH_DIGITS = 20;
 
 /** The addresses that endpoints see of each listener, in Via and Contact. */
 export class Listeners {
-  readonly #random: Pick<RandomSource, 'hex'>;
+  readonly #random: RandomSource;
   readonly #hops = new Map<string, ReadonlyMap<Transport, LegHop>>();
   readonly #transports = new Map<string, readonly Transport[]>();
   readonly #endpoints = new Map<string, ListenerConfig['endpoints']>();
@@ -25,7 +25,7 @@ export class Listeners {
   /** `host:port` of each advertised address, and of each bound one. */
   readonly #addresses = new Set<string>();
 
-  constructor(listeners: readonly ListenerConfig[], random: Pick<RandomSource, 'hex'>) {
+  constructor(listeners: readonly ListenerConfig[], random: RandomSource) {
     this.#random = random;
     this.replace(listeners);
   }
@@ -121,7 +121,7 @@ export class AddressAssignment {
   /** Resolves when every listener has an address. */
   readonly complete: Promise<void>;
   readonly #log: Logger;
-  readonly #listeners: Pick<Listeners, 'replace'>;
+  readonly #listeners: Listeners;
   #configs: readonly ListenerConfig[];
   #missing: readonly string[];
   #resolve: () => void = () => undefined;
@@ -132,7 +132,7 @@ export class AddressAssignment {
   constructor(
     configs: readonly ListenerConfig[],
     assigned: AssignedAddresses,
-    listeners: Pick<Listeners, 'replace'>,
+    listeners: Listeners,
     log: Logger,
   ) {
     this.#configs = configs;

@@ -3,7 +3,10 @@ import type { Flow } from './flow.ts';
 
 /** A batch of this size is handled at once, so that the backlog of an overloaded pod stays in the buffers of its sockets. */
 export const MAX_BATCH = 128;
-/** A pod is busy if messages follow each other more closely than this on average, in ms. */
+/**
+ * A pod is busy if messages follow each other more closely than this on average, in ms. A longer gap would save little CPU time, and delay
+ * the messages of more pods.
+ */
 const BUSY_GAP_MS = 2;
 /** A burst of up to this many messages does not make a pod busy. */
 export const BURST = 32;

@@ -1,16 +1,15 @@
-import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
 import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { isIP } from 'node:net';
+import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Identity } from './certificate-directory.ts';
+import type { CertificateAndKey } from './certificate-directory.ts';
 import {
   authorityFiles,
   identityFiles,
   missingIn,
   type CertificateFiles,
-  type CertificateRuntime,
   type MissingCertificate,
 } from './certificate-files.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
@@ -21,12 +20,12 @@ import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 /** The `tls` of a target, with the files that it names. */
 class TargetCertificates {
   readonly #authorities: CertificateFiles<string> | undefined;
-  readonly #identity: CertificateFiles<Identity> | undefined;
+  readonly #identity: CertificateFiles<CertificateAndKey> | undefined;
 
   constructor(
     { caDirectory, directory }: NonNullable<TargetConfig['tls']>,
     changed: () => void,
-    runtime: CertificateRuntime,
+    runtime: Runtime,
   ) {
     this.#authorities = caDirectory === undefined ? undefined : authorityFiles(caDirectory, changed, runtime);
     this.#identity = directory === undefined ? undefined : identityFiles(directory, changed, runtime);
@@ -64,16 +63,13 @@ type Server = Omit<FarEnd, 'transport'>;
 
 /** The client side of TLS: whom the pod trusts at the other end, and as whom it connects (RFC 5922). */
 export class TargetTls {
-  readonly #runtime: CertificateRuntime;
-  readonly #hosts: Pick<TargetHosts, 'hostsAt' | 'nameAt'>;
+  readonly #runtime: Runtime;
+  readonly #hosts: TargetHosts;
   readonly #failures: HandshakeFailures;
   #targets: readonly TlsTarget[] = [];
   #bySettings: ReadonlyMap<string, TargetCertificates> = new Map();
 
-  constructor(
-    runtime: CertificateRuntime & Pick<Runtime, 'monotonicMs'>,
-    hosts: Pick<TargetHosts, 'hostsAt' | 'nameAt'>,
-  ) {
+  constructor(runtime: Runtime & Runtime, hosts: TargetHosts) {
     this.#runtime = runtime;
     this.#hosts = hosts;
     this.#failures = new HandshakeFailures(runtime.monotonicMs);

@@ -1,10 +1,8 @@
 import type { Socket } from 'node:net';
 import { StreamFraming } from '../../sip/stream-framing.ts';
 import type { StreamTransport } from './handshake-events.ts';
-import { KeepAliveAnswer } from './keep-alive-answer.ts';
+import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
-
-const CRLF = '\r\n';
 
 /** The far end of a connection, and what the connection carries. */
 export interface FarEnd {

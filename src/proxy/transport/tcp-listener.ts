@@ -1,12 +1,12 @@
-import type { X509Certificate } from 'node:crypto';
-import { connect, createServer, isIPv6, type Server, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { connect, createServer, isIPv6, type Server, type Socket, type TcpNetConnectOpts } from 'node:net';
+import type { X509Certificate } from 'node:crypto';
 import { Tally } from '../../common/tally.ts';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
 import { BufferLimit } from './buffer-limit.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
-import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import { handshakeErrorText } from './handshake-errors.ts';
+import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import { Handshakes, type HandshakeBinding, type HandshakeLimits } from './handshakes.ts';
 import type { TargetTls } from './target-tls.ts';
 import {
@@ -75,7 +75,7 @@ export interface TcpEvents extends TransportEvents {
 /** Where a TCP listener is bound, and what its connections carry. */
 export interface TcpBinding extends HandshakeBinding {
   readonly address: string;
-  readonly targetTls?: Pick<TargetTls, 'connect' | 'domainOf'> | undefined;
+  readonly targetTls?: TargetTls | undefined;
 }
 
 /** Who has caused a connection. */

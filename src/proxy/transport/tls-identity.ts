@@ -1,5 +1,5 @@
-import { constants, type X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
+import { constants, type X509Certificate } from 'node:crypto';
 
 /** A peer that negotiates again within a connection would cost a handshake each time. */
 export const TLS_SETTINGS: SecureContextOptions = {

@@ -1,13 +1,14 @@
 import { isIPv6 } from 'node:net';
-import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MissingCertificate } from './certificate-files.ts';
 import { CongestionDetector } from './congestion-detector.ts';
-import { MessageBatches } from './message-batches.ts';
 import type { Flow } from './flow.ts';
 import type { ListenerTls } from './listener-tls.ts';
+import { MessageBatches } from './message-batches.ts';
+import type { Sockets, Receive } from './sockets.ts';
 import type { TargetTls } from './target-tls.ts';
 import type { FarEnd } from './tcp-connection.ts';
 import { DEFAULT_TCP_LIMITS, TcpListener, type TcpLimits, type TransportEvents } from './tcp-listener.ts';
@@ -17,17 +18,17 @@ import { UdpSocket } from './udp-socket.ts';
 const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
 
 /** Where one listener is bound. */
-export interface Binding extends Pick<ListenerConfig, 'bind' | 'name' | 'origins' | 'port' | 'transports'> {
+export interface BoundListener extends Pick<
+  ListenerConfig,
+  'bind' | 'name' | 'origins' | 'port' | 'transports'
+> {
   tls?: ListenerTls | undefined;
   targetTls?: TargetTls | undefined;
 }
 
-/** Receives a message as it came, and the flow over which it came. */
-export type Receive = (text: string, flow: Flow) => void;
-
 /** All sockets of the pod's listeners. */
-export class Transports {
-  readonly #bindings: readonly Binding[];
+export class Transports implements Sockets {
+  readonly #bindings: readonly BoundListener[];
   readonly #events: TransportEvents;
   readonly #limits: TcpLimits;
   readonly #batchDelayMs: number;
@@ -40,7 +41,7 @@ export class Transports {
 
   /** `batchDelayMs`: see `MessageBatches`. */
   constructor(
-    bindings: readonly Binding[],
+    bindings: readonly BoundListener[],
     events: TransportEvents,
     limits: TcpLimits = DEFAULT_TCP_LIMITS,
     batchDelayMs = 0,
@@ -61,7 +62,6 @@ export class Transports {
     return this.#bindings.flatMap(({ tls }) => tls?.missing ?? []);
   }
 
-  /** Binds every listener and passes on what arrives. Rejects, with nothing left open, if one cannot be bound. */
   async start(receive: Receive): Promise<void> {
     // One queue for all: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1).
     const batches = new MessageBatches(systemClock, this.#batchDelayMs, receive);
@@ -77,7 +77,6 @@ export class Transports {
     }
   }
 
-  /** Closes all sockets; sending fails from then on. */
   async close(): Promise<void> {
     this.#batches?.flush();
     const sockets = [...this.#udp.values(), ...this.#tcp.values()];
@@ -86,36 +85,27 @@ export class Transports {
     await Promise.all(sockets.map((socket) => socket.close()));
   }
 
-  /** Whether datagrams arrive at a listener faster than the pod reads them. */
   isCongested(): boolean {
     return this.#detectors.some(({ isCongested }) => isCongested);
   }
 
-  /** Whether there is a live connection for a flow. */
   hasConnection(flow: Flow): boolean {
     return this.connectionTo(flow) !== undefined;
   }
 
-  /** Whether the far end of a flow has a live connection that it opened itself. */
   isConnected(flow: Flow): boolean {
     return isStream(flow) && this.#tcp.get(flow.listener)?.isConnected(flow) === true;
   }
 
-  /** The live connection for a flow. */
   connectionTo(flow: Flow): object | undefined {
     return isStream(flow) ? this.#tcp.get(flow.listener)?.connectionTo(flow) : undefined;
   }
 
-  /** Why a request along a flow to a target has got no answer, if TLS is the cause. */
   tlsFailureOf(flow: Flow): string | undefined {
     if (!isSecure(flow.transport)) return undefined;
     return this.#bindings.find(({ name }) => name === flow.listener)?.targetTls?.failures.failureAt(flow);
   }
 
-  /**
-   * Sends from a flow's listener; over TCP on the open connection, or on a new one. `failed` is called at most once, and
-   * never before this returns.
-   */
   send(flow: Flow, text: string, failed?: () => void): void {
     const sent =
       isSendable(flow) &&
@@ -141,7 +131,7 @@ export class Transports {
     return true;
   }
 
-  async #openUdp({ bind, name, port }: Binding, batches: MessageBatches): Promise<void> {
+  async #openUdp({ bind, name, port }: BoundListener, batches: MessageBatches): Promise<void> {
     const detector = new CongestionDetector(systemClock, (marker) => {
       socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
     });
@@ -163,7 +153,7 @@ export class Transports {
     this.#detectors.push(detector);
   }
 
-  async #openTcp({ bind, name, port, ...binding }: Binding, batches: MessageBatches): Promise<void> {
+  async #openTcp({ bind, name, port, ...binding }: BoundListener, batches: MessageBatches): Promise<void> {
     const listener = new TcpListener(
       { ...binding, address: bind },
       {

@@ -1,13 +1,12 @@
-import { isUtf8 } from 'node:buffer';
-import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
+import type { Socket } from 'node:net';
+import { isUtf8 } from 'node:buffer';
 import { formatHostPort } from '../../common/host-port.ts';
-import { KeepAliveAnswer } from './keep-alive-answer.ts';
+import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
 import type { ConnectionEvents, ConnectionLimits, MessageConnection, SendResult } from './tcp-connection.ts';
 import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
 
-const CRLF = '\r\n';
 const PING = '\r\n\r\n';
 
 /** How often the peer is asked for a sign of life, in ms: browsers cannot ask, and proxies close what is silent for a minute. */
@@ -164,7 +163,8 @@ export function openWebSocket(
 ): WebSocket {
   const url = `ws://${formatHostPort(address, port)}/ws`;
   return new WebSocket(url, SUBPROTOCOL, {
-    ...{ ...FRAME_OPTIONS, handshakeTimeout },
+    ...FRAME_OPTIONS,
+    handshakeTimeout,
     createConnection: () => socket,
   });
 }

@@ -1,8 +1,8 @@
-import type { IncomingMessage } from 'node:http';
-import type { Socket } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { MAX_MESSAGE_LENGTH } from '../../sip/message.ts';
+import type { Socket } from 'node:net';
+import type { IncomingMessage } from 'node:http';
 import { createHttpServer } from '../../runtime/http-server.ts';
+import { MAX_MESSAGE_LENGTH } from '../../sip/message.ts';
 import type { HandshakeEvents } from './handshake-events.ts';
 
 /** Name of SIP as a subprotocol (RFC 7118 §4). */
@@ -12,7 +12,8 @@ export const SUBPROTOCOL = 'sip';
 export const FRAME_OPTIONS = {
   maxPayload: MAX_MESSAGE_LENGTH,
   // A message in thousands of pieces would take far more memory than its length.
-  ...{ maxBufferedChunks: 256, maxFragments: 64 },
+  maxBufferedChunks: 256,
+  maxFragments: 64,
   // The package would queue a pong for each ping of a peer that reads nothing.
   autoPong: false,
   perMessageDeflate: false,
@@ -34,7 +35,9 @@ export class WebSocketUpgrades {
   constructor(origins: readonly string[] | undefined, events: UpgradeEvents) {
     const upgrades = new WebSocketServer({
       ...FRAME_OPTIONS,
-      ...{ noServer: true, clientTracking: false, handleProtocols: () => SUBPROTOCOL },
+      noServer: true,
+      clientTracking: false,
+      handleProtocols: () => SUBPROTOCOL,
     });
     this.#http.on('upgrade', (request: IncomingMessage, socket: Socket, head) => {
       const { origin } = request.headers;

@@ -1,4 +1,3 @@
-import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
 import type { DialogRecord } from '../../../src/dialog/record.ts';
 import { encodeRecord } from '../../../src/dialog/snapshot.ts';
 import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
@@ -13,6 +12,7 @@ import {
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { TimingWheel } from '../../../src/runtime/timing-wheel.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
 import { sampleDocument } from '../schema/sample-document.ts';
 
 /** The pod under test, its only shard, and the epoch in which pods own it. */

@@ -1,18 +1,18 @@
-import type { Cdr } from '../../../src/schema/cdr.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/record.ts';
-import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
-import type { Call } from '../../../src/proxy/calls/call.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
-import type { RelayClient } from '../../../src/proxy/media/relay-client.ts';
-import { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
-import { Pod } from '../../../src/proxy/pod.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
+import type { Call } from '../../../src/proxy/calls/call.ts';
+import type { RelayClient } from '../../../src/proxy/media/relay-client.ts';
+import { Pod } from '../../../src/proxy/pod.ts';
+import { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
 import {
   TargetHosts,
   type FindServers,
   type ResolveAll,
 } from '../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
+import type { Cdr } from '../../../src/schema/cdr.ts';
+import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
 import { buildResponse, parseMessage, SipMessage } from '../../../src/sip/index.ts';
 import { sampleRecord } from '../dialog/sample-record.ts';
 import { FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD } from './fakes.ts';

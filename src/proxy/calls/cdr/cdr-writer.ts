@@ -1,5 +1,5 @@
-import type { ProxyConfig } from '../../../schema/proxy-config.ts';
 import type { DialogRecord } from '../../../dialog/record.ts';
+import type { ProxyConfig } from '../../../schema/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Peers } from '../../cluster/peers.ts';
@@ -25,8 +25,8 @@ export interface AnsweredCdr {
 /** Dependencies of `CdrWriter`. */
 export interface CdrWriterParts {
   readonly config: Pick<ProxyConfig, 'cluster'>;
-  readonly mesh: Pick<MeshView, 'mayAct' | 'ownerOf' | 'pod'>;
-  readonly peers: Pick<Peers, 'send'>;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
 }
 
 /**
@@ -34,17 +34,14 @@ export interface CdrWriterParts {
  * it. So a former owner writes none, even if it does not know yet that it was superseded.
  */
 export class CdrWriter {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel' | 'writeLine'>;
+  readonly #runtime: Runtime;
   readonly #parts: CdrWriterParts;
   /** CDRs that wait for the lease or a connection to the owner, and until when, in ms of the monotonic clock. */
   readonly #waiting = new Map<AnsweredCdr, number>();
   /** Calls that this pod took over and ended itself. Their former owners may report the end, too. */
   readonly #written = new Set<string>();
 
-  constructor(
-    runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel' | 'writeLine'>,
-    parts: CdrWriterParts,
-  ) {
+  constructor(runtime: Runtime, parts: CdrWriterParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,9 +1,9 @@
-import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
-import { podNameOf } from '../../../schema/member-id.ts';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
+import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
+import { podNameOf } from '../../../schema/member-id.ts';
 import { H, uriOf, withoutParam, type SipMessage } from '../../../sip/index.ts';
 import type { MediaQuality } from '../../media/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
@@ -83,8 +83,15 @@ export function cdrOfRefusal(
   return {
     cdr: id,
     cluster,
-    ...{ start: now, ring: '', answer: '', end: now, durationMs: 0 },
-    ...{ status, cause: 'refused', endedBy: 'pod', reason: '' },
+    start: now,
+    ring: '',
+    answer: '',
+    end: now,
+    durationMs: 0,
+    status,
+    cause: 'refused',
+    endedBy: 'pod',
+    reason: '',
     from: textOf(withoutParam(invite.from, 'tag')),
     to: textOf(invite.to),
     requestUri: textOf(invite.requestUri),
@@ -93,7 +100,11 @@ export function cdrOfRefusal(
     callId: textOf(invite.callId),
     calleeCallId: '',
     source: formatHostPort(address, port),
-    ...{ destination: '', listener, target: '', via: '', shard: '' },
+    destination: '',
+    listener,
+    target: '',
+    via: '',
+    shard: '',
     pods: [podNameOf(pod)],
     ...mediaOf(undefined),
   };

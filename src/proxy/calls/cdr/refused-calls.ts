@@ -3,8 +3,8 @@ import type { SipMessage } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Flow } from '../../transport/flow.ts';
 import { requestHash } from '../../transactions/request-hash.ts';
+import type { Flow } from '../../transport/flow.ts';
 import { cdrLine, cdrOfRefusal } from './cdr.ts';
 
 /** Anyone can cause such CDRs, and they take disk space. */
@@ -15,20 +15,20 @@ const REMEMBERED = 32 * MAX_PER_SECOND;
 /** Dependencies of `RefusedCalls`. */
 export interface RefusedCallParts {
   readonly config: Pick<ProxyConfig, 'cluster'>;
-  readonly limitReports: Pick<LimitReports, 'add'>;
-  readonly mesh: Pick<MeshView, 'pod'>;
+  readonly limitReports: LimitReports;
+  readonly mesh: MeshView;
 }
 
 /** Writes the CDRs of calls that the pod refuses: ten in a second at most. The others are counted. */
 export class RefusedCalls {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'writeLine'>;
+  readonly #runtime: Runtime;
   readonly #parts: RefusedCallParts;
   /** Ids of the last CDRs: a repeated INVITE is not a new call. */
   readonly #ids = new Set<string>();
   #second = 0;
   #inSecond = 0;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'writeLine'>, parts: RefusedCallParts) {
+  constructor(runtime: Runtime, parts: RefusedCallParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

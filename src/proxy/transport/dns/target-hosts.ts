@@ -1,11 +1,11 @@
-import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6, SocketAddress } from 'node:net';
+import { lookup } from 'node:dns/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { TargetAddress, TargetConfig } from '../../../schema/proxy-config.ts';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { orderForCall } from '../../../common/rendezvous.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
+import type { TargetAddress, TargetConfig } from '../../../schema/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { addressesInOrder, findServers, newDns, type DomainServers } from './domain-servers.ts';
 
@@ -58,7 +58,7 @@ interface KnownName {
 
 /** The addresses of all targets. Names count by what they resolve to. */
 export class TargetHosts {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #resolve: ResolveAll;
   readonly #findServers: FindServers;
   #literals: ReadonlySet<string> = new Set();
@@ -68,11 +68,7 @@ export class TargetHosts {
   #timer: TimerEntry | undefined;
   #changed: () => void = () => undefined;
 
-  constructor(
-    runtime: Pick<Runtime, 'monotonicMs' | 'wheel'>,
-    resolve: ResolveAll = resolveAll,
-    find: FindServers = newFindServers(),
-  ) {
+  constructor(runtime: Runtime, resolve: ResolveAll = resolveAll, find: FindServers = newFindServers()) {
     this.#runtime = runtime;
     this.#resolve = resolve;
     this.#findServers = find;

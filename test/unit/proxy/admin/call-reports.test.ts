@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogsReport } from '../../../../src/schema/pod-report.ts';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 import { CallCounter, reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { readDialogFilter, type DialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
+import type { DialogsReport } from '../../../../src/schema/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { POD, SHARD } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
@@ -25,8 +25,12 @@ function leg(callId: string, home: string): Leg {
 function add(id: string, changes: Partial<DialogRecord> = {}, calleeHome = POD): void {
   const record: DialogRecord = {
     ...sampleRecord(),
-    ...{ id, shard: SHARD, epoch: 4, version: 7 },
-    ...{ createdMs: NOW_MS - 90_000, answeredMs: NOW_MS - 60_000 },
+    id,
+    shard: SHARD,
+    epoch: 4,
+    version: 7,
+    createdMs: NOW_MS - 90_000,
+    answeredMs: NOW_MS - 60_000,
     legs: [leg(`${id}-a`, POD), leg(`${id}-b`, calleeHome)],
     ...changes,
   };

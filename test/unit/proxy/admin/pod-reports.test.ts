@@ -18,11 +18,18 @@ describe('PodReports', () => {
     readiness = new Readiness('proxy', NO_MISSING);
     const { calls, routing, transport } = pod.pod;
     reports = new PodReports(pod.runtime, {
-      ...{ calls: calls.table, config: proxyConfig(), held: routing.held, mesh: pod.mesh.view },
-      ...{ node: { report: () => report }, readiness, rehoming: calls.rehoming, tokens: pod.tokens },
+      calls: calls.table,
+      config: proxyConfig(),
+      held: routing.held,
+      mesh: pod.mesh.view,
+      node: { report: () => report },
+      readiness,
+      rehoming: calls.rehoming,
+      tokens: pod.tokens,
       relays: calls.relays,
       targetTls: { failures: { reports: [], failureAt: () => undefined } },
-      ...{ targetRegistrations: routing.targetRegistrations, transactions: transport.transactions },
+      targetRegistrations: routing.targetRegistrations,
+      transactions: transport.transactions,
     });
     const { table } = calls;
     const home = { pod: POD, epoch: 9 };

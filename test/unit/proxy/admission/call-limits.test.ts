@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { CONGESTED_CALLS_PER_SECOND } from '../../../../src/proxy/admission/call-limits.ts';
-import { routeKey } from '../../../../src/proxy/admission/limited-calls.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import { routeKey } from '../../../../src/proxy/routes/routes.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
@@ -200,7 +200,9 @@ test('calls for a full target go to the next one of the route, until all are ful
     proxyConfig({
       routes: [{ ...ROUTE, overflow: ['second', 'third'] }],
       targets: ['pbx', 'second', 'third'].map((name, index) => ({
-        ...{ name, addresses: [`10.0.0.${String(index + 1)}`], maxCalls: 1 },
+        name,
+        addresses: [`10.0.0.${String(index + 1)}`],
+        maxCalls: 1,
         rewrite: { to: { domain: name } },
       })),
     }),

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { callsText } from '../../../../src/cli/commands/calls.ts';
 import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
-import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { copyOfRecord, takenOver } from '../fakes.ts';

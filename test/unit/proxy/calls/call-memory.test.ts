@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
+import { fileURLToPath } from 'node:url';
+import { execFileSync } from 'node:child_process';
 import type { CallMemory, KeptByCalls } from './kept-by-calls.ts';
 
 /** What an ordinary call takes besides its estimate, and its CDR, which the test pod keeps. */

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import { NEXT_PHASES, type CallPhase, type PhaseName } from '../../../../src/proxy/calls/call-phase.ts';
 import { CallTable } from '../../../../src/proxy/calls/call-table.ts';
-import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 

@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { CallTable, RelayedCalls } from '../../../../src/proxy/calls/call-table.ts';
+import { CallTable } from '../../../../src/proxy/calls/call-table.ts';
+import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { sampleRecord, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
@@ -88,11 +89,11 @@ describe('CallTable', () => {
   });
 });
 
-describe('RelayedCalls', () => {
-  let relayed: RelayedCalls;
+describe('FormerCalls', () => {
+  let relayed: FormerCalls;
 
   beforeEach(() => {
-    relayed = new RelayedCalls();
+    relayed = new FormerCalls();
   });
 
   test('returns the calls of a shard once each when this pod owns it again, without those that have ended', () => {

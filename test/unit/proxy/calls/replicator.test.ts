@@ -1,9 +1,10 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { takeCSeq, takeOverRecord } from '../../../../src/dialog/epoch-cseq.ts';
-import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { CallTable, RelayedCalls } from '../../../../src/proxy/calls/call-table.ts';
-import { Replicator } from '../../../../src/proxy/calls/replicator.ts';
 import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
+import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { CallTable } from '../../../../src/proxy/calls/call-table.ts';
+import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
+import { Replicator } from '../../../../src/proxy/calls/replicator.ts';
 import { Peers } from '../../../../src/proxy/cluster/peers.ts';
 import { sampleRecord, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { EPOCH, FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD } from '../fakes.ts';
@@ -15,7 +16,7 @@ let clock: ManualClock;
 let runtime: Runtime;
 let mesh: FakeMesh;
 let calls: CallTable;
-let relayed: RelayedCalls;
+let relayed: FormerCalls;
 let replicator: Replicator;
 /** Messages that have left, in order. */
 let delivered: string[];
@@ -46,7 +47,7 @@ beforeEach(() => {
   mesh.own();
   mesh.setStandbys(1);
   calls = new CallTable(runtime);
-  relayed = new RelayedCalls();
+  relayed = new FormerCalls();
   replicator = newReplicator('acknowledged');
   delivered = [];
 });

@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import { endpointsRequest } from '../test-pod.ts';
 import { CONTACT, FROM_REGISTRAR, newPhonePod, PHONE, type PhonePod } from '../phones/phone-pod.ts';
+import { endpointsRequest } from '../test-pod.ts';
 
 const FIRST: Flow = { ...PHONE, transport: 'TCP' };
 /** The next connection of the phone, to another pod. */

@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { ControlState } from '../../../../src/schema/control.ts';
 import {
   DesiredState,
   SavedState,
@@ -8,6 +7,7 @@ import {
   type ConfiguredPod,
 } from '../../../../src/proxy/control/desired-state.ts';
 import { newLogger, type Logger } from '../../../../src/runtime/logger.ts';
+import type { ControlState } from '../../../../src/schema/control.ts';
 import { proxyConfig } from '../fakes.ts';
 
 const STATE: ControlState = {
@@ -25,7 +25,9 @@ const STATE: ControlState = {
   routes: [{ from: 'public', to: 'phones', via: 'internal', shardGroup: 'paying' }],
   targets: [{ name: 'phones', addresses: [{ address: '127.0.0.2', port: 5060, transport: 'UDP' }] }],
   rehoming: {
-    ...{ method: 'Update', body: 'Outbound', legsPerSecond: 10 },
+    method: 'Update',
+    body: 'Outbound',
+    legsPerSecond: 10,
     perPeer: { legsPerSecond: 5, maxInFlight: 2 },
   },
 };
@@ -57,18 +59,16 @@ describe('StateApplier', () => {
       addresses: { assign: jest.fn() },
       listeners: { learnNames: jest.fn() },
       config: { listeners: [], routes: [], targets: [] },
-      ...{
-        credentials: replace(),
-        relays: replace(),
-        requestedMoves: replace(),
-        routes: replace(),
-        shards: replace(),
-        sources: replace(),
-        limitedCalls: { replace: jest.fn() },
-        targetRegistrations: replace(),
-        targets: replace(),
-        targetTls: { replace: jest.fn(() => Promise.resolve()) },
-      },
+      credentials: replace(),
+      relays: replace(),
+      requestedMoves: replace(),
+      routes: replace(),
+      shards: replace(),
+      sources: replace(),
+      limitedCalls: { replace: jest.fn() },
+      targetRegistrations: replace(),
+      targets: replace(),
+      targetTls: { replace: jest.fn(() => Promise.resolve()) },
       handovers: { plan: jest.fn() },
       node: { adoptRoster: jest.fn(), setPeers: jest.fn(), setShards: jest.fn() },
       placement: { isCordoned: false },

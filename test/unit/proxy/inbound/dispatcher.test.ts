@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { EPOCH, proxyConfig, SHARD, takenOver } from '../fakes.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
+import { EPOCH, proxyConfig, SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
 
 const OWN_URI = 'sip:c@203.0.113.1';

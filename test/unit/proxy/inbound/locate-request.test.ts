@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { RequestLocator } from '../../../../src/proxy/inbound/locate-request.ts';
-import type { Location } from '../../../../src/proxy/inbound/location.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { RequestLocator } from '../../../../src/proxy/inbound/locate-request.ts';
+import type { RequestLocation } from '../../../../src/proxy/inbound/request-location.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { proxyConfig, SHARD } from '../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
@@ -33,12 +33,12 @@ beforeEach(() => {
   );
 });
 
-function locate(text: string, flow = CALLER): Location {
+function locate(text: string, flow = CALLER): RequestLocation {
   return locator.locate(message(text), flow);
 }
 
 /** Status of the pod's own response; undefined if there is none. */
-function statusOf(location: Location): number | undefined {
+function statusOf(location: RequestLocation): number | undefined {
   return 'answer' in location ? location.answer.status : undefined;
 }
 
@@ -366,7 +366,9 @@ describe('a pod whose calls use all the memory that they may have', () => {
     const parts = {
       ...transport,
       ...routing,
-      ...{ registrations: calls.registrations, replaced: calls.replaced, transfers: calls.transfers },
+      registrations: calls.registrations,
+      replaced: calls.replaced,
+      transfers: calls.transfers,
       calls: calls.table,
       config,
       mesh: pod.mesh.view,

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { MAX_BYTES, MAX_PER_SECOND } from '../../../../src/proxy/inbound/misrouted-responses.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import { MAX_BYTES, MAX_PER_SECOND } from '../../../../src/proxy/inbound/misrouted-responses.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
 import { decode, encode } from '../../../../src/proxy/media/bencode.ts';
+import fc from 'fast-check';
 
 test('dictionaries are written with sorted keys', () => {
   expect(encode({ sdp: 'é', flags: ['a', ''], delay: -1 })).toBe('d5:delayi-1e5:flagsl1:a0:e3:sdp1:ée');

@@ -88,7 +88,9 @@ function answer(request: SipMessage | undefined, port: number): void {
   const body = { type: 'application/sdp', text: sdp(port) };
   const headers: [string, string][] = [['Contact', `<sip:c@${PBX}>`]];
   pod.receive(buildResponse(request, 200, { toTag: 'far', headers, body }), {
-    ...{ ...CALLER, listener: 'trunk', address: PBX },
+    ...CALLER,
+    listener: 'trunk',
+    address: PBX,
   });
 }
 

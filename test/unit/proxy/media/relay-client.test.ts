@@ -1,6 +1,6 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { RelayClient, type RelayReply } from '../../../../src/proxy/media/relay-client.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { until } from '../transport/loopback.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { MediaRelays } from '../../../../src/proxy/media/relays.ts';
+import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 

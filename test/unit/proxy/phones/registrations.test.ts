@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { decodeBinding } from '../../../../src/proxy/phones/binding.ts';
 import { NO_GROUP } from '../../../../src/proxy/cluster/placement.ts';
+import { decodeBinding } from '../../../../src/proxy/phones/binding.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { buildResponse, H, uriOf } from '../../../../src/sip/index.ts';
 import { EPOCH, proxyConfig, SHARD, takenOver } from '../fakes.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import fc from '../../../fast-check.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER } from '../test-pod.ts';
 import { CALLEE, TwoPhones } from '../two-phones.ts';
+import fc from '../../../fast-check.ts';
 
 /**
  * What an endpoint does next: it sends a request, answers the last one that it got, acknowledges its last INVITEs once more, or

@@ -3,8 +3,8 @@ import type { SessionTimer } from '../../../../src/dialog/record.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { buildResponse, H, type SipMessage } from '../../../../src/sip/index.ts';
 import { EPOCH, POD, proxyConfig, SHARD } from '../fakes.ts';
-import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 import { refuseToMove } from '../rehoming/refusing-caller.ts';
+import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
 /** Half of the shortest interval, and its end less the margin of RFC 4028 §10. */
 const HALF_MS = 45_000;
@@ -242,7 +242,10 @@ describe('a call whose caller was connected to a pod that has died', () => {
     begin();
     pod.refusing.add(NAT);
     Object.assign(call.record.legs[0], {
-      ...{ transport: 'TCP', peer: { address: NAT, port: 40_000 }, connectedTo: 'c', isDirect: true },
+      transport: 'TCP',
+      peer: { address: NAT, port: 40_000 },
+      connectedTo: 'c',
+      isDirect: true,
       remoteTarget: 'sip:alice@192.168.1.5:5062;transport=tcp',
     });
   });

@@ -1,5 +1,5 @@
-import { Resolver } from 'node:dns/promises';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { Resolver } from 'node:dns/promises';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { buildResponse, H } from '../../../../src/sip/index.ts';
 import { copyOfRecord, SHARD, takenOver } from '../fakes.ts';

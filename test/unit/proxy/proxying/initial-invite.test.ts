@@ -103,7 +103,9 @@ describe('a target that fails, with a further one in `overflow` of the route,', 
     const [route] = proxyConfig().routes;
     const addresses = { first: FIRST, small: SMALL, second: SECOND };
     const targets = Object.entries(addresses).map(([name, address]) => ({
-      ...{ name, addresses: [address], maxCalls: name === 'small' ? 1 : 9 },
+      name,
+      addresses: [address],
+      maxCalls: name === 'small' ? 1 : 9,
       rewrite: { to: { domain: name } },
     }));
     pod = new TestPod(

@@ -2,8 +2,8 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { H } from '../../../../src/sip/index.ts';
 import { EPOCH, POD, proxyConfig } from '../fakes.ts';
-import { ALICE, BOB, CALLER, callersRequest, TestPod } from '../test-pod.ts';
 import { refuseToMove } from '../rehoming/refusing-caller.ts';
+import { ALICE, BOB, CALLER, callersRequest, TestPod } from '../test-pod.ts';
 
 const EVERY_MS = 10_000;
 /** A request without a response is given up after 64*T1. */

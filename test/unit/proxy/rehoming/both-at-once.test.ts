@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { SipMessage } from '../../../../src/sip/index.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
+import type { SipMessage } from '../../../../src/sip/index.ts';
 import { CALLER } from '../test-pod.ts';
 import { CALLEE, TwoPhones } from '../two-phones.ts';
 

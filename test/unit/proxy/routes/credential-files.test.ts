@@ -1,7 +1,7 @@
+import { expect, jest, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
 import { CredentialFiles } from '../../../../src/proxy/routes/credential-files.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 

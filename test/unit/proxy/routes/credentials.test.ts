@@ -1,10 +1,10 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Credentials, type ChallengeAnswer } from '../../../../src/proxy/routes/credentials.ts';
-import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { H, parseMessage, SipMessage } from '../../../../src/sip/index.ts';
+import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 const TRUNK = '192.0.2.1';
 const RESOLVED = '192.0.2.2';

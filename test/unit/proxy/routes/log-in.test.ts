@@ -1,8 +1,8 @@
-import { hash } from 'node:crypto';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { hash } from 'node:crypto';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { buildResponse, H, type SipMessage } from '../../../../src/sip/index.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Reach } from '../../../../src/schema/proxy-config.ts';
+import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 import { NextHops, type NextHopParts } from '../../../../src/proxy/routes/next-hop.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
+import type { Reach } from '../../../../src/schema/proxy-config.ts';
 
 const CONTACT = { address: '192.0.2.7', port: 5070 };
 /** Address of a pod. */
@@ -107,7 +107,9 @@ describe('the next hop of a leg', () => {
   it('is a server of its domain if it names no port, and then the next one (RFC 3263 §4)', () => {
     const routeSet = ['<sip:carrier.example;lr>'];
     expect(atOnce(newHops(), legTo('sip:a@192.0.2.7', { routeSet, transport: 'TLS' }))).toMatchObject({
-      ...{ address: '192.0.2.41', port: 5071, serverName: 'carrier.example' },
+      address: '192.0.2.41',
+      port: 5071,
+      serverName: 'carrier.example',
       others: [{ address: '192.0.2.42', port: 5071 }],
     });
     const hop = { address: '192.0.2.30', port: 5060 };

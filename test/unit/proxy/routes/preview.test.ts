@@ -6,7 +6,9 @@ import { requestText } from '../test-pod.ts';
 const config = proxyConfig({
   routes: [
     {
-      ...{ from: 'public', to: 'pbx', via: 'trunk' },
+      from: 'public',
+      to: 'pbx',
+      via: 'trunk',
       match: { requestUri: '0*@*', source: ['192.0.2.0/24'] },
       rewrite: { requestUri: { prefixes: [{ strip: '0', add: '+49' }] } },
     },

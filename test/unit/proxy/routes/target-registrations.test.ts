@@ -1,7 +1,7 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
 import { CALLER, TestPod } from '../test-pod.ts';

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { ProxyConfig, TargetAddress } from '../../../../src/schema/proxy-config.ts';
-import { Listeners } from '../../../../src/proxy/transport/listeners.ts';
 import type { ProxyMetrics } from '../../../../src/proxy/base/metrics.ts';
 import { Targets } from '../../../../src/proxy/routes/targets.ts';
 import { Transactions } from '../../../../src/proxy/transactions/transactions.ts';
 import { TargetHosts, type TargetServer } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
+import { Listeners } from '../../../../src/proxy/transport/listeners.ts';
 import type { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
+import type { ProxyConfig, TargetAddress } from '../../../../src/schema/proxy-config.ts';
 import { buildResponse, H, parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { VirtualClock } from '../../kube/virtual-clock.ts';
 import { fakeRuntime, proxyConfig } from '../fakes.ts';

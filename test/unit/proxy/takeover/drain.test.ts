@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { LeavingPods } from '../../../../src/proxy/cluster/peers.ts';
 import { Drain } from '../../../../src/proxy/takeover/drain.ts';
 import type { PlannedMove } from '../../../../src/proxy/takeover/handovers.ts';
-import type { LeavingPods } from '../../../../src/proxy/cluster/peers.ts';
-import { settled } from '../../kube/virtual-clock.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
+import { settled } from '../../kube/virtual-clock.ts';
 import { SHARD } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
 

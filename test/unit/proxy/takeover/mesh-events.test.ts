@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { decodeRecord } from '../../../../src/dialog/snapshot.ts';
-import { MeshEvents } from '../../../../src/proxy/takeover/mesh-events.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import { MeshEvents } from '../../../../src/proxy/takeover/mesh-events.ts';
 import { copyOfRecord, SHARD, takenOver } from '../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
 

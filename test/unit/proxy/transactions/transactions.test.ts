@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { Transactions, type ClientRequest } from '../../../../src/proxy/transactions/transactions.ts';
+import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { ManualClock } from '../fakes.ts';

@@ -1,13 +1,13 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { MAX_BACKLOG_BYTES, URGENT_IN_A_ROW } from '../../../../src/proxy/transport/backlog.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import { MAX_BACKLOG_BYTES, URGENT_IN_A_ROW } from '../../../../src/proxy/transport/backlog.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
 /** Each relayed request takes this long, so that a slice has time for three. */
-const RELAY_MS = 10;
+const FORMER_OWNER_MS = 10;
 const FIRST_CSEQ = 200;
 
 let pod: TestPod;
@@ -23,7 +23,7 @@ beforeEach(() => {
   const { inDialog } = pod.pod.calls;
   const receive = inDialog.receive.bind(inDialog);
   jest.spyOn(inDialog, 'receive').mockImplementation((...given) => {
-    pod.clock.sleep(RELAY_MS);
+    pod.clock.sleep(FORMER_OWNER_MS);
     handled.push(given[1].cseq - FIRST_CSEQ);
     receive(...given);
   });
@@ -161,7 +161,7 @@ test('held requests are not located again while a pod that was paused waits for 
 test('many held requests are released in slices, too', () => {
   const count = MAX_BACKLOG_BYTES / 500;
   jest.spyOn(pod.pod.calls.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
-    pod.clock.sleep(RELAY_MS);
+    pod.clock.sleep(FORMER_OWNER_MS);
     handled.push(cseq);
   });
   pod.events.dispatch({ kind: 'paused', shard: SHARD, epoch: pod.mesh.epoch, to: 'b' });
@@ -176,7 +176,7 @@ test('held requests that are located again and again leave time for the backlog'
   const { transactions } = pod.pod.transport;
   const find = transactions.find.bind(transactions);
   jest.spyOn(transactions, 'find').mockImplementation((request) => {
-    pod.clock.sleep(RELAY_MS);
+    pod.clock.sleep(FORMER_OWNER_MS);
     return find(request);
   });
   pod.clock.advance(150);

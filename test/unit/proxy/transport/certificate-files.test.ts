@@ -1,6 +1,6 @@
+import { afterAll, expect, jest, test } from '@jest/globals';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, jest, test } from '@jest/globals';
 import { identityFiles } from '../../../../src/proxy/transport/certificate-files.ts';
 import { TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';

@@ -1,11 +1,11 @@
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { createServer as createTcpServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { createServer, type TlsOptions } from 'node:tls';
-import { afterAll, afterEach, expect, test } from '@jest/globals';
-import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-listener.ts';
+import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { pemIn, TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';

@@ -1,7 +1,8 @@
 import { createServer } from 'node:net';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
+import type { Receive } from '../../../../src/proxy/transport/sockets.ts';
 import type { TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
-import { Transports, type Binding, type Receive } from '../../../../src/proxy/transport/transports.ts';
+import { Transports, type BoundListener } from '../../../../src/proxy/transport/transports.ts';
 
 const DEADLINE_MS = 60_000;
 
@@ -43,7 +44,7 @@ export class Loopback {
   /** The sources of refused connections. */
   readonly refused: string[] = [];
 
-  constructor(bindings: readonly Binding[], limits?: TcpLimits, batchDelayMs?: number) {
+  constructor(bindings: readonly BoundListener[], limits?: TcpLimits, batchDelayMs?: number) {
     this.transports = new Transports(
       bindings,
       {

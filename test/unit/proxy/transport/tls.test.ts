@@ -2,11 +2,11 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { cpSync } from 'node:fs';
 import { connect as connectTcp, type AddressInfo } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
-import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
+import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
+import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { pause } from '../../../../workbench/until.ts';
 import { pemIn, TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
@@ -60,7 +60,10 @@ async function dial(
   options: ConnectionOptions & { localAddress?: string } = {},
 ): Promise<Client> {
   const socket = connect({
-    ...{ host: POD, port, servername: 'sip.example.com', ca: authority.certificate },
+    host: POD,
+    port,
+    servername: 'sip.example.com',
+    ca: authority.certificate,
     ...options,
   });
   const client = { socket, received: '' };

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { createSocket, type Socket } from 'node:dgram';
 import { connect } from 'node:net';
+import { createSocket, type Socket } from 'node:dgram';
 import { DATAGRAMS_PER_MARKER, MAX_DELAY_MS } from '../../../../src/proxy/transport/congestion-detector.ts';
 import { BURST } from '../../../../src/proxy/transport/message-batches.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';

@@ -1,8 +1,8 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { createServer, get } from 'node:http';
-import { connect, type AddressInfo } from 'node:net';
-import { connect as connectTls } from 'node:tls';
 import { WebSocket, WebSocketServer } from 'ws';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { connect as connectTls } from 'node:tls';
+import { connect, type AddressInfo } from 'node:net';
+import { createServer, get } from 'node:http';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
 import { TestAuthority } from '../../../test-authority.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { Cdr } from '../../../../../src/schema/cdr.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { FinalByes } from '../../../../../src/proxy/takeover/final-byes.ts';
+import type { Cdr } from '../../../../../src/schema/cdr.ts';
 import { buildResponse } from '../../../../../src/sip/index.ts';
 import { copyOfRecord, proxyConfig, SHARD, takenOver } from '../../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../../test-pod.ts';
@@ -41,11 +41,21 @@ describe('the CDR of a call without an answer', () => {
     expect(ends()).toEqual([{ cause: 'cancelled', endedBy: 'caller', reason: REASON, status: 487 }]);
     expect(pod.cdrs).toMatchObject([
       {
-        ...{ start: '1970-01-01T00:00:00.000Z', ring: '1970-01-01T00:00:01.000Z', answer: '' },
-        ...{ end: '1970-01-01T00:00:03.000Z', durationMs: 0 },
-        ...{ from: '<sip:a@b>', to: '<sip:c@d>', requestUri: 'sip:c@203.0.113.1' },
-        ...{ source: '192.0.2.1:5060', destination: '10.0.0.9:5060' },
-        ...{ listener: 'public', target: 'pbx', via: 'trunk', shard: SHARD, pods: ['a'] },
+        start: '1970-01-01T00:00:00.000Z',
+        ring: '1970-01-01T00:00:01.000Z',
+        answer: '',
+        end: '1970-01-01T00:00:03.000Z',
+        durationMs: 0,
+        from: '<sip:a@b>',
+        to: '<sip:c@d>',
+        requestUri: 'sip:c@203.0.113.1',
+        source: '192.0.2.1:5060',
+        destination: '10.0.0.9:5060',
+        listener: 'public',
+        target: 'pbx',
+        via: 'trunk',
+        shard: SHARD,
+        pods: ['a'],
       },
     ]);
   });
@@ -94,8 +104,10 @@ describe('the CDR of an answered call', () => {
     expect(ends()).toEqual([{ cause: 'bye', endedBy: 'caller', reason: REASON, status: 200 }]);
     expect(pod.cdrs).toMatchObject([
       {
-        ...{ ring: '1970-01-01T00:00:00.500Z', answer: '1970-01-01T00:00:01.000Z' },
-        ...{ end: '1970-01-01T00:01:01.000Z', durationMs: 60_000 },
+        ring: '1970-01-01T00:00:00.500Z',
+        answer: '1970-01-01T00:00:01.000Z',
+        end: '1970-01-01T00:01:01.000Z',
+        durationMs: 60_000,
         // The endpoint has sent from elsewhere since.
         source: '192.0.2.10:5062',
       },

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { PeerAddress } from '../../../../../src/dialog/record.ts';
 import { newDns } from '../../../../../src/proxy/transport/dns/domain-servers.ts';
 import { EndpointNames } from '../../../../../src/proxy/transport/dns/endpoint-names.ts';
-import type { PeerAddress } from '../../../../../src/dialog/record.ts';
 import { DnsServer } from '../../../../dns-server.ts';
 
 let nowMs: number;

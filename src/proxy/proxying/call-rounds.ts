@@ -1,6 +1,6 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Call } from './call.ts';
+import type { Call } from '../calls/call.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** Time between two rounds over all calls, in ms. */
@@ -11,7 +11,7 @@ const CALLS_PER_STEP = 1_000;
 
 /** Dependencies of `CallRounds`. */
 export interface CallRoundParts {
-  readonly rehoming: Pick<Rehoming, 'pace'>;
+  readonly rehoming: Rehoming;
   readonly calls: { readonly size: number };
   /** Begins a round, and returns its calls. */
   readonly begin: () => Iterator<Call>;
@@ -21,7 +21,7 @@ export interface CallRoundParts {
 
 /** Visits all calls again and again. A round waits while its requests to endpoints exceed the pace of re-homing a single peer. */
 export class CallRounds {
-  readonly #runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel'>;
+  readonly #runtime: Runtime;
   readonly #parts: CallRoundParts;
   /** The calls that are left in this round; undefined between two rounds. */
   #round: Iterator<Call> | undefined;
@@ -29,7 +29,7 @@ export class CallRounds {
   /** Whether the rounds have stopped for lack of calls, so that an idle pod does not wake up for them. */
   #isIdle = false;
 
-  constructor(runtime: Pick<Runtime, 'monotonicMs' | 'wallMs' | 'wheel'>, parts: CallRoundParts) {
+  constructor(runtime: Runtime, parts: CallRoundParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#budget = this.#newBudget();

@@ -1,9 +1,9 @@
-import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { TargetConfig } from '../../schema/proxy-config.ts';
 import {
   H,
   isSameDestination,
@@ -14,31 +14,32 @@ import {
   uriPort,
   type SipMessage,
 } from '../../sip/index.ts';
-import type { Credentials } from './credentials.ts';
-import { LogIn } from './log-in.ts';
-import { expiresIn } from '../phones/binding.ts';
-import { listedWithUri } from '../phones/listed-contact.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { Flow } from '../transport/flow.ts';
-import type { Transports } from '../transport/transports.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
+import { expiresIn } from '../phones/binding.ts';
+import { listedWithUri } from '../phones/listed-contact.ts';
+import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
+import type { Credentials } from './credentials.ts';
+import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
 
 /** A target that wants a REGISTER. */
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
 
-/** Dependencies of `Registration`. */
+/** Dependencies of `TargetRegistration`. */
 export interface RegistrationParts {
-  readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
-  readonly connections: Pick<Transports, 'connectionTo' | 'tlsFailureOf'>;
-  readonly credentials: Pick<Credentials, 'answer'>;
-  readonly listeners: Pick<Listeners, 'addresses' | 'familyOf' | 'has' | 'newHop'>;
-  readonly targetHosts: Pick<TargetHosts, 'serversAt'>;
-  readonly transactions: Pick<Transactions, 'giveUp' | 'openClient'>;
+  readonly addresses: ClusterAddresses;
+  readonly connections: SipConnections;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly targetHosts: TargetHosts;
+  readonly transactions: Transactions;
 }
 
 /** Callbacks of a registration. */
@@ -48,8 +49,6 @@ export interface RegistrationUser {
   changed(): void;
 }
 
-/** How long an address may stay silent before the next one is tried, in ms. */
-const SILENCE_LIMIT_MS = 4_000;
 /** First delay after a failure, in ms: of an address that may work again soon, and of a target that has refused. */
 const FIRST_DELAY_MS = { unavailable: 1_000, refused: 15_000 };
 const MAX_DELAY_MS = 300_000;
@@ -82,7 +81,7 @@ interface Sent {
 }
 
 /** Keeps this pod registered at one target (RFC 3261 §10.2). */
-export class Registration {
+export class TargetRegistration {
   readonly #runtime: Runtime;
   readonly #parts: RegistrationParts;
   readonly #target: RegisteringTarget;

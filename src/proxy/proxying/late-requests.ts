@@ -1,7 +1,7 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import { SkippedCSeqs } from '../../dialog/skipped-cseqs.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { Call } from './call.ts';
+import type { Call } from '../calls/call.ts';
 
 /** Requests in the order of offers (RFC 3264 §4): none of them is carried out late. */
 const ORDERED: ReadonlySet<string> = new Set(['INVITE', 'UPDATE']);

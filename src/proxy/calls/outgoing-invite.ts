@@ -1,6 +1,6 @@
 import { buildCancel } from '../../dialog/cancel.ts';
-import { hasProvisional, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+import { hasProvisional, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { ClientHandle, ClientUser } from '../transactions/handles.ts';
 import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
 
@@ -12,15 +12,15 @@ const IGNORE: ClientUser = {
 /** Timer C: how long an INVITE may ring without another response, in ms; more than three minutes (RFC 3261 §16.6). */
 export const TIMER_C_MS = 190_000;
 
-/** Dependencies of `InviteClient`. */
-export interface InviteClientParts {
-  readonly transactions: Pick<Transactions, 'giveUp' | 'handOn' | 'openClient' | 'timers'>;
+/** Dependencies of `OutgoingInvite`. */
+export interface OutgoingInviteParts {
+  readonly transactions: Transactions;
   readonly wheel: TimingWheel;
 }
 
 /** An INVITE that the pod sent and may have to cancel (RFC 3261 §9.1). */
-export class InviteClient implements ClientUser {
-  readonly #parts: InviteClientParts;
+export class OutgoingInvite implements ClientUser {
+  readonly #parts: OutgoingInviteParts;
   readonly #invite: ClientRequest;
   readonly #ringingLimitMs: number | undefined;
   #user = IGNORE;
@@ -31,7 +31,7 @@ export class InviteClient implements ClientUser {
   #isCancelSent = false;
 
   /** With `ringingLimitMs`, the INVITE is cancelled if no other response follows a provisional one for that time. */
-  constructor(parts: InviteClientParts, invite: ClientRequest, ringingLimitMs?: number) {
+  constructor(parts: OutgoingInviteParts, invite: ClientRequest, ringingLimitMs?: number) {
     this.#parts = parts;
     this.#invite = invite;
     this.#ringingLimitMs = ringingLimitMs;

@@ -3,9 +3,9 @@ import { H, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { Answer } from '../proxying/responder.ts';
+import type { Addressee } from '../routes/destinations.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Addressee } from '../routes/routes.ts';
 
 /** What the owner of a shard knows of a REGISTER. */
 export interface Registering {
@@ -18,7 +18,7 @@ export interface Registering {
 }
 
 /** Whom a request belongs to, and so what this pod does with it. */
-export type Location =
+export type RequestLocation =
   /** A retransmission, or the ACK of a final response other than a 2xx. */
   | { kind: 'transaction'; server: ServerEntry }
   /** A CANCEL of an INVITE that this pod relays. */
@@ -30,7 +30,7 @@ export type Location =
       kind: 'pod';
       pod: string;
       call: Call | undefined;
-      otherwise: Location;
+      otherwise: RequestLocation;
       /** The binding of the registered phone that the request is for. */
       binding?: Binding | undefined;
     }
@@ -55,13 +55,13 @@ export type Location =
 /** How requests of any kind are located. */
 export interface OtherLocations {
   /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */
-  atOwner(request: SipMessage, flow: Flow, shard: string, call?: Call): Location;
+  atOwner(request: SipMessage, flow: Flow, shard: string, call?: Call): RequestLocation;
   /** The request begins a call on this pod. */
-  newCallHere(flow: Flow, addressee: Addressee): Location;
+  newCallHere(flow: Flow, addressee: Addressee): RequestLocation;
   /** Whether a new call has been held for as long as it may. */
   hasWaited(request: SipMessage): boolean;
   /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
-  untilSettled(): Location | undefined;
+  untilSettled(): RequestLocation | undefined;
 }
 
 /** Seconds after which a caller may try again if the pod can take no call now. */
@@ -70,12 +70,12 @@ const RETRY_AFTER = '5';
 export const OVERLOADED: Answer = { status: 503, headers: [[H.RetryAfter, RETRY_AFTER]] };
 
 /** The response to a request that no pod can take now. */
-export const UNAVAILABLE: Location = { kind: 'respond', answer: OVERLOADED };
+export const UNAVAILABLE: RequestLocation = { kind: 'respond', answer: OVERLOADED };
 /** No route takes the method. */
-export const NOT_ALLOWED: Location = { kind: 'respond', answer: { status: 405 } };
+export const NOT_ALLOWED: RequestLocation = { kind: 'respond', answer: { status: 405 } };
 
 /** Locations that mean that an offered request belongs to this pod. */
-export const TAKEN: ReadonlySet<Location['kind']> = new Set<Location['kind']>([
+export const TAKEN: ReadonlySet<RequestLocation['kind']> = new Set<RequestLocation['kind']>([
   'transaction',
   'cancel',
   'call',
@@ -84,10 +84,14 @@ export const TAKEN: ReadonlySet<Location['kind']> = new Set<Location['kind']>([
 ]);
 
 /** Locations of an INVITE whose call can go on after its pod died. A registered phone may be another pod's. */
-export const RESUMABLE: ReadonlySet<Location['kind']> = new Set<Location['kind']>(['hold', 'newCall', 'pod']);
+export const RESUMABLE: ReadonlySet<RequestLocation['kind']> = new Set<RequestLocation['kind']>([
+  'hold',
+  'newCall',
+  'pod',
+]);
 
 /** Whether a request belongs to a call or a transaction, or another pod may know that it does. */
-export function mayBeInCall({ kind }: Location, { toTag }: SipMessage): boolean {
+export function mayBeInCall({ kind }: RequestLocation, { toTag }: SipMessage): boolean {
   if (kind === 'pod' || kind === 'hold') return toTag !== '';
   return kind === 'transaction' || kind === 'cancel' || kind === 'call' || kind === 'offer';
 }

@@ -1,0 +1,48 @@
+import { isBusy } from '../../dialog/open-request.ts';
+import type { Call } from './call.ts';
+
+/** How long a former owner relays late messages and keeps its records, in ms (protocol §5). */
+export const FORMER_OWNER_MS = 32_000;
+
+/** Calls whose shard another pod owns by now. Their records go along with what their endpoints still send here. */
+export class FormerCalls {
+  readonly #byShard = new Map<string, { calls: Set<Call>; untilMs: number }>();
+
+  get isEmpty(): boolean {
+    return this.#byShard.size === 0;
+  }
+
+  /** Relays for these calls, and for those added to the shard before, for another 32 s. */
+  add(shard: string, calls: readonly Call[], nowMs: number): void {
+    for (const call of calls) call.enter({ name: isFinishedHere(call) ? 'finishing' : 'relayed' });
+    const relayed = this.#byShard.get(shard)?.calls ?? new Set();
+    for (const call of calls) relayed.add(call);
+    this.#byShard.set(shard, { calls: relayed, untilMs: nowMs + FORMER_OWNER_MS });
+  }
+
+  /** Calls of the shard with an exchange that this pod still finishes. */
+  finishing(shard: string): Call[] {
+    return [...(this.#byShard.get(shard)?.calls ?? [])].filter(({ phase }) => phase.name === 'finishing');
+  }
+
+  /** Removes and returns the calls of a shard that are still relayed. */
+  take(shard: string): Call[] {
+    const relayed = this.#byShard.get(shard)?.calls ?? [];
+    this.#byShard.delete(shard);
+    return [...relayed].filter(({ phase }) => phase.name === 'relayed' || phase.name === 'finishing');
+  }
+
+  /** Removes and returns the calls whose time is over. */
+  takeExpired(nowMs: number): Call[] {
+    const expired = [...this.#byShard].filter(([, { untilMs }]) => untilMs <= nowMs);
+    return expired.flatMap(([shard]) => this.take(shard));
+  }
+}
+
+/**
+ * An exchange of an awaited call is under way at its former owner, not here. A subscription is early until this pod gets the
+ * answer or the first NOTIFY.
+ */
+function isFinishedHere({ phase, record }: Call): boolean {
+  return phase.name !== 'awaited' && (isBusy(record) || record.state === 'early');
+}

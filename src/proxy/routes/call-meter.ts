@@ -1,0 +1,54 @@
+import { TokenBucket } from '../../common/token-bucket.ts';
+
+/** The burst that a rate allows: the number of calls in this time, in ms. */
+export const BURST_MS = 1_000;
+
+/** Limits of one source, route or target; without a number there is none. */
+export interface CallLimit {
+  /**
+   * Key of the route or name of the target, whose calls are counted on all pods. Absent for a source, whose calls each pod counts by
+   * itself.
+   */
+  key?: string;
+  maxCalls?: number;
+  callsPerSecond?: number;
+}
+
+/** The limit of a meter, as in `rehome_drops_total`. */
+export type MeterReason = 'source_call_limit' | 'route_call_limit' | 'target_call_limit';
+
+/** Counts the calls of one source, route or target against its limits. */
+export class CallMeter {
+  readonly reason: MeterReason;
+  readonly key: string | undefined;
+  readonly #maxCalls: number;
+  readonly #rate: TokenBucket | undefined;
+  #calls = 0;
+
+  constructor(reason: MeterReason, { callsPerSecond, key, maxCalls = Infinity }: CallLimit) {
+    this.reason = reason;
+    this.key = key;
+    this.#maxCalls = maxCalls;
+    this.#rate = callsPerSecond === undefined ? undefined : new TokenBucket(callsPerSecond, 0, BURST_MS);
+  }
+
+  /** `calls`: how many there are, if others count them. */
+  hasRoom(nowMs: number, calls = this.#calls): boolean {
+    return calls < this.#maxCalls && this.#rate?.has(nowMs) !== false;
+  }
+
+  /** Counts a new call until {@link leave}. */
+  enter(nowMs: number): void {
+    this.#calls++;
+    this.spend(nowMs);
+  }
+
+  /** Counts a request towards the rate only. */
+  spend(nowMs: number): void {
+    this.#rate?.take(nowMs);
+  }
+
+  leave(): void {
+    this.#calls--;
+  }
+}

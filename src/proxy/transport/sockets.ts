@@ -1,0 +1,28 @@
+import type { Flow, Send } from './flow.ts';
+
+/** Receives a message as it came, and the flow over which it came. */
+export type Receive = (text: string, flow: Flow) => void;
+
+/** What other layers may ask about the sockets of the pod. */
+export interface SipConnections {
+  /** The live connection for a flow. */
+  connectionTo(flow: Flow): object | undefined;
+  /** Whether there is a live connection for a flow. */
+  hasConnection(flow: Flow): boolean;
+  /** Whether the far end of a flow has a live connection that it opened itself. */
+  isConnected(flow: Flow): boolean;
+  /** Whether datagrams arrive at a listener faster than the pod reads them. */
+  isCongested(): boolean;
+  /** Why a request along a flow to a target has got no answer, if TLS is the cause. */
+  tlsFailureOf(flow: Flow): string | undefined;
+}
+
+/** The SIP sockets of a pod: `Transports`, or those of a simulation. */
+export interface Sockets extends SipConnections {
+  /** Binds every listener and passes on what arrives. Rejects, with nothing left open, if one cannot be bound. */
+  start(receive: Receive): Promise<void>;
+  /** Sends from a flow's listener; over TCP on the open connection, or on a new one. It never calls `failed` before it returns. */
+  readonly send: Send;
+  /** Closes all sockets; sending fails from then on. */
+  close(): Promise<void>;
+}
