@@ -1,101 +1,82 @@
-import { newCallParts, type CallParts } from './parts/call-parts.ts';
-import { newHandoverParts, type HandoverParts } from './parts/handover-parts.ts';
-import type { PodBase } from './parts/pod-base.ts';
-import { newRoutingParts, type RoutingParts } from './parts/routing-parts.ts';
-import { newTransportParts, type TransportParts } from './parts/transport-parts.ts';
-import { Drain } from './takeover/drain.ts';
-import { FinalByes } from './takeover/final-byes.ts';
-import type { PlannedMove } from './takeover/handovers.ts';
-import type { MeshReceivers } from './takeover/mesh-events.ts';
+import { newAdmissionLayer, type AdmissionLayer } from './admission/layer.ts';
+import { newBaseLayer, type BaseLayer, type PodBasics } from './base/layer.ts';
+import { newCallsLayer, type CallsLayer } from './calls/layer.ts';
+import { newClusterLayer, type ClusterLayer } from './cluster/layer.ts';
+import type { MeshView } from './cluster/mesh-view.ts';
+import { newInboundLayer, type InboundLayer } from './inbound/layer.ts';
+import { newMediaLayer, type MediaLayer } from './media/layer.ts';
+import type { RelayChannel } from './media/relay-client.ts';
+import { newPhonesLayer, type PhonesLayer } from './phones/layer.ts';
+import { newProxyingLayer, type ProxyingLayer } from './proxying/layer.ts';
+import { newRehomingLayer, type RehomingLayer } from './rehoming/layer.ts';
+import { newRoutesLayer, type RoutesLayer } from './routes/layer.ts';
+import type { TargetChooser } from './routes/target-chooser.ts';
+import { newTakeoverLayer, type TakeoverLayer } from './takeover/layer.ts';
+import { newTransactionsLayer, type TransactionsLayer } from './transactions/layer.ts';
+import type { TargetHosts } from './transport/dns/target-hosts.ts';
+import { newTransportLayer, type TransportLayer } from './transport/layer.ts';
+import type { Sockets } from './transport/sockets.ts';
 
-/**
- * The SIP side of a pod. Its parts are built from the sockets up: each one gets those that it needs, and none refers to a
- * later one.
- */
+/** What a pod has of the world around it. A simulation brings its own. */
+export interface PodEnvironment extends PodBasics {
+  readonly mesh: MeshView;
+  readonly relayChannel: RelayChannel;
+  readonly sockets: Sockets;
+  /** If left out, requests go to the targets that their routes name. */
+  readonly targetChooser?: TargetChooser | undefined;
+  readonly targetHosts: TargetHosts;
+}
+
+/** The SIP side of a pod: its layers, lowest first. Each factory takes, by name, the layers before it that it needs. */
 export class Pod {
-  readonly transport: TransportParts;
-  readonly calls: CallParts;
-  readonly routing: RoutingParts;
-  readonly handover: HandoverParts;
-  readonly #base: PodBase;
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly phones: PhonesLayer;
+  readonly routes: RoutesLayer;
+  readonly media: MediaLayer;
+  readonly calls: CallsLayer;
+  readonly rehoming: RehomingLayer;
+  readonly admission: AdmissionLayer;
+  readonly proxying: ProxyingLayer;
+  readonly inbound: InboundLayer;
+  readonly takeover: TakeoverLayer;
 
-  constructor(base: PodBase) {
-    this.#base = base;
-    this.transport = newTransportParts(base);
-    this.calls = newCallParts(base, this.transport);
-    this.routing = newRoutingParts(base, this.transport, this.calls);
-    this.handover = newHandoverParts(base, this.transport, this.calls, this.routing);
-  }
-
-  /** The parts that act on what the mesh reports. */
-  get receivers(): MeshReceivers {
-    const { mesh, touchReport, transports } = this.#base;
-    const { addresses, backlog, sharedConnections, peers, reconnections, transactions } = this.transport;
-    const { absent, moved, registrations, replicator, ringing, table } = this.calls;
-    const { dispatcher, forwarded, limitedCalls, targetRegistrations } = this.routing;
-    const { handovers, leaving, owners, pendingLegs } = this.handover;
-    return {
-      absent,
-      addresses,
-      backlog,
-      calls: table,
-      dispatcher,
-      forwarded,
-      handovers,
-      leaving,
-      sharedConnections,
-      mesh,
-      moved,
-      owners,
-      peers,
-      pendingLegs,
-      reconnections,
-      registrations,
-      replicator,
-      ringing,
-      limitedCalls,
-      targetRegistrations,
-      transactions,
-      send: transports.send.bind(transports),
-      touchReport,
-    };
+  constructor(environment: PodEnvironment) {
+    this.base = newBaseLayer(environment);
+    this.transport = newTransportLayer(this, environment.sockets, environment.targetHosts);
+    this.cluster = newClusterLayer(this, environment.mesh);
+    this.transactions = newTransactionsLayer(this);
+    this.phones = newPhonesLayer(this);
+    this.routes = newRoutesLayer(this, environment.targetChooser);
+    this.media = newMediaLayer(this, environment.relayChannel);
+    this.calls = newCallsLayer(this);
+    this.rehoming = newRehomingLayer(this);
+    this.admission = newAdmissionLayer(this);
+    this.proxying = newProxyingLayer(this);
+    this.inbound = newInboundLayer(this);
+    this.takeover = newTakeoverLayer(this);
   }
 
   /** Binds the listeners and accepts calls. */
   async start(): Promise<void> {
-    await this.#base.transports.start(this.routing.dispatcher.receive);
-    this.transport.addresses.start();
-    this.calls.timers.start();
-    this.calls.relays.start(this.#base.config.targets, () => {
-      this.calls.mediaMoves.check(this.routing.placement.isHandingOver());
-    });
-    this.routing.targets.start(this.#base.config);
-    this.routing.targetRegistrations.start();
+    const { config } = this.base;
+    await this.transport.wire.start(this.inbound.dispatcher.receive);
+    this.cluster.addresses.start();
+    this.proxying.timers.start();
+    this.media.relays.start(config.targets);
+    this.routes.targets.start(config);
+    this.routes.targetRegistrations.start();
   }
 
   async stop(): Promise<void> {
-    this.routing.targets.stop();
-    this.routing.targetRegistrations.stop();
+    this.routes.targets.stop();
+    this.routes.targetRegistrations.stop();
     this.transport.backlog.flush();
     // The last batch of messages may end calls, and the CDRs of those may wait for a media relay.
-    await this.#base.transports.close();
-    await this.calls.relays.stop();
+    await this.transport.wire.close();
+    await this.media.relays.stop();
     this.calls.cdrs.flush();
-  }
-
-  /** What drains the pod before it stops; `planned` returns the moves that an operator has planned. */
-  newDrain(planned: () => readonly PlannedMove[]): Drain {
-    const { config, mesh, runtime } = this.#base;
-    const { table, ...calls } = this.calls;
-    const parts = {
-      config,
-      mesh,
-      calls: table,
-      ...this.transport,
-      ...this.routing,
-      ...this.handover,
-      finalByes: new FinalByes(runtime, { ...calls, mesh, calls: table }),
-    };
-    return new Drain(runtime, parts, planned);
   }
 }

@@ -22,7 +22,7 @@ const US_PER_S = 1e6;
 
 /** What must be complete before a pod is ready. */
 export interface ReadinessParts {
-  readonly addresses: AddressAssignment;
+  readonly assignment: AddressAssignment;
   readonly transports: Transports;
 }
 
@@ -43,7 +43,7 @@ export class Readiness {
   /** Why the pod is not ready (design §8); '' if it is. */
   unreadyReason(report: MeshReport): string {
     const { roster, members, shards } = report;
-    const { missing } = this.#parts.addresses;
+    const { missing } = this.#parts.assignment;
     const { uncertified } = this.#parts.transports;
     if (this.isDraining) return 'draining: handing over shards';
     if (this.cordon !== undefined) return `cordoned: ${this.cordon}`;

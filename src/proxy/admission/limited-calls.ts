@@ -35,6 +35,7 @@ export class LimitedCalls {
     this.#parts = parts;
     this.#nowMs = monotonicMs;
     this.#announcements = new RepeatedTask(wheel, ANNOUNCE_MS, () => this.#announce());
+    parts.calls.onAdded(this.#changed.bind(this));
   }
 
   /** Replaces the routes and targets. */
@@ -44,13 +45,13 @@ export class LimitedCalls {
       ...routes.filter(isLimited).map(routeKey),
       ...targets.filter(isLimited).map(({ name }) => name),
     ];
-    this.changed();
+    this.#changed();
   }
 
   /** There may be other calls on this pod. */
-  readonly changed = (): void => {
+  #changed(): void {
     if (this.#limited.length > 0) this.#announcements.wake();
-  };
+  }
 
   /** Stores the counts that another pod has sent. */
   learn(pod: string, counts: readonly CallCount[]): void {

@@ -38,19 +38,23 @@ interface UnsentRequests {
   readonly requests: UnsentRequest[];
 }
 
+/** An endpoint that has to be re-homed when it has connected again. */
+interface LostEndpoint {
+  /** The connection that has ended. */
+  readonly connection: string;
+  readonly over: (isBack: boolean) => void;
+}
+
 /** Endpoints whose connection has ended, and that only they can open again: browsers, and phones behind NAT. */
 export class AbsentEndpoints {
   readonly #runtime: Runtime;
   readonly #parts: AbsentEndpointParts;
-  /** The connections that have ended, by leg. */
-  readonly #lost = new Map<Call, Map<LegIndex, string>>();
+  readonly #lost = new Map<Call, Map<LegIndex, LostEndpoint>>();
   /** Ended connections to other pods that have been opened again since the last check. */
   readonly #reopened = new Set<string>();
   readonly #unsent = new Map<Leg, UnsentRequests>();
   #unsentBytes = 0;
   readonly #checks: RepeatedTask;
-  /** Called when an endpoint that has to be re-homed has connected again, or has stayed away for too long. */
-  over: (call: Call, leg: LegIndex, isBack: boolean) => void = () => undefined;
 
   constructor(runtime: Runtime, parts: AbsentEndpointParts) {
     this.#runtime = runtime;
@@ -59,19 +63,22 @@ export class AbsentEndpoints {
       // Waiting requests leave first, because their CSeq numbers are lower than that of the re-INVITE.
       for (const [leg, unsent] of [...this.#unsent]) this.#checkUnsent(leg, unsent);
       for (const [call, legs] of [...this.#lost])
-        for (const [leg, connection] of [...legs]) this.#check(call, leg, connection);
+        for (const [leg, lost] of [...legs]) this.#check(call, leg, lost);
       this.#reopened.clear();
       return this.#lost.size > 0 || this.#unsent.size > 0;
     });
   }
 
-  /** An endpoint could not be re-homed. Returns whether the call waits for it to connect again. */
-  add(call: Call, leg: LegIndex): boolean {
+  /**
+   * An endpoint could not be re-homed. Returns whether the call waits for it; `over` is then called when it has connected again,
+   * or has stayed away for too long.
+   */
+  add(call: Call, leg: LegIndex, over: (isBack: boolean) => void): boolean {
     const side = call.record.legs[leg];
     if (!this.#parts.nextHops.isAwaited(side)) return false;
-    const legs = this.#lost.get(call) ?? new Map<LegIndex, string>();
+    const legs = this.#lost.get(call) ?? new Map<LegIndex, LostEndpoint>();
     // A later attempt may fail while the endpoint connects.
-    if (!legs.has(leg)) legs.set(leg, connectionOf(side));
+    if (!legs.has(leg)) legs.set(leg, { connection: connectionOf(side), over });
     this.#lost.set(call, legs);
     this.#count();
     this.#checks.wake();
@@ -127,7 +134,7 @@ export class AbsentEndpoints {
     }
   }
 
-  #check(call: Call, leg: LegIndex, connection: string): void {
+  #check(call: Call, leg: LegIndex, { connection, over }: LostEndpoint): void {
     const side = call.record.legs[leg];
     if (!this.#parts.mesh.mayAct(call.record.shard) || !this.has(call, leg)) return;
     const isConnected = this.#isBack(side, connection);
@@ -138,7 +145,7 @@ export class AbsentEndpoints {
     legs?.delete(leg);
     if (legs?.size === 0) this.forget(call);
     // An endpoint that has sent something to this pod meanwhile needs no request.
-    if (isUnreached) this.over(call, leg, isConnected);
+    if (isUnreached) over(isConnected);
   }
 
   /** Whether an endpoint has another connection, or has opened the same one again: from the same port to the same pod. */

@@ -22,14 +22,18 @@ export interface CallCloserParts {
 
 /** Ends calls for all pods, and subscriptions, which have no CDR. */
 export class CallCloser {
-  /** Called when a call has ended that was in other shards before. */
-  movedEnded: (record: DialogRecord) => void = () => undefined;
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
+  readonly #listeners: ((record: DialogRecord) => void)[] = [];
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+  }
+
+  /** Calls `listener` for each answered call that ends here. */
+  onClosed(listener: (record: DialogRecord) => void): void {
+    this.#listeners.push(listener);
   }
 
   /** `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. */
@@ -48,7 +52,7 @@ export class CallCloser {
       return;
     }
     mesh.end(record.shard, record.id);
-    if (record.formerShards.length > 0) this.movedEnded(record);
+    for (const listener of this.#listeners) listener(record);
     if (cause === 'bye') transfers.add(call);
     // A BYE that the former owner relayed before it died explains why the endpoints no longer know the call.
     const known = cause === 'lost' && record.hangUp ? 'bye' : cause;

@@ -16,8 +16,7 @@ export class CallTable {
   /** Numbers of calls by route and target. */
   readonly #counts = new Tally();
   readonly #events: CallEvents;
-  /** Called when a call is added, or changes its target. */
-  added: () => void = () => undefined;
+  readonly #listeners: (() => void)[] = [];
   #bytes = 0;
 
   constructor(runtime: Runtime) {
@@ -62,6 +61,11 @@ export class CallTable {
     return this.#byId.values();
   }
 
+  /** Calls `listener` whenever a call is added, or changes its target. */
+  onAdded(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
   add(record: DialogRecord, phase: CallPhase): Call {
     const call = new Call(record, phase, this.#events);
     const { id, legs } = record;
@@ -72,7 +76,7 @@ export class CallTable {
     call.measure();
     this.#index(legs[0].callId, call);
     if (legs[1].callId !== legs[0].callId) this.#index(legs[1].callId, call);
-    this.added();
+    for (const listener of this.#listeners) listener();
     return call;
   }
 
@@ -82,7 +86,7 @@ export class CallTable {
     this.#count(record, -change);
     record.target = target;
     this.#count(record, change);
-    this.added();
+    for (const listener of this.#listeners) listener();
   }
 
   /** Removes a call that continues on another pod; false if it was not in the table. */

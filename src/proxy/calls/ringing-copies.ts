@@ -9,7 +9,7 @@ import type { CallTable } from './call-table.ts';
 import { encodeRingingCall, type RingingCall } from './ringing-call.ts';
 
 /** How the keys of these copies start; no token does. */
-const KEY_PREFIX = 'ringing:';
+export const RINGING_KEY_PREFIX = 'ringing:';
 /** Time between two rounds over the ringing calls, in ms. A call that rings for less may never be copied. */
 const COPY_INTERVAL_MS = 500;
 
@@ -61,11 +61,6 @@ export class RingingCopies {
     return this.#watched.length > 0;
   }
 
-  /** Whether a record of a shard is a ringing call. */
-  isKey(key: string): boolean {
-    return key.startsWith(KEY_PREFIX);
-  }
-
   /** The copy of a call, for the mesh to send. */
   read(key: string): Uint8Array | undefined {
     const call = this.#callOf(key);
@@ -115,7 +110,7 @@ export class RingingCopies {
     if (version === (copied?.version ?? 0) || !this.#mesh.isReady(shard)) return;
     const ringing = setup.copy();
     if (!ringing) return;
-    const key = copied?.key ?? `${KEY_PREFIX}${id}:${String(this.#mesh.ownerOf(shard)?.epoch ?? 0)}`;
+    const key = copied?.key ?? `${RINGING_KEY_PREFIX}${id}:${String(this.#mesh.ownerOf(shard)?.epoch ?? 0)}`;
     this.#copied.set(call, { key, version, bytes: encodeRingingCall(ringing) });
     this.#mesh.put(shard, key, version, false);
     if (!copied) this.#announce(ringing);

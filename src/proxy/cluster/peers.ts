@@ -10,8 +10,6 @@ const OFFER_TIMEOUT_MS = 500;
 const MAX_OFFERS_PER_SECOND = 500;
 /** Longest outline of an offered request, in bytes. */
 const MAX_OUTLINE = 2_000;
-/** How long the announcement of a leaving pod is valid, in ms; the pod repeats it more often. */
-const LEAVING_TTL_MS = 5_000;
 
 /** A pod that has what was asked for, and for `findReplaced` the translated value. */
 interface Finder {
@@ -163,41 +161,15 @@ function outlineOf(request: SipMessage): string {
   });
 }
 
+/**
+ * The flow of a request that pod `from` forwarded to pod `self`. If it was forwarded before, the pod that it reached first
+ * still answers it; that may be this one, when a shard comes back.
+ */
+export function forwardedFlow(from: string, flow: Flow, self: string): Flow {
+  return flow.via === self ? localFlow(flow) : { ...flow, via: flow.via ?? from };
+}
+
 /** The flow as the pod that has the socket knows it. */
 export function localFlow({ listener, transport, address, port }: Flow): Flow {
   return { listener, transport, address, port };
-}
-
-/** The other pods that are shutting down, as they announced it themselves. */
-export class LeavingPods {
-  readonly #pods = new Map<string, { announcedMs: number; hasCalls: boolean }>();
-  readonly #monotonicMs: () => number;
-
-  constructor(monotonicMs: () => number) {
-    this.#monotonicMs = monotonicMs;
-  }
-
-  /** `hasCalls`: the pod still has calls, and needs the votes of others to act for them. */
-  add(pod: string, hasCalls: boolean): void {
-    this.#pods.set(pod, { announcedMs: this.#monotonicMs(), hasCalls });
-  }
-
-  /** The pod died; its next process has announced nothing. */
-  remove(pod: string): void {
-    this.#pods.delete(pod);
-  }
-
-  has(pod: string): boolean {
-    return this.#current().some(([name]) => name === pod);
-  }
-
-  /** Whether any of them still has calls. */
-  haveCalls(): boolean {
-    return this.#current().some(([, { hasCalls }]) => hasCalls);
-  }
-
-  #current(): [string, { hasCalls: boolean }][] {
-    const nowMs = this.#monotonicMs();
-    return [...this.#pods].filter(([, { announcedMs }]) => nowMs - announcedMs < LEAVING_TTL_MS);
-  }
 }

@@ -1,8 +1,9 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Flow, Send } from '../transport/flow.ts';
+import type { Flow } from '../transport/flow.ts';
 import type { SipConnections } from '../transport/sockets.ts';
+import type { Wire } from '../transport/wire.ts';
 import type { Peers } from './peers.ts';
 import { keyOf } from './reconnections.ts';
 
@@ -21,8 +22,9 @@ const MAX_ENDED = 20_000;
 
 /** Dependencies of `SharedConnections`. */
 export interface SharedConnectionParts {
-  readonly connections: SipConnections & { readonly send: Send };
+  readonly connections: SipConnections;
   readonly peers: Peers;
+  readonly wire: Wire;
 }
 
 /** The connections of this pod over which other pods send requests: only the endpoint can open another one (design §4). */
@@ -47,7 +49,7 @@ export class SharedConnections {
 
   /** Sends a request for another pod, and reports to that pod if this fails. */
   send(pod: string, flow: Flow, request: SipMessage): void {
-    const { connections, peers } = this.#parts;
+    const { connections, peers, wire } = this.#parts;
     const key = request.method === 'ACK' ? undefined : clientKey(request);
     const failed = (): void => {
       if (key !== undefined) peers.send(pod, { kind: 'unsent', key });
@@ -58,7 +60,7 @@ export class SharedConnections {
       return;
     }
     if (key !== undefined) this.#add(key, pod);
-    connections.send(flow, request.text, failed);
+    wire.send(flow, request.text, failed);
   }
 
   /** Passes a response on to the pod whose request it answers; false if there is none. */

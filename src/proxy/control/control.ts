@@ -3,45 +3,44 @@ import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { MountPaths } from '../../runtime/mount-paths.ts';
 import { parseControlState, type ControlReport } from '../../schema/control.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { PodKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import { ControlReports, type ControlReportParts, type ReportFeed } from './control-reports.ts';
+import { ControlReports, type ReportFeed } from './control-reports.ts';
 import { ControlServer, Refused } from './control-server.ts';
-import { DesiredState, StateApplier, type ConfiguredPod, type SavedState } from './desired-state.ts';
+import { DesiredState, StateApplier, type SavedState } from './desired-state.ts';
 
 /** How often the report is compared, besides after known changes, in ms. */
 const REFRESH_INTERVAL_MS = 1_000;
 
-/** A pod as an operator configures and sees it. */
-export type ControlledPod = ConfiguredPod &
-  Omit<ControlReportParts, 'desired'> & {
-    readonly config: Pick<ProxyConfig, 'pod'>;
-    readonly feed: ReportFeed;
-    readonly node: { report(): MeshReport };
-    readonly saved: SavedState;
-  };
+/** Dependencies of `Control`. */
+export interface ControlParts {
+  readonly applier: StateApplier;
+  readonly config: Pick<ProxyConfig, 'pod'>;
+  readonly desired: DesiredState;
+  readonly feed: ReportFeed;
+  readonly keys: PodKeys;
+  readonly node: { report(): MeshReport };
+  readonly reports: ControlReports;
+  readonly saved: SavedState;
+}
 
 /** The control API of a pod: takes the desired state from an operator, and reports the observed one. */
 export class Control {
   readonly #runtime: Runtime;
-  readonly #pod: ControlledPod;
-  readonly #desired = new DesiredState();
+  readonly #parts: ControlParts;
   readonly #paths = new MountPaths(process.env);
-  readonly #applier: StateApplier;
-  readonly #reports: ControlReports;
   readonly #server: ControlServer;
   #isStopped = false;
 
-  constructor(runtime: Runtime, pod: ControlledPod, tls: TlsOptions) {
+  constructor(runtime: Runtime, parts: ControlParts, tls: TlsOptions) {
     this.#runtime = runtime;
-    this.#pod = pod;
-    this.#applier = new StateApplier(pod, runtime.log);
-    this.#reports = new ControlReports({ ...pod, desired: this.#desired });
+    this.#parts = parts;
     const actions = {
       put: this.#put.bind(this),
       report: this.#report.bind(this),
       isOperator: (connection: TLSSocket, authorization: string) =>
-        pod.keys.control.accept(authorization, connection, pod.config.pod),
+        parts.keys.control.accept(authorization, connection, parts.config.pod),
       stranger: () => {
         runtime.metrics.drops.inc({ reason: 'control_stranger' });
       },
@@ -51,19 +50,19 @@ export class Control {
 
   /** The moves that the operator has planned for shards of this pod. */
   get plannedMoves(): readonly PlannedMove[] {
-    return this.#desired.current?.handOver ?? [];
+    return this.#parts.desired.current?.handOver ?? [];
   }
 
   /** Listens. Rejects if the address is taken. */
   async start(bind: { readonly address: string; readonly port: number }): Promise<void> {
-    this.#pod.feed.follow(() => this.#reports.fingerprint());
+    this.#parts.feed.follow(() => this.#parts.reports.fingerprint());
     await this.#server.start(bind);
     this.#refresh();
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#pod.feed.release();
+    this.#parts.feed.release();
     await this.#server.stop();
   }
 
@@ -72,7 +71,7 @@ export class Control {
     this.#runtime.wheel.set(REFRESH_INTERVAL_MS, () => {
       this.#refresh();
     });
-    this.#pod.feed.refresh();
+    this.#parts.feed.refresh();
   }
 
   #put(body: unknown): ControlReport | Refused {
@@ -82,27 +81,27 @@ export class Control {
       return new Refused(400, 'CONTROL_BODY', problems.join('; '));
     }
     const state = this.#paths.toMachine(parsed.value);
-    const outcome = this.#desired.accept(state);
+    const outcome = this.#parts.desired.accept(state);
     if (outcome !== 'accepted') {
-      const { term, revision } = this.#desired;
+      const { term, revision } = this.#parts.desired;
       const known = `term ${String(term)}, revision ${String(revision)}`;
       return new Refused(409, outcome, `this pod already follows ${known}`);
     }
-    this.#applier.apply(state);
-    this.#pod.saved.save(state);
-    this.#pod.feed.refresh();
-    const { conflict, number } = this.#pod.node.report().roster;
+    this.#parts.applier.apply(state);
+    this.#parts.saved.save(state);
+    this.#parts.feed.refresh();
+    const { conflict, number } = this.#parts.node.report().roster;
     if (conflict && number === state.roster.number)
       return new Refused(409, 'CONTROL_ROSTER', `another roster has number ${String(number)}`);
     return this.#currentReport();
   }
 
   async #report(since: string, waitMs: number): Promise<ControlReport> {
-    await this.#pod.feed.next(since, waitMs);
+    await this.#parts.feed.next(since, waitMs);
     return this.#currentReport();
   }
 
   #currentReport(): ControlReport {
-    return this.#paths.toContainer(this.#reports.report(this.#pod.feed.version));
+    return this.#paths.toContainer(this.#parts.reports.report(this.#parts.feed.version));
   }
 }

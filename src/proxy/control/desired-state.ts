@@ -53,7 +53,7 @@ export class DesiredState {
 
 /** The parts of a pod that a state changes. */
 export interface ConfiguredPod {
-  readonly addresses: AddressAssignment;
+  readonly assignment: AddressAssignment;
   readonly config: Pick<ProxyConfig, 'listeners' | 'routes' | 'targets'>;
   readonly credentials: Credentials;
   readonly listeners: Listeners;
@@ -91,7 +91,7 @@ export class StateApplier {
   }
 
   apply(state: ControlState): void {
-    this.#pod.addresses.assign(state.addresses ?? {});
+    this.#pod.assignment.assign(state.addresses ?? {});
     this.#applyMesh(state);
     this.#applyRouting(state);
     this.#applyCordon(state);

@@ -1,14 +1,10 @@
-import { beginsSubscription } from '../../dialog/subscription.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { H, identifyingPart, parseMessage, SipMessage } from '../../sip/index.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
 import type { FloodGuard } from '../admission/flood-guard.ts';
-import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -18,25 +14,26 @@ import type { SharedConnections } from '../cluster/shared-connections.ts';
 import type { FlowProbes } from '../phones/flow-probes.ts';
 import type { Phones } from '../phones/phones.ts';
 import type { InDialogRequests } from '../proxying/in-dialog.ts';
-import type { NewRequests } from '../proxying/new-requests.ts';
-import { acknowledgesStateless, type Answer, type Responder } from '../proxying/responder.ts';
-import type { Addressee } from '../routes/destinations.ts';
+import type { NewRequests, NewRequest } from '../proxying/new-requests.ts';
+import { acknowledgesStateless, type Responder } from '../proxying/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
+import type { Answers } from './answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
-import { mayBeInCall, OVERLOADED, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
+import type { RequestLimits } from './request-limits.ts';
+import { mayBeInCall, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts {
+  readonly answers: Answers;
   readonly backlog: Backlog;
-  readonly callLimits: CallLimits;
   readonly floodGuard: FloodGuard;
   readonly forwarded: ForwardedRequests;
   readonly forwarder: Forwarder;
@@ -45,28 +42,20 @@ export interface DispatcherParts {
   readonly flowProbes: FlowProbes;
   readonly sharedConnections: SharedConnections;
   readonly limitReports: LimitReports;
+  readonly limits: RequestLimits;
   readonly locator: RequestLocator;
   readonly mesh: MeshView;
   readonly misrouted: MisroutedResponses;
   readonly newRequests: NewRequests;
   readonly peers: Peers;
   readonly phones: Phones;
-  readonly refusedCalls: RefusedCalls;
   readonly replaced: ReplacedCalls;
   readonly replicator: Replicator;
   readonly responder: Responder;
-  readonly subscriptionLimits: CallLimits;
-  readonly transactionLimits: TransactionLimits;
   readonly transactions: Transactions;
   readonly trustBoundary: TrustBoundary;
 }
 
-/** A call that is within its limits. */
-interface Entered {
-  addressee: Addressee;
-  /** Called when the call has ended, or has moved to another pod. */
-  left: () => void;
-}
 /** What a pod sends along with a request that it forwards. */
 export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isResumed'>;
 
@@ -165,7 +154,7 @@ export class Dispatcher {
       this.#act(location, request, flow);
       return true;
     }
-    this.#respond(request, flow, { status: 503 });
+    this.#parts.answers.answerInTransaction(request, flow, { status: 503 });
     return false;
   }
 
@@ -258,7 +247,7 @@ export class Dispatcher {
         this.#askOthers(location, request, flow);
         return;
       case 'respond':
-        this.#answer(request, flow, location.answer);
+        this.#parts.answers.answer(request, flow, location.answer);
         return;
       case 'refuse':
         this.#refuse(location, request, flow);
@@ -301,43 +290,15 @@ export class Dispatcher {
     if (!isOffered) limitReports.add('offer_limit', flow.address);
   }
 
-  /** Whether there is room for the transaction of a request. If not, the request gets 503. */
-  #admits(request: SipMessage, flow: Flow, call?: Call): boolean {
-    const { limitReports, transactionLimits } = this.#parts;
-    // An endpoint can hang up, whatever the other one does.
-    const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactions.bytes;
-    if (request.method === 'ACK' || transactionLimits.hasRoom(bytesOfCall)) return true;
-    limitReports.add('transaction_limit', flow.address);
-    this.#answer(request, flow, OVERLOADED);
-    return false;
-  }
-
   #cancel(invite: ServerEntry, cancel: SipMessage, flow: Flow): void {
-    this.#respond(cancel, flow, { status: 200 });
+    this.#parts.answers.answerInTransaction(cancel, flow, { status: 200 });
     invite.cancel?.(cancel);
-  }
-
-  /** Answers a request that starts nothing here. `isLate`: it may have waited so long that its sender has repeated it. */
-  #answer(request: SipMessage, flow: Flow, answer: Answer, isLate = false): void {
-    const { held, refusedCalls, responder } = this.#parts;
-    if (!isLate && !held.wasHeld(request)) {
-      responder.respondStateless(request, flow, answer);
-      return;
-    }
-    // With a transaction, the repeats of a late or held request start nothing after this response.
-    refusedCalls.add(request, flow, answer.status);
-    this.#respond(request, flow, answer);
-  }
-
-  #respond(request: SipMessage, flow: Flow, { status, headers }: Answer): void {
-    const server = this.#parts.transactions.openServer(request, flow);
-    if (server) this.#parts.responder.respond(server, status, headers);
   }
 
   /** While a message of the dialog waits for a standby, or the request itself has to, it is located again after the wait. */
   #handleInCall(call: Call, request: SipMessage, flow: Flow): void {
-    if (!this.#admits(request, flow, call)) return;
-    const { inDialog, replicator } = this.#parts;
+    const { inDialog, limits, replicator } = this.#parts;
+    if (!limits.admits(request, flow, call)) return;
     const gate = replicator.gateFor(call, request);
     if (!gate) {
       inDialog.receive(call, request, flow, this.#hold.bind(this, call.record.shard, request, flow));
@@ -353,13 +314,9 @@ export class Dispatcher {
     if (!isSent) this.#act(to.otherwise, request, flow);
   }
 
-  #start(
-    location: RequestLocation & { kind: 'newCall' | 'standalone' },
-    request: SipMessage,
-    flow: Flow,
-  ): void {
-    const { newRequests, transactions } = this.#parts;
-    const entered = this.#admits(request, flow) && this.#enter(location.addressee, request, flow);
+  #start(location: NewRequest, request: SipMessage, flow: Flow): void {
+    const { limits, newRequests, transactions } = this.#parts;
+    const entered = limits.admits(request, flow) && limits.enter(location.addressee, request, flow);
     if (entered === false) return;
     const { addressee, left } = entered;
     const server = transactions.openServer(request, flow);
@@ -367,25 +324,6 @@ export class Dispatcher {
     if (!server || location.kind === 'standalone') left();
     const isResumed = this.#resumed.has(request);
     if (server) newRequests.begin({ ...location, addressee }, server, { isResumed, left });
-  }
-
-  /**
-   * Counts a call with the first target of its route that has room; `left` ends its count. False if a limit leaves no room
-   * for it, and the request gets 503.
-   */
-  #enter(addressee: Addressee, request: SipMessage, flow: Flow): Entered | false {
-    const { callLimits, limitReports, subscriptionLimits } = this.#parts;
-    const route = addressee.kind === 'route' ? addressee.route : undefined;
-    const limits = beginsSubscription(request) ? subscriptionLimits : callLimits;
-    const left = limits.enter(request.method, flow, route?.meters ?? []);
-    if (typeof left === 'function') return { addressee, left };
-    if (left === 'target_call_limit' && route) {
-      limitReports.targetFull(route.target, route.next?.target);
-      if (route.next) return this.#enter({ kind: 'route', route: route.next }, request, flow);
-    }
-    limitReports.add(left, flow.address);
-    this.#answer(request, flow, OVERLOADED, left === 'overload');
-    return false;
   }
 }
 

@@ -1,21 +1,11 @@
-import type { LegHop } from '../../dialog/hop.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { Binding } from '../phones/binding.ts';
+import type { NewRequest } from '../proxying/new-requests.ts';
 import type { Answer } from '../proxying/responder.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
-
-/** What the owner of a shard knows of a REGISTER. */
-export interface Registering {
-  /** The shard of the phone. */
-  shard: string;
-  /** Name of the target with the media relays of its calls; '' for none. */
-  media: string;
-  /** Set if the REGISTER is only a refresh. */
-  refreshes?: Binding;
-}
 
 /** Whom a request belongs to, and so what this pod does with it. */
 export type RequestLocation =
@@ -36,9 +26,7 @@ export type RequestLocation =
     }
   /** Nobody can act for the shard, or reach the phone, now; the request is located again later. `isUnknown`: it matches no known call. */
   | { kind: 'hold'; shard: string; lost?: Binding; isUnknown?: true }
-  | { kind: 'newCall'; addressee: Addressee; shard: string; callerHop: LegHop }
-  /** Any other request outside dialogs that is relayed. */
-  | { kind: 'standalone'; addressee: Addressee; register?: Registering }
+  | NewRequest
   /** A request without a token that matches nothing here; if no other pod knows it, it gets 481. */
   | { kind: 'offer'; isTransfer?: false }
   /** An INVITE that replaces a call which is not here. When the other pods have been asked for it, it is located again. */

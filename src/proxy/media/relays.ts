@@ -34,7 +34,7 @@ export class MediaRelays {
   #changes = 0;
   #isPinging = false;
   #isConfigured = false;
-  #checked: () => void = () => undefined;
+  readonly #listeners: (() => void)[] = [];
 
   constructor(runtime: Runtime, client: RelayChannel, touchReport: () => void) {
     this.#runtime = runtime;
@@ -42,12 +42,13 @@ export class MediaRelays {
     this.#touchReport = touchReport;
   }
 
-  /**
-   * Uses the relays among the targets of the config file, unless an operator has replaced them already. As long as there are any,
-   * `checked` is called every 250 ms.
-   */
-  start(targets: readonly TargetConfig[], checked: () => void): void {
-    this.#checked = checked;
+  /** Calls `listener` after each round of pings: every 250 ms, as long as there are relays. */
+  onChecked(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Uses the relays among the targets of the config file, unless an operator has replaced them already. */
+  start(targets: readonly TargetConfig[]): void {
     if (!this.#isConfigured) this.replace(targets);
   }
 
@@ -173,7 +174,7 @@ export class MediaRelays {
         if (relay.unanswered >= MAX_UNANSWERED) this.#judge(relay, false);
         this.#ping(relay);
       }
-      this.#checked();
+      for (const listener of this.#listeners) listener();
     });
   }
 

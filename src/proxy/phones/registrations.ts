@@ -2,6 +2,7 @@ import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import { decodeBinding, encodeBinding, type Binding, type NewBinding } from './binding.ts';
 
 /** How the keys of these records start; no token does. */
@@ -10,14 +11,15 @@ const KEY_PREFIX = 'phone:';
 const EXPIRY_MS = 5_000;
 
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
-export class Registrations {
+export class Registrations implements RecordKind {
+  readonly keyPrefix: string = KEY_PREFIX;
   readonly #runtime: Runtime;
   readonly #expiry: RepeatedTask;
   readonly #mesh: MeshView;
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new Map<string, Set<Binding>>();
 
-  constructor(runtime: Runtime, mesh: MeshView) {
+  constructor(runtime: Runtime, mesh: MeshView, records: RecordKinds) {
     this.#runtime = runtime;
     this.#mesh = mesh;
     this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
@@ -25,6 +27,7 @@ export class Registrations {
       for (const binding of this.#byId.values()) if (binding.untilMs <= nowMs) this.end(binding);
       return this.size > 0;
     });
+    records.register(this);
   }
 
   get size(): number {
@@ -60,31 +63,23 @@ export class Registrations {
     this.#mesh.end(binding.shard, keyOf(binding));
   }
 
-  /** Whether a record of a shard is a binding. */
-  isKey(key: string): boolean {
-    return key.startsWith(KEY_PREFIX);
-  }
-
-  /** The bytes of a binding, for the mesh to send. */
-  read(key: string): Uint8Array | undefined {
+  read(_shard: string, key: string): Uint8Array | undefined {
     const binding = this.#byId.get(key.slice(KEY_PREFIX.length));
     return binding && encodeBinding(binding);
   }
 
   /** Takes the copy of a binding whose shard this pod has got, unless it has a newer one. */
-  takeOver({ bytes }: Pick<ReplicatedRecord, 'bytes'>): void {
+  takeOver(_shard: string, { bytes }: ReplicatedRecord): void {
     const binding = decodeBinding(bytes);
     if (binding === undefined) this.#runtime.metrics.drops.inc({ reason: 'binding_record' });
     else if (binding.version > (this.#byId.get(binding.id)?.version ?? 0)) this.#add(binding);
   }
 
-  /** Another pod has ended a binding. */
-  ended(key: string): void {
+  ended(_shard: string, key: string): void {
     const binding = this.#byId.get(key.slice(KEY_PREFIX.length));
     if (binding) this.#remove(binding);
   }
 
-  /** Another pod owns the shard. */
   lost(shard: string): void {
     for (const binding of this.#byId.values()) if (binding.shard === shard) this.#remove(binding);
   }

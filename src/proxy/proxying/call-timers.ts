@@ -84,7 +84,8 @@ export class CallTimers {
   constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, rehoming } = parts;
+    const { calls, mesh, rehoming, replicator, requests } = parts;
+    calls.onAdded(this.#wake.bind(this));
     this.#deadlines = new CallRounds(runtime, {
       calls,
       rehoming,
@@ -112,7 +113,8 @@ export class CallTimers {
           });
         },
       });
-    this.#keepAlive = keepAlive && new KeepAlive(runtime, { ...parts, lost, refresh }, keepAlive);
+    this.#keepAlive =
+      keepAlive && new KeepAlive(runtime, { lost, mesh, refresh, rehoming, replicator, requests }, keepAlive);
   }
 
   /** Starts to check all calls at intervals. */
@@ -121,8 +123,8 @@ export class CallTimers {
     if (this.#keepAlive) this.#keepAliveRounds.start();
   }
 
-  /** To be called for each new call, because the checks pause while there is none. */
-  wake(): void {
+  /** The checks pause while there is no call. */
+  #wake(): void {
     this.#deadlines.wake();
     this.#keepAliveRounds.wake();
   }

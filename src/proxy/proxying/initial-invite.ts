@@ -91,7 +91,6 @@ export class InitialInvite implements Setup {
     this.#call = parts.calls.add(newRecord(runtime, parts, server, start), { name: 'ringing', setup: this });
     this.#left = start.left;
     this.#forks = new Forks(parts.requests);
-    this.#targets.turned = parts.calls.retarget.bind(parts.calls, this.#call);
     this.#call.left = this.#release.bind(this);
     parts.ringing.watch(this.#call);
   }
@@ -102,6 +101,7 @@ export class InitialInvite implements Setup {
     this.#parts.responder.respond(this.#server, TRYING);
     this.#server.cancel = this.#cancel.bind(this);
     this.#targets.avoidDown();
+    this.#followTarget();
     const { media } = this.#targets.current;
     if (media === '') this.#tryNext();
     else this.#relayMedia(media);
@@ -158,12 +158,19 @@ export class InitialInvite implements Setup {
 
   /** Answers the caller with `status` if there is no other address. */
   #tryNext(status = this.#targets.current.refusal ?? 503): void {
+    this.#followTarget();
     // Nobody has answered, and nobody should have to hear the same call ring again.
     const target = status === 408 && this.#hasRung ? undefined : this.#targets.nextAddress();
     if (target) {
       if (!this.#send(target, new LogIn(this.#parts.credentials))) this.#tryNext(status);
     } else if (!this.#hasRung && this.#targets.turn()) this.#tryNext(status);
     else this.#stop(status, 'unanswered');
+  }
+
+  /** The call counts with the target that it is sent to. */
+  #followTarget(): void {
+    const { target } = this.#targets.current;
+    if (target !== this.#call.record.target) this.#parts.calls.retarget(this.#call, target);
   }
 
   get #hasRung(): boolean {

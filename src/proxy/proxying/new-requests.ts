@@ -1,27 +1,53 @@
+import type { LegHop } from '../../dialog/hop.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RequestLocation, Registering } from '../inbound/request-location.ts';
+import type { NewCallPlacement } from '../cluster/placement.ts';
+import type { Binding } from '../phones/binding.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
-import type { Destinations } from '../routes/destinations.ts';
+import type { Destinations, Addressee } from '../routes/destinations.ts';
+import type { Route } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { InitialInvite, type InitialInviteParts } from './initial-invite.ts';
 import { InitialSubscribe, type InitialSubscribeParts } from './initial-subscribe.ts';
+import type { NewCall } from './new-call.ts';
 import { RegisterTranslation, type RegisterParts } from './register-translation.ts';
 import { RequestTargets, type RequestTargetParts } from './request-targets.ts';
 import { StandaloneRequest } from './standalone-request.ts';
+import type { TargetChoices } from './target-choices.ts';
+
+/** What the owner of a shard knows of a REGISTER. */
+export interface Registering {
+  /** The shard of the phone. */
+  shard: string;
+  /** Name of the target with the media relays of its calls; '' for none. */
+  media: string;
+  /** Set if the REGISTER is only a refresh. */
+  refreshes?: Binding;
+}
+
+/** A request outside dialogs that this pod passes on. */
+export type NewRequest =
+  /** It begins a call or a subscription. */
+  | { kind: 'newCall'; addressee: Addressee; shard: string; callerHop: LegHop }
+  | { kind: 'standalone'; addressee: Addressee; register?: Registering };
+
+/** How a new call has entered the pod. */
+type Entry = Pick<NewCall, 'isResumed' | 'left'>;
 
 /** Dependencies of `NewRequests`. */
 export type NewRequestParts = InitialInviteParts &
   InitialSubscribeParts &
   RegisterParts &
   RequestTargetParts & {
+    readonly choices: TargetChoices;
     readonly destinations: Destinations;
+    readonly placement: NewCallPlacement;
     readonly refreshes: Refreshes;
     readonly tokens: TokenKeys;
   };
 
-/** Relays what is outside dialogs: calls, subscriptions, registrations and single requests. */
+/** Passes on what is outside dialogs: calls, subscriptions, registrations and single requests. */
 export class NewRequests {
   readonly #runtime: Runtime;
   readonly #parts: NewRequestParts;
@@ -31,20 +57,41 @@ export class NewRequests {
     this.#parts = parts;
   }
 
-  /** `isResumed` and `left`: see `NewCall`. */
-  begin(
-    location: RequestLocation & { kind: 'newCall' | 'standalone' },
-    server: ServerHandle,
-    { isResumed, left }: { isResumed: boolean; left: () => void },
-  ): void {
+  begin(start: NewRequest, server: ServerHandle, entry: Entry): void {
+    const { choices, refreshes, transactions } = this.#parts;
+    const refreshed = start.kind === 'standalone' ? start.register?.refreshes : undefined;
+    if (refreshed) {
+      transactions.respond(server, 200, refreshes.accept(refreshed, server.request));
+    } else if (start.addressee.kind === 'route') {
+      choices.choose(start.addressee.route, server, (route) => {
+        const routed = route && this.#withRoute(start, server, route);
+        if (routed) this.#send(routed, server, entry);
+        else if (start.kind === 'newCall') entry.left();
+      });
+    } else {
+      this.#send(start, server, entry);
+    }
+  }
+
+  /** The pod may have given up the shard while the targets were chosen. Undefined if the request gets 503 for that reason. */
+  #withRoute(start: NewRequest, server: ServerHandle, route: Route): NewRequest | undefined {
+    const { choices, mesh, placement } = this.#parts;
+    const addressee: Addressee = { kind: 'route', route };
+    if (start.kind === 'newCall') {
+      const isUsable = mesh.isReady(start.shard) && !placement.isClosed;
+      const shard = isUsable ? start.shard : placement.nextShard(route.group);
+      if (shard !== undefined) return { ...start, addressee, shard };
+    } else if (!start.register || mesh.isReady(start.register.shard)) {
+      return { ...start, addressee };
+    }
+    choices.refuse(server, { status: 503 });
+    return undefined;
+  }
+
+  #send(start: NewRequest, server: ServerHandle, { isResumed, left }: Entry): void {
     const parts = this.#parts;
     const { request } = server;
-    const refreshed = location.kind === 'standalone' ? location.register?.refreshes : undefined;
-    if (refreshed) {
-      parts.transactions.respond(server, 200, parts.refreshes.accept(refreshed, request));
-      return;
-    }
-    const { addressee } = location;
+    const { addressee } = start;
     parts.destinations.find(addressee, request, (destination) => {
       const targets = new RequestTargets(
         parts,
@@ -52,14 +99,13 @@ export class NewRequests {
         { addressee, destination },
         this.#runtime.monotonicMs,
       );
-      if (location.kind === 'newCall') {
-        const { shard, callerHop } = location;
-        const id = this.#newToken(shard);
-        const start = { targets, shard, id, callerHop, isResumed, left };
-        if (beginsSubscription(request)) new InitialSubscribe(this.#runtime, parts, server, start).start();
-        else new InitialInvite(this.#runtime, parts, server, start).start();
+      if (start.kind === 'newCall') {
+        const { shard, callerHop } = start;
+        const call: NewCall = { targets, shard, id: this.#newToken(shard), callerHop, isResumed, left };
+        if (beginsSubscription(request)) new InitialSubscribe(this.#runtime, parts, server, call).start();
+        else new InitialInvite(this.#runtime, parts, server, call).start();
       } else {
-        const translation = location.register && this.#register(server, location.register);
+        const translation = start.register && this.#register(server, start.register);
         new StandaloneRequest(parts, server, targets, translation).start();
       }
     });

@@ -27,8 +27,6 @@ export class RequestTargets {
   #route: Route | undefined;
   #current: Destination;
   #nextAddress = 0;
-  /** Called with the name of each further target. */
-  turned: (target: string) => void = () => undefined;
 
   constructor(
     parts: RequestTargetParts,
@@ -82,7 +80,6 @@ export class RequestTargets {
     if (!next) return false;
     this.#current = next;
     this.#nextAddress = 0;
-    this.turned(next.target);
     return true;
   }
 

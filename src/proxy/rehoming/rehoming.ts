@@ -1,6 +1,5 @@
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import {
-  bringsOffer,
   createJob,
   legsAway,
   next,
@@ -16,7 +15,7 @@ import {
 } from '../../rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import { formatReason, H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { formatReason, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
@@ -27,11 +26,11 @@ import type { Replicator } from '../calls/replicator.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Backlog } from '../transport/backlog.ts';
-import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import { flowTo, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { PaceTimer } from './pace-timer.ts';
-import { ReachedPeers } from './reached-peers.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
+import { RehomeRequests } from './rehome-requests.ts';
 
 /** Dependencies of `Rehoming`. */
 export interface RehomingParts {
@@ -61,19 +60,17 @@ interface Work {
 
 /** Interval at which a job is checked that waits for the lease, or for the end of a BYE, in ms. */
 const RETRY_MS = 100;
-/** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
-const LATE_BYE_MS = 500;
 /** Methods that re-home a leg. */
 const REHOMES: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE']);
 
-/** Re-homes the calls of this pod: paces it, sends the requests, and passes responses to the jobs. */
+/** Re-homes the calls of this pod: keeps a job for each, paces them, and performs what they decide. */
 export class Rehoming {
   readonly #runtime: Runtime;
   readonly #parts: RehomingParts;
   readonly #pacing: Pacing;
   readonly #paceTimer: PaceTimer;
   readonly #work = new Map<Call, Work>();
-  readonly #peers = new ReachedPeers();
+  readonly #requests: RehomeRequests;
   #policy: RehomePolicy;
   #pace: PacingPolicy;
 
@@ -87,10 +84,12 @@ export class Rehoming {
     this.#paceTimer = new PaceTimer(runtime, { backlog: parts.backlog, pacing: this.#pacing }, (paced) => {
       this.#start(paced);
     });
-    const endWait: AbsentEndpoints['over'] = (call, leg, isBack) => {
-      this.#notify(call, { type: 'awaited', leg, isBack });
-    };
-    parts.absent.over = endWait;
+    this.#requests = new RehomeRequests(runtime, parts, {
+      isActive: (call) => this.isActive(call),
+      notify: (call, event, job) => {
+        this.#notify(call, event, job);
+      },
+    });
   }
 
   /** Changes the requests and their pace. Jobs that have begun keep their requests. */
@@ -241,7 +240,9 @@ export class Rehoming {
   #perform(call: Call, job: RehomeJob, effect: RehomeEffect): void {
     switch (effect.type) {
       case 'request':
-        this.#sendRequest(call, job, effect);
+        if (REHOMES.has(effect.method))
+          for (const observer of this.#observersOf(call)) observer.requestSent();
+        this.#requests.send(call, job, effect);
         return;
       case 'ack':
         this.#parts.requests.acknowledge(call.record, effect.leg, effect.text);
@@ -301,58 +302,6 @@ export class Rehoming {
     this.#parts.absent.forget(call);
   }
 
-  #sendRequest(call: Call, job: RehomeJob, effect: RehomeEffect & { type: 'request' }): void {
-    const { leg, method, cseq } = effect;
-    if (REHOMES.has(method)) for (const observer of this.#observersOf(call)) observer.requestSent();
-    this.#parts.requests.open(call.record, leg, effect, {
-      response: (message, flow, credentials) => {
-        this.#peers.add(flow, this.#runtime.monotonicMs());
-        if (method === 'BYE') this.#repeatBye(call, leg, effect.text, credentials);
-        const othersReached = this.#reachesOthers(flow);
-        const translate = bringsOffer(job.legs[leg], message) ? 'answerOffer' : 'translate';
-        this.#parts.media[translate](call, leg, message, (translated) => {
-          this.#judge(call, job, { type: 'response', leg, message: translated, othersReached, credentials });
-          // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
-          const { ack } = job.legs[leg];
-          if (method === 'INVITE' && ack?.cseq === cseq)
-            this.#parts.requests.acknowledgeRepeats(call.record, leg, effect.branch, ack.text);
-        });
-      },
-      failed: (flow, cause) => {
-        const isAwaited = cause === 'transport' && this.#work.has(call) && this.#parts.absent.add(call, leg);
-        // Silence towards a pod without the lease proves nothing about the endpoint.
-        const mayJudge = !isAwaited && this.#parts.mesh.mayAct(call.record.shard);
-        const othersReached = mayJudge && this.#reachesOthers(flow);
-        this.#notify(call, { type: 'silence', leg, cseq, othersReached }, job);
-      },
-    });
-  }
-
-  /** Repeats a BYE that was challenged; the job that sent it is over. */
-  #repeatBye(call: Call, leg: LegIndex, text: string, credentials: HeaderLine | undefined): void {
-    if (credentials === undefined) return;
-    const bye = parseMessage(text);
-    const reasons = bye instanceof SipMessage ? bye.all(H.Reason) : [];
-    this.#parts.requests.hangUp(call.record, leg, { reasons, credentials: [credentials] });
-  }
-
-  /** Passes on a response. After a 481 it waits first: the endpoint's BYE may be on its way here by the former owner, held, or in the backlog. */
-  #judge(call: Call, job: RehomeJob, event: RehomeEvent & { type: 'response' }): void {
-    if (event.message.status !== 481) {
-      this.#notify(call, event, job);
-      return;
-    }
-    const { backlog, mesh } = this.#parts;
-    const wasBlocked = mesh.isBlocked(call.record.shard);
-    this.#runtime.wheel.set(LATE_BYE_MS, () => {
-      backlog.append(() => {
-        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
-        if (mayHaveBye) this.#judge(call, job, event);
-        else this.#notify(call, event, job);
-      });
-    });
-  }
-
   #wakeLater(call: Call, job: RehomeJob): void {
     const work = this.#work.get(call);
     // An event of an earlier job does not change when the current one is due.
@@ -389,9 +338,5 @@ export class Rehoming {
       this.#pacing.release(paced.peer);
       if (isActive) this.#pacing.queue({ ...paced, notBeforeMs: this.#runtime.wallMs() + RETRY_MS });
     }
-  }
-
-  #reachesOthers(flow: Flow): boolean {
-    return this.#peers.hasOthers(flow, this.#runtime.monotonicMs());
   }
 }

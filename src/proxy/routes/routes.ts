@@ -1,7 +1,7 @@
 import { fnv1a } from '../../common/fnv.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
-import type { ProxyConfig, RouteConfig, TargetAddress } from '../../schema/proxy-config.ts';
+import type { ProxyConfig, RouteConfig, TargetAddress, TargetConfig } from '../../schema/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
@@ -27,6 +27,18 @@ export interface Route {
   meters: readonly CallMeter[];
   /** This route with its next target, for calls that the current one cannot take. */
   next: Route | undefined;
+  origin: RouteOrigin;
+}
+
+/** The settings of a route or target, and the meter of its calls. */
+interface Metered<Config> {
+  readonly config: Config;
+  readonly meter: CallMeter;
+}
+
+/** What a route is, whatever its target. */
+interface RouteOrigin extends Metered<RouteConfig> {
+  readonly key: string;
 }
 
 interface CompiledRoute {
@@ -43,6 +55,8 @@ const DEFAULT_METHODS: readonly string[] = ['INVITE', 'MESSAGE'];
 /** The routes of a config in order; the first match wins. */
 export class RouteTable {
   #routes: readonly CompiledRoute[] = [];
+  /** By name. */
+  #targets: ReadonlyMap<string, Metered<TargetConfig>> = new Map();
   /** By what they limit. */
   #meters: ReadonlyMap<string, CallMeter> = new Map();
 
@@ -60,26 +74,17 @@ export class RouteTable {
       meters.set(id, meter);
       return meter;
     };
-    const lead = (route: RouteConfig, to: string, [next, ...others]: readonly string[]): Route => {
-      const target = targets.find(({ name }) => name === to);
-      const key = routeKey(route);
-      return {
-        key,
-        target: to,
-        via: route.via,
-        group: route.shardGroup ?? '',
-        media: route.media ?? '',
-        addresses: target?.addresses ?? [],
-        hasCredentials: target?.credentials !== undefined,
-        rewrites: [route.rewrite, target?.rewrite].filter((rewrite) => rewrite !== undefined),
-        meters: [
-          meterOf('route_call_limit', route, key),
-          ...(target ? [meterOf('target_call_limit', target, to)] : []),
-        ],
-        next: next === undefined ? undefined : lead(route, next, others),
-      };
-    };
-    this.#routes = routes.map((route) => compileRoute(route, lead(route, ...namesOf(route))));
+    this.#targets = new Map(
+      targets.map((config) => [
+        config.name,
+        { config, meter: meterOf('target_call_limit', config, config.name) },
+      ]),
+    );
+    this.#routes = routes.map((config) => {
+      const key = routeKey(config);
+      const origin = { config, key, meter: meterOf('route_call_limit', config, key) };
+      return compileRoute(config, this.#lead(origin, ...namesOf(config)));
+    });
     this.#meters = meters;
   }
 
@@ -95,6 +100,33 @@ export class RouteTable {
       (each) =>
         takes(each, request, flow) && (each.requestUri?.matches((called ??= calledBy(request))) ?? true),
     )?.route;
+  }
+
+  /** The route with these targets instead of its own, each once. Unknown names and media relays are left out; undefined if nothing is left. */
+  withTargets({ origin }: Route, names: readonly string[]): Route | undefined {
+    const [first, ...others] = [...new Set(names)].filter((name) => {
+      const target = this.#targets.get(name)?.config;
+      return target !== undefined && target.mediaRelays === undefined;
+    });
+    return first === undefined ? undefined : this.#lead(origin, first, others);
+  }
+
+  #lead(origin: RouteOrigin, to: string, [next, ...others]: readonly string[]): Route {
+    const { config, key, meter } = origin;
+    const target = this.#targets.get(to);
+    return {
+      key,
+      target: to,
+      via: config.via,
+      group: config.shardGroup ?? '',
+      media: config.media ?? '',
+      addresses: target?.config.addresses ?? [],
+      hasCredentials: target?.config.credentials !== undefined,
+      rewrites: [config.rewrite, target?.config.rewrite].filter((rewrite) => rewrite !== undefined),
+      meters: target ? [meter, target.meter] : [meter],
+      next: next === undefined ? undefined : this.#lead(origin, next, others),
+      origin,
+    };
   }
 }
 

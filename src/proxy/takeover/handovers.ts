@@ -3,8 +3,8 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
+import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { LeavingPods } from '../cluster/peers.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** How long open exchanges may delay a handover, in ms. */

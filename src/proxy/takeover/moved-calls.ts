@@ -1,5 +1,5 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
+import { encodeRecord } from '../../dialog/snapshot.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
@@ -8,13 +8,15 @@ import type { CallTable } from '../calls/call-table.ts';
 import type { FormerCalls } from '../calls/former-calls.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { RecordCopy } from '../cluster/pod-message.ts';
+import type { PodInbox } from '../cluster/pod-inbox.ts';
+import type { PodMessage } from '../cluster/pod-message.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** Dependencies of `MovedCalls`. */
 export interface MovedCallsParts {
   readonly calls: CallTable;
   readonly closer: CallCloser;
+  readonly inbox: PodInbox;
   readonly mesh: MeshView;
   readonly peers: Peers;
   readonly rehoming: Rehoming;
@@ -30,7 +32,7 @@ const REMINDERS = 200;
 const ANNOUNCEMENTS = { count: 500, everyMs: 100 };
 
 /** A call that has left a shard of this pod. */
-interface Departure {
+export interface Departure {
   /** The newest record that this pod knows. It names the shard that has the call. */
   record: DialogRecord;
   /** Whether the call has left, not only been offered. */
@@ -53,24 +55,28 @@ export class MovedCalls {
   readonly #announcements: (() => void)[] = [];
   readonly #announcing: RepeatedTask;
   readonly #rounds: RepeatedTask;
-  /** Takes the copy of a record for a shard that this pod owns. */
-  received: (copy: RecordCopy) => void = () => undefined;
 
   constructor(runtime: Runtime, parts: MovedCallsParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#remind());
     this.#announcing = new RepeatedTask(runtime.wheel, ANNOUNCEMENTS.everyMs, () => this.#announce());
-    parts.closer.movedEnded = (record): void => {
+    parts.closer.onClosed((record) => {
+      if (record.formerShards.length === 0) return;
       this.#arrivals.delete(record.id);
-      for (const shard of record.formerShards) this.#tell(shard, shard, record);
-    };
+      for (const shard of record.formerShards) this.tell(shard, shard, record);
+    });
   }
 
   /** The bytes of the copy that a former shard has of a call; undefined if the call is there. */
   read(shard: string, id: string): Uint8Array | undefined {
     const departure = this.#departures.get(shard)?.get(id);
     return departure && encodeRecord(departure.record);
+  }
+
+  /** Undefined if a call has neither left this shard, nor been offered to another one. */
+  departureOf(shard: string, id: string): Readonly<Departure> | undefined {
+    return this.#departures.get(shard)?.get(id);
   }
 
   /** Whether a shard of this pod needs the record of a call, because the call has left it. */
@@ -106,7 +112,7 @@ export class MovedCalls {
     this.#add(shard, { record, hasLeft: true, toldMs: this.#runtime.monotonicMs() });
     // A late version of the call itself must not replace this copy.
     mesh.put(shard, record.id, Math.max(...versions) + 1, false);
-    this.#tell(record.shard, shard, record);
+    this.tell(record.shard, shard, record);
     this.#rounds.wake();
     return call;
   }
@@ -125,7 +131,7 @@ export class MovedCalls {
     this.#arrivals.set(record.id, call);
     // No copy that others send back may seem newer.
     this.#parts.mesh.put(record.shard, record.id, record.version, true);
-    for (const shard of record.formerShards) this.#tell(shard, shard, record);
+    for (const shard of record.formerShards) this.tell(shard, shard, record);
   }
 
   /** A shard has another owner. */
@@ -137,7 +143,7 @@ export class MovedCalls {
         if (hasLeft && record.shard === shard)
           this.#announcements.push(this.#announceDeparture.bind(this, former, id));
     for (const [id, call] of this.#arrivals)
-      if (!this.#isActing(call.record)) this.#arrivals.delete(id);
+      if (!this.isActing(call.record)) this.#arrivals.delete(id);
       else if (call.record.formerShards.includes(shard))
         this.#announcements.push(this.#announceArrival.bind(this, shard, call));
     if (this.#announcements.length > 0) this.#announcing.wake();
@@ -152,22 +158,11 @@ export class MovedCalls {
 
   #announceDeparture(former: string, id: string): void {
     const departure = this.#departures.get(former)?.get(id);
-    if (departure?.hasLeft) this.#tell(departure.record.shard, former, departure.record);
+    if (departure?.hasLeft) this.tell(departure.record.shard, former, departure.record);
   }
 
   #announceArrival(former: string, { record }: Call): void {
-    if (this.#isActing(record)) this.#tell(former, former, record);
-  }
-
-  /** Another pod says that a call has left `shard`, and where it is. This pod owns one of the two shards, or both. */
-  learn(shard: string, bytes: Uint8Array): void {
-    const record = decodeRecord(bytes);
-    if (record?.state === 'ended') {
-      this.#end(shard, record.id);
-    } else if (record) {
-      this.#learnDeparture(shard, record, bytes);
-      this.#learnArrival(shard, record, bytes);
-    }
+    if (this.isActing(record)) this.tell(former, former, record);
   }
 
   /** The copy in a former shard has ended. */
@@ -178,47 +173,19 @@ export class MovedCalls {
     if (call?.phase.name === 'relayed' && !this.has(id)) calls.end(call);
   }
 
-  #learnDeparture(shard: string, record: DialogRecord, bytes: Uint8Array): void {
-    const { mesh } = this.#parts;
-    const { id, version } = record;
-    const known = this.#departures.get(shard)?.get(id);
-    if (!mesh.isReady(shard)) {
-      // The takeover of the shard finds this copy, even if all others are of the time before the move.
-      const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
-      if (mesh.owns(shard)) this.received({ shard, id, epoch, version, bytes });
-    } else if (!known?.hasLeft || isBehind(known.record, record)) {
-      this.leave(shard, record, 0);
-    }
-  }
-
-  #learnArrival(former: string, record: DialogRecord, bytes: Uint8Array): void {
-    const { mesh } = this.#parts;
-    const { epoch, id, shard, version } = record;
-    if (!mesh.owns(shard) || this.#isActing(record)) return;
-    this.received({ shard, id, epoch, version, bytes });
-    const isOver = mesh.isReady(shard) && !this.#isActing(record) && !this.#departures.get(shard)?.has(id);
-    if (isOver) this.#tell(former, former, { ...record, state: 'ended' });
-  }
-
-  #end(shard: string, id: string): void {
-    if (this.#departures.get(shard)?.get(id)?.hasLeft !== true) return;
-    this.#parts.mesh.end(shard, id);
-    this.ended(shard, id);
-  }
-
   /** Whether this pod acts for the call. */
-  #isActing({ id, shard }: DialogRecord): boolean {
+  isActing({ id, shard }: DialogRecord): boolean {
     const call = this.#parts.calls.get(id);
     return call?.record.shard === shard && call.phase.name !== 'relayed' && this.#parts.mesh.owns(shard);
   }
 
   /** Tells the owner of the shard `to` that a call has left the shard `former`. */
-  #tell(to: string, former: string, record: DialogRecord): void {
-    const { mesh, peers } = this.#parts;
+  tell(to: string, former: string, record: DialogRecord): void {
+    const { inbox, mesh, peers } = this.#parts;
     const owner = mesh.ownerOf(to)?.pod;
-    const bytes = encodeRecord(record);
-    if (owner === mesh.pod) this.learn(former, bytes);
-    else if (owner !== undefined) peers.send(owner, { kind: 'moved', shard: former, record: bytes });
+    const message: PodMessage = { kind: 'moved', shard: former, record: encodeRecord(record) };
+    if (owner === mesh.pod) inbox.deliver(owner, message);
+    else if (owner !== undefined) peers.send(owner, message);
   }
 
   /** Another pod owns the shard, and knows which calls have left it. This one relays late messages. */
@@ -242,7 +209,7 @@ export class MovedCalls {
         if (!departure.hasLeft || nowMs - departure.toldMs < REMIND_MS || left === 0) continue;
         left--;
         departure.toldMs = nowMs;
-        this.#tell(departure.record.shard, shard, departure.record);
+        this.tell(departure.record.shard, shard, departure.record);
       }
     return this.#departures.size > 0;
   }
@@ -261,6 +228,6 @@ export class MovedCalls {
 }
 
 /** Whether `one` is from before a move that `other` knows of. No call returns to a former shard. */
-function isBehind(one: DialogRecord, other: DialogRecord): boolean {
+export function isBehind(one: DialogRecord, other: DialogRecord): boolean {
   return one.formerShards.length < other.formerShards.length;
 }

@@ -5,8 +5,9 @@ import type { CallTable } from '../calls/call-table.ts';
 import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { decodeRingingCall, type RingingCall } from '../calls/ringing-call.ts';
-import type { RingingCopies } from '../calls/ringing-copies.ts';
+import { type RingingCopies, RINGING_KEY_PREFIX } from '../calls/ringing-copies.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RecordKinds, RecordKind } from '../cluster/record-kinds.ts';
 import type { Dispatcher } from '../inbound/dispatcher.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
@@ -20,6 +21,7 @@ export interface RingingTakeoverParts {
   readonly dispatcher: Dispatcher;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
+  readonly records: RecordKinds;
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
   readonly ringing: RingingCopies;
@@ -30,7 +32,8 @@ export interface RingingTakeoverParts {
 const CANCEL_TIMEOUT_MS = 1_000;
 
 /** Goes on with calls that rang when their pod died: ends the old INVITE to the callee, and calls again (design §7). */
-export class RingingTakeover {
+export class RingingTakeover implements RecordKind {
+  readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
   readonly #parts: RingingTakeoverParts;
   /** When the last call that waits for its turn is due, in ms. */
@@ -39,14 +42,23 @@ export class RingingTakeover {
   constructor(runtime: Runtime, parts: RingingTakeoverParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    parts.records.register(this);
+  }
+
+  read(_shard: string, key: string): Uint8Array | undefined {
+    return this.#parts.ringing.read(key);
+  }
+
+  paused(shard: string): void {
+    this.#parts.ringing.withdraw(shard);
+  }
+
+  lost(shard: string): void {
+    this.#parts.ringing.lost(shard);
   }
 
   /** Takes the copy of a ringing call. The call itself goes on here if `deadOwner` had it; any other owner finishes it. */
-  takeOver(
-    shard: string,
-    { key, bytes, doubtful }: Pick<ReplicatedRecord, 'bytes' | 'doubtful' | 'key'>,
-    deadOwner: string | undefined,
-  ): void {
+  takeOver(shard: string, { key, bytes, doubtful }: ReplicatedRecord, deadOwner?: string): void {
     const { calls, mesh, ringing } = this.#parts;
     if (ringing.isOwn(key)) return;
     mesh.end(shard, key);

@@ -17,6 +17,7 @@ import {
   type TimerName,
   type TransactionOptions,
 } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
@@ -47,6 +48,14 @@ const UNAVAILABLE = 503;
 /** The timers that send something and leave the transaction in its state. */
 const REPEATS: ReadonlySet<TimerName> = new Set<TimerName>(['A', 'E', 'G', 'Trying']);
 
+/** Dependencies of `Transactions`. */
+export interface TransactionParts {
+  /** Called with the destination of each request that got no answer, or a 503. */
+  readonly noteFailure: (flow: Flow) => void;
+  readonly send: Send;
+  readonly timers: TimerConfig;
+}
+
 /** All transactions of the pod: matches messages to them and performs their effects. */
 export class Transactions {
   readonly #servers = new Map<string, Running>();
@@ -55,22 +64,22 @@ export class Transactions {
   readonly #overOtherPods = new Set<Running>();
   readonly #wheel: TimingWheel;
   readonly timers: TimerConfig;
-  /** Called with the destination of each request that got no answer, or a 503. */
-  noteFailure: (flow: Flow) => void = () => undefined;
   /** Shared by all transactions, of which there are many. */
   readonly #overDatagrams: TransactionOptions;
   readonly #overStreams: TransactionOptions;
   readonly #send: Send;
+  readonly #noteFailure: (flow: Flow) => void;
   readonly #nowMs: () => number;
   #bytes = 0;
 
-  constructor(wheel: TimingWheel, timers: TimerConfig, send: Send, nowMs: () => number) {
+  constructor({ monotonicMs, wheel }: Runtime, { noteFailure, send, timers }: TransactionParts) {
     this.#wheel = wheel;
     this.timers = timers;
     this.#overDatagrams = { reliable: false, timers };
     this.#overStreams = { reliable: true, timers };
     this.#send = send;
-    this.#nowMs = nowMs;
+    this.#noteFailure = noteFailure;
+    this.#nowMs = monotonicMs;
   }
 
   get count(): number {
@@ -248,7 +257,7 @@ export class Transactions {
         this.#deliver(running, effect.message);
         return;
       case 'timeout':
-        this.noteFailure(running.handle.flow);
+        this.#noteFailure(running.handle.flow);
         running.user?.failed('timeout');
         return;
       case 'transportFailed':
@@ -269,7 +278,7 @@ export class Transactions {
   #deliver(running: Running, response: SipMessage): void {
     const { handle, user } = running;
     if (handle.tx.state === 'completed') running.user = undefined;
-    if (response.status === UNAVAILABLE) this.noteFailure(handle.flow);
+    if (response.status === UNAVAILABLE) this.#noteFailure(handle.flow);
     if (!acceptsInvite(response) || isValidResponse(response)) user?.response(response);
     else if (user?.unusable) user.unusable(response);
     else user?.failed('transport');
@@ -296,7 +305,7 @@ export class Transactions {
   }
 
   #notSent(running: Running): void {
-    this.noteFailure(running.handle.flow);
+    this.#noteFailure(running.handle.flow);
     if (!this.#repeatElsewhere(running)) this.#apply(running, { type: 'transportError' });
   }
 

@@ -1,17 +1,16 @@
-import { parseProxyConfig, type ProxyConfig } from '../../schema/proxy-config.ts';
-import { SIP_PORT } from '../../common/transport.ts';
 import { flat } from '../../common/flat.ts';
+import { SIP_PORT } from '../../common/transport.ts';
 import { Rehearsal, type Owner, type ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { copyOf } from '../calls/replicator.ts';
-import { TargetHosts } from '../transport/dns/target-hosts.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../schema/proxy-config.ts';
 import { TokenKeys } from '../base/keys.ts';
-import { MeshEvents } from '../takeover/mesh-events.ts';
-import type { PodBase } from '../parts/pod-base.ts';
-import { Pod } from '../pod.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { copyOf } from '../calls/replicator.ts';
 import { MeshView, type ViewedMesh } from '../cluster/mesh-view.ts';
+import { Pod } from '../pod.ts';
+import { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { Send } from '../transport/flow.ts';
+import type { Sockets } from '../transport/sockets.ts';
 import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
 
 /** Calls in each takeover. */
@@ -26,7 +25,6 @@ const LEGS_PER_SECOND = 10_000;
 /** A pod that takes over the same simulated calls again and again. It has no sockets and no peers, and shares no state with the real pod. */
 export class SimulatedPod {
   readonly #pod: Pod;
-  readonly #events: MeshEvents;
   /** Messages that the endpoints have not replied to yet. */
   readonly #sent: { address: string; text: string }[] = [];
   readonly #random: Runtime['random'];
@@ -50,22 +48,20 @@ export class SimulatedPod {
     });
     this.#pod = new Pod({
       ...{ config, mesh, runtime },
-      relayClient: { ask: () => undefined, close: () => Promise.resolve() },
+      relayChannel: { ask: () => undefined, close: () => Promise.resolve() },
       targetHosts: new TargetHosts(runtime),
       tokens: new TokenKeys(config.mesh.keys),
-      transports: transportsWithoutSockets(({ address }, text) => {
+      sockets: simulatedSockets(({ address }, text) => {
         this.#sent.push({ address, text });
         replies.wake();
       }),
       touchReport: () => undefined,
     });
-    this.#events = new MeshEvents(runtime);
-    this.#events.connect(this.#pod.receivers);
   }
 
   /** Begins the next takeover, unless the last one is still under way. The first steps also add a call each. */
   step(): void {
-    if (this.#pod.calls.rehoming.waiting > 0 || this.#sent.length > 0) return;
+    if (this.#pod.rehoming.jobs.waiting > 0 || this.#sent.length > 0) return;
     this.#takeOver();
     if (this.#failover.next().done === true) this.#failover = this.#newFailover();
     if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
@@ -85,7 +81,7 @@ export class SimulatedPod {
 
   #receive(text: string, address: string): void {
     const flow = { listener: NAME, transport: 'UDP', address, port: SIP_PORT } as const;
-    this.#pod.routing.dispatcher.receive(flat(text), flow);
+    this.#pod.inbound.dispatcher.receive(flat(text), flow);
   }
 
   /** Turns the calls into copies, as a standby has them, and takes them over in the next epoch. */
@@ -95,12 +91,18 @@ export class SimulatedPod {
       return { key, epoch, version, bytes, doubtful: false };
     });
     for (const { key } of records)
-      this.#events.dispatch({ kind: 'merged', shard: NAME, key, ended: true, record: undefined });
+      this.#pod.takeover.events.dispatch({
+        kind: 'merged',
+        shard: NAME,
+        key,
+        ended: true,
+        record: undefined,
+      });
     const previous = { ...this.#owner, pod: 'dead' };
-    this.#events.dispatch({ kind: 'member', pod: previous.pod, alive: false, reason: '' });
+    this.#pod.takeover.events.dispatch({ kind: 'member', pod: previous.pod, alive: false, reason: '' });
     const epoch = previous.epoch + 1;
     this.#owner = { epoch, pod: POD, boot: NAME };
-    this.#events.dispatch({
+    this.#pod.takeover.events.dispatch({
       ...{ kind: 'takenOver', shard: NAME, epoch, firstEpoch: epoch, reason: 'dead' },
       ...{ previous, inSync: true, records, why: '' },
     });
@@ -143,7 +145,7 @@ function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
   };
 }
 
-function transportsWithoutSockets(send: Send): PodBase['transports'] {
+function simulatedSockets(send: Send): Sockets {
   return {
     send,
     start: () => Promise.resolve(),

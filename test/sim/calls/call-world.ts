@@ -75,7 +75,7 @@ export class CallWorld {
     const [from] = this.actors(call);
     if (from === undefined) return undefined;
     const known = this.#callAt(from, call.caller.callId);
-    const moves = this.#proxies.get(from)?.pod.handover.callMoves;
+    const moves = this.#proxies.get(from)?.pod.takeover.callMoves;
     if (!known || !moves || from === to || !moves.mayMove(known, to)) return undefined;
     moves.move(known, to, settled);
     return from;
@@ -140,7 +140,7 @@ export class CallWorld {
     this.world.network.after(SIP_DELAY_MS, () => {
       if (!node.running) return;
       const listener = address.startsWith('203') ? 'public' : 'trunk';
-      this.proxy(node.name).pod.routing.dispatcher.receive(text, { ...from, listener, transport: 'UDP' });
+      this.proxy(node.name).pod.inbound.dispatcher.receive(text, { ...from, listener, transport: 'UDP' });
     });
   }
 

@@ -1,10 +1,9 @@
 import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
 import type { MeshEffect } from '../../../src/mesh/protocol/index.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
-import { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
-import { Pod } from '../../../src/proxy/pod.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
+import { Pod } from '../../../src/proxy/pod.ts';
 import { TargetHosts } from '../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Send } from '../../../src/proxy/transport/flow.ts';
 import { fakeRuntime, meshReport, proxyConfig } from '../../unit/proxy/fakes.ts';
@@ -25,16 +24,14 @@ export interface SimProxyParts {
 /** A process of a real pod on a simulated mesh, without sockets. */
 export class SimProxy implements Program {
   readonly pod: Pod;
-  readonly #events: MeshEvents;
 
   constructor(node: SimNode, { network, config, send }: SimProxyParts) {
     const runtime = runtimeOf(node, network);
-    this.#events = new MeshEvents(runtime);
     this.pod = new Pod({
       config: proxyConfig(config),
       runtime,
       mesh: new MeshView(node.name, viewedMesh(node, network)),
-      relayClient: { ask: () => undefined, close: () => Promise.resolve() },
+      relayChannel: { ask: () => undefined, close: () => Promise.resolve() },
       tokens: new TokenKeys([{ id: 'key', secret: 'key' }]),
       targetHosts: new TargetHosts(
         runtime,
@@ -42,7 +39,7 @@ export class SimProxy implements Program {
         () => Promise.resolve(new Map()),
       ),
       touchReport: () => undefined,
-      transports: {
+      sockets: {
         isCongested: () => false,
         start: () => Promise.resolve(),
         close: () => Promise.resolve(),
@@ -53,15 +50,14 @@ export class SimProxy implements Program {
         send,
       },
     });
-    this.#events.connect(this.pod.receivers);
   }
 
   read(shard: string, key: string): Uint8Array | undefined {
-    return this.#events.read(shard, key);
+    return this.pod.cluster.records.read(shard, key);
   }
 
   effect(effect: MeshEffect): void {
-    this.#events.dispatch(effect as ProgramEffect);
+    this.pod.takeover.events.dispatch(effect as ProgramEffect);
   }
 }
 

@@ -4,7 +4,8 @@ import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
 import type { RelayClient } from '../../../src/proxy/media/relay-client.ts';
 import { Pod } from '../../../src/proxy/pod.ts';
-import { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
+import type { TargetChooser } from '../../../src/proxy/routes/target-chooser.ts';
+import type { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
 import {
   TargetHosts,
   type FindServers,
@@ -40,7 +41,6 @@ export class TestPod {
   readonly runtime: Runtime = fakeRuntime(this.clock, this.#output);
   readonly mesh: FakeMesh = new FakeMesh();
   readonly tokens: TokenKeys = new TokenKeys([{ id: 'key', secret: 'key' }]);
-  readonly events: MeshEvents = new MeshEvents(this.runtime);
   readonly config: ProxyConfig;
   readonly pod: Pod;
   /** What media relays were asked; a test settles each request. */
@@ -55,18 +55,20 @@ export class TestPod {
   readonly lastBatch: string[] = [];
   /** What the pod has sent. */
   readonly sent: { flow: Flow; text: string }[] = [];
+  #receive;
 
   constructor(
     config: ProxyConfig = proxyConfig(),
     findServers: FindServers = NO_SERVERS,
     resolve: ResolveAll = () => Promise.resolve([]),
+    targetChooser?: TargetChooser,
   ) {
     this.config = config;
     this.pod = new Pod({
       config,
       runtime: this.runtime,
       mesh: this.mesh.view,
-      relayClient: {
+      relayChannel: {
         ask: (...[relay, command, settled]: RelayArguments) => {
           this.relayed.push({ relay, command, settled: settled ?? ((): void => undefined) });
         },
@@ -76,10 +78,14 @@ export class TestPod {
         },
       },
       tokens: this.tokens,
+      targetChooser,
       targetHosts: new TargetHosts(this.runtime, resolve, findServers),
       touchReport: () => undefined,
-      transports: {
-        start: () => Promise.resolve(),
+      sockets: {
+        start: (receive) => {
+          this.#receive = receive;
+          return Promise.resolve();
+        },
         close: () => {
           for (const text of this.lastBatch.splice(0)) this.receive(text);
           return Promise.resolve();
@@ -97,12 +103,20 @@ export class TestPod {
         },
       },
     });
-    this.events.connect(this.pod.receivers);
     this.mesh.own();
   }
 
+  get events(): MeshEvents {
+    return this.pod.takeover.events;
+  }
+
   receive(text: string, flow: Flow = CALLER): void {
-    this.pod.routing.dispatcher.receive(text, flow);
+    this.pod.inbound.dispatcher.receive(text, flow);
+  }
+
+  /** A message arrives at a socket of the pod, which must have started. */
+  arrive(text: string, flow: Flow = CALLER): void {
+    this.#receive(text, flow);
   }
 
   /** The CDRs that the pod has written. */

@@ -38,7 +38,8 @@ function add(id: string, changes: Partial<DialogRecord> = {}, calleeHome = POD):
 }
 
 function report(filter: DialogFilter): DialogsReport {
-  const { rehoming, table } = pod.pod.calls;
+  const { table } = pod.pod.calls;
+  const rehoming = pod.pod.rehoming.jobs;
   return reportDialogs({ calls: table, mesh: pod.mesh.view, rehoming }, filter, NOW_MS);
 }
 

@@ -4,7 +4,7 @@ import { PodReports, Readiness } from '../../../../src/proxy/admin/pod-reports.t
 import { meshReport, POD, proxyConfig, SHARD, shardReport } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 
-const NO_MISSING = { addresses: { missing: [] }, transports: { uncertified: [] } };
+const NO_MISSING = { assignment: { missing: [] }, transports: { uncertified: [] } };
 
 describe('PodReports', () => {
   let pod: TestPod;
@@ -16,20 +16,20 @@ describe('PodReports', () => {
   beforeEach(() => {
     pod = new TestPod();
     readiness = new Readiness('proxy', NO_MISSING);
-    const { calls, routing, transport } = pod.pod;
+    const { calls, inbound, media, rehoming, routes, transactions } = pod.pod;
     reports = new PodReports(pod.runtime, {
       calls: calls.table,
       config: proxyConfig(),
-      held: routing.held,
+      held: inbound.held,
       mesh: pod.mesh.view,
       node: { report: () => report },
       readiness,
-      rehoming: calls.rehoming,
+      rehoming: rehoming.jobs,
       tokens: pod.tokens,
-      relays: calls.relays,
+      relays: media.relays,
       targetTls: { failures: { reports: [], failureAt: () => undefined } },
-      targetRegistrations: routing.targetRegistrations,
-      transactions: transport.transactions,
+      targetRegistrations: routes.targetRegistrations,
+      transactions: transactions.table,
     });
     const { table } = calls;
     const home = { pod: POD, epoch: 9 };
@@ -145,7 +145,7 @@ describe('a pod', () => {
     const cordoned = new Readiness('proxy', NO_MISSING);
     cordoned.cordon = 'node drained';
     expect(cordoned.unreadyReason(meshReport())).toBe('cordoned: node drained');
-    const closed = new Readiness('proxy', { ...NO_MISSING, addresses: { missing: ['public'] } });
+    const closed = new Readiness('proxy', { ...NO_MISSING, assignment: { missing: ['public'] } });
     expect(closed.unreadyReason(meshReport())).toContain('assign public');
   });
 });

@@ -25,13 +25,13 @@ function withBody(text: string): string {
 test('a flood from a thousand addresses stays within the limits of memory, and calls go on during it', () => {
   const limits = { transactionBytes: MOST_BYTES, callBytes: MOST_BYTES };
   const pod = new TestPod(proxyConfig({ limits }));
-  const { calls, transport } = pod.pod;
+  const { calls, transactions } = pod.pod;
   const call = pod.addCall();
   let relayed = 0;
   for (let index = 0; index < MESSAGES; index++) {
     const address = `198.18.${String((index % SOURCES) >> 8)}.${String((index % SOURCES) & 255)}`;
     pod.receive(floodMessage(index), { ...CALLER, address });
-    expect(transport.transactions.bytes).toBeLessThan(ALL_BYTES);
+    expect(transactions.table.bytes).toBeLessThan(ALL_BYTES);
     expect(calls.table.bytes).toBeLessThan(ALL_BYTES);
     if (index % 100 !== 0) continue;
     pod.clock.advance(100);
@@ -44,13 +44,13 @@ test('a flood from a thousand addresses stays within the limits of memory, and c
   expect(relayed).toBe(MESSAGES / 100);
   // Ringing calls end after four minutes at most, and nothing of the flood is left.
   pod.clock.advance(300_000);
-  expect([transport.transactions.count, calls.table.size]).toEqual([0, 1]);
+  expect([transactions.table.count, calls.table.size]).toEqual([0, 1]);
 });
 
 test('the endpoints of one call cannot take the room of all others, and each can still hang up', () => {
   const pod = new TestPod(proxyConfig({ limits: { transactionBytes: MOST_BYTES } }));
   const [flooded, other] = [pod.addCall(), pod.addCall({ id: pod.newToken() })];
-  const { transactions } = pod.pod.transport;
+  const transactions = pod.pod.transactions.table;
   for (let cseq = 200; cseq < 1_000; cseq++) pod.receive(withBody(callersRequest(flooded, 'INFO', cseq)));
   expect(transactions.bytes).toBeLessThan(MOST_BYTES / 50 + 3 * BODY.length);
   pod.sent.length = 0;

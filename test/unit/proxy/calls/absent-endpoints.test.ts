@@ -50,14 +50,15 @@ function toCaller(): string[] {
 describe('a call whose caller has lost its connection with a pod', () => {
   test('waits for it, and goes on with the callee', async () => {
     expect(await pod.metric(WAITING)).toBe(1);
-    expect(pod.pod.calls.rehoming.isRehoming(call, 1)).toBe(false);
+    expect(pod.pod.rehoming.jobs.isRehoming(call, 1)).toBe(false);
     pod.clock.advance(4 * MINUTES_MS);
     expect(call.phase.name).toBe('up');
   });
 
   test('is shown as waiting, and for how long', () => {
     pod.clock.advance(30_000);
-    const { rehoming, table } = pod.pod.calls;
+    const { table } = pod.pod.calls;
+    const rehoming = pod.pod.rehoming.jobs;
     const filter = readDialogFilter(new URLSearchParams());
     if (typeof filter === 'string') throw new Error(filter);
     const listed = { calls: table, mesh: pod.mesh.view, rehoming };

@@ -89,7 +89,7 @@ describe('an INVITE that replaces a call', () => {
   /** One of three pods. It owns one shard, and pod b the other. */
   function twoShards(): TestPod {
     const created = new TestPod();
-    created.pod.routing.shards.replace([SHARD, 'other'].map((shard) => ({ shard, group: '' })));
+    created.pod.cluster.shards.replace([SHARD, 'other'].map((shard) => ({ shard, group: '' })));
     for (const name of ['b', 'c']) created.mesh.setAlive(name);
     created.mesh.lose('other', 'b');
     return created;
@@ -127,7 +127,7 @@ describe('an INVITE that replaces a call', () => {
   test('stays at a cordoned pod that has that call, although other new calls leave it', () => {
     pod = twoShards();
     addSecondCall(pod);
-    pod.pod.routing.placement.isCordoned = true;
+    pod.pod.cluster.placement.isCordoned = true;
     pod.clock.advance(CORDON_GRACE_MS);
     invite();
     expect(pod.sentTo(CAROL, 'INVITE')).toHaveLength(1);

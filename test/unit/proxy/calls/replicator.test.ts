@@ -16,7 +16,7 @@ let clock: ManualClock;
 let runtime: Runtime;
 let mesh: FakeMesh;
 let calls: CallTable;
-let relayed: FormerCalls;
+let formerCalls: FormerCalls;
 let replicator: Replicator;
 /** Messages that have left, in order. */
 let delivered: string[];
@@ -24,7 +24,7 @@ let delivered: string[];
 function newReplicator(durability: 'acknowledged' | 'async'): Replicator {
   const config = proxyConfig({ replication: { durability, protectTimeout: '200ms' } });
   const peers = new Peers(mesh.view, runtime.wheel);
-  return new Replicator(runtime, { config, mesh: mesh.view, peers, relayed });
+  return new Replicator(runtime, { config, mesh: mesh.view, peers, formerCalls });
 }
 
 function newCall(record = sampleRecord()): Call {
@@ -47,7 +47,7 @@ beforeEach(() => {
   mesh.own();
   mesh.setStandbys(1);
   calls = new CallTable(runtime);
-  relayed = new FormerCalls();
+  formerCalls = new FormerCalls();
   replicator = newReplicator('acknowledged');
   delivered = [];
 });
@@ -185,17 +185,17 @@ describe('an answered call whose shard another pod owns', () => {
     ]);
     expect(mesh.records).toEqual([`merge ${call.record.id}`]);
     expect(call.phase.name).toBe('relayed');
-    expect(relayed.takeExpired(31_999)).toEqual([]);
-    expect(relayed.takeExpired(32_000)).toEqual([call]);
+    expect(formerCalls.takeExpired(31_999)).toEqual([]);
+    expect(formerCalls.takeExpired(32_000)).toEqual([call]);
   });
 
   test('is finished here if an exchange is open, and given to that pod again after it', () => {
     const call = newCall(sampleWithOpenInvite());
     replicator.replicate(call, true);
-    expect(relayed.finishing(SHARD)).toEqual([call]);
+    expect(formerCalls.finishing(SHARD)).toEqual([call]);
     call.record.open = [];
     replicator.replicate(call, true);
-    expect(relayed.finishing(SHARD)).toEqual([]);
+    expect(formerCalls.finishing(SHARD)).toEqual([]);
     expect(mesh.sent.map(({ pod }) => pod)).toEqual(['b', 'b']);
   });
 });

@@ -26,7 +26,7 @@ function keys(): string[] {
 
 /** What a standby has under the last key. */
 function copy(): RingingCall | undefined {
-  const bytes = pod.events.read(SHARD, keys().at(-1) ?? '');
+  const bytes = pod.pod.cluster.records.read(SHARD, keys().at(-1) ?? '');
   return bytes && decodeRingingCall(bytes);
 }
 
@@ -108,7 +108,7 @@ describe('the copy of a ringing call', () => {
 
   test('is announced once to the pod that forwarded the INVITE, which would start the call again', () => {
     pod.mesh.setAlive('b');
-    pod.pod.routing.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
+    pod.pod.inbound.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
     pod.clock.advance(COPIED_MS);
     answer(180);
     pod.clock.advance(COPIED_MS);
@@ -120,7 +120,7 @@ describe('the copy of a ringing call', () => {
   test('ends when another pod gets the shard, and has a new key when the shard comes back', () => {
     pod.receive(INVITE);
     pod.clock.advance(COPIED_MS);
-    pod.pod.handover.owners.paused(SHARD);
+    pod.pod.takeover.owners.paused(SHARD);
     pod.mesh.lose(SHARD, 'b');
     pod.clock.advance(COPIED_MS);
     expect(pod.mesh.records.at(-1)).toBe(`end ${String(keys()[0])}`);

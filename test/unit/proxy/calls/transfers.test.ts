@@ -34,7 +34,7 @@ describe('after the endpoint that has transferred a call has hung up', () => {
 
   test('it still gets the NOTIFYs about the transfer (RFC 5589 §6.1)', () => {
     phones.mesh.lose('t', 'b');
-    phones.pod.handover.owners.lost('t');
+    phones.pod.takeover.owners.lost('t');
     phones.calleeSends('NOTIFY', 1, invite, report(2));
     const notify = phones.atCaller('NOTIFY');
     expect(notify.get(H.Event)).toBe('refer;id=2');

@@ -73,7 +73,7 @@ test('a phone that connects twice gets the requests of its call over its last co
 });
 
 test('the next owner of a call learns the connection of its phone from the record', () => {
-  pod.pod.calls.timers.start();
+  pod.pod.proxying.timers.start();
   const { version } = call.record;
   pod.registered(NEXT);
   pod.clock.advance(2_000);

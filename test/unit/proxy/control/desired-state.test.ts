@@ -56,7 +56,7 @@ describe('StateApplier', () => {
   beforeEach(() => {
     const replace = (): { replace: jest.Mock } => ({ replace: jest.fn() });
     pod = {
-      addresses: { assign: jest.fn() },
+      assignment: { assign: jest.fn() },
       listeners: { learnNames: jest.fn() },
       config: { listeners: [], routes: [], targets: [] },
       credentials: replace(),

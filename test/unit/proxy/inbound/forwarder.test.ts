@@ -31,7 +31,7 @@ function respond(status: number): void {
 test.each([180, 486])(
   'a pod that is leaving its Service answers a forwarded INVITE with 100, and repeats it until the %i',
   (status) => {
-    pod.pod.routing.placement.isCordoned = true;
+    pod.pod.cluster.placement.isCordoned = true;
     pod.receive(INVITE);
     expect([pod.lines, timesForwarded()]).toEqual([['SIP/2.0 100 Trying'], 1]);
     pod.clock.advance(2_000);

@@ -18,20 +18,27 @@ let locator: RequestLocator;
 beforeEach(() => {
   const config = proxyConfig({ limits: { maxDialogs: 2 } });
   pod = new TestPod(config);
-  const { calls, routing, transport } = pod.pod;
-  locator = new RequestLocator(
-    {
-      ...transport,
-      ...routing,
-      ...calls,
-      calls: calls.table,
-      config,
-      mesh: pod.mesh.view,
-      tokens: pod.tokens,
-    },
-    pod.runtime.monotonicMs,
-  );
+  locator = newLocator();
 });
+
+function newLocator(): RequestLocator {
+  const { admission, calls, cluster, inbound, phones, routes, transactions, transport } = pod.pod;
+  const parts = {
+    ...transport,
+    ...cluster,
+    ...phones,
+    ...calls,
+    ...inbound,
+    calls: calls.table,
+    config: pod.config,
+    phones: phones.finder,
+    routes: routes.table,
+    sources: admission.sources,
+    tokens: pod.tokens,
+    transactions: transactions.table,
+  };
+  return new RequestLocator(parts, pod.runtime.monotonicMs);
+}
 
 function locate(text: string, flow = CALLER): RequestLocation {
   return locator.locate(message(text), flow);
@@ -97,7 +104,7 @@ describe('a request outside any dialog', () => {
 
   test('follows a route that names its method, unless it is an OPTIONS for the pod itself', () => {
     const match = { methods: ['OPTIONS', 'PUBLISH'] };
-    pod.pod.routing.routes.replace(
+    pod.pod.routes.table.replace(
       proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }),
     );
     expect(locate(requestText('PUBLISH', OWN_URI)).kind).toBe('standalone');
@@ -247,7 +254,8 @@ describe('a request with a token of an unknown call', () => {
   });
 
   test('is held by a pod that has just started, until it knows the shard and its owner', () => {
-    const { held, shards } = pod.pod.routing;
+    const { held } = pod.pod.inbound;
+    const { shards } = pod.pod.cluster;
     const bye = byeOf(pod.newToken('later'));
     shards.replace([]);
     pod.receive(bye);
@@ -282,7 +290,7 @@ describe('a request with a token of an unknown call', () => {
     pod.mesh.lose(SHARD, owner);
     const request = message(byeOf(pod.newToken()));
     expect(locator.locate(request, FROM_B).kind).toBe('hold');
-    pod.pod.routing.held.hold(SHARD, { request, flow: FROM_B }, 0);
+    pod.pod.inbound.held.hold(SHARD, { request, flow: FROM_B }, 0);
     expect(locator.locate(request, FROM_B)).toMatchObject({ kind: 'pod', pod: owner });
   });
 });
@@ -362,19 +370,7 @@ describe('a pod whose calls use all the memory that they may have', () => {
   test('accepts no new calls, and no long messages that would make its calls grow', () => {
     const config = proxyConfig({ limits: { callBytes: 1_000_000 } });
     pod = new TestPod(config);
-    const { calls, routing, transport } = pod.pod;
-    const parts = {
-      ...transport,
-      ...routing,
-      registrations: calls.registrations,
-      replaced: calls.replaced,
-      transfers: calls.transfers,
-      calls: calls.table,
-      config,
-      mesh: pod.mesh.view,
-      tokens: pod.tokens,
-    };
-    locator = new RequestLocator(parts, pod.runtime.monotonicMs);
+    locator = newLocator();
     const call = pod.addCall();
     expect([locate(requestText('INVITE', OWN_URI)).kind, locate(long(call)).kind]).toEqual([
       'newCall',
@@ -386,8 +382,8 @@ describe('a pod whose calls use all the memory that they may have', () => {
       503, 503,
     ]);
     expect(locate(callersRequest(call, 'BYE', 201)).kind).toBe('call');
-    calls.table.end(call);
+    pod.pod.calls.table.end(call);
     call.measure();
-    expect([calls.table.bytes, locate(requestText('INVITE', OWN_URI)).kind]).toEqual([0, 'newCall']);
+    expect([pod.pod.calls.table.bytes, locate(requestText('INVITE', OWN_URI)).kind]).toEqual([0, 'newCall']);
   });
 });

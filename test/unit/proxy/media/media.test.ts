@@ -158,7 +158,7 @@ describe('a call with a media relay', () => {
       addresses: target.addresses.map((each) => ({ ...each, external: '203.0.113.7' })),
     }));
     pod = new TestPod({ ...config, listeners, targets });
-    pod.pod.calls.relays.replace(targets);
+    pod.pod.media.relays.replace(targets);
     pod.receive(withBody(INVITE, sdp(1000)));
     const offer = onlyCommand();
     expect(offer.command).not.toHaveProperty('media-address');
@@ -326,14 +326,14 @@ describe('a call with a media relay', () => {
 
   test('leaves a relay that is being removed to the next owner if its pod is going, too, but not for long', () => {
     const { relay } = setUp();
-    const { calls, routing } = pod.pod;
+    const { cluster, media } = pod.pod;
     pod.mesh.setAlive('b');
     const targets = pod.config.targets.map((target) => ({
       ...target,
       addresses: target.addresses.filter(({ address }) => address !== relay),
     }));
-    routing.placement.isCordoned = true;
-    calls.relays.replace(targets);
+    cluster.placement.isCordoned = true;
+    media.relays.replace(targets);
     pass(6_000);
     expect(commands()).toEqual([]);
     pass(2_000);

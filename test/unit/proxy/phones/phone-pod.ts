@@ -87,7 +87,7 @@ export class PhonePod extends TestPod {
   }
 
   bindings(): Binding[] {
-    return this.pod.calls.registrations.ofAor('alice@example.com');
+    return this.pod.phones.registrations.ofAor('alice@example.com');
   }
 }
 

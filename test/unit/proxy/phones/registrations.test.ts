@@ -199,10 +199,10 @@ describe('a request for a registered phone', () => {
     const path = pod.registered({ ...PHONE });
     const [binding] = pod.bindings();
     if (!binding) throw new Error('not registered');
-    pod.pod.calls.registrations.save({ ...binding, pod: 'b' });
+    pod.pod.phones.registrations.save({ ...binding, pod: 'b' });
     pod.mesh.setAlive('b');
     pod.mesh.lose('u', 'b');
-    pod.pod.routing.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: NO_GROUP })));
+    pod.pod.cluster.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: NO_GROUP })));
     pod.call(path);
     const { message } = pod.mesh.sent.at(-1) ?? {};
     if (message?.kind !== 'handle') throw new Error('not forwarded');
@@ -221,13 +221,13 @@ describe('a request for a registered phone', () => {
 
   test('that another pod has sent with the binding is sent over the flow of this pod', () => {
     const path = pod.registered();
-    const payload = pod.pod.calls.registrations.read(`phone:${pod.bindings()[0]?.id ?? ''}`);
+    const payload = pod.pod.cluster.records.read(SHARD, `phone:${pod.bindings()[0]?.id ?? ''}`);
     pod.mesh.setAlive('b');
     pod.mesh.owners.set('u', 'a');
     pod.mesh.own('u');
     pod.mesh.lose(SHARD, 'b');
     const text = requestText('MESSAGE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
-    const { dispatcher } = pod.pod.routing;
+    const { dispatcher } = pod.pod.inbound;
     dispatcher.receiveForwarded(
       'b',
       text,
@@ -268,7 +268,7 @@ describe('a phone whose flow has ended', () => {
       const path = pod.registered();
       const [binding] = pod.bindings();
       if (!binding) throw new Error('not registered');
-      pod.pod.calls.registrations.save({ ...binding, pod: 'dead', flow: { ...binding.flow, listener } });
+      pod.pod.phones.registrations.save({ ...binding, pod: 'dead', flow: { ...binding.flow, listener } });
       pod.call(path);
       expect(pod.sentTo(PHONE.address, 'INVITE ')).toEqual([]);
       const probe = pod.lastTo(PHONE.address, 'OPTIONS');
@@ -283,10 +283,10 @@ describe('a phone whose flow has ended', () => {
     const [binding] = pod.bindings();
     if (!binding) throw new Error('not registered');
     pod.mesh.setAlive('b');
-    pod.pod.calls.registrations.save({ ...binding, pod: 'b' });
-    const payload = pod.pod.calls.registrations.read(`phone:${binding.id}`);
+    pod.pod.phones.registrations.save({ ...binding, pod: 'b' });
+    const payload = pod.pod.cluster.records.read(SHARD, `phone:${binding.id}`);
     const text = requestText('INVITE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
-    const { dispatcher, held } = pod.pod.routing;
+    const { dispatcher, held } = pod.pod.inbound;
     dispatcher.receiveForwarded(
       'b',
       text,
@@ -302,11 +302,11 @@ describe('the bindings of a shard', () => {
   test('come with it after the death of its owner, and go with it', () => {
     pod.registered();
     const [binding] = pod.bindings();
-    const bytes = pod.pod.calls.registrations.read(`phone:${binding?.id ?? ''}`) ?? new Uint8Array();
+    const bytes = pod.pod.cluster.records.read(SHARD, `phone:${binding?.id ?? ''}`) ?? new Uint8Array();
     const copy = { shard: SHARD, id: `phone:${binding?.id ?? ''}`, epoch: EPOCH, version: 1, bytes };
     const next = newPhonePod();
     next.events.dispatch(takenOver([copy], { reason: 'dead' }));
-    expect(next.pod.calls.registrations.ofAor('alice@example.com')).toEqual([binding]);
+    expect(next.pod.phones.registrations.ofAor('alice@example.com')).toEqual([binding]);
     next.mesh.owners.set(SHARD, 'b');
     next.events.dispatch({
       kind: 'lost',
@@ -314,7 +314,7 @@ describe('the bindings of a shard', () => {
       epoch: EPOCH,
       owner: { pod: 'b', epoch: EPOCH, boot: 'x' },
     });
-    expect(next.pod.calls.registrations.size).toBe(0);
+    expect(next.pod.phones.registrations.size).toBe(0);
   });
 });
 

@@ -18,7 +18,7 @@ let call: Call;
 function begin(config: Record<string, unknown> = {}): void {
   pod = new TestPod(proxyConfig(config));
   call = addCall();
-  pod.pod.calls.timers.start();
+  pod.pod.proxying.timers.start();
 }
 
 /** A call that was answered now and whose endpoints send to this pod. */
@@ -116,7 +116,7 @@ test('a session that was due before this pod took the call over counts in full f
   call = addCall();
   setTimers('endpoint', 'pod');
   pod.clock.advance(2 * END_MS);
-  pod.pod.calls.timers.start();
+  pod.pod.proxying.timers.start();
   pod.clock.advance(END_MS - 100);
   expect(byes()).toEqual([]);
   pod.clock.advance(ROUND_MS);
@@ -224,7 +224,7 @@ test('calls that are over at the same time end at the pace of re-homing', () => 
 
 test('a call whose endpoints vanish right after the answer frees its place in limits.maxDialogs', () => {
   pod = new TestPod(proxyConfig({ limits: { maxDialogs: 1 } }));
-  pod.pod.calls.timers.start();
+  pod.pod.proxying.timers.start();
   const [target, uri] = ['10.0.0.9', 'sip:c@203.0.113.1'];
   pod.receive(requestText('INVITE', uri));
   accept(pod.sentTo(target, 'INVITE')[0]);
@@ -252,7 +252,7 @@ describe('a call whose caller was connected to a pod that has died', () => {
 
   test('waits for the caller, and ends after five minutes', () => {
     pod.clock.advance(5_000);
-    expect(pod.pod.calls.rehoming.isAwaiting(call, 0)).toBe(true);
+    expect(pod.pod.rehoming.jobs.isAwaiting(call, 0)).toBe(true);
     pod.clock.advance(290_000);
     expect(byes()).toEqual([]);
     pod.clock.advance(15_000);
@@ -262,7 +262,7 @@ describe('a call whose caller was connected to a pod that has died', () => {
   test('waits for nobody while that pod lives', () => {
     pod.mesh.setAlive('c');
     pod.clock.advance(5_000);
-    expect(pod.pod.calls.rehoming.isActive(call)).toBe(false);
+    expect(pod.pod.rehoming.jobs.isActive(call)).toBe(false);
   });
 });
 
@@ -272,7 +272,7 @@ test('a session is refreshed in time while a round of keep-alive takes minutes',
   for (let other = 0; other < 100; other++) addCall();
   call = addCall();
   setTimers(undefined, 'pod');
-  pod.pod.calls.timers.start();
+  pod.pod.proxying.timers.start();
   pod.clock.advance(HALF_MS + 2 * ROUND_MS);
   expect(pod.sentTo(BOB, 'OPTIONS').length).toBeLessThan(30);
   expect(pod.sentTo(BOB, 'INVITE').length + pod.sentTo(BOB, 'UPDATE').length).toBe(1);

@@ -80,7 +80,7 @@ describe('requests right after a takeover with an outdated copy', () => {
     pod.receive(callersRequest(call, 'INFO', 200));
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
-    pod.pod.handover.owners.lost(SHARD);
+    pod.pod.takeover.owners.lost(SHARD);
     const forwarded = pod.mesh.sent.filter(({ message: { kind } }) => kind === 'handle');
     expect(forwarded).toMatchObject([{ pod: 'b', message: { text: expect.stringMatching(/^INFO/) } }]);
   });
@@ -127,7 +127,7 @@ describe('a re-INVITE that gets only provisional responses (Timer C)', () => {
     pod.clock.advance(33_000);
     expect(finals()).toEqual([408]);
     pod.clock.advance(70_000);
-    expect(pod.pod.transport.transactions.count).toBe(0);
+    expect(pod.pod.transactions.table.count).toBe(0);
   });
 });
 
@@ -254,7 +254,7 @@ describe('a 500 to a pod without the lease (protocol §4)', () => {
 test('an exchange that ends after a handover gives the call to the new owner', () => {
   pod.receive(callersRequest(call, 'INVITE', 200));
   pod.mesh.lose(SHARD, 'b');
-  pod.pod.handover.owners.lost(SHARD);
+  pod.pod.takeover.owners.lost(SHARD);
   expect(call.phase.name).toBe('finishing');
   pod.answer(pod.sentTo(BOB, 'INVITE')[0], 486);
   expect(call.phase.name).toBe('relayed');

@@ -133,7 +133,7 @@ describe('a target that fails, with a further one in `overflow` of the route,', 
   });
 
   test('is tried last while its probes fail', () => {
-    const { targets } = pod.pod.routing;
+    const { targets } = pod.pod.routes;
     const isDown = jest.spyOn(targets, 'isDown').mockImplementation((target) => target === 'first');
     pod.receive(INVITE.replace('Call-ID: x', 'Call-ID: y').replace('branch=z9hG4bK', 'branch=z9hG4bKy'));
     isDown.mockRestore();
@@ -310,7 +310,7 @@ describe('an answered call that has ended', () => {
   });
 
   test('does not keep its INVITE for late messages', () => {
-    const { bytes, count } = pod.pod.transport.transactions;
+    const { bytes, count } = pod.pod.transactions.table;
     expect(count).toBe(4);
     expect(bytes).toBeLessThan(count * 1000 + INVITE.length);
   });

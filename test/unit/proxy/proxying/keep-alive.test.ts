@@ -24,7 +24,7 @@ beforeEach(() => {
     Object.assign(leg, { session: undefined, home: { pod: POD, epoch: EPOCH } });
   phones = new Map([ALICE, BOB].map((address) => [address, 200]));
   living = new Set([CALLER.address, ...phones.keys()]);
-  pod.pod.calls.timers.start();
+  pod.pod.proxying.timers.start();
 });
 
 /** Lets time pass while the phones answer each request within a second. */

@@ -51,7 +51,7 @@ describe('a MESSAGE outside any dialog', () => {
 
   test('keeps its method, and its event state passes', () => {
     const match = { methods: ['PUBLISH'] };
-    pod.pod.routing.routes.replace(
+    pod.pod.routes.table.replace(
       proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }),
     );
     const body = 'Event: presence\r\nSIP-If-Match: x1\r\nContent-Length';

@@ -130,7 +130,7 @@ describe('a subscription', () => {
     pod.subscribe();
     pod.mesh.setAlive('c');
     pod.mesh.lose(SHARD, 'c');
-    pod.pod.handover.owners.lost(SHARD);
+    pod.pod.takeover.owners.lost(SHARD);
     pod.notify(1);
     expect(pod.sentTo(PHONE, 'NOTIFY')).toHaveLength(1);
     pod.accept();
@@ -236,7 +236,7 @@ describe('a subscription ends', () => {
   beforeEach(() => {
     pod.subscribe();
     pod.accept(300);
-    pod.pod.calls.timers.start();
+    pod.pod.proxying.timers.start();
   });
 
   test('when the notifier says so', () => {
@@ -294,7 +294,7 @@ describe('when its pod has died, a subscription', () => {
       Object.assign(leg, { home: { pod: 'b', epoch: EPOCH - 1 }, localCSeqEpoch: EPOCH - 1 });
     record.epoch = EPOCH - 1;
     next = new SubscriptionPod();
-    next.pod.handover.owners.takenOver(
+    next.pod.takeover.owners.takenOver(
       takenOver([copyOfRecord(record)], { reason: 'dead' }),
       () => undefined,
     );
@@ -313,7 +313,7 @@ describe('when its pod has died, a subscription', () => {
     next.accept(300);
     next.notify(2);
     expect(next.lastTo(PHONE, 'NOTIFY').contact?.uri).toContain(';rh=');
-    expect(next.pod.calls.rehoming.waiting).toBe(0);
+    expect(next.pod.rehoming.jobs.waiting).toBe(0);
   });
 
   test('waits until all calls are re-homed', () => {
@@ -323,7 +323,7 @@ describe('when its pod has died, a subscription', () => {
     for (const leg of [...record.legs, ...call.legs]) leg.home = { pod: 'b', epoch: EPOCH - 1 };
     const copies = [record, call].map((each) => copyOfRecord({ ...each, epoch: EPOCH - 1 }));
     next = new SubscriptionPod({ rehoming: { legsPerSecond: 1 } });
-    next.pod.handover.owners.takenOver(takenOver(copies, { reason: 'dead' }), () => undefined);
+    next.pod.takeover.owners.takenOver(takenOver(copies, { reason: 'dead' }), () => undefined);
     next.clock.advance(5_000);
     expect(
       next.lines.map((line) => line.split(' ')[0]).filter((method, at, all) => all.indexOf(method) === at),

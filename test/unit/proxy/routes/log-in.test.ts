@@ -181,7 +181,7 @@ describe('a trunk that challenges a request outside calls', () => {
 
   /** Sends a request to the trunk, which challenges it; returns what the trunk has got. */
   function challenged(method: string): SipMessage[] {
-    pod.pod.routing.routes.replace({
+    pod.pod.routes.table.replace({
       routes: proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }).routes,
       targets: pod.config.targets,
     });

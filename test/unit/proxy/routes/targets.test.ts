@@ -53,7 +53,10 @@ beforeEach(() => {
   };
   const runtime = fakeRuntime(clock);
   ({ metrics, wheel } = runtime);
-  transactions = new Transactions(wheel, { t1: 500, t2: 4000, t4: 5000 }, send, nowMs);
+  transactions = new Transactions(
+    { wheel, monotonicMs: nowMs },
+    { noteFailure: () => undefined, send, timers: { t1: 500, t2: 4000, t4: 5000 } },
+  );
   const config = proxyConfig({
     listeners: [
       { name: 'public', bind: '203.0.113.1', transports: ['UDP'] },

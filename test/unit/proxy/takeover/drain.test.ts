@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { LeavingPods } from '../../../../src/proxy/cluster/peers.ts';
+import type { LeavingPods } from '../../../../src/proxy/cluster/leaving-pods.ts';
 import { Drain } from '../../../../src/proxy/takeover/drain.ts';
 import type { PlannedMove } from '../../../../src/proxy/takeover/handovers.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
@@ -50,7 +50,7 @@ beforeEach(() => {
   onByes = () => {
     for (const call of [...table.values()]) table.end(call);
   };
-  leaving = pod.pod.handover.leaving;
+  leaving = pod.pod.cluster.leaving;
   const finalByes = {
     add: () => undefined,
     step: () => {
@@ -64,7 +64,8 @@ beforeEach(() => {
       return pod.clock.nowMs();
     },
   };
-  const { held, placement, shards } = pod.pod.routing;
+  const { held } = pod.pod.inbound;
+  const { placement, shards } = pod.pod.cluster;
   const config = { drain: { deletionWaitMs: DELETION_WAIT_MS, relayWaitMs: RELAY_WAIT_MS } };
   const parts = {
     backlog: pod.pod.transport.backlog,
@@ -83,7 +84,7 @@ beforeEach(() => {
       },
     },
   };
-  const { peers } = pod.pod.transport;
+  const { peers } = pod.pod.cluster;
   jest.spyOn(peers, 'askIfNeeded').mockImplementation((use) => {
     use(isRehoming());
   });
@@ -105,7 +106,7 @@ describe('a pod with calls that shuts down', () => {
   });
 
   test('does not wait for its callers if it has been cordoned before', async () => {
-    pod.pod.routing.placement.isCordoned = true;
+    pod.pod.cluster.placement.isCordoned = true;
     pod.clock.advance(3_000);
     pod.addCall();
     expect(await run()).toBe(3 + 32);
@@ -124,7 +125,7 @@ describe('a pod with calls that shuts down', () => {
     ['until it is released', 40, 40],
     ['for a limited time', 100, 3 + 60],
   ])('waits for a held request %s', async (_name, releasedAfter, stoppedAfter) => {
-    const { held } = pod.pod.routing;
+    const { held } = pod.pod.inbound;
     held.hold(SHARD, { request: message(requestText('INVITE', 'sip:c@d')), flow: CALLER }, 0);
     pod.clock.after(releasedAfter * 1000, () => held.take(SHARD, 0));
     pod.addCall();
@@ -273,7 +274,7 @@ describe('a pod whose calls no other pod can take', () => {
     pod.mesh.setAlive('b', false);
     expect(await run()).toBe(30);
     expect(endedAfter).toBe(30);
-    expect(pod.pod.routing.placement.nextShard('')).toBeUndefined();
+    expect(pod.pod.cluster.placement.nextShard('')).toBeUndefined();
   });
 
   test('ends none while a pod is silent, because that one may have taken them over', async () => {
@@ -281,7 +282,7 @@ describe('a pod whose calls no other pod can take', () => {
     pod.mesh.silent = ['b'];
     expect(await run()).toBe(30);
     expect(endedAfter).toBeUndefined();
-    expect(pod.pod.routing.placement.nextShard('')).toBeUndefined();
+    expect(pod.pod.cluster.placement.nextShard('')).toBeUndefined();
   });
 
   test('stops ending them when a pod falls silent, and counts none as lost', async () => {

@@ -13,7 +13,12 @@ beforeEach(() => {
   pod = new TestPod();
   call = pod.addCall();
   const { table, ...calls } = pod.pod.calls;
-  byes = new FinalByes(pod.runtime, { ...calls, calls: table, mesh: pod.mesh.view });
+  byes = new FinalByes(pod.runtime, {
+    ...calls,
+    calls: table,
+    mesh: pod.mesh.view,
+    rehoming: pod.pod.rehoming.jobs,
+  });
   byes.add(call);
 });
 

@@ -16,8 +16,9 @@ beforeEach(() => {
   pod.mesh.setAlive('b');
   call = pod.addCall();
   changes = 0;
-  const { rehoming, table } = pod.pod.calls;
-  const { leaving } = pod.pod.handover;
+  const { table } = pod.pod.calls;
+  const rehoming = pod.pod.rehoming.jobs;
+  const { leaving } = pod.pod.cluster;
   const changed = (): void => {
     changes++;
   };

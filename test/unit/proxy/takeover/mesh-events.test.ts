@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { decodeRecord } from '../../../../src/dialog/snapshot.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
-import { MeshEvents } from '../../../../src/proxy/takeover/mesh-events.ts';
 import { copyOfRecord, SHARD, takenOver } from '../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
 
@@ -17,7 +16,7 @@ function receive(from: string, podMessage: PodMessage): void {
 
 describe('an effect of the mesh', () => {
   test('that causes an error is counted, and the next one is handled', async () => {
-    jest.spyOn(pod.pod.handover.owners, 'ownerChanged').mockImplementation(() => {
+    jest.spyOn(pod.pod.takeover.owners, 'ownerChanged').mockImplementation(() => {
       throw new Error('injected');
     });
     for (const epoch of [2, 3]) {
@@ -35,18 +34,14 @@ describe('an effect of the mesh', () => {
     pod.events.dispatch(takenOver([]));
     expect(pod.lines).toEqual([expect.stringContaining('481')]);
   });
-
-  test('is ignored before the pod is there', () => {
-    const events = new MeshEvents(pod.runtime);
-    events.dispatch(takenOver([]));
-    expect(events.read(SHARD, 'x')).toBeUndefined();
-  });
 });
 
 test('the mesh reads the records of answered calls, and nothing for a call that does not ring', () => {
   const { record } = pod.addCall();
-  expect(decodeRecord(pod.events.read(SHARD, record.id) ?? new Uint8Array())?.id).toBe(record.id);
-  expect(pod.events.read(SHARD, 'ringing:1')).toBeUndefined();
+  expect(decodeRecord(pod.pod.cluster.records.read(SHARD, record.id) ?? new Uint8Array())?.id).toBe(
+    record.id,
+  );
+  expect(pod.pod.cluster.records.read(SHARD, 'ringing:1')).toBeUndefined();
 });
 
 describe('while the backlog waits for its next slice', () => {
@@ -57,7 +52,7 @@ describe('while the backlog waits for its next slice', () => {
   });
 
   test('a request that another pod could not send fails only after the messages before that report', () => {
-    const unsent = jest.spyOn(pod.pod.transport.transactions, 'unsent');
+    const unsent = jest.spyOn(pod.pod.transactions.table, 'unsent');
     receive('b', { kind: 'unsent', key: 'k' });
     expect(unsent).not.toHaveBeenCalled();
     pod.clock.advance(20);
@@ -124,8 +119,8 @@ describe('a message of another pod', () => {
     const { offerId } = offer.message;
     expect(pod.mesh.sent).toEqual([{ pod: 'b', message: { kind: 'accept', offerId } }]);
 
-    first.pod.transport.peers.accepted('b', offerId);
-    first.pod.transport.peers.accepted('c', offerId);
+    first.pod.cluster.peers.accepted('b', offerId);
+    first.pod.cluster.peers.accepted('c', offerId);
     const [, handed, ...more] = first.mesh.sent;
     if (handed?.message.kind !== 'handle') throw new Error('nothing was handed over');
     expect([handed.pod, more]).toEqual(['b', []]);
@@ -135,7 +130,7 @@ describe('a message of another pod', () => {
   });
 
   test('that answers a forwarded request is sent on, and the request is no longer awaited', () => {
-    const { forwarded } = pod.pod.routing;
+    const { forwarded } = pod.pod.inbound;
     const request = message(requestText('INFO', 'sip:c@203.0.113.1', { toTag: '2' }));
     forwarded.add('b', { request, flow: CALLER }, 0);
     const text = request.text.replace(/^.*\r\n/, 'SIP/2.0 200 OK\r\n');

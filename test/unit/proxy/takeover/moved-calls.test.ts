@@ -10,9 +10,9 @@ let calls: Call[];
 beforeEach(() => {
   pod = new TestPod();
   calls = Array.from({ length: 1200 }, () => pod.addCall({ formerShards: [FORMER] }));
-  for (const call of calls) pod.pod.calls.moved.arrived(call);
+  for (const call of calls) pod.pod.takeover.moved.arrived(call);
   pod.mesh.owners.set(FORMER, 'b');
-  pod.pod.calls.moved.ownerChanged(FORMER);
+  pod.pod.takeover.moved.ownerChanged(FORMER);
 });
 
 function told(): number {

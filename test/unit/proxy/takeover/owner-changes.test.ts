@@ -19,7 +19,7 @@ let owners: OwnerChanges;
 
 beforeEach(() => {
   pod = new TestPod();
-  owners = pod.pod.handover.owners;
+  owners = pod.pod.takeover.owners;
   pod.mesh.setAlive('b');
 });
 
@@ -51,7 +51,7 @@ function theCall(): Call {
 }
 
 function isRehoming(): boolean {
-  return pod.pod.calls.rehoming.isRehoming(theCall(), 0);
+  return pod.pod.rehoming.jobs.isRehoming(theCall(), 0);
 }
 
 describe('a call that its former owner gives to this pod', () => {
@@ -92,7 +92,7 @@ describe('a call that its former owner gives to this pod', () => {
     owners.adopt('b', copy({ version: 40 }));
     expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
     expect(call.record.version).toBeGreaterThan(40);
-    expect(pod.pod.handover.history.reports()).toMatchObject([{ claim: 'handover', from: 'b', dialogs: 1 }]);
+    expect(pod.pod.takeover.history.reports()).toMatchObject([{ claim: 'handover', from: 'b', dialogs: 1 }]);
   });
 
   test('is no longer left to the former owner when that dies', () => {
@@ -267,7 +267,7 @@ describe('a takeover that takes long', () => {
     pod.clock.advance(100);
     expect(taken()).toEqual(ids);
     expect(pod.sentTo(BOB, 'BYE')).toHaveLength(2);
-    expect(pod.pod.handover.history.reports()).toMatchObject([{ dialogs: ids.length }]);
+    expect(pod.pod.takeover.history.reports()).toMatchObject([{ dialogs: ids.length }]);
   });
 
   test('takes over a call at once that another pod has a newer record of, and none that ends meanwhile', () => {
@@ -319,7 +319,7 @@ describe('a takeover that takes long', () => {
     pod.clock.advance(1_000);
     const calls = [...table.values()];
     expect(calls.map(({ phase }) => phase.name)).toEqual(ids.map(() => 'up'));
-    expect(calls.filter((call) => !pod.pod.calls.rehoming.isActive(call))).toEqual([]);
+    expect(calls.filter((call) => !pod.pod.rehoming.jobs.isActive(call))).toEqual([]);
   });
 });
 

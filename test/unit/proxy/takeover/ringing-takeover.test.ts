@@ -29,7 +29,7 @@ function ring(invite: string = INVITE, flow = CALLER): void {
 function takeOver(reason: TakenOver['reason'] = 'dead'): void {
   const keys = new Set(dead.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []));
   const records = [...keys].map((id) => {
-    const bytes = dead.events.read(SHARD, id) ?? new Uint8Array();
+    const bytes = dead.pod.cluster.records.read(SHARD, id) ?? new Uint8Array();
     return { shard: SHARD, id, epoch: 1, version: 1, bytes };
   });
   next.events.dispatch(takenOver(records, { reason }));
@@ -198,7 +198,7 @@ describe('a call that rang when its pod died', () => {
         requestText('INVITE', OWN_URI, { branch: String(index) }).replace('Call-ID: ', `$&${String(index)}`),
       );
     const perPeer = { legsPerSecond: 100, maxInFlight: 200 };
-    next.pod.calls.rehoming.adjust({ ...next.config.rehoming, perPeer });
+    next.pod.rehoming.jobs.adjust({ ...next.config.rehoming, perPeer });
     takeOver();
     next.clock.advance(490);
     const sent = next.sentTo(PBX, 'CANCEL').length;
@@ -213,7 +213,7 @@ test('an INVITE that went to a pod without a copy starts again with another Call
   next.receive(INVITE);
   expect(next.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle' } });
   next.mesh.own();
-  next.pod.routing.dispatcher.retryForwarded('b');
+  next.pod.inbound.dispatcher.retryForwarded('b');
   expect(callee('INVITE')?.callId).toMatch(/^[0-9a-f]{32}$/);
 });
 
@@ -231,7 +231,7 @@ test.each(['handover', 'vacant'] as const)(
 test('a copy that arrives after the takeover is ignored, since its call is long over', () => {
   ring();
   const key = dead.mesh.records.find((entry) => entry.startsWith('put ringing:'))?.slice(4) ?? '';
-  const bytes = dead.events.read(SHARD, key) ?? new Uint8Array();
+  const bytes = dead.pod.cluster.records.read(SHARD, key) ?? new Uint8Array();
   next.events.dispatch(takenOver([], { reason: 'dead' }));
   const record = { key, epoch: 1, version: 1, bytes, doubtful: false };
   next.events.dispatch({ kind: 'merged', shard: SHARD, key, ended: false, record });
@@ -259,7 +259,7 @@ describe('a pod that counted as dead while a call rang there', () => {
       'has learnt of the next owner',
       () => {
         dead.mesh.lose(SHARD, 'b');
-        dead.pod.handover.owners.lost(SHARD);
+        dead.pod.takeover.owners.lost(SHARD);
       },
     ],
   ])('leaves the caller to the next owner, which has cancelled the INVITE, when it %s', (_when, arrange) => {
@@ -270,9 +270,9 @@ describe('a pod that counted as dead while a call rang there', () => {
   });
 
   test('relays a 487 if it has handed its shard over, because it finishes the call itself', () => {
-    dead.pod.handover.owners.paused(SHARD);
+    dead.pod.takeover.owners.paused(SHARD);
     dead.mesh.lose(SHARD, 'b');
-    dead.pod.handover.owners.lost(SHARD);
+    dead.pod.takeover.owners.lost(SHARD);
     cancelledByNextOwner();
     expect(dead.sentTo(CALLER.address, 'SIP/2.0 487')).toHaveLength(1);
   });

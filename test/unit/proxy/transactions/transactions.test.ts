@@ -20,11 +20,11 @@ function newTransactions(): Transactions {
     failSend = failed;
   };
   const timers = { t1: 500, t2: 4000, t4: 5000 };
-  const transactions = new Transactions(new TimingWheel(clock), timers, send, () => clock.nowMs());
-  transactions.noteFailure = ({ address }): void => {
+  const noteFailure = ({ address }: Flow): void => {
     failures.push(address);
   };
-  return transactions;
+  const runtime = { wheel: new TimingWheel(clock), monotonicMs: () => clock.nowMs() };
+  return new Transactions(runtime, { noteFailure, send, timers });
 }
 
 function text(start: string, method: string): string {

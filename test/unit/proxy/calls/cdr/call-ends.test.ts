@@ -142,7 +142,12 @@ describe('the CDR of an answered call', () => {
 
   test('says that the last pod ended the call', () => {
     const { table, ...calls } = pod.pod.calls;
-    const byes = new FinalByes(pod.runtime, { ...calls, calls: table, mesh: pod.mesh.view });
+    const byes = new FinalByes(pod.runtime, {
+      ...calls,
+      calls: table,
+      mesh: pod.mesh.view,
+      rehoming: pod.pod.rehoming.jobs,
+    });
     byes.add(call);
     byes.step();
     for (const address of [ALICE, BOB]) pod.answer(pod.sentTo(address, 'BYE')[0], 200);

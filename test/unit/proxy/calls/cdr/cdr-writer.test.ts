@@ -20,7 +20,7 @@ function close(): void {
 
 /** Another pod saw the end of the call. */
 function receive(): void {
-  pod.pod.handover.owners.endedElsewhere({ shard: SHARD, id: call.record.id, line: LINE });
+  pod.pod.takeover.owners.endedElsewhere({ shard: SHARD, id: call.record.id, line: LINE });
 }
 
 describe('a pod that sees the end of a call', () => {

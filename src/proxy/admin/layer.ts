@@ -1,0 +1,54 @@
+import type { MeshNode } from '../../mesh/node/mesh-node.ts';
+import type { BaseLayer } from '../base/layer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { PodNetwork } from '../transport/pod-network.ts';
+import { AdminServer } from './admin-server.ts';
+import { Readiness, PodReports } from './pod-reports.ts';
+
+/** Health, metrics and reports over HTTP. */
+export interface AdminLayer {
+  readonly readiness: Readiness;
+  readonly reports: PodReports;
+  readonly server: AdminServer;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly routes: RoutesLayer;
+  readonly media: MediaLayer;
+  readonly calls: CallsLayer;
+  readonly rehoming: RehomingLayer;
+  readonly inbound: InboundLayer;
+}
+
+export function newAdminLayer(
+  { base, cluster, transactions, routes, media, calls, rehoming, inbound }: Below,
+  { assignment, targetTls, transports }: PodNetwork,
+  node: MeshNode,
+): AdminLayer {
+  const { config, runtime, tokens } = base;
+  const readiness = new Readiness(config.role, { assignment, transports });
+  const reports = new PodReports(runtime, {
+    calls: calls.table,
+    config,
+    held: inbound.held,
+    mesh: cluster.mesh,
+    node,
+    readiness,
+    rehoming: rehoming.jobs,
+    relays: media.relays,
+    targetRegistrations: routes.targetRegistrations,
+    targetTls,
+    tokens,
+    transactions: transactions.table,
+  });
+  return { readiness, reports, server: new AdminServer(reports, runtime.log, config.http.token) };
+}

@@ -1,0 +1,52 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { CallLimits } from './call-limits.ts';
+import { CallSources } from './call-sources.ts';
+import { FloodGuard } from './flood-guard.ts';
+import { LimitedCalls } from './limited-calls.ts';
+import { TransactionLimits } from './transaction-limits.ts';
+import { TrustBoundary } from './trust-boundary.ts';
+
+/** Who may send to the pod, and how much. */
+export interface AdmissionLayer {
+  readonly callLimits: CallLimits;
+  readonly floodGuard: FloodGuard;
+  readonly limitedCalls: LimitedCalls;
+  readonly sources: CallSources;
+  readonly subscriptionLimits: CallLimits;
+  readonly transactionLimits: TransactionLimits;
+  readonly trustBoundary: TrustBoundary;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly calls: CallsLayer;
+}
+
+export function newAdmissionLayer({ base, transport, cluster, transactions, calls }: Below): AdmissionLayer {
+  const { config, limitReports, runtime } = base;
+  const { connections, targetHosts } = transport;
+  const { addresses, inbox, mesh, peers } = cluster;
+  const sources = new CallSources(config.listeners, targetHosts);
+  sources.replace(config.targets);
+  const limitedCalls = new LimitedCalls(runtime, { calls: calls.table, mesh, peers });
+  limitedCalls.replace(config);
+  inbox.on('limitedCalls', (from, { counts }) => {
+    limitedCalls.learn(from, counts);
+  });
+  return {
+    callLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
+    floodGuard: new FloodGuard({ addresses, config, limitReports, sources }, runtime.monotonicMs),
+    limitedCalls,
+    sources,
+    subscriptionLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
+    transactionLimits: new TransactionLimits(config.limits, transactions.table),
+    trustBoundary: new TrustBoundary(config),
+  };
+}

@@ -1,0 +1,89 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { AbsentEndpoints } from './absent-endpoints.ts';
+import { CallCloser } from './call-closer.ts';
+import { CallTable } from './call-table.ts';
+import { CdrWriter } from './cdr/cdr-writer.ts';
+import { RefusedCalls } from './cdr/refused-calls.ts';
+import { FormerCalls } from './former-calls.ts';
+import { OwnRequests } from './own-requests.ts';
+import { ReplacedCalls } from './replaced-calls.ts';
+import { Replicator } from './replicator.ts';
+import { RingingCopies } from './ringing-copies.ts';
+import { Transfers } from './transfers.ts';
+
+/** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
+export interface CallsLayer {
+  readonly absent: AbsentEndpoints;
+  readonly cdrs: CdrWriter;
+  readonly closer: CallCloser;
+  readonly former: FormerCalls;
+  readonly refused: RefusedCalls;
+  readonly replaced: ReplacedCalls;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
+  readonly ringing: RingingCopies;
+  readonly table: CallTable;
+  readonly transfers: Transfers;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly routes: RoutesLayer;
+  readonly media: MediaLayer;
+}
+
+export function newCallsLayer({ base, transport, cluster, transactions, routes, media }: Below): CallsLayer {
+  const { config, limitReports, runtime } = base;
+  const { connections, listeners } = transport;
+  const { mesh, peers, reconnections } = cluster;
+  const { credentials, nextHops } = routes;
+  const table = new CallTable(runtime);
+  const former = new FormerCalls();
+  const absent = new AbsentEndpoints(runtime, { connections, mesh, nextHops, reconnections });
+  const cdrs = new CdrWriter(runtime, { config, mesh, peers });
+  const transfers = new Transfers(runtime);
+  const layer: CallsLayer = {
+    absent,
+    cdrs,
+    closer: new CallCloser(runtime, { calls: table, cdrs, media: media.sessions, mesh, transfers }),
+    former,
+    refused: new RefusedCalls(runtime, { config, limitReports, mesh }),
+    replaced: new ReplacedCalls({ calls: table, config, peers }),
+    replicator: new Replicator(runtime, { config, formerCalls: former, mesh, peers }),
+    requests: new OwnRequests({
+      absent,
+      credentials,
+      listeners,
+      mesh,
+      monotonicMs: runtime.monotonicMs,
+      nextHops,
+      send: transactions.send,
+      transactions: transactions.table,
+      wheel: runtime.wheel,
+    }),
+    ringing: new RingingCopies(runtime, { calls: table, mesh, peers }),
+    table,
+    transfers,
+  };
+  handlePodMessages(layer, cluster);
+  return layer;
+}
+
+function handlePodMessages({ absent, table }: CallsLayer, { inbox, peers }: ClusterLayer): void {
+  inbox.on('connected', (from, { flow }) => {
+    absent.connected({ ...flow, via: from });
+  });
+  inbox.on('find', (from, { offerId, replaces }) => {
+    const found = table.findReplaced(replaces);
+    if (found) peers.send(from, { kind: 'accept', offerId, replaces: found.value });
+    else peers.send(from, { kind: 'decline', offerId });
+  });
+}

@@ -1,0 +1,71 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { ClusterAddresses } from './cluster-addresses.ts';
+import { LeavingPods } from './leaving-pods.ts';
+import type { MeshView } from './mesh-view.ts';
+import { Peers } from './peers.ts';
+import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
+import { PodInbox } from './pod-inbox.ts';
+import { Reconnections } from './reconnections.ts';
+import { RecordKinds } from './record-kinds.ts';
+import { SharedConnections } from './shared-connections.ts';
+
+/** The other pods: who owns which shard, and messages and records between them. */
+export interface ClusterLayer {
+  readonly addresses: ClusterAddresses;
+  readonly inbox: PodInbox;
+  readonly leaving: LeavingPods;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly placement: NewCallPlacement;
+  readonly reconnections: Reconnections;
+  readonly records: RecordKinds;
+  readonly shards: ShardTable;
+  readonly sharedConnections: SharedConnections;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+}
+
+export function newClusterLayer({ base, transport }: Below, mesh: MeshView): ClusterLayer {
+  const { config, runtime, tokens } = base;
+  const { connections, listeners, wire } = transport;
+  const peers = new Peers(mesh, runtime.wheel);
+  const shards = new ShardTable(
+    config.shards.map((shard) => ({ shard, group: config.shardGroups[shard] ?? NO_GROUP })),
+  );
+  const layer: ClusterLayer = {
+    addresses: new ClusterAddresses(runtime, { listeners, peers, tokens }),
+    inbox: new PodInbox(runtime),
+    leaving: new LeavingPods(runtime.monotonicMs),
+    mesh,
+    peers,
+    placement: new NewCallPlacement(shards, mesh, runtime.monotonicMs),
+    reconnections: new Reconnections(peers, runtime.monotonicMs),
+    records: new RecordKinds(),
+    shards,
+    sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
+  };
+  handlePodMessages(layer);
+  return layer;
+}
+
+function handlePodMessages({ addresses, inbox, leaving, peers, reconnections }: ClusterLayer): void {
+  inbox.on('accept', (from, { offerId, replaces }) => {
+    peers.accepted(from, offerId, replaces);
+  });
+  inbox.on('decline', (from, { offerId }) => {
+    peers.declined(from, offerId);
+  });
+  inbox.on('addresses', (from, message) => {
+    addresses.learn(from, message);
+  });
+  inbox.on('leaving', (from, { hasCalls }) => {
+    leaving.add(from, hasCalls);
+  });
+  inbox.on('reconnected', (_from, message) => {
+    reconnections.learn(message);
+  });
+}

@@ -1,0 +1,40 @@
+import type { Runtime } from '../base/runtime.ts';
+import { decodePodMessage, type PodMessage } from './pod-message.ts';
+
+/** Handles one kind of message of the pod `from`. */
+type Handler<Kind extends PodMessage['kind']> = (from: string, message: PodMessage & { kind: Kind }) => void;
+
+/** Gives each message of another pod to the layer that has registered for its kind. */
+export class PodInbox {
+  readonly #runtime: Runtime;
+  readonly #handlers = new Map<PodMessage['kind'], Handler<PodMessage['kind']>>();
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  /** The kinds that have a handler. */
+  get kinds(): PodMessage['kind'][] {
+    return [...this.#handlers.keys()];
+  }
+
+  /** Throws Error if the kind has a handler already. */
+  on<Kind extends PodMessage['kind']>(kind: Kind, handler: Handler<Kind>): void {
+    if (this.#handlers.has(kind)) throw new Error(`pod messages of kind ${kind} have two handlers`);
+    this.#handlers.set(kind, handler as Handler<PodMessage['kind']>);
+  }
+
+  /** Takes what the mesh has brought. */
+  receive(from: string, payload: Uint8Array): void {
+    const message = decodePodMessage(payload);
+    if (message === undefined) this.#runtime.metrics.drops.inc({ reason: 'pod_message' });
+    else this.deliver(from, message);
+  }
+
+  /** Handles a message at once; it may be one of this pod to itself. Throws Error if its kind has no handler. */
+  deliver(from: string, message: PodMessage): void {
+    const handler = this.#handlers.get(message.kind);
+    if (!handler) throw new Error(`pod messages of kind ${message.kind} have no handler`);
+    handler(from, message);
+  }
+}

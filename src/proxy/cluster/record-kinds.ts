@@ -1,0 +1,49 @@
+import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
+
+/** One kind of the records that the mesh copies to standbys, such as calls or bindings, and what a change of owner means for it. */
+export interface RecordKind {
+  /** How its keys start. One kind has '', and gets the keys that no other has. */
+  readonly keyPrefix: string;
+  /** The bytes of a record of this pod, for the mesh to send. */
+  read(shard: string, key: string): Uint8Array | undefined;
+  /** Takes the copy of a record. `deadOwner` is the pod whose death has brought the shard here, unless the copy turns up later. */
+  takeOver(shard: string, copy: ReplicatedRecord, deadOwner?: string): void;
+  /** Another pod has ended a record. */
+  ended?(shard: string, key: string): void;
+  /** This pod begins to hand a shard over. */
+  paused?(shard: string): void;
+  /** Another pod owns the shard. */
+  lost(shard: string): void;
+}
+
+/** The kinds of record of a pod. Each registers itself when it is constructed. */
+export class RecordKinds {
+  readonly #kinds: RecordKind[] = [];
+
+  /** In the order of their registration. */
+  get all(): readonly RecordKind[] {
+    return this.#kinds;
+  }
+
+  /** Throws Error if another kind has that prefix. */
+  register(kind: RecordKind): void {
+    if (this.#kinds.some(({ keyPrefix }) => keyPrefix === kind.keyPrefix))
+      throw new Error(`two kinds of record have the prefix "${kind.keyPrefix}"`);
+    this.#kinds.push(kind);
+  }
+
+  /** The kind with the longest prefix of the key. Throws Error if there is none. */
+  of(key: string): RecordKind {
+    let found: RecordKind | undefined;
+    for (const kind of this.#kinds)
+      if (key.startsWith(kind.keyPrefix) && kind.keyPrefix.length >= (found?.keyPrefix.length ?? 0))
+        found = kind;
+    if (!found) throw new Error('no kind of record is registered for a key');
+    return found;
+  }
+
+  /** The bytes of a record of this pod, for the mesh to send. */
+  read(shard: string, key: string): Uint8Array | undefined {
+    return this.of(key).read(shard, key);
+  }
+}

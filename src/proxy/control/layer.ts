@@ -1,0 +1,85 @@
+import type { MeshNode } from '../../mesh/node/mesh-node.ts';
+import { serverSettings } from '../../mesh/node/tls-settings.ts';
+import type { AdminLayer } from '../admin/layer.ts';
+import type { AdmissionLayer } from '../admission/layer.ts';
+import type { PodKeys } from '../base/keys.ts';
+import type { BaseLayer } from '../base/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import type { PodNetwork } from '../transport/pod-network.ts';
+import { Control, type ControlParts } from './control.ts';
+import { type ReportFeed, ControlReports } from './control-reports.ts';
+import { type SavedState, DesiredState, type ConfiguredPod, StateApplier } from './desired-state.ts';
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly routes: RoutesLayer;
+  readonly media: MediaLayer;
+  readonly rehoming: RehomingLayer;
+  readonly admission: AdmissionLayer;
+  readonly takeover: TakeoverLayer;
+}
+
+/** What the process has beside its pod. */
+export interface ControlledProcess {
+  readonly admin: AdminLayer;
+  readonly feed: ReportFeed;
+  readonly keys: PodKeys;
+  readonly network: PodNetwork;
+  readonly node: MeshNode;
+  readonly saved: SavedState;
+}
+
+/** The API through which an operator configures and observes the pod; undefined if the config has none. */
+export function newControlLayer(
+  { base, transport, cluster, routes, media, rehoming, admission, takeover }: Below,
+  { admin, feed, keys, network, node, saved }: ControlledProcess,
+): Control | undefined {
+  const { config, runtime } = base;
+  if (!config.control) return undefined;
+  const { credentials, targetRegistrations, targets } = routes;
+  const { handovers, history, requestedMoves } = takeover;
+  const { assignment, targetTls, transports } = network;
+  const desired = new DesiredState();
+  const configured: ConfiguredPod = {
+    assignment,
+    config,
+    credentials,
+    handovers,
+    limitedCalls: admission.limitedCalls,
+    listeners: transport.listeners,
+    node,
+    placement: cluster.placement,
+    readiness: admin.readiness,
+    rehoming: rehoming.jobs,
+    relays: media.relays,
+    requestedMoves,
+    routes: routes.table,
+    shards: cluster.shards,
+    sources: admission.sources,
+    targetRegistrations,
+    targets,
+    targetTls,
+  };
+  const reports = new ControlReports({
+    credentials,
+    desired,
+    handovers,
+    history,
+    keys,
+    node,
+    reports: admin.reports,
+    requestedMoves,
+    targetTls,
+    transports,
+  });
+  const applier = new StateApplier(configured, runtime.log);
+  const parts: ControlParts = { applier, config, desired, feed, keys, node, reports, saved };
+  return new Control(runtime, parts, serverSettings(keys.mesh));
+}

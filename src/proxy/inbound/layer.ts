@@ -1,0 +1,133 @@
+import type { AdmissionLayer } from '../admission/layer.ts';
+import type { BaseLayer } from '../base/layer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
+import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { Answers } from './answers.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { emit } from './emit.ts';
+import { ForwardedRequests } from './forwarded-requests.ts';
+import { Forwarder } from './forwarder.ts';
+import { HeldRequests } from './held-requests.ts';
+import { RequestLocator, type LocatorParts } from './locate-request.ts';
+import { MisroutedResponses } from './misrouted-responses.ts';
+import { RequestLimits } from './request-limits.ts';
+
+/** Takes every SIP message that reaches the pod, and decides whom it belongs to. */
+export interface InboundLayer {
+  readonly dispatcher: Dispatcher;
+  readonly forwarded: ForwardedRequests;
+  readonly held: HeldRequests;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly phones: PhonesLayer;
+  readonly routes: RoutesLayer;
+  readonly calls: CallsLayer;
+  readonly admission: AdmissionLayer;
+  readonly proxying: ProxyingLayer;
+}
+
+/** The requests that wait: for the answer of another pod, or for an owner. */
+type Waiting = Omit<InboundLayer, 'dispatcher'>;
+
+export function newInboundLayer(below: Below): InboundLayer {
+  const { config, runtime } = below.base;
+  const forwarded = new ForwardedRequests(config.limits.heldMessages);
+  const held = new HeldRequests(config.limits.heldMessages, (reason) => {
+    runtime.metrics.drops.inc({ reason });
+  });
+  const layer: InboundLayer = { dispatcher: buildDispatcher(below, { forwarded, held }), forwarded, held };
+  handlePodMessages(layer, below);
+  return layer;
+}
+
+function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher {
+  const { base, transport, cluster, transactions, phones, calls, admission, proxying } = below;
+  const { limitReports, runtime } = base;
+  const { addresses, mesh, peers, placement, sharedConnections } = cluster;
+  const { callLimits, floodGuard, subscriptionLimits, transactionLimits, trustBoundary } = admission;
+  const { inDialog, newRequests, responder } = proxying;
+  const answers = new Answers({
+    held,
+    refusedCalls: calls.refused,
+    responder,
+    transactions: transactions.table,
+  });
+  return new Dispatcher(runtime, {
+    answers,
+    backlog: transport.backlog,
+    floodGuard,
+    flowProbes: phones.flowProbes,
+    forwarded,
+    forwarder: new Forwarder(runtime, { addresses, forwarded, peers, placement, send: transactions.send }),
+    held,
+    inDialog,
+    limitReports,
+    limits: new RequestLimits({ answers, callLimits, limitReports, subscriptionLimits, transactionLimits }),
+    locator: buildLocator(below, { forwarded, held }),
+    mesh,
+    misrouted: new MisroutedResponses(runtime, { addresses, peers }),
+    newRequests,
+    peers,
+    phones: phones.finder,
+    replaced: calls.replaced,
+    replicator: calls.replicator,
+    responder,
+    sharedConnections,
+    transactions: transactions.table,
+    trustBoundary,
+  });
+}
+
+function buildLocator(
+  { base, transport, cluster, transactions, phones, routes, calls, admission }: Below,
+  { forwarded, held }: Waiting,
+): RequestLocator {
+  const parts: LocatorParts = {
+    addresses: cluster.addresses,
+    calls: calls.table,
+    config: base.config,
+    forwarded,
+    held,
+    listeners: transport.listeners,
+    mesh: cluster.mesh,
+    phones: phones.finder,
+    placement: cluster.placement,
+    refreshes: phones.refreshes,
+    registrations: phones.registrations,
+    replaced: calls.replaced,
+    routes: routes.table,
+    shards: cluster.shards,
+    sources: admission.sources,
+    tokens: base.tokens,
+    transactions: transactions.table,
+    transfers: calls.transfers,
+  };
+  return new RequestLocator(parts, base.runtime.monotonicMs);
+}
+
+function handlePodMessages({ dispatcher, forwarded }: InboundLayer, { cluster, transport }: Below): void {
+  const { inbox, peers, sharedConnections } = cluster;
+  inbox.on('copied', (_from, { key }) => {
+    forwarded.copied(key);
+  });
+  inbox.on('emit', (from, message) => {
+    emit({ forwarded, sharedConnections, wire: transport.wire }, from, message);
+  });
+  inbox.on('offer', (from, { flow, offerId, text }) => {
+    transport.backlog.append(() => {
+      const isWanted = dispatcher.hasPlaceFor(text, { ...flow, via: from });
+      // No answer while this pod does not know whether the request is its own: a 481 would end a live call.
+      if (isWanted !== undefined) peers.send(from, { kind: isWanted ? 'accept' : 'decline', offerId });
+    });
+  });
+}

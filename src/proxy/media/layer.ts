@@ -1,0 +1,25 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { MediaSessions } from './media-sessions.ts';
+import type { RelayChannel } from './relay-client.ts';
+import { MediaRelays } from './relays.ts';
+
+/** Media relays, and the sessions that calls have there. */
+export interface MediaLayer {
+  readonly relays: MediaRelays;
+  readonly sessions: MediaSessions;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+}
+
+export function newMediaLayer({ base, transport }: Below, client: RelayChannel): MediaLayer {
+  const { limitReports, runtime, touchReport } = base;
+  const relays = new MediaRelays(runtime, client, touchReport);
+  return {
+    relays,
+    sessions: new MediaSessions(runtime, { client, limitReports, listeners: transport.listeners, relays }),
+  };
+}

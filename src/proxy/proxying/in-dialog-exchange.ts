@@ -1,0 +1,339 @@
+import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
+import { forwardRequest, type ForwardedRequest } from '../../dialog/forward-request.ts';
+import { forwardResponse } from '../../dialog/forward-response.ts';
+import { noteHangUp } from '../../dialog/hang-up.ts';
+import { viaOver, type LegHop } from '../../dialog/hop.ts';
+import { endsCall } from '../../dialog/in-dialog-check.ts';
+import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { formatReason, H, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallCloser, EndCause } from '../calls/call-closer.ts';
+import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import { withHeader, type ReplacedCalls } from '../calls/replaced-calls.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+import type { NextHops } from '../routes/next-hop.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import { acceptsInvite } from '../transactions/responses.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { sourceOf, type Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { entersDialog } from './enter-dialog.ts';
+import { repeatAnswer } from './repeated-answer.ts';
+import type { Responder } from './responder.ts';
+import { saveChanges } from './save-changes.ts';
+
+/** Dependencies of `InDialogExchange`. */
+export interface ExchangeParts {
+  readonly absent: AbsentEndpoints;
+  readonly closer: CallCloser;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly nextHops: NextHops;
+  readonly rehoming: Rehoming;
+  readonly replaced: ReplacedCalls;
+  readonly replicator: Replicator;
+  readonly requests: OwnRequests;
+  readonly responder: Responder;
+  readonly transactions: Transactions;
+}
+
+/** A request inside a dialog that may pass. */
+export interface ExchangeStart {
+  readonly call: Call;
+  readonly from: LegIndex;
+  readonly server: ServerHandle;
+  /** The request for the other endpoint, without the headers that its leg will set. */
+  readonly request: SipMessage;
+  /** This pod's address as the sender sees it. */
+  readonly back: LegHop;
+  /** Has the request located again, once this pod has a lease or knows the new owner. */
+  readonly postpone: () => void;
+}
+
+/** A request as it is sent to the other endpoint. */
+type Written = Pick<ForwardedRequest, 'branch' | 'text'>;
+
+const UNUSABLE = formatReason({ protocol: 'SIP', cause: 502, text: 'Malformed answer' });
+const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an endpoint' });
+
+/** One request inside a dialog and its responses: a server transaction on one leg, and a client transaction on the other. */
+export class InDialogExchange {
+  readonly #runtime: Runtime;
+  readonly #parts: ExchangeParts;
+  readonly #start: ExchangeStart;
+  readonly #logIn: LogIn;
+  /** The Refer-To for the other endpoint, if it differs. */
+  #referTo: string | undefined;
+  #isCancelled = false;
+  /** The request has waited until its receiver connected again. */
+  #wasHeld = false;
+
+  constructor(runtime: Runtime, parts: ExchangeParts, start: ExchangeStart) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#start = start;
+    this.#logIn = new LogIn(parts.credentials);
+  }
+
+  /** Finds the next hop, and sends the request there. */
+  start(): void {
+    const { nextHops, replaced } = this.#parts;
+    replaced.translate(this.#start.request, (referTo) => {
+      this.#referTo = referTo;
+      nextHops.ofLeg(this.#start.call.record, otherLeg(this.#start.from), (onward) => {
+        this.#forward(onward);
+      });
+    });
+  }
+
+  #forward(onward: Flow): void {
+    const { call, from, request, server } = this.#start;
+    const { listeners, mesh } = this.#parts;
+    const hop = listeners.newHop(onward.listener, onward.transport);
+    if (!hop) {
+      this.#parts.responder.respond(server, 503);
+      return;
+    }
+    // Another phone may have rung while the next hop was looked up.
+    entersDialog(call, from, request);
+    hop.credentials = this.#logIn.credentials;
+    const forwarded = forwardRequest(call.record, from, request, hop);
+    if (request.method === 'BYE') noteHangUp(call.record, from, request, this.#runtime.wallMs());
+    const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh.pod);
+    const vias = request.vias;
+    const context = { ...forwarded, vias, connectedTo, peer, transport };
+    const applied = applyRequest(call.record, from, request, context);
+    const referTo = this.#referTo;
+    const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
+    saveChanges(this.#parts.replicator, call, applied, () => {
+      this.#open({ text, branch: forwarded.branch }, onward);
+    });
+  }
+
+  #open(sent: Written, flow: Flow): void {
+    const { call, server } = this.#start;
+    const { method } = server.request;
+    // In any other phase the end of the call is all that matters.
+    if (method === 'BYE' && call.phase.name === 'up') call.enter({ name: 'ending' });
+    const receiver = call.record.legs[otherLeg(this.#start.from)];
+    const connection = connectionOf(receiver);
+    const user = {
+      response: (message: SipMessage): void => {
+        this.#receiveResponse(message, { text: sent.text, flow, target: call.record.target });
+      },
+      failed: (cause: 'timeout' | 'transport'): void => {
+        if (cause === 'timeout' || !this.#hold(sent, connection)) this.#failed(cause);
+      },
+      unusable: (success: SipMessage): void => {
+        this.#endUnusable(success);
+      },
+    };
+    const { absent, transactions } = this.#parts;
+    const client = { transactions, wheel: this.#runtime.wheel };
+    const request = { text: sent.text, method, branch: sent.branch, flow, account: call.transactions };
+    const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
+    const cancel = (message: SipMessage): void => {
+      this.#isCancelled = true;
+      if (invite) invite.cancel(message.all(H.Reason));
+    };
+    if (invite) server.cancel = cancel;
+    if (absent.isHolding(receiver)) user.failed('transport');
+    else if (invite) invite.send(user);
+    else transactions.openClient(request, user);
+  }
+
+  /** Keeps a request that could not be sent until its receiver has connected again. False if it cannot be kept. */
+  #hold(sent: Written, connection: string): boolean {
+    const { call, server } = this.#start;
+    if (this.#wasHeld || server.request.method === 'BYE') return false;
+    this.#wasHeld = true;
+    const { absent, mesh, nextHops } = this.#parts;
+    const to = otherLeg(this.#start.from);
+    const over = (isBack: boolean): void => {
+      // Only that pod knows whether the endpoint has connected to it again from the same port.
+      const mayBeBack = isBack || mesh.isAlive(call.record.legs[to].connectedTo);
+      if (!mayBeBack || this.#isCancelled || call.phase.name === 'ended') this.#failed('transport');
+      else
+        nextHops.ofLeg(call.record, to, (flow) => {
+          this.#open({ ...sent, text: viaOver(sent.text, flow.transport) }, flow);
+        });
+    };
+    const bytes = call.bytes + sent.text.length;
+    const untilMs = this.#runtime.monotonicMs() + PHONE_WAIT_MS;
+    return absent.hold(call.record.legs[to], { bytes, connection, untilMs, over });
+  }
+
+  #receiveResponse(response: SipMessage, sent: SentRequest): void {
+    const { call, from, server } = this.#start;
+    call.noteHeard(otherLeg(from));
+    if (response.status === 100) return;
+    const { gate } = call.replication;
+    if (gate) {
+      gate.push(() => {
+        this.#receiveResponse(response, sent);
+      });
+      return;
+    }
+    if (this.#isOutdated(response)) {
+      this.#giveUp();
+      this.#answerOutdated();
+      return;
+    }
+    const step = this.#logIn.next(response, sent);
+    if (step !== 'relay') {
+      this.#answerChallenge(step);
+      return;
+    }
+    // Another phone may have rung since the request was sent.
+    entersDialog(call, from, server.request);
+    this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
+      this.#deliver(translated);
+    });
+    if (call.phase.name === 'ended') this.#acceptLate(response);
+    if (response.method === 'BYE' && call.phase.name === 'ending') {
+      call.enter({ name: 'up' });
+      call.record.hangUp = undefined;
+    }
+    // A 2xx to an UPDATE proves nothing: some endpoints keep the old target.
+    if (acceptsInvite(response)) this.#parts.rehoming.answered(call, otherLeg(from));
+  }
+
+  /** Sends a request again with credentials and the next CSeq number (RFC 3261 §22.2), unless nobody waits for it any more. */
+  #answerChallenge(step: 'repeat' | 'refused'): void {
+    const { call, from, server } = this.#start;
+    const { request } = server;
+    if (
+      step === 'repeat' &&
+      !this.#isCancelled &&
+      call.phase.name !== 'ended' &&
+      entersDialog(call, from, request)
+    ) {
+      // The repeated request is another one to its receiver.
+      applyNoResponse(call.record, from, request);
+      this.#parts.nextHops.ofLeg(call.record, otherLeg(from), (onward) => {
+        this.#forward(onward);
+      });
+    } else if (request.method === 'BYE') {
+      this.#failed('transport');
+    } else {
+      this.#giveUp();
+      this.#parts.responder.respond(server, this.#isCancelled ? 487 : 403);
+    }
+  }
+
+  /** Acknowledges a 2xx to a re-INVITE after the call has ended: the ACK of the sender no longer finds the call (RFC 3261 §13.2.2.4). */
+  #acceptLate(response: SipMessage): void {
+    const { call, from } = this.#start;
+    if (acceptsInvite(response)) this.#parts.requests.acknowledge(call.record, otherLeg(from), response);
+  }
+
+  #deliver(response: SipMessage): void {
+    const { call, server } = this.#start;
+    if (response.status >= 300) this.#parts.media.refused(call, this.#start.request);
+    const { text, applied } = this.#translate(response);
+    const deliver = (): void => {
+      this.#parts.transactions.respond(server, response.status, text);
+    };
+    if (applied.ends) {
+      deliver();
+      if (server.request.method === 'BYE') this.#end('bye');
+      else this.#end('lost', UNKNOWN);
+    } else if (call.phase.name === 'ringing') {
+      deliver();
+    } else {
+      saveChanges(this.#parts.replicator, call, applied, deliver);
+      const { mesh, transactions } = this.#parts;
+      if (acceptsInvite(response) && applied.completesOfferAnswer)
+        repeatAnswer({ mesh, transactions, wheel: this.#runtime.wheel }, call, this.#start.from, server);
+    }
+  }
+
+  /** Without the lease, the pod's CSeq may be lower than one that a new owner has used, which is what a 500 says then (protocol §4). */
+  #isOutdated({ status }: SipMessage): boolean {
+    const { phase, record } = this.#start.call;
+    return status === 500 && phase.name !== 'ringing' && !this.#parts.mesh.mayAct(record.shard);
+  }
+
+  /** The sender does not see that 500, since its request was fine. */
+  #answerOutdated(): void {
+    const { call, postpone, server } = this.#start;
+    const { method } = server.request;
+    if (method === 'INVITE' || method === 'UPDATE') {
+      this.#parts.responder.respond(server, 491);
+    } else if (method === 'BYE') {
+      this.#parts.responder.respond(server, 200);
+      this.#end('bye');
+    } else {
+      this.#parts.transactions.abandon(server);
+      call.needsLease = true;
+      postpone();
+    }
+  }
+
+  /** Makes an endpoint's response into the other one's, and applies it to the record. */
+  #translate(response: SipMessage): { text: string; applied: Applied } {
+    const { call, from, request, back } = this.#start;
+    const exchange = { response, request, vias: request.vias };
+    const text = forwardResponse(call.record, otherLeg(from), exchange, back);
+    const nowMs = this.#runtime.wallMs();
+    return { text, applied: applyResponse(call.record, otherLeg(from), exchange, { text, nowMs }) };
+  }
+
+  #failed(cause: 'timeout' | 'transport'): void {
+    const { call, server } = this.#start;
+    const { method } = server.request;
+    const { absent, requests, responder, transactions } = this.#parts;
+    const to = otherLeg(this.#start.from);
+    this.#giveUp();
+    if (method === 'BYE') {
+      // The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again.
+      responder.respond(server, 200);
+      if (!endsCall(call.record, server.request)) return;
+      if (absent.isAway(call.record.legs[to], cause))
+        requests.hangUp(call.record, to, { reasons: this.#start.request.all(H.Reason) });
+      this.#end('unreachable');
+    } else if (cause === 'timeout' && method !== 'INVITE') {
+      // RFC 4320 §4.2: no 408 to a non-INVITE request; its sender has given up by now.
+      transactions.abandon(server);
+    } else {
+      const status = cause === 'timeout' ? 408 : 503;
+      responder.respond(server, this.#isCancelled ? 487 : status);
+    }
+  }
+
+  /** Ends a call on both legs: one endpoint has changed the session, and the other one cannot be shown how. */
+  #endUnusable({ cseq }: SipMessage): void {
+    const { call, from, server } = this.#start;
+    const { requests, responder } = this.#parts;
+    requests.acknowledge(call.record, otherLeg(from), { cseq });
+    responder.respond(server, 502);
+    if (call.phase.name === 'ended') return;
+    for (const leg of [0, 1] as const) requests.hangUp(call.record, leg, { reasons: [UNUSABLE] });
+    this.#end('lost', UNUSABLE);
+  }
+
+  #end(cause: EndCause, reason?: string): void {
+    const { call } = this.#start;
+    this.#parts.rehoming.stop(call);
+    this.#parts.closer.close(call, cause, reason);
+  }
+
+  /** The other endpoint will not answer this request. */
+  #giveUp(): void {
+    const { call, from, server } = this.#start;
+    const { changed } = applyNoResponse(call.record, from, server.request);
+    this.#parts.media.refused(call, server.request);
+    if (changed && call.phase.name !== 'ringing') this.#parts.replicator.replicate(call, false);
+  }
+}

@@ -1,0 +1,121 @@
+import type { AdmissionLayer } from '../admission/layer.ts';
+import type { BaseLayer } from '../base/layer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { CallTimers } from './call-timers.ts';
+import { InDialogRequests } from './in-dialog.ts';
+import { NewRequests } from './new-requests.ts';
+import { Responder } from './responder.ts';
+import { TargetChoices } from './target-choices.ts';
+
+/** Passes requests and responses between endpoints, and ends the calls that are over. */
+export interface ProxyingLayer {
+  readonly inDialog: InDialogRequests;
+  readonly newRequests: NewRequests;
+  readonly responder: Responder;
+  readonly timers: CallTimers;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly phones: PhonesLayer;
+  readonly routes: RoutesLayer;
+  readonly media: MediaLayer;
+  readonly calls: CallsLayer;
+  readonly rehoming: RehomingLayer;
+  readonly admission: AdmissionLayer;
+}
+
+export function newProxyingLayer(below: Below): ProxyingLayer {
+  const { base, cluster, transactions, routes, calls, rehoming } = below;
+  const responder = new Responder({
+    random: base.runtime.random,
+    refusedCalls: calls.refused,
+    send: transactions.send,
+    transactions: transactions.table,
+  });
+  return {
+    inDialog: buildInDialogRequests(below, responder),
+    newRequests: buildNewRequests(below, responder),
+    responder,
+    timers: new CallTimers(base.runtime, {
+      calls: calls.table,
+      closer: calls.closer,
+      config: base.config,
+      mesh: cluster.mesh,
+      nextHops: routes.nextHops,
+      reconnections: cluster.reconnections,
+      rehoming: rehoming.jobs,
+      replicator: calls.replicator,
+      requests: calls.requests,
+    }),
+  };
+}
+
+function buildInDialogRequests(
+  { base, transport, cluster, transactions, routes, media, calls, rehoming }: Below,
+  responder: Responder,
+): InDialogRequests {
+  return new InDialogRequests(base.runtime, {
+    absent: calls.absent,
+    closer: calls.closer,
+    credentials: routes.credentials,
+    listeners: transport.listeners,
+    media: media.sessions,
+    mesh: cluster.mesh,
+    nextHops: routes.nextHops,
+    rehoming: rehoming.jobs,
+    replaced: calls.replaced,
+    replicator: calls.replicator,
+    requests: calls.requests,
+    responder,
+    send: transactions.send,
+    transactions: transactions.table,
+  });
+}
+
+function buildNewRequests(
+  { base, transport, cluster, transactions, phones, routes, media, calls, admission }: Below,
+  responder: Responder,
+): NewRequests {
+  const choices = new TargetChoices(base.runtime, {
+    callLimits: admission.callLimits,
+    chooser: routes.chooser,
+    refusedCalls: calls.refused,
+    responder,
+    routes: routes.table,
+  });
+  return new NewRequests(base.runtime, {
+    callLimits: admission.callLimits,
+    calls: calls.table,
+    cdrs: calls.cdrs,
+    choices,
+    closer: calls.closer,
+    config: base.config,
+    credentials: routes.credentials,
+    destinations: routes.destinations,
+    limitReports: base.limitReports,
+    listeners: transport.listeners,
+    media: media.sessions,
+    mesh: cluster.mesh,
+    placement: cluster.placement,
+    reconnections: cluster.reconnections,
+    refreshes: phones.refreshes,
+    registrations: phones.registrations,
+    replicator: calls.replicator,
+    requests: calls.requests,
+    responder,
+    ringing: calls.ringing,
+    tokens: base.tokens,
+    transactions: transactions.table,
+  });
+}

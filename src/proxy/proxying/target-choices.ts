@@ -1,0 +1,90 @@
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { CallLimits } from '../admission/call-limits.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
+import type { RouteTable, Route } from '../routes/routes.ts';
+import type { TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Responder, Answer } from './responder.ts';
+
+/** How long a choice may take, in ms. The sender can then still try elsewhere before its transaction ends. */
+export const CHOICE_LIMIT_MS = 10_000;
+
+const UNAVAILABLE: TargetChoice = { kind: 'refusal', status: 503 };
+const CANCELLED: TargetChoice = { kind: 'refusal', status: 487 };
+
+/** Dependencies of `TargetChoices`. */
+export interface TargetChoiceParts {
+  readonly callLimits: CallLimits;
+  readonly chooser: TargetChooser;
+  readonly refusedCalls: RefusedCalls;
+  readonly responder: Responder;
+  readonly routes: RouteTable;
+}
+
+/** Has the targets of new requests chosen, and looks after each request until then. */
+export class TargetChoices {
+  readonly #runtime: Runtime;
+  readonly #parts: TargetChoiceParts;
+
+  constructor(runtime: Runtime, parts: TargetChoiceParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Calls `use` once: with the route to the chosen targets, or with undefined if the request has been answered instead. */
+  choose(route: Route, server: ServerHandle, use: (route: Route | undefined) => void): void {
+    let choice: TargetChoice | undefined;
+    let limit: TimerEntry | undefined;
+    const chosen = (first: TargetChoice): void => {
+      if (choice) return;
+      choice = first;
+      if (!limit) return;
+      this.#runtime.wheel.clear(limit);
+      use(this.#follow(route, server, choice));
+    };
+    this.#ask(route, server, chosen);
+    if (choice) use(this.#follow(route, server, choice));
+    else limit = this.#wait(server, chosen);
+  }
+
+  /** Answers a request that goes to no target. */
+  refuse(server: ServerHandle, { status, headers }: Answer): void {
+    this.#parts.refusedCalls.add(server.request, server.flow, status);
+    this.#parts.responder.respond(server, status, headers);
+  }
+
+  #ask(route: Route, { flow, request }: ServerHandle, chosen: (choice: TargetChoice) => void): void {
+    try {
+      this.#parts.chooser.choose(route, request, flow, chosen);
+    } catch (error) {
+      reportFailure(this.#runtime, 'MESSAGE_FAILED', error);
+      chosen(UNAVAILABLE);
+    }
+  }
+
+  /** Returns the timer that ends the wait. */
+  #wait(server: ServerHandle, chosen: (choice: TargetChoice) => void): TimerEntry {
+    if (server.request.method === 'INVITE') {
+      this.#parts.responder.respond(server, 100);
+      server.cancel = chosen.bind(undefined, CANCELLED);
+    }
+    return this.#runtime.wheel.set(CHOICE_LIMIT_MS, chosen.bind(undefined, UNAVAILABLE));
+  }
+
+  #follow(route: Route, server: ServerHandle, choice: TargetChoice): Route | undefined {
+    if (choice.kind === 'configured') return route;
+    const chosen = choice.kind === 'targets' ? this.#withRoom(route, server, choice.targets) : undefined;
+    if (!chosen) this.refuse(server, choice.kind === 'refusal' ? choice : { status: 503 });
+    return chosen;
+  }
+
+  /** The route to the first of these targets that has room. The route's own target has counted the request already. */
+  #withRoom(route: Route, { request }: ServerHandle, targets: readonly string[]): Route | undefined {
+    const { callLimits, routes } = this.#parts;
+    let next = routes.withTargets(route, targets);
+    while (next && next.target !== route.target && !callLimits.enterFurther(request.method, next.meters))
+      next = next.next;
+    return next;
+  }
+}

@@ -1,0 +1,109 @@
+import type { LegIndex } from '../../dialog/record.ts';
+import { bringsOffer, type RehomeEffect, type RehomeEvent, type RehomeJob } from '../../rehoming/index.ts';
+import { H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
+import type { Call } from '../calls/call.ts';
+import type { OwnRequests } from '../calls/own-requests.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import type { Flow } from '../transport/flow.ts';
+import { ReachedPeers } from './reached-peers.ts';
+
+/** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
+const LATE_BYE_MS = 500;
+
+/** Dependencies of `RehomeRequests`. */
+export interface RehomeRequestParts {
+  readonly absent: AbsentEndpoints;
+  readonly backlog: Backlog;
+  readonly media: MediaSessions;
+  readonly mesh: MeshView;
+  readonly requests: OwnRequests;
+}
+
+/** The jobs that requests are sent for. */
+export interface RehomeJobs {
+  /** Whether a call is being re-homed. */
+  isActive(call: Call): boolean;
+  /** Gives an event to a call's job, or to an earlier `job` of it. */
+  notify(call: Call, event: RehomeEvent, job?: RehomeJob): void;
+}
+
+/** Sends the requests that re-home calls, and tells their jobs of each response or silence. */
+export class RehomeRequests {
+  readonly #runtime: Runtime;
+  readonly #parts: RehomeRequestParts;
+  readonly #jobs: RehomeJobs;
+  readonly #peers = new ReachedPeers();
+
+  constructor(runtime: Runtime, parts: RehomeRequestParts, jobs: RehomeJobs) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#jobs = jobs;
+  }
+
+  send(call: Call, job: RehomeJob, effect: RehomeEffect & { type: 'request' }): void {
+    const { leg, method, cseq } = effect;
+    this.#parts.requests.open(call.record, leg, effect, {
+      response: (message, flow, credentials) => {
+        this.#peers.add(flow, this.#runtime.monotonicMs());
+        if (method === 'BYE') this.#repeatBye(call, leg, effect.text, credentials);
+        const othersReached = this.#reachesOthers(flow);
+        const translate = bringsOffer(job.legs[leg], message) ? 'answerOffer' : 'translate';
+        this.#parts.media[translate](call, leg, message, (translated) => {
+          this.#judge(call, job, { type: 'response', leg, message: translated, othersReached, credentials });
+          // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
+          const { ack } = job.legs[leg];
+          if (method === 'INVITE' && ack?.cseq === cseq)
+            this.#parts.requests.acknowledgeRepeats(call.record, leg, effect.branch, ack.text);
+        });
+      },
+      failed: (flow, cause) => {
+        const isAwaited = cause === 'transport' && this.#awaits(call, leg);
+        // Silence towards a pod without the lease proves nothing about the endpoint.
+        const mayJudge = !isAwaited && this.#parts.mesh.mayAct(call.record.shard);
+        const othersReached = mayJudge && this.#reachesOthers(flow);
+        this.#jobs.notify(call, { type: 'silence', leg, cseq, othersReached }, job);
+      },
+    });
+  }
+
+  /** Whether the call waits for an endpoint to connect again. */
+  #awaits(call: Call, leg: LegIndex): boolean {
+    if (!this.#jobs.isActive(call)) return false;
+    return this.#parts.absent.add(call, leg, (isBack) => {
+      this.#jobs.notify(call, { type: 'awaited', leg, isBack });
+    });
+  }
+
+  /** Repeats a BYE that was challenged; the job that sent it is over. */
+  #repeatBye(call: Call, leg: LegIndex, text: string, credentials: HeaderLine | undefined): void {
+    if (credentials === undefined) return;
+    const bye = parseMessage(text);
+    const reasons = bye instanceof SipMessage ? bye.all(H.Reason) : [];
+    this.#parts.requests.hangUp(call.record, leg, { reasons, credentials: [credentials] });
+  }
+
+  /** Passes on a response. After a 481 it waits first: the endpoint's BYE may be on its way here by the former owner, held, or in the backlog. */
+  #judge(call: Call, job: RehomeJob, event: RehomeEvent & { type: 'response' }): void {
+    if (event.message.status !== 481) {
+      this.#jobs.notify(call, event, job);
+      return;
+    }
+    const { backlog, mesh } = this.#parts;
+    const wasBlocked = mesh.isBlocked(call.record.shard);
+    this.#runtime.wheel.set(LATE_BYE_MS, () => {
+      backlog.append(() => {
+        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
+        if (mayHaveBye) this.#judge(call, job, event);
+        else this.#jobs.notify(call, event, job);
+      });
+    });
+  }
+
+  #reachesOthers(flow: Flow): boolean {
+    return this.#peers.hasOthers(flow, this.#runtime.monotonicMs());
+  }
+}

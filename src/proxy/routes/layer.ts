@@ -1,0 +1,69 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { Credentials } from './credentials.ts';
+import { Destinations } from './destinations.ts';
+import { NextHops } from './next-hop.ts';
+import { RouteTable } from './routes.ts';
+import { type TargetChooser, CONFIGURED_TARGETS } from './target-chooser.ts';
+import { TargetRegistrations } from './target-registrations.ts';
+import { Targets } from './targets.ts';
+
+/** Where requests go: routes, targets and next hops, and what the pod needs to be known at a target. */
+export interface RoutesLayer {
+  readonly chooser: TargetChooser;
+  readonly credentials: Credentials;
+  readonly destinations: Destinations;
+  readonly nextHops: NextHops;
+  readonly table: RouteTable;
+  readonly targetRegistrations: TargetRegistrations;
+  readonly targets: Targets;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+}
+
+export function newRoutesLayer(
+  { base, transport, cluster, transactions }: Below,
+  chooser: TargetChooser = CONFIGURED_TARGETS,
+): RoutesLayer {
+  const { config, runtime, touchReport } = base;
+  const { connections, listeners, names, targetHosts } = transport;
+  const { addresses, mesh, reconnections, shards } = cluster;
+  const credentials = new Credentials(runtime, config.targets, targetHosts);
+  const nextHops = new NextHops({
+    addresses,
+    connections,
+    listeners,
+    mesh,
+    names,
+    reconnections,
+    targetHosts,
+  });
+  const targets = new Targets(runtime, { listeners, targetHosts, transactions: transactions.table });
+  return {
+    chooser,
+    credentials,
+    destinations: new Destinations({ addresses, nextHops, targets }),
+    nextHops,
+    table: new RouteTable(config),
+    targetRegistrations: new TargetRegistrations(runtime, {
+      addresses,
+      config,
+      connections,
+      credentials,
+      listeners,
+      mesh,
+      shards,
+      targetHosts,
+      touchReport,
+      transactions: transactions.table,
+    }),
+    targets,
+  };
+}

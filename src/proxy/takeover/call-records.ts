@@ -1,0 +1,53 @@
+import { encodeRecord } from '../../dialog/snapshot.ts';
+import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { RecordKinds, RecordKind } from '../cluster/record-kinds.ts';
+import type { CallRelease } from './call-release.ts';
+import type { CallTakeover } from './call-takeover.ts';
+import type { MovedCalls } from './moved-calls.ts';
+
+/** Dependencies of `CallRecords`. */
+export interface CallRecordParts {
+  readonly callRelease: CallRelease;
+  readonly callTakeover: CallTakeover;
+  readonly calls: CallTable;
+  readonly moved: MovedCalls;
+  readonly records: RecordKinds;
+}
+
+/** Answered calls and subscriptions as a kind of record. Their keys are their tokens, which have no prefix. */
+export class CallRecords implements RecordKind {
+  readonly keyPrefix: string = '';
+  readonly #parts: CallRecordParts;
+
+  constructor(parts: CallRecordParts) {
+    this.#parts = parts;
+    parts.records.register(this);
+  }
+
+  read(shard: string, id: string): Uint8Array | undefined {
+    const call = this.#parts.calls.get(id);
+    return this.#parts.moved.read(shard, id) ?? (call && encodeRecord(call.record));
+  }
+
+  takeOver(shard: string, copy: ReplicatedRecord): void {
+    this.#parts.callTakeover.takeOver(shard, copy);
+  }
+
+  ended(shard: string, id: string): void {
+    this.#parts.callTakeover.ended(shard, id);
+  }
+
+  paused(shard: string): void {
+    this.#parts.callRelease.paused(shard);
+  }
+
+  lost(shard: string): void {
+    const { callRelease, calls, callTakeover } = this.#parts;
+    const lost = [...calls.values()].filter(
+      ({ phase, record }) => record.shard === shard && phase.name !== 'ringing',
+    );
+    callTakeover.forget(lost);
+    callRelease.release(shard, lost);
+  }
+}

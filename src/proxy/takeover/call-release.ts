@@ -1,0 +1,70 @@
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { FormerCalls } from '../calls/former-calls.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { MovedCalls } from './moved-calls.ts';
+
+/** How often this pod checks whether it has kept the calls of a lost shard long enough, in ms. */
+const EXPIRY_MS = 100;
+
+/** Dependencies of `CallRelease`. */
+export interface CallReleaseParts {
+  readonly calls: CallTable;
+  readonly formerCalls: FormerCalls;
+  readonly mesh: MeshView;
+  readonly moved: MovedCalls;
+  readonly rehoming: Rehoming;
+  readonly replicator: Replicator;
+}
+
+/** Gives up the calls of shards that this pod loses. It still finishes open exchanges, and forwards late messages (protocol §5). */
+export class CallRelease {
+  readonly #runtime: Runtime;
+  readonly #parts: CallReleaseParts;
+  readonly #expiry: RepeatedTask;
+
+  constructor(runtime: Runtime, parts: CallReleaseParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => this.#expire());
+  }
+
+  /** A handover begins. The next owner must not get calls that are about to end. */
+  paused(shard: string): void {
+    for (const { phase, record } of this.#parts.calls.values())
+      if (phase.name === 'ending' && record.shard === shard) this.#parts.mesh.end(shard, record.id);
+  }
+
+  /** Another pod owns the shard with these calls. */
+  release(shard: string, calls: readonly Call[]): void {
+    const { formerCalls, moved, rehoming, replicator } = this.#parts;
+    for (const call of calls) {
+      rehoming.stop(call);
+      // From now on requests may reach the other pod instead.
+      call.skipped = undefined;
+    }
+    formerCalls.add(shard, calls, this.#runtime.monotonicMs());
+    moved.ownerChanged(shard);
+    this.#expiry.wake();
+    replicator.releaseAll(shard);
+  }
+
+  /** A new owner is known. If it is another pod, it gets the calls that this one finishes. */
+  ownerChanged(shard: string): void {
+    const { formerCalls, mesh, moved, replicator } = this.#parts;
+    moved.ownerChanged(shard);
+    if (!mesh.owns(shard)) for (const call of formerCalls.finishing(shard)) replicator.replicate(call, true);
+  }
+
+  /** Forgets the calls whose time is over; returns whether others are left. */
+  #expire(): boolean {
+    const { calls, formerCalls, moved } = this.#parts;
+    for (const call of formerCalls.takeExpired(this.#runtime.monotonicMs()))
+      if (!moved.has(call.record.id)) calls.remove(call);
+    return !formerCalls.isEmpty;
+  }
+}

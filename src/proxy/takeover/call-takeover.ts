@@ -1,0 +1,238 @@
+import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
+import { noteFormerPods } from '../../dialog/former-pods.ts';
+import { isBusy } from '../../dialog/open-request.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import { decodeRecord } from '../../dialog/snapshot.ts';
+import { publicPartOf } from '../../dialog/token.ts';
+import { isNewer, type ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import { FORMER_OWNER_MS, type FormerCalls } from '../calls/former-calls.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { RecordCopy } from '../cluster/pod-message.ts';
+import type { MediaMoves } from '../rehoming/media-moves.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { RouteTable } from '../routes/routes.ts';
+import type { MovedCalls } from './moved-calls.ts';
+import type { OwnedShards, OwnedShard } from './owned-shard.ts';
+
+/** How often this pod checks whether it has waited long enough for an exchange, in ms. */
+const EXPIRY_MS = 100;
+
+/** Dependencies of `CallTakeover`. */
+export interface CallTakeoverParts {
+  readonly addresses: ClusterAddresses;
+  readonly calls: CallTable;
+  readonly formerCalls: FormerCalls;
+  readonly mediaMoves: MediaMoves;
+  readonly mesh: MeshView;
+  readonly moved: MovedCalls;
+  readonly owned: OwnedShards;
+  readonly rehoming: Rehoming;
+  readonly replicator: Replicator;
+  readonly routes: RouteTable;
+}
+
+/** Turns copies into calls of this pod, and has them re-homed: at once, or when an exchange that is open in them has ended. */
+export class CallTakeover {
+  readonly #runtime: Runtime;
+  readonly #parts: CallTakeoverParts;
+  /** Calls in which their former owner still finishes an exchange. */
+  readonly #awaited = new Set<Call>();
+  /** Calls that came back while this pod was still finishing an exchange in them, and until when the exchange delays their re-homing. */
+  readonly #unfinished = new Map<Call, number>();
+  readonly #expiry: RepeatedTask;
+
+  constructor(runtime: Runtime, parts: CallTakeoverParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
+      this.#expire();
+      return this.#awaited.size > 0 || this.#unfinished.size > 0;
+    });
+  }
+
+  /** Takes the copy of a call. Returns undefined if it is unreadable, or not that of an answered call. */
+  takeOver(shard: string, copy: MeshCopy): Call | undefined {
+    const { calls, moved, rehoming } = this.#parts;
+    const owned = this.#parts.owned.get(shard);
+    const record = decodeRecord(copy.bytes);
+    if (!record) this.#reportBroken(shard, publicPartOf(copy.key));
+    if (record?.state !== 'confirmed') return undefined;
+    const elsewhere = moved.follow(shard, { record, version: copy.version });
+    if (elsewhere) return elsewhere;
+    const known = calls.get(record.id);
+    if (known) rehoming.stop(known);
+    const call = this.#callWith(record, known);
+    if (!owned) return call;
+    owned.progress.add();
+    this.#enter(call, owned, { doubtful: copy.doubtful, formerOwner: owned.formerOwner });
+    return call;
+  }
+
+  /** The calls of a shard that this pod knows: it goes on with those that it acts for, and the others wait for their turn. */
+  takeBack(shard: string, waiting: OwnedShard['waiting']): void {
+    const { calls, formerCalls } = this.#parts;
+    formerCalls.take(shard);
+    for (const call of calls.values()) {
+      const { phase, record } = call;
+      if (record.shard !== shard) continue;
+      const copy = waiting.get(record.id);
+      if (phase.name === 'relayed' || phase.name === 'finishing') {
+        if (phase.name === 'finishing') this.#leaveUnfinished(call);
+        waiting.set(record.id, copy);
+        continue;
+      }
+      waiting.delete(record.id);
+      if (copy && isNewer(copy, record)) this.takeOver(shard, copy);
+      else {
+        takeOverRecord(record, this.#epochOf(record), true);
+        this.#parts.addresses.redirect(record);
+      }
+    }
+  }
+
+  /** It is the turn of a call that has come back to this pod. */
+  takeOverReturned(call: Call, copy: MeshCopy | undefined, owned: OwnedShard): void {
+    call.enter({ name: 'up' });
+    if (!(copy && this.takeOver(call.record.shard, copy))) this.#judgeUnknown(call, owned);
+  }
+
+  /** A former owner gives this pod a call in which it still finishes an exchange, or has finished it. */
+  adopt(formerOwner: string, copy: RecordCopy, owned: OwnedShard): void {
+    const known = this.#parts.calls.get(copy.id);
+    // If this pod acts for the call already, its own record is newer.
+    if (known && known.phase.name !== 'awaited') return;
+    const record = decodeRecord(copy.bytes);
+    if (!record) return;
+    const call = this.#callWith(record, known);
+    if (!known) owned.progress.add();
+    this.#enter(call, owned, { doubtful: false, formerOwner });
+    this.#parts.replicator.replicate(call, true);
+  }
+
+  /** A pod died: the exchanges that it was finishing are over. Returns the shards of their calls. */
+  podDied(pod: string): Set<string> {
+    return this.#resume(({ phase }) => phase.name === 'awaited' && phase.pod === pod);
+  }
+
+  /** Forgets a call that ended elsewhere. The pod that saw the end makes the CDR. */
+  ended(shard: string, id: string): void {
+    const { calls, moved, rehoming } = this.#parts;
+    moved.ended(shard, id);
+    const call = calls.inShard(shard, id);
+    if (!call) return;
+    this.#awaited.delete(call);
+    rehoming.stop(call);
+    calls.end(call);
+  }
+
+  /** Another pod acts for these calls. */
+  forget(calls: readonly Call[]): void {
+    for (const call of calls) {
+      this.#awaited.delete(call);
+      this.#unfinished.delete(call);
+    }
+  }
+
+  /** Stops waiting for exchanges that are over, or take too long. */
+  #expire(): void {
+    const nowMs = this.#runtime.monotonicMs();
+    for (const [call, untilMs] of this.#unfinished)
+      if (untilMs <= nowMs || !isBusy(call.record)) this.#finish(call);
+    this.#resume(({ phase }) => phase.name === 'awaited' && phase.untilMs <= nowMs);
+  }
+
+  /**
+   * Decides what becomes of a call that came back and has no copy in the mesh. If this pod has changed it since its election, there
+   * cannot be a copy. Any other call has ended elsewhere.
+   */
+  #judgeUnknown(call: Call, { homeSince, progress }: OwnedShard): void {
+    if (call.record.epoch >= homeSince) {
+      this.#leaveUnfinished(call);
+      progress.add();
+    } else {
+      this.#parts.calls.end(call);
+    }
+  }
+
+  #leaveUnfinished(call: Call): void {
+    this.#unfinished.set(call, this.#runtime.monotonicMs() + FORMER_OWNER_MS);
+    this.#expiry.wake();
+  }
+
+  /** Re-homes a call whose exchange is over: its endpoints may have learnt another pod's address meanwhile. */
+  #finish(call: Call): void {
+    this.#unfinished.delete(call);
+    if (this.#parts.calls.get(call.record.id) === call) this.#rehome(call, false);
+  }
+
+  /** What is open in a known call continues with its newest record. */
+  #callWith(record: DialogRecord, known: Call | undefined): Call {
+    if (known === undefined) return this.#parts.calls.add(record, { name: 'up' });
+    known.record = record;
+    return known;
+  }
+
+  /** Starts to act for a call: now, or when its former owner has finished. */
+  #enter(call: Call, owned: OwnedShard, how: { doubtful: boolean; formerOwner: string | undefined }): void {
+    const { record } = call;
+    const { addresses, mesh, replicator } = this.#parts;
+    if (call.phase.name === 'relayed') call.enter({ name: 'up' });
+    replicator.reset(call);
+    noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
+    takeOverRecord(record, this.#epochOf(record), owned.inSync);
+    addresses.redirect(record);
+    const { formerOwner } = how;
+    if (this.#unfinished.has(call)) return;
+    if (formerOwner !== undefined && isBusy(record) && mesh.isAlive(formerOwner)) {
+      const untilMs = this.#runtime.monotonicMs() + FORMER_OWNER_MS;
+      if (call.enter({ name: 'awaited', pod: formerOwner, untilMs })) this.#awaited.add(call);
+      this.#expiry.wake();
+      return;
+    }
+    this.#stopAwaiting(call);
+    this.#parts.moved.arrived(call);
+    this.#rehome(call, how.doubtful);
+  }
+
+  /** Acts for the awaited calls that match; returns their shards, whose held requests can go on. */
+  #resume(matches: (call: Call) => boolean): Set<string> {
+    const shards = new Set<string>();
+    for (const call of [...this.#awaited].filter(matches)) {
+      this.#stopAwaiting(call);
+      if (this.#parts.calls.get(call.record.id) === call) this.#rehome(call, false);
+      shards.add(call.record.shard);
+    }
+    return shards;
+  }
+
+  #rehome(call: Call, doubtful: boolean): void {
+    const { record } = call;
+    const owned = this.#parts.owned.get(record.shard);
+    if (!owned) return;
+    const { deadOwner, homeSince, inSync, progress } = owned;
+    const { mediaMoves, mesh, rehoming, routes } = this.#parts;
+    const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, doubtful };
+    const target = rehoming.renewsMedia ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
+    const awaitsRelay = mediaMoves.mayNeedRelay(call, target, deadOwner !== undefined);
+    if (!rehoming.begin(call, { ...owner, awaitsRelay }, progress)) progress.settled(call, 'rehomed');
+  }
+
+  #epochOf(record: DialogRecord): number {
+    return this.#parts.mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
+  }
+
+  #stopAwaiting(call: Call): void {
+    if (this.#awaited.delete(call)) call.enter({ name: 'up' });
+  }
+
+  #reportBroken(shard: string, dialog: string): void {
+    this.#runtime.metrics.drops.inc({ reason: 'dialog_record' });
+    this.#runtime.log.error('unreadable dialog record', { code: 'DIALOG_RECORD_BROKEN', dialog, shard });
+  }
+}

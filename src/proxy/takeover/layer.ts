@@ -1,0 +1,221 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import { forwardedFlow } from '../cluster/peers.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { CallMoves } from './call-moves.ts';
+import { CallRecords } from './call-records.ts';
+import { CallRelease } from './call-release.ts';
+import { CallTakeover } from './call-takeover.ts';
+import { Drain, type DrainParts } from './drain.ts';
+import { FinalByes } from './final-byes.ts';
+import { Handovers, type PlannedMove } from './handovers.ts';
+import { MeshEvents } from './mesh-events.ts';
+import { MoveNotices } from './move-notices.ts';
+import { MovedCalls } from './moved-calls.ts';
+import type { OwnedShards } from './owned-shard.ts';
+import { OwnerChanges } from './owner-changes.ts';
+import { PendingLegs } from './pending-legs.ts';
+import { RequestedMoves } from './requested-moves.ts';
+import { RingingTakeover } from './ringing-takeover.ts';
+import { TakeoverHistory } from './takeover-progress.ts';
+
+/** Shards and single calls that come to this pod or leave it: failovers, handovers, moves and the drain. */
+export interface TakeoverLayer {
+  readonly callMoves: CallMoves;
+  readonly events: MeshEvents;
+  readonly handovers: Handovers;
+  readonly history: TakeoverHistory;
+  readonly moved: MovedCalls;
+  /** Makes what drains the pod before it stops; `planned` returns the moves that an operator has planned. */
+  readonly newDrain: (planned: () => readonly PlannedMove[]) => Drain;
+  readonly owners: OwnerChanges;
+  readonly requestedMoves: RequestedMoves;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+  readonly transactions: TransactionsLayer;
+  readonly routes: RoutesLayer;
+  readonly media: MediaLayer;
+  readonly calls: CallsLayer;
+  readonly rehoming: RehomingLayer;
+  readonly inbound: InboundLayer;
+}
+
+export function newTakeoverLayer(below: Below): TakeoverLayer {
+  const { base, transport, cluster, transactions, routes, media, calls, rehoming, inbound } = below;
+  const { runtime, touchReport } = base;
+  const { addresses, inbox, leaving, mesh, peers, shards } = cluster;
+  const { closer, replicator } = calls;
+  const { jobs, mediaMoves } = rehoming;
+  const moved = new MovedCalls(runtime, {
+    calls: calls.table,
+    closer,
+    formerCalls: calls.former,
+    inbox,
+    mesh,
+    peers,
+    rehoming: jobs,
+  });
+  const history = new TakeoverHistory(touchReport);
+  const owners = buildOwnerChanges(below, moved, history);
+  const handovers = new Handovers(runtime, {
+    calls: calls.table,
+    changed: touchReport,
+    leaving,
+    mesh,
+    rehoming: jobs,
+  });
+  const callMoves = new CallMoves({ mediaMoves, mesh, moved, rehoming: jobs, replicator, shards });
+  handlePodMessages(below, moved, owners);
+  return {
+    callMoves,
+    events: new MeshEvents(runtime, {
+      addresses,
+      backlog: transport.backlog,
+      dispatcher: inbound.dispatcher,
+      handovers,
+      inbox,
+      leaving,
+      mesh,
+      owners,
+      replicator,
+      targetRegistrations: routes.targetRegistrations,
+      touchReport,
+      transactions: transactions.table,
+    }),
+    handovers,
+    history,
+    moved,
+    newDrain: (planned) => new Drain(runtime, drainParts(below, handovers), planned),
+    owners,
+    requestedMoves: new RequestedMoves(runtime, {
+      callMoves,
+      calls: calls.table,
+      mediaMoves,
+      mesh,
+      relays: media.relays,
+    }),
+  };
+}
+
+function buildOwnerChanges(
+  { base, cluster, transactions, routes, media, calls, rehoming, inbound }: Below,
+  moved: MovedCalls,
+  history: TakeoverHistory,
+): OwnerChanges {
+  const { runtime } = base;
+  const { addresses, mesh, records } = cluster;
+  const { cdrs, former: formerCalls, replicator, requests, ringing, table } = calls;
+  const owned: OwnedShards = new Map();
+  const callRelease = new CallRelease(runtime, {
+    calls: table,
+    formerCalls,
+    mesh,
+    moved,
+    rehoming: rehoming.jobs,
+    replicator,
+  });
+  const callTakeover = new CallTakeover(runtime, {
+    addresses,
+    calls: table,
+    formerCalls,
+    mediaMoves: rehoming.mediaMoves,
+    mesh,
+    moved,
+    owned,
+    rehoming: rehoming.jobs,
+    replicator,
+    routes: routes.table,
+  });
+  // These two register themselves as kinds of record. Ringing calls come first: giving up calls delivers messages that have waited.
+  new RingingTakeover(runtime, {
+    calls: table,
+    cdrs,
+    dispatcher: inbound.dispatcher,
+    media: media.sessions,
+    mesh,
+    records,
+    rehoming: rehoming.jobs,
+    requests,
+    ringing,
+    transactions: transactions.table,
+  });
+  new CallRecords({ callRelease, calls: table, callTakeover, moved, records });
+  return new OwnerChanges(runtime, {
+    callRelease,
+    calls: table,
+    callTakeover,
+    cdrs,
+    history,
+    mesh,
+    owned,
+    records,
+  });
+}
+
+function handlePodMessages(
+  { cluster, calls, rehoming, inbound }: Below,
+  moved: MovedCalls,
+  owners: OwnerChanges,
+): void {
+  const { inbox, mesh, peers, shards } = cluster;
+  const notices = new MoveNotices({ mesh, moved, owners });
+  const pendingLegs = new PendingLegs({ calls: calls.table, mesh, rehoming: rehoming.jobs, shards });
+  inbox.on('handle', (from, message) => {
+    // The record that comes along may be newer than this pod's, so it is taken over first.
+    if (message.record) owners.received(message.record);
+    const flow = forwardedFlow(from, message.flow, mesh.pod);
+    inbound.dispatcher.receiveForwarded(from, message.text, flow, message);
+  });
+  inbox.on('adopt', (from, { record }) => {
+    owners.adopt(from, record);
+  });
+  inbox.on('ended', (_from, cdr) => {
+    owners.endedElsewhere(cdr);
+  });
+  inbox.on('moved', (_from, { record, shard }) => {
+    notices.learn(shard, record);
+  });
+  inbox.on('needed', (from, { offerId }) => {
+    peers.send(from, { kind: pendingLegs.need(from) ? 'accept' : 'decline', offerId });
+  });
+}
+
+function drainParts(
+  { base, transport, cluster, transactions, calls, rehoming, inbound }: Below,
+  handovers: Handovers,
+): DrainParts {
+  const { leaving, mesh, peers, placement, shards } = cluster;
+  const { closer, replicator, requests } = calls;
+  return {
+    backlog: transport.backlog,
+    calls: calls.table,
+    config: base.config,
+    finalByes: new FinalByes(base.runtime, {
+      calls: calls.table,
+      closer,
+      mesh,
+      rehoming: rehoming.jobs,
+      replicator,
+      requests,
+    }),
+    forwarded: inbound.forwarded,
+    handovers,
+    held: inbound.held,
+    leaving,
+    mesh,
+    peers,
+    placement,
+    shards,
+    transactions: transactions.table,
+  };
+}

@@ -1,0 +1,21 @@
+import type { ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
+import { TakeoverProgress } from './takeover-progress.ts';
+
+/** A shard that this pod acts for. */
+export interface OwnedShard {
+  /** First epoch of this pod's uninterrupted ownership. */
+  readonly homeSince: number;
+  readonly inSync: boolean;
+  readonly progress: TakeoverProgress;
+  /** The former owner, '' for none. */
+  readonly previous: string;
+  /** The pod whose death gives this one the shard. */
+  readonly deadOwner: string | undefined;
+  /** The pod that handed the shard over and finishes the exchanges that were open. */
+  readonly formerOwner: string | undefined;
+  /** By key, what is not taken over yet: copies, and calls that only this pod knows, without one. */
+  readonly waiting: Map<string, MeshCopy | undefined>;
+}
+
+/** The shards that this pod acts for, by name. `OwnerChanges` adds and removes them. */
+export type OwnedShards = Map<string, OwnedShard>;

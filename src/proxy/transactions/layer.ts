@@ -1,0 +1,35 @@
+import type { BaseLayer } from '../base/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
+import type { Send } from '../transport/flow.ts';
+import type { TransportLayer } from '../transport/layer.ts';
+import { newSend } from './send.ts';
+import { Transactions } from './transactions.ts';
+
+/** Sends messages, and repeats them until they are answered (RFC 3261 §17). */
+export interface TransactionsLayer {
+  readonly send: Send;
+  readonly table: Transactions;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+  readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
+}
+
+export function newTransactionsLayer({ base, transport, cluster }: Below): TransactionsLayer {
+  const { t1Ms: t1, t2Ms: t2, t4Ms: t4 } = base.config.sip;
+  const send = newSend({ mesh: cluster.mesh, peers: cluster.peers, wire: transport.wire });
+  const table = new Transactions(base.runtime, {
+    noteFailure: transport.names.noteFailure,
+    send,
+    timers: { t1, t2, t4 },
+  });
+  cluster.inbox.on('unsent', (_from, { key }) => {
+    // Messages of that pod may wait in the backlog, and this must not overtake them.
+    transport.backlog.append(() => {
+      table.unsent(key);
+    });
+  });
+  return { send, table };
+}

@@ -1,0 +1,38 @@
+import type { BaseLayer } from '../base/layer.ts';
+import { Backlog } from './backlog.ts';
+import { newDns } from './dns/domain-servers.ts';
+import { EndpointNames } from './dns/endpoint-names.ts';
+import type { TargetHosts } from './dns/target-hosts.ts';
+import { Listeners } from './listeners.ts';
+import type { SipConnections, Sockets } from './sockets.ts';
+import { Wire } from './wire.ts';
+
+/** The sockets of this pod, and the addresses of names. */
+export interface TransportLayer {
+  readonly backlog: Backlog;
+  readonly connections: SipConnections;
+  readonly listeners: Listeners;
+  readonly names: EndpointNames;
+  readonly targetHosts: TargetHosts;
+  readonly wire: Wire;
+}
+
+interface Below {
+  readonly base: BaseLayer;
+}
+
+export function newTransportLayer(
+  { base }: Below,
+  sockets: Sockets,
+  targetHosts: TargetHosts,
+): TransportLayer {
+  const { config, runtime } = base;
+  return {
+    backlog: new Backlog(runtime),
+    connections: sockets,
+    listeners: new Listeners(config.listeners, runtime.random),
+    names: new EndpointNames(newDns(), runtime.monotonicMs),
+    targetHosts,
+    wire: new Wire(runtime, sockets),
+  };
+}
