@@ -1,0 +1,16 @@
+import { expect, test } from '@jest/globals';
+import { readFileSync } from 'node:fs';
+import { TestPod } from '../test-pod.ts';
+
+test('a pod has a handler for every kind of pod message', () => {
+  const source = readFileSync(
+    new URL('../../../../src/proxy/cluster/pod-message.ts', import.meta.url),
+    'utf8',
+  );
+  const declared = [...source.matchAll(/\bkind: '(\w+)'/g)].map(([, kind]) => kind);
+  expect(new TestPod().pod.cluster.inbox.kinds.sort()).toEqual(declared.sort());
+});
+
+test('a second handler for a kind is refused', () => {
+  expect(() => new TestPod().pod.cluster.inbox.on('emit', () => undefined)).toThrow('two handlers');
+});

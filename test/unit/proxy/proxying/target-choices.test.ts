@@ -1,0 +1,145 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { CHOICE_LIMIT_MS } from '../../../../src/proxy/proxying/target-choices.ts';
+import type { TargetChoice } from '../../../../src/proxy/routes/target-chooser.ts';
+import { H } from '../../../../src/sip/index.ts';
+import { proxyConfig, SHARD } from '../fakes.ts';
+import { CALLER, requestText, TestPod } from '../test-pod.ts';
+
+const [PBX, SALES, SUPPORT] = ['10.0.0.9', '10.0.0.10', '10.0.0.11'];
+const URI = 'sip:c@203.0.113.1';
+const INVITE = requestText('INVITE', URI);
+const CONFIG = {
+  shards: [SHARD, 'other'],
+  limits: { callsPerSource: 2 },
+  targets: [
+    { name: 'pbx', addresses: [PBX] },
+    { name: 'sales', addresses: [SALES], maxCalls: 1 },
+    { name: 'support', addresses: [SUPPORT] },
+  ],
+};
+
+let pod: TestPod;
+/** What answers each question that the chooser has got. */
+let asked: ((choice: TargetChoice) => void)[];
+
+function podWith(choose) {
+  return new TestPod(proxyConfig(CONFIG), undefined, undefined, { choose });
+}
+
+function otherInvite(id: string): string {
+  return requestText('INVITE', URI, { branch: id }).replace('Call-ID: x', `Call-ID: ${id}`);
+}
+
+function called(): string[] {
+  return [PBX, SALES, SUPPORT].filter((address) => pod.sentTo(address, 'INVITE').length > 0);
+}
+
+beforeEach(() => {
+  asked = [];
+  pod = podWith((_route, _request, _flow, use) => asked.push(use));
+});
+
+describe('while the targets of a call are being chosen', () => {
+  test('the caller gets 100, and a repeated INVITE does not ask again', () => {
+    pod.receive(INVITE);
+    expect(pod.lines).toEqual(['SIP/2.0 100 Trying']);
+    pod.receive(INVITE);
+    expect(asked).toHaveLength(1);
+  });
+
+  test('a CANCEL ends the call, and the late choice calls nobody', () => {
+    pod.receive(INVITE);
+    pod.receive(requestText('CANCEL', URI, { branch: 'INVITE' }));
+    asked[0]({ kind: 'configured' });
+    expect(pod.finalStatuses).toEqual(['200', '487']);
+    expect(called()).toEqual([]);
+    expect(pod.cdrs).toMatchObject([{ status: 487 }]);
+  });
+
+  test('the caller gets 503 if that takes too long', () => {
+    pod.receive(INVITE);
+    pod.clock.advance(CHOICE_LIMIT_MS - 100);
+    expect(pod.finalStatuses).toEqual([]);
+    pod.clock.advance(200);
+    asked[0]({ kind: 'configured' });
+    expect(pod.finalStatuses).toEqual(['503']);
+    expect(called()).toEqual([]);
+  });
+
+  test('it counts towards the limit of its source, until it is refused', () => {
+    for (const id of ['a', 'b', 'c']) pod.receive(otherInvite(id));
+    expect([asked.length, pod.finalStatuses]).toEqual([2, ['503']]);
+    asked[0]({ kind: 'refusal', status: 404 });
+    pod.receive(otherInvite('d'));
+    expect(asked).toHaveLength(3);
+  });
+
+  test('the pod may lose its shard: the call gets another one', () => {
+    pod.receive(INVITE);
+    pod.mesh.lose(SHARD, 'b');
+    pod.mesh.own('other');
+    asked[0]({ kind: 'configured' });
+    expect([...pod.pod.calls.table.values()].map(({ record }) => record.shard)).toEqual(['other']);
+  });
+
+  test('the pod may lose its last shard: the caller gets 503', () => {
+    pod.receive(INVITE);
+    pod.mesh.lose(SHARD, 'b');
+    asked[0]({ kind: 'configured' });
+    expect([pod.finalStatuses, called()]).toEqual([['503'], []]);
+  });
+});
+
+describe('the choice', () => {
+  test('leads the call to its targets in order, instead of those of the route', () => {
+    pod.receive(INVITE);
+    asked[0]({ kind: 'targets', targets: ['unknown', 'support', 'sales'] });
+    expect(called()).toEqual([SUPPORT]);
+    pod.answer(pod.sentTo(SUPPORT, 'INVITE')[0], 503);
+    pod.answer(pod.sentTo(SALES, 'INVITE')[0], 200);
+    expect([called(), pod.finalStatuses]).toEqual([[SALES, SUPPORT], ['200']]);
+    expect(pod.pod.calls.table.countOf('sales')).toBe(1);
+  });
+
+  test('passes over a target that is full', () => {
+    for (const id of ['a', 'b']) pod.receive(otherInvite(id));
+    for (const use of asked) use({ kind: 'targets', targets: ['sales', 'support'] });
+    expect([SALES, SUPPORT].map((to) => pod.sentTo(to, 'INVITE').length)).toEqual([1, 1]);
+  });
+
+  test('counts once, and no timer answers the call afterwards', () => {
+    pod.receive(INVITE);
+    asked[0]({ kind: 'configured' });
+    asked[0]({ kind: 'targets', targets: ['sales'] });
+    pod.answer(pod.sentTo(PBX, 'INVITE')[0], 180);
+    pod.clock.advance(2 * CHOICE_LIMIT_MS);
+    expect([called(), pod.finalStatuses]).toEqual([[PBX], []]);
+  });
+
+  test('gives the caller 503 if it names no known target', () => {
+    pod.receive(INVITE);
+    asked[0]({ kind: 'targets', targets: ['unknown'] });
+    expect([pod.finalStatuses, called()]).toEqual([['503'], []]);
+  });
+
+  test('can redirect the caller', () => {
+    pod.receive(INVITE);
+    asked[0]({ kind: 'refusal', status: 302, headers: [[H.Contact, '<sip:c@example.org>']] });
+    expect(pod.sentTo(CALLER.address, 'SIP/2.0 302')[0].get(H.Contact)).toBe('<sip:c@example.org>');
+  });
+
+  test('applies to a MESSAGE, too', () => {
+    pod.receive(requestText('MESSAGE', URI));
+    asked[0]({ kind: 'targets', targets: ['support'] });
+    expect(pod.sent.map(({ flow }) => flow.address)).toEqual([SUPPORT]);
+  });
+});
+
+test('an error of the chooser is counted, and the caller gets 503', async () => {
+  pod = podWith(() => {
+    throw new Error('injected');
+  });
+  pod.receive(INVITE);
+  expect(pod.finalStatuses).toEqual(['503']);
+  expect(await pod.metric('rehome_drops_total{reason="internal_error"}')).toBe(1);
+});
