@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { depcruise } from './folder-picture.ts';
-import { ROOT } from './repository.ts';
+import { readFile, ROOT } from './repository.ts';
 
 /** ARCHITECTURE.md: the folders that each may import, apart from itself and `common`. */
 const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
@@ -27,6 +27,11 @@ const PURE = ['common', 'sip', 'dialog', 'mesh/protocol', 'rehoming', 'schema', 
 const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
 const TARGETS: Readonly<Record<string, string>> = { schema: 'pod-report' };
+
+/** The layers of the proxy, lowest first, as the table of ARCHITECTURE.md lists them from the top. */
+const LAYERS = [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|/gm)]
+  .map(([, layer]) => layer)
+  .reverse();
 
 interface Violation {
   from: string;
@@ -65,6 +70,15 @@ beforeAll(() => {
     mkdirSync(join(dir, 'src/compat', part));
     writeFileSync(join(dir, 'src/compat', part, 'of-node.ts'), "export { readFileSync } from 'node:fs';\n");
   }
+  for (const from of [...LAYERS, 'unlisted']) {
+    mkdirSync(join(dir, 'src/proxy', from));
+    writeFileSync(join(dir, 'src/proxy', from, 'target.ts'), 'export const target = 1;\n');
+    for (const to of [...LAYERS, 'unlisted'])
+      writeFileSync(
+        join(dir, 'src/proxy', from, `of-${to}.ts`),
+        `export type * from '../${to}/target.ts';\n`,
+      );
+  }
   const { summary } = JSON.parse(depcruise(['src', '-T', 'json'], dir)) as {
     summary: { violations: Violation[] };
   };
@@ -93,6 +107,16 @@ describe.each(FOLDERS)('src/%s', (from) => {
 
 test.each(PURE_COMPAT)('src/compat/%s may not import Node’s own modules', (part) => {
   expect(isRefused(`compat/${part}/of-node`)).toBe(true);
+});
+
+test('every folder of src/proxy is a layer in ARCHITECTURE.md', () => {
+  const folders = readdirSync(`${ROOT}src/proxy`).filter((name) => !name.endsWith('.ts'));
+  expect(LAYERS.toSorted()).toEqual(folders.sort());
+});
+
+test.each(LAYERS)('src/proxy/%s imports only the layers below it, even for types', (from) => {
+  const allowed = [...LAYERS, 'unlisted'].filter((to) => !isRefused(`proxy/${from}/of-${to}`));
+  expect(allowed).toEqual(LAYERS.slice(0, LAYERS.indexOf(from) + 1));
 });
 
 test('the proxy sees no custom resources', () => {
