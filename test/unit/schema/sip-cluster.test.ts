@@ -7,11 +7,6 @@ import {
 import { sampleSpec } from './sample-spec.ts';
 import { problemsIn, problemsOf, specOf } from './spec-problems.ts';
 
-const listeners = (...given: object[]): { listeners: object[]; routes: [] } => ({
-  listeners: given,
-  routes: [],
-});
-
 test('a spec needs only listeners; all other fields have a default', () => {
   const parsed = parseSipClusterSpec({ listeners: [{ name: 'public' }] });
   expect(parsed.ok && parsed.value).toEqual({
