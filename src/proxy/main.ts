@@ -7,11 +7,12 @@ import { newLogger, type Logger } from '../runtime/logger.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
-import { newAdminLayer } from './admin/layer.ts';
+import { newAdminLayer, type AdminLayer } from './admin/layer.ts';
 import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, type Runtime } from './base/runtime.ts';
 import { MeshView } from './cluster/mesh-view.ts';
+import type { Control } from './control/control.ts';
 import { ReportFeed } from './control/control-reports.ts';
 import { SavedState, withState } from './control/desired-state.ts';
 import { newControlLayer } from './control/layer.ts';
@@ -33,44 +34,27 @@ const US_PER_MS = 1000;
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
 
+/** What a proxy starts and stops. */
+interface ProxyProcess {
+  readonly admin: AdminLayer;
+  readonly assignment: AddressAssignment;
+  readonly control: Control | undefined;
+  readonly feed: ReportFeed;
+  readonly keys: PodKeys;
+  readonly node: MeshNode;
+  readonly pod: Pod;
+  readonly saved: SavedState;
+}
+
 /** Runs a proxy until SIGTERM or SIGINT, or until its cluster gives it up, then drains and stops it. Returns the exit code. */
 export async function runProxy(written: ProxyConfig): Promise<number> {
   const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
   const runtime = newRuntime(log, new ProxyMetrics());
   keepRunning(runtime);
-  const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
-  const state = written.managed ? await saved.read() : undefined;
-  const config = withState(written, state);
-  for (const warning of configWarnings(config)) log.warn(warning, { code: 'CONFIG_WARNING' });
-  const keys = new PodKeys(config, log, runtime.metrics);
-  // The mesh asks for no record and has no effect before it starts, and by then the pod is there.
-  const node = await openMesh(config, runtime, keys, () => pod);
-  const mesh = new MeshView(config.pod, node);
+  const { admin, assignment, control, feed, keys, node, pod, saved } = await build(written, runtime);
+  const { config } = pod.base;
+  const { mesh } = pod.cluster;
   const stop = untilStop(mesh, log);
-  const feed = new ReportFeed(runtime.wheel, node.bootId);
-  const targetHosts = new TargetHosts(runtime);
-  const targetTls = new TargetTls(runtime, targetHosts);
-  await targetTls.replace(config.targets);
-  const transports = newTransports(config, runtime, targetTls);
-  const pod: Pod = new Pod({
-    config,
-    mesh,
-    relayChannel: new RelayClient(runtime),
-    runtime,
-    sockets: transports,
-    targetHosts,
-    tokens: keys.tokens,
-    touchReport: feed.touch,
-  });
-  const assignment = new AddressAssignment(
-    config.listeners,
-    state?.addresses ?? {},
-    pod.transport.listeners,
-    log,
-  );
-  const network: PodNetwork = { assignment, targetTls, transports };
-  const admin = newAdminLayer(pod, network, node);
-  const control = newControlLayer(pod, { admin, feed, keys, network, node, saved });
 
   await admin.server.start(config.http.bind);
   const isOpen = assignment.missing.length === 0;
@@ -98,6 +82,44 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await admin.server.stop();
   log.info('stopped');
   return mesh.isRemoved ? EXIT_REMOVED : 0;
+}
+
+/** Builds the pod and what surrounds it, without opening a socket. */
+async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProcess> {
+  const { log } = runtime;
+  const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
+  const state = written.managed ? await saved.read() : undefined;
+  const config = withState(written, state);
+  for (const warning of configWarnings(config)) log.warn(warning, { code: 'CONFIG_WARNING' });
+  const keys = new PodKeys(config, log, runtime.metrics);
+  // The mesh asks for no record and has no effect before it starts, and by then the pod is there.
+  const node = await openMesh(config, runtime, keys, () => pod);
+  const mesh = new MeshView(config.pod, node);
+  const feed = new ReportFeed(runtime.wheel, node.bootId);
+  const targetHosts = new TargetHosts(runtime);
+  const targetTls = new TargetTls(runtime, targetHosts);
+  await targetTls.replace(config.targets);
+  const transports = newTransports(config, runtime, targetTls);
+  const pod: Pod = new Pod({
+    config,
+    mesh,
+    relayChannel: new RelayClient(runtime),
+    runtime,
+    sockets: transports,
+    targetHosts,
+    tokens: keys.tokens,
+    touchReport: feed.touch,
+  });
+  const assignment = new AddressAssignment(
+    config.listeners,
+    state?.addresses ?? {},
+    pod.transport.listeners,
+    log,
+  );
+  const network: PodNetwork = { assignment, targetTls, transports };
+  const admin = newAdminLayer(pod, network, node);
+  const control = newControlLayer(pod, { admin, feed, keys, network, node, saved });
+  return { admin, assignment, control, feed, keys, node, pod, saved };
 }
 
 /** Resolves when the process is to end. */

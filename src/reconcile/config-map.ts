@@ -12,7 +12,12 @@ import {
 import type { Draft } from '../schema/schema.ts';
 import type { ClusterListener, ClusterTarget, SipClusterSpec } from '../schema/sip-cluster.ts';
 import { SIP_PORT } from '../common/transport.ts';
-import type { ClusterListenerTls, ClusterTargetTls, ListenerTls, TargetTls } from '../schema/tls-settings.ts';
+import type {
+  ClusterListenerTls,
+  ClusterTargetTls,
+  ListenerTlsSettings,
+  TargetTlsSettings,
+} from '../schema/tls-settings.ts';
 import type { NamedListener } from './former-names.ts';
 import type { KeyRingName } from './observed.ts';
 import { ownedMetadata } from './owner.ts';
@@ -180,7 +185,7 @@ export function tlsDirectory(secretName: string): string {
   return `${TLS_DIRECTORY}/${secretName}`;
 }
 
-function listenerTlsOfPods({ secretNames, clients }: ClusterListenerTls): ListenerTls {
+function listenerTlsOfPods({ secretNames, clients }: ClusterListenerTls): ListenerTlsSettings {
   const directories = secretNames.map(tlsDirectory);
   if (clients === undefined) return { directories };
   const { secretName, ...others } = clients;
@@ -188,7 +193,11 @@ function listenerTlsOfPods({ secretNames, clients }: ClusterListenerTls): Listen
 }
 
 /** The certificates for a target as the pods get them. */
-export function targetTlsOfPods({ caSecretName, secretName, ...others }: ClusterTargetTls): TargetTls {
+export function targetTlsOfPods({
+  caSecretName,
+  secretName,
+  ...others
+}: ClusterTargetTls): TargetTlsSettings {
   return {
     ...others,
     ...(caSecretName !== undefined && { caDirectory: tlsDirectory(caSecretName) }),

@@ -112,10 +112,10 @@ export const clusterTargetTls = {
 } as const;
 
 /** The certificates of a listener, as a pod gets them. */
-export type ListenerTls = ValueOf<(typeof listenerTls)['schema']>;
+export type ListenerTlsSettings = ValueOf<(typeof listenerTls)['schema']>;
 /** The certificates of a listener, as a SipCluster names them. */
 export type ClusterListenerTls = ValueOf<(typeof clusterListenerTls)['schema']>;
 /** The certificates for a target, as a pod gets them. */
-export type TargetTls = ValueOf<(typeof targetTls)['schema']>;
+export type TargetTlsSettings = ValueOf<(typeof targetTls)['schema']>;
 /** The certificates for a target, as a SipCluster names them. */
 export type ClusterTargetTls = ValueOf<(typeof clusterTargetTls)['schema']>;

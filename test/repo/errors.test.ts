@@ -65,9 +65,10 @@ describe('docs/reference/errors.md', () => {
     );
     const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/node/mesh-log.ts'))?.[1] ?? '';
     const noted = [...dropNotes.matchAll(/'([^']*)'/g)].map(([, code = '']) => code.replace('-', '_'));
-    const ofCalls = ['MeterReason', 'LimitReason'].flatMap((type) =>
-      wordsOf('src/proxy/admission/call-limits.ts', type),
-    );
+    const ofCalls = [
+      ...wordsOf('src/proxy/routes/call-meter.ts', 'MeterReason'),
+      ...wordsOf('src/proxy/admission/call-limits.ts', 'LimitReason'),
+    ];
     const ofHeld = wordsOf('src/proxy/inbound/held-requests.ts', 'DropReason');
     const all = new Set([...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());

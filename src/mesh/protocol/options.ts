@@ -80,7 +80,10 @@ export interface MeshSettings extends Required<
 export const SUSPECT_AFTER_MS = 1000;
 /** Share of a lease between two probes, so that it outlives the loss of several (protocol §2). */
 const PROBE_SHARE = 0.3;
-/** Share of `protectTimeout` that a change may wait for its batch. The rest is left for the round trip (protocol §6). */
+/**
+ * Share of `protectTimeout` that a change may wait for its batch. The rest is left for the round trip (protocol §6). A larger share saves
+ * little CPU time, and more answers time out.
+ */
 const BATCH_PAUSE_SHARE = 0.7;
 /** Limits the delay of answers, and the changes that a crash loses, however long `protectTimeout` is. */
 const MAX_BATCH_PAUSE_MS = 70;

@@ -8,7 +8,10 @@ import { readChunk } from './record-reader.ts';
 import type { Repairs } from './repair.ts';
 import type { ShardState, StandbyStream, Tenure } from './shard-state.ts';
 
-/** How long changes wait to leave together. A prompt one waits only if others have left just before it. */
+/**
+ * How long changes wait to leave together. A prompt one waits only if others have left just before it. A longer wait would save CPU time
+ * in the standbys, but a crash would lose more changes.
+ */
 const BATCH_MS = 5;
 /** A batch costs more CPU time than the changes in it. So after a large one, the next waits this long per change, up to `maxBatchPauseMs`. */
 const PAUSE_PER_CHANGE_MS = 2;

@@ -1,5 +1,7 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import { isLogLevel, LOG_LEVELS } from '../../common/log-levels.ts';
 import { dialogsWithFormerNames, statusWithFormerNames, upgradedQuery } from '../../compat/reports.ts';
+import { METRICS_TYPE, TEXT_TYPE } from '../../runtime/content-types.ts';
 import { endServer, listenAt } from '../../runtime/listen.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
@@ -8,12 +10,8 @@ import type { DialogsReport, PodStatus } from '../../schema/pod-report.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import { hasAccess } from './access.ts';
 
-const LOG_LEVELS: readonly string[] = ['error', 'warn', 'info', 'debug'];
 const MAX_BODY_BYTES = 1024;
 const JSON_TYPE = 'application/json';
-const TEXT_TYPE = 'text/plain; charset=utf-8';
-/** Content type of Prometheus' text format. */
-const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** Where the pages get their content. */
 export interface AdminSource {
@@ -138,7 +136,7 @@ function dialogs(source: AdminSource, query: URLSearchParams): Answer {
 
 function setLevel(source: AdminSource, body: string): Answer {
   const level = body.trim();
-  if (!LOG_LEVELS.includes(level)) return text(400, `the body must be one of ${LOG_LEVELS.join(', ')}`);
+  if (!isLogLevel(level)) return text(400, `the body must be one of ${LOG_LEVELS.join(', ')}`);
   source.logLevel = level;
   return text(200, level);
 }

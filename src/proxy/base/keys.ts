@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { RANDOM_DIGITS } from '../../common/dialog-id.ts';
 import { mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
 import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
@@ -8,8 +9,6 @@ import { WatchedFiles } from '../../runtime/watched-files.ts';
 import type { MeshKey, ProxyConfig } from '../../schema/proxy-config.ts';
 import { parseKeyFile, type KeySection } from '../../schema/proxy-config-keys.ts';
 import type { ProxyMetrics } from './metrics.ts';
-
-const RANDOM_DIGITS = 18;
 
 type KeyConfig = Pick<ProxyConfig, 'mesh' | 'tokens' | 'control'>;
 

@@ -57,7 +57,7 @@ export class Call implements MediaCall {
   hasLostMedia = false;
   /**
    * An endpoint has rejected a CSeq of this pod, which had no lease: another pod may have taken the call over, so requests wait for the
-   * lease. Written by `InDialogRequests`.
+   * lease. Set by `InDialogExchange`, and cleared by the next request.
    */
   needsLease = false;
   /** Called when the call leaves the table of this pod. */

@@ -1,8 +1,8 @@
 import { formatHostPort } from '../../common/host-port.ts';
+import { SECOND_MS } from '../../common/time-units.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { randomPartOf } from '../../dialog/token.ts';
 
-const MS_PER_S = 1000;
 const DEFAULT_LIMIT = 100;
 /** Bounds the time that one answer takes from the event loop. */
 const MAX_LIMIT = 10_000;
@@ -109,7 +109,7 @@ export function isHome(record: DialogRecord, leg: LegIndex, pod: string): boolea
 /** Seconds since a call was answered; while it rings, since it began. */
 export function ageSeconds({ answeredMs, createdMs, state }: DialogRecord, nowMs: number): number {
   const sinceMs = state === 'confirmed' ? answeredMs : createdMs;
-  return Math.max(0, Math.round((nowMs - sinceMs) / MS_PER_S));
+  return Math.max(0, Math.round((nowMs - sinceMs) / SECOND_MS));
 }
 
 /** host:port of the media relay of a call; '' if it has none. */

@@ -6,9 +6,11 @@ import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import { ControlReports, type ReportFeed } from './control-reports.ts';
+import type { ControlReports } from './control-reports.ts';
+import { type ReportFeed } from './control-reports.ts';
 import { ControlServer, Refused } from './control-server.ts';
-import { DesiredState, StateApplier, type SavedState } from './desired-state.ts';
+import type { DesiredState, StateApplier } from './desired-state.ts';
+import { type SavedState } from './desired-state.ts';
 
 /** How often the report is compared, besides after known changes, in ms. */
 const REFRESH_INTERVAL_MS = 1_000;

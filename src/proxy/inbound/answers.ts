@@ -1,4 +1,4 @@
-import { SipMessage } from '../../sip/index.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { Answer, Responder } from '../proxying/responder.ts';
 import type { Transactions } from '../transactions/transactions.ts';

@@ -43,8 +43,10 @@ export class Forwarder {
     const { binding, call, pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
     if (request.toTag === '') addresses.announceTo(pod);
-    const message = {
-      ...({ kind: 'handle', flow, text: request.text } as const),
+    const message: PodMessage = {
+      kind: 'handle',
+      flow,
+      text: request.text,
       ...(call && { record: copyOf(call) }),
       ...(binding && { binding: encodeBinding(binding) }),
       ...(isResumed && { isResumed }),

@@ -16,7 +16,8 @@ import type { Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation, type OtherLocations } from './request-location.ts';
+import type { PodLocator } from './locate-pod.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PhoneLocator`. */
 export interface PhoneLocatorParts {
@@ -46,12 +47,12 @@ const MAX_PHONES = 50;
 export class PhoneLocator {
   readonly #parts: PhoneLocatorParts;
   readonly #monotonicMs: Runtime['monotonicMs'];
-  readonly #others: OtherLocations;
+  readonly #pods: PodLocator;
 
-  constructor(parts: PhoneLocatorParts, monotonicMs: Runtime['monotonicMs'], others: OtherLocations) {
+  constructor(parts: PhoneLocatorParts, monotonicMs: Runtime['monotonicMs'], pods: PodLocator) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
-    this.#others = others;
+    this.#pods = pods;
   }
 
   /**
@@ -67,7 +68,7 @@ export class PhoneLocator {
     const group = shards.inGroup(route.group).sort();
     const shard = group[fnv1a(aor) % group.length];
     if (shard === undefined) return UNAVAILABLE;
-    if (!mesh.isReady(shard)) return this.#others.atOwner(request, flow, shard);
+    if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
     const known = registrations.find(shard, aor, phoneOf(contact));
     const hasRoom =
       registrations.size < config.limits.registrations && registrations.ofAor(aor).length < MAX_PHONES;
@@ -95,7 +96,7 @@ export class PhoneLocator {
           otherwise: { kind: 'hold', shard },
         };
       case 'owner': {
-        const owner = this.#others.atOwner(request, flow, shard);
+        const owner = this.#pods.atOwner(request, flow, shard);
         return owner.kind === 'pod' ? { ...owner, binding: location.ended } : owner;
       }
       case 'lost': {
@@ -110,7 +111,7 @@ export class PhoneLocator {
   #atPhone(request: SipMessage, flow: Flow, binding: Binding): RequestLocation {
     const addressee: Addressee = { kind: 'phone', binding };
     if (request.method === 'INVITE' || beginsSubscription(request))
-      return this.#others.newCallHere(flow, addressee);
+      return this.#pods.newCallHere(flow, addressee);
     return TO_PHONES.has(request.method) ? { kind: 'standalone', addressee } : NOT_ALLOWED;
   }
 }

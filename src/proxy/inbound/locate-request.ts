@@ -1,50 +1,31 @@
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
 import type { CallSources } from '../admission/call-sources.ts';
-import { CALLS_SHARE, heapBytes } from '../admission/transaction-limits.ts';
-import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import type { Transfers } from '../calls/transfers.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NewCallPlacement, Placement, ShardTable } from '../cluster/placement.ts';
 import { phoneToken } from '../phones/phones.ts';
 import { ALLOW } from '../proxying/responder.ts';
 import type { Addressee } from '../routes/destinations.ts';
-import type { RouteTable } from '../routes/routes.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { HeldRequests } from './held-requests.ts';
 import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
+import { type PodLocatorParts, PodLocator } from './locate-pod.ts';
 import { TransferLocator, type TransferLocatorParts } from './locate-transfer.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation, type OtherLocations } from './request-location.ts';
+import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 import { unlessUnrewritable } from './unrewritable.ts';
 
 /** Dependencies of `RequestLocator`. */
-export interface LocatorParts extends PhoneLocatorParts, TransferLocatorParts {
+export interface LocatorParts extends PhoneLocatorParts, PodLocatorParts, TransferLocatorParts {
   readonly addresses: ClusterAddresses;
-  readonly config: Pick<ProxyConfig, 'limits'>;
-  readonly calls: CallTable;
-  readonly held: HeldRequests;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly placement: NewCallPlacement;
-  readonly routes: RouteTable;
-  readonly shards: ShardTable;
   readonly sources: CallSources;
-  readonly tokens: TokenKeys;
   readonly transactions: Transactions;
   readonly transfers: Transfers;
 }
 
-/** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */
-const NEW_CALL_WAIT_MS = 2_000;
 /** Longest Request-URI outside dialogs. Each route may have to search it. */
 const MAX_URI_BYTES = 2_048;
 /** No subscription begins when this share of the room for calls is taken. */
@@ -99,23 +80,15 @@ const CAPABILITIES: RequestLocation = {
 /** Decides whom each request belongs to. Changes nothing: the dispatcher acts on the result. */
 export class RequestLocator {
   readonly #parts: LocatorParts;
-  readonly #monotonicMs: Runtime['monotonicMs'];
-  readonly #callBytes: number;
+  readonly #pods: PodLocator;
   readonly #phones: PhoneLocator;
   readonly #transfers: TransferLocator;
 
   constructor(parts: LocatorParts, monotonicMs: Runtime['monotonicMs']) {
     this.#parts = parts;
-    this.#monotonicMs = monotonicMs;
-    this.#callBytes = parts.config.limits.callBytes ?? heapBytes(CALLS_SHARE);
-    const others: OtherLocations = {
-      atOwner: (request, flow, shard, call) => this.#atOwner(request, flow, shard, call),
-      newCallHere: (flow, addressee) => this.#newCallHere(flow, addressee, this.#groupOf(addressee)),
-      hasWaited: (request) => this.#hasWaited(request),
-      untilSettled: () => this.#untilSettled(),
-    };
-    this.#phones = new PhoneLocator(parts, monotonicMs, others);
-    this.#transfers = new TransferLocator(parts, others);
+    this.#pods = new PodLocator(parts, monotonicMs);
+    this.#phones = new PhoneLocator(parts, monotonicMs, this.#pods);
+    this.#transfers = new TransferLocator(parts, this.#pods);
   }
 
   locate(request: SipMessage, flow: Flow): RequestLocation {
@@ -183,18 +156,13 @@ export class RequestLocator {
     const shard = call?.record.shard ?? (token && this.#parts.shards.find(token.shardHash));
     if (shard === undefined) return this.#unknownHere(flow);
     if (!call && this.#parts.mesh.isReady(shard)) return unknownDialog(request);
-    return this.#atOwner(request, flow, shard, call);
+    return this.#pods.atOwner(request, flow, shard, call);
   }
 
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */
   #handledHere(call: Call, { text }: SipMessage): RequestLocation {
-    const fits = text.length <= this.#parts.config.limits.messageBytes || this.#hasRoom();
+    const fits = text.length <= this.#parts.config.limits.messageBytes || this.#pods.hasMemory();
     return fits ? { kind: 'call', call } : UNAVAILABLE;
-  }
-
-  /** Whether the calls may take more memory. */
-  #hasRoom(): boolean {
-    return this.#parts.calls.bytes < this.#callBytes;
   }
 
   /** A call with an open exchange, or an ended one, stays with the pod that relayed it; any other is handled by the owner of its shard. */
@@ -218,35 +186,7 @@ export class RequestLocator {
    * before every shard has an owner: until then nobody knows its calls.
    */
   #unknownHere({ via }: Flow): RequestLocation {
-    return this.#untilSettled() ?? (via === undefined ? OFFER : UNKNOWN_FORWARDED);
-  }
-
-  #untilSettled(): RequestLocation | undefined {
-    const { shards } = this.#parts;
-    // A pod that has just started knows no shards until its operator names them.
-    const shard = shards.all.length === 0 ? '' : shards.all.find((each) => !this.#isSettled(each));
-    return shard === undefined ? undefined : { kind: 'hold', shard, isUnknown: true };
-  }
-
-  /** Whether a pod knows all calls of the shard. */
-  #isSettled(shard: string): boolean {
-    const { mesh } = this.#parts;
-    if (mesh.owns(shard)) return mesh.isReady(shard);
-    const owner = mesh.ownerOf(shard)?.pod;
-    return owner !== undefined && mesh.isAlive(owner);
-  }
-
-  #atOwner(request: SipMessage, flow: Flow, shard: string, call: Call | undefined): RequestLocation {
-    const { mesh } = this.#parts;
-    const hold: RequestLocation = { kind: 'hold', shard };
-    const owner = mesh.ownerOf(shard)?.pod;
-    if (owner === undefined || mesh.owns(shard) || !mesh.isAlive(owner)) return hold;
-    return this.#mayForward(request, flow) ? { kind: 'pod', pod: owner, call, otherwise: hold } : hold;
-  }
-
-  /** A forwarded request is held before it is forwarded again. So pods that disagree on the owner do not exchange it without a pause. */
-  #mayForward(request: SipMessage, flow: Flow): boolean {
-    return flow.via === undefined || this.#parts.held.wasHeld(request);
+    return this.#pods.untilSettled() ?? (via === undefined ? OFFER : UNKNOWN_FORWARDED);
   }
 
   /** `endpoint`: the one that the Request-URI names by a token of a call here. */
@@ -277,7 +217,7 @@ export class RequestLocator {
     const route = addressee.kind === 'route' ? addressee.route.key : '';
     if (this.#parts.calls.isRinging(request, route)) return LOOP_DETECTED;
     const transfer = endpoint ? undefined : this.#transfers.locate(request, flow);
-    return transfer ?? this.#newCall(request, flow, addressee);
+    return transfer ?? this.#pods.newCall(request, flow, addressee);
   }
 
   /** A REFER can make a phone call any number, so the token of an earlier call is not enough. */
@@ -288,12 +228,9 @@ export class RequestLocator {
 
   /** Subscriptions leave room for calls. */
   #subscribe(request: SipMessage, flow: Flow, addressee: Addressee | undefined): RequestLocation {
-    const { calls, config } = this.#parts;
     if (!addressee) return NOT_ALLOWED;
-    const hasRoom =
-      calls.size < SUBSCRIPTIONS_SHARE * config.limits.maxDialogs &&
-      calls.bytes < SUBSCRIPTIONS_SHARE * this.#callBytes;
-    return hasRoom ? this.#newCall(request, flow, addressee) : UNAVAILABLE;
+    const hasRoom = this.#pods.hasRoom(SUBSCRIPTIONS_SHARE);
+    return hasRoom ? this.#pods.newCall(request, flow, addressee) : UNAVAILABLE;
   }
 
   #standalone(addressee: Addressee | undefined, otherwise: RequestLocation): RequestLocation {
@@ -313,49 +250,9 @@ export class RequestLocator {
     return isRelayed ? this.#standalone(this.#routed(request, flow), own) : own;
   }
 
-  #hasWaited(request: SipMessage): boolean {
-    return this.#parts.held.waitedMs(request, this.#monotonicMs()) > NEW_CALL_WAIT_MS;
-  }
-
   #routed(request: SipMessage, flow: Flow): Addressee | undefined {
     const route = this.#parts.routes.find(request, flow);
     return route && { kind: 'route', route };
-  }
-
-  #newCall(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation {
-    const group = this.#groupOf(addressee);
-    const placement = this.#placementOf(request, flow, group);
-    if (placement.kind === 'here' || placement.kind === 'nowhere')
-      return this.#newCallHere(flow, addressee, group);
-    const { shard } = placement;
-    const otherwise: RequestLocation = this.#hasWaited(request)
-      ? this.#newCallHere(flow, addressee, group)
-      : { kind: 'hold', shard };
-    if (placement.kind === 'later' || !this.#mayForward(request, flow)) return otherwise;
-    return { kind: 'pod', pod: placement.pod, call: undefined, otherwise };
-  }
-
-  #groupOf(addressee: Addressee): string {
-    if (addressee.kind === 'route') return addressee.route.group;
-    const { shard } = addressee.kind === 'phone' ? addressee.binding : addressee.record;
-    return this.#parts.shards.groupOf(shard);
-  }
-
-  /** A repeated INVITE goes to the same pod as the first. */
-  #placementOf(request: SipMessage, flow: Flow, group: string): Placement {
-    const { forwarded, mesh, placement } = this.#parts;
-    const pod = forwarded.podOf(request);
-    if (pod !== undefined && mesh.isAlive(pod)) return { kind: 'pod', pod, shard: '' };
-    return placement.place(group, request.callId, flow.via !== undefined);
-  }
-
-  #newCallHere(flow: Flow, addressee: Addressee, group: string): RequestLocation {
-    const { calls, config, listeners, placement } = this.#parts;
-    const callerHop = listeners.hop(flow.listener, flow.transport);
-    const shard = placement.nextShard(group);
-    const hasRoom = calls.size < config.limits.maxDialogs && this.#hasRoom();
-    if (!callerHop || shard === undefined || !hasRoom) return UNAVAILABLE;
-    return { kind: 'newCall', addressee, shard, callerHop };
   }
 }
 

@@ -5,7 +5,8 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
-import { UNAVAILABLE, type RequestLocation, type OtherLocations } from './request-location.ts';
+import type { PodLocator } from './locate-pod.ts';
+import { UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `TransferLocator`. */
 export interface TransferLocatorParts {
@@ -18,11 +19,11 @@ export interface TransferLocatorParts {
 /** Decides where an INVITE that replaces a call is handled (RFC 3891). Changes nothing. */
 export class TransferLocator {
   readonly #parts: TransferLocatorParts;
-  readonly #others: OtherLocations;
+  readonly #pods: PodLocator;
 
-  constructor(parts: TransferLocatorParts, others: OtherLocations) {
+  constructor(parts: TransferLocatorParts, pods: PodLocator) {
     this.#parts = parts;
-    this.#others = others;
+    this.#pods = pods;
   }
 
   /** The INVITE is for the endpoint of the replaced call, wherever its route leads. Undefined if it is located like any other new call. */
@@ -40,9 +41,9 @@ export class TransferLocator {
     const { calls, mesh } = this.#parts;
     const { id, shard } = endpoint.record;
     const call = calls.get(id);
-    return mesh.isReady(shard) || call?.phase.name === 'ringing' || this.#others.hasWaited(invite)
-      ? this.#others.newCallHere(flow, endpoint)
-      : this.#others.atOwner(invite, flow, shard, call);
+    return mesh.isReady(shard) || call?.phase.name === 'ringing' || this.#pods.hasWaited(invite)
+      ? this.#pods.newCallHere(flow, endpoint)
+      : this.#pods.atOwner(invite, flow, shard, call);
   }
 
   /** The pod that the INVITE reached first asks the others. If none has the call, it may be in a shard that is being taken over. */
@@ -51,6 +52,6 @@ export class TransferLocator {
     const pod = flow.via !== undefined || forwarded.hasReturned(invite) ? '' : replaced.podOf(invite);
     if (pod === undefined) return { kind: 'offer', isTransfer: true };
     if (pod !== '') return { kind: 'pod', pod, call: undefined, otherwise: UNAVAILABLE };
-    return this.#others.hasWaited(invite) ? undefined : this.#others.untilSettled();
+    return this.#pods.hasWaited(invite) ? undefined : this.#pods.untilSettled();
   }
 }

@@ -1,5 +1,5 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
-import { SipMessage } from '../../sip/index.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';

@@ -3,9 +3,7 @@ import type { Call } from '../calls/call.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
 import type { Answer } from '../proxying/responder.ts';
-import type { Addressee } from '../routes/destinations.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
-import type { Flow } from '../transport/flow.ts';
 
 /** Whom a request belongs to, and so what this pod does with it. */
 export type RequestLocation =
@@ -39,18 +37,6 @@ export type RequestLocation =
       answer: Answer;
     }
   | { kind: 'drop'; reason: 'stray_ack' | 'unknown_forwarded' };
-
-/** How requests of any kind are located. */
-export interface OtherLocations {
-  /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */
-  atOwner(request: SipMessage, flow: Flow, shard: string, call?: Call): RequestLocation;
-  /** The request begins a call on this pod. */
-  newCallHere(flow: Flow, addressee: Addressee): RequestLocation;
-  /** Whether a new call has been held for as long as it may. */
-  hasWaited(request: SipMessage): boolean;
-  /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
-  untilSettled(): RequestLocation | undefined;
-}
 
 /** Seconds after which a caller may try again if the pod can take no call now. */
 const RETRY_AFTER = '5';

@@ -15,7 +15,8 @@ import {
 } from '../../rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import { formatReason, SipMessage } from '../../sip/index.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import { formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';

@@ -1,4 +1,5 @@
 import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
+import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
 import { buildRequest, H, type HeaderLine } from '../../sip/index.ts';
 
 /** The content of a REGISTER, without its route. */
@@ -30,7 +31,7 @@ export function writeRegister(hop: Hop, request: RegisterRequest): string {
     uri: `sip:${address.slice(address.lastIndexOf('@') + 1)}`,
     headers: [
       [H.Via, viaOf(hop)],
-      [H.MaxForwards, '70'],
+      [H.MaxForwards, String(MAX_FORWARDS)],
       [H.From, `<sip:${address}>;tag=${fromTag}`],
       [H.To, `<sip:${address}>`],
       [H.CallId, callId],

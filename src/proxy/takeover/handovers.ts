@@ -31,7 +31,7 @@ export interface RefusedMove {
 }
 
 /** Dependencies of `Handovers`. */
-export interface HandoverParts {
+export interface HandoversParts {
   readonly calls: CallTable;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
@@ -53,12 +53,12 @@ interface Work extends PlannedMove {
  */
 export class Handovers {
   readonly #runtime: Runtime;
-  readonly #parts: HandoverParts;
+  readonly #parts: HandoversParts;
   readonly #work = new Map<string, Work>();
   readonly #refused = new Map<string, RefusedMove>();
   #timer: TimerEntry | undefined;
 
-  constructor(runtime: Runtime, parts: HandoverParts) {
+  constructor(runtime: Runtime, parts: HandoversParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

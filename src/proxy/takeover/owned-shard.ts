@@ -1,5 +1,5 @@
 import type { ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
-import { TakeoverProgress } from './takeover-progress.ts';
+import type { TakeoverProgress } from './takeover-progress.ts';
 
 /** A shard that this pod acts for. */
 export interface OwnedShard {

@@ -2,7 +2,7 @@ import { splitHostPort } from '../../common/host-port.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { CallMoveReport, StartedCallMove } from '../../schema/control.ts';
+import { MAX_MOVE_FAILURES, type CallMoveReport, type StartedCallMove } from '../../schema/control.ts';
 import { isPodName, podNameOf } from '../../schema/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
@@ -41,7 +41,6 @@ const CHECK_MS = 250;
 const SELECTION_MS = 1_000;
 /** Longer than the time between two checks, so that they reach the full rate. */
 const BURST_MS = 500;
-const MAX_FAILURES = 20;
 
 /** The move of calls that an operator has requested last. */
 export class RequestedMoves {
@@ -169,7 +168,7 @@ class RequestedMove {
     if (result === 'moved') return;
     this.#failed.add(call);
     const [{ callId }] = call.record.legs;
-    if (this.#failures.length < MAX_FAILURES) this.#failures.push({ callId, reason });
+    if (this.#failures.length < MAX_MOVE_FAILURES) this.#failures.push({ callId, reason });
   }
 }
 

@@ -1,4 +1,5 @@
 import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
+import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
 import { buildRequest, H } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
 
@@ -12,7 +13,7 @@ export function writeOptions(uri: string, hop: Hop, random: RandomSource): strin
     uri,
     headers: [
       [H.Via, viaOf(hop)],
-      [H.MaxForwards, '70'],
+      [H.MaxForwards, String(MAX_FORWARDS)],
       [H.From, `<sip:${hop.contact}>;tag=${random.hex(FROM_TAG_DIGITS)}`],
       [H.To, `<${uri}>`],
       [H.CallId, random.hex(CALL_ID_DIGITS)],

@@ -1,9 +1,9 @@
 import type { TLSSocket } from 'node:tls';
+import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import { handshakeErrorText } from './handshake-errors.ts';
 
 /** In TLS 1.3, a server judges the client after the client's handshake is over. It gets this long for that, in ms. */
 const VERDICT_MS = 2_000;
-const CLOSED: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE']);
 
 /** The TLS handshake of a connection that the pod opens, up to the first byte from the server. */
 export class ClientHandshake {
@@ -40,7 +40,7 @@ export class ClientHandshake {
   get failure(): string | undefined {
     const error: NodeJS.ErrnoException | null = this.#socket.errored;
     if (this.#stage !== 'negotiating' && this.#stage !== 'rejected') return undefined;
-    if (error !== null && !CLOSED.has(error.code)) return handshakeErrorText(error);
+    if (error !== null && !CLOSED_BY_PEER.has(error.code)) return handshakeErrorText(error);
     if (this.#stage === 'rejected')
       return 'it closes the connection right after the handshake: it may require another client certificate';
     return error === null

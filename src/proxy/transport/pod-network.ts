@@ -2,8 +2,8 @@ import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { ListenerTls } from './listener-tls.ts';
-import { AddressAssignment } from './listeners.ts';
-import { TargetTls } from './target-tls.ts';
+import type { AddressAssignment } from './listeners.ts';
+import type { TargetTls } from './target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TransportEvents } from './tcp-listener.ts';
 import { Transports, type BoundListener } from './transports.ts';
 

@@ -69,7 +69,7 @@ export class TargetTls {
   #targets: readonly TlsTarget[] = [];
   #bySettings: ReadonlyMap<string, TargetCertificates> = new Map();
 
-  constructor(runtime: Runtime & Runtime, hosts: TargetHosts) {
+  constructor(runtime: Runtime, hosts: TargetHosts) {
     this.#runtime = runtime;
     this.#hosts = hosts;
     this.#failures = new HandshakeFailures(runtime.monotonicMs);

@@ -1,5 +1,6 @@
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
+import { DAY_MS } from '../../../common/time-units.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
@@ -11,7 +12,6 @@ import type { Flow } from '../../transport/flow.ts';
 
 /** Longer strings from endpoints are cut off. */
 const MAX_TEXT = 256;
-const DAY_MS = 86_400_000;
 const CLOCK = '00:00:00.000Z';
 const PARTIES = { 0: 'caller', 1: 'callee' } as const satisfies Record<LegIndex, Cdr['endedBy']>;
 

@@ -92,7 +92,7 @@ describe('a call that rang when its pod died', () => {
     expect(callee('INVITE')?.requestUri).toBe(`sip:c@${PBX}:5060`);
   });
 
-  test('does not keep its caller from trying again', () => {
+  test('is no loop if its caller sends the INVITE again: the new one gets no 482, and rings the callee', () => {
     ring();
     takeOver();
     next.answer(callee('CANCEL'), 200);
@@ -120,6 +120,7 @@ describe('a call that rang when its pod died', () => {
     next.clock.advance(980);
     expect(callee('INVITE')).toBeUndefined();
     next.clock.advance(50);
+    expect(next.sentTo(PBX, 'INVITE')).toHaveLength(1);
     next.clock.advance(60_000);
     expect(next.sentTo(PBX, 'INVITE')).toHaveLength(1);
   });
