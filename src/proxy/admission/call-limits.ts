@@ -79,6 +79,12 @@ export class CallLimits {
     return true;
   }
 
+  /** Whether a request that has entered these meters still has room: other calls may have begun while it waited. */
+  stillHasRoom(method: string, ofRoute: readonly CallMeter[]): boolean {
+    if (!LIMITED.has(method) || !LASTING.has(method)) return true;
+    return !ofRoute.some((meter) => meter.isFull(this.#limited.countOf(meter.key ?? '')));
+  }
+
   /** Whether the pod takes another call. A congested pod counts it towards its rate. */
   #passesOverloadLimit(nowMs: number): boolean {
     if (!this.#connections.isCongested()) return true;

@@ -4,6 +4,7 @@ import type { ClusterLayer } from '../cluster/layer.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import { CallLimits } from './call-limits.ts';
+import { CallRoom } from './call-room.ts';
 import { CallSources } from './call-sources.ts';
 import { FloodGuard } from './flood-guard.ts';
 import { LimitedCalls } from './limited-calls.ts';
@@ -15,6 +16,7 @@ export interface AdmissionLayer {
   readonly callLimits: CallLimits;
   readonly floodGuard: FloodGuard;
   readonly limitedCalls: LimitedCalls;
+  readonly room: CallRoom;
   readonly sources: CallSources;
   readonly subscriptionLimits: CallLimits;
   readonly transactionLimits: TransactionLimits;
@@ -44,6 +46,7 @@ export function newAdmissionLayer({ base, transport, cluster, transactions, call
     callLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
     floodGuard: new FloodGuard({ addresses, config, limitReports, sources }, runtime.monotonicMs),
     limitedCalls,
+    room: new CallRoom(config.limits, calls.table),
     sources,
     subscriptionLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
     transactionLimits: new TransactionLimits(config.limits, transactions.table),

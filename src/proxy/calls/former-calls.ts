@@ -1,7 +1,7 @@
 import { isBusy } from '../../dialog/open-request.ts';
 import type { Call } from './call.ts';
 
-/** How long a former owner relays late messages and keeps its records, in ms (protocol §5). */
+/** How long a former owner forwards late messages and keeps its records, in ms (protocol §5). */
 export const FORMER_OWNER_MS = 32_000;
 
 /** Calls whose shard another pod owns by now. Their records go along with what their endpoints still send here. */
@@ -12,7 +12,7 @@ export class FormerCalls {
     return this.#byShard.size === 0;
   }
 
-  /** Relays for these calls, and for those added to the shard before, for another 32 s. */
+  /** Keeps these calls, and those added to the shard before, for another 32 s. */
   add(shard: string, calls: readonly Call[], nowMs: number): void {
     for (const call of calls) call.enter({ name: isFinishedHere(call) ? 'finishing' : 'relayed' });
     const relayed = this.#byShard.get(shard)?.calls ?? new Set();
@@ -25,7 +25,7 @@ export class FormerCalls {
     return [...(this.#byShard.get(shard)?.calls ?? [])].filter(({ phase }) => phase.name === 'finishing');
   }
 
-  /** Removes and returns the calls of a shard that are still relayed. */
+  /** Removes and returns the calls of a shard that are still kept. */
   take(shard: string): Call[] {
     const relayed = this.#byShard.get(shard)?.calls ?? [];
     this.#byShard.delete(shard);

@@ -105,6 +105,7 @@ function buildLocator(
     refreshes: phones.refreshes,
     registrations: phones.registrations,
     replaced: calls.replaced,
+    room: admission.room,
     routes: routes.table,
     shards: cluster.shards,
     sources: admission.sources,

@@ -1,9 +1,7 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import { CALLS_SHARE, heapBytes } from '../admission/transaction-limits.ts';
+import type { CallRoom } from '../admission/call-room.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { NewCallPlacement, Placement, ShardTable } from '../cluster/placement.ts';
 import type { Addressee } from '../routes/destinations.ts';
@@ -15,13 +13,12 @@ import { UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PodLocator`. */
 export interface PodLocatorParts {
-  readonly calls: CallTable;
-  readonly config: Pick<ProxyConfig, 'limits'>;
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
   readonly placement: NewCallPlacement;
+  readonly room: CallRoom;
   readonly shards: ShardTable;
 }
 
@@ -32,23 +29,10 @@ const NEW_CALL_WAIT_MS = 2_000;
 export class PodLocator {
   readonly #parts: PodLocatorParts;
   readonly #monotonicMs: Runtime['monotonicMs'];
-  readonly #callBytes: number;
 
   constructor(parts: PodLocatorParts, monotonicMs: Runtime['monotonicMs']) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
-    this.#callBytes = parts.config.limits.callBytes ?? heapBytes(CALLS_SHARE);
-  }
-
-  /** Whether the calls of this pod stay below a share of their limits, in number and in memory. */
-  hasRoom(share = 1): boolean {
-    const { calls, config } = this.#parts;
-    return calls.size < share * config.limits.maxDialogs && calls.bytes < share * this.#callBytes;
-  }
-
-  /** Whether the calls of this pod may take more memory. */
-  hasMemory(): boolean {
-    return this.#parts.calls.bytes < this.#callBytes;
   }
 
   /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
@@ -114,10 +98,10 @@ export class PodLocator {
 
   /** The request begins a call on this pod. */
   newCallHere(flow: Flow, addressee: Addressee): RequestLocation {
-    const { listeners, placement } = this.#parts;
+    const { listeners, placement, room } = this.#parts;
     const callerHop = listeners.hop(flow.listener, flow.transport);
     const shard = placement.nextShard(this.#groupOf(addressee));
-    if (!callerHop || shard === undefined || !this.hasRoom()) return UNAVAILABLE;
+    if (!callerHop || shard === undefined || !room.hasRoom()) return UNAVAILABLE;
     return { kind: 'newCall', addressee, shard, callerHop };
   }
 }

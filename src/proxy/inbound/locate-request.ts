@@ -77,7 +77,7 @@ const CAPABILITIES: RequestLocation = {
   },
 };
 
-/** Decides whom each request belongs to. Changes nothing: the dispatcher acts on the result. */
+/** Decides whom each request belongs to. It sends and stores nothing: the dispatcher acts on the result. */
 export class RequestLocator {
   readonly #parts: LocatorParts;
   readonly #pods: PodLocator;
@@ -161,7 +161,7 @@ export class RequestLocator {
 
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */
   #handledHere(call: Call, { text }: SipMessage): RequestLocation {
-    const fits = text.length <= this.#parts.config.limits.messageBytes || this.#pods.hasMemory();
+    const fits = text.length <= this.#parts.config.limits.messageBytes || this.#parts.room.hasMemory();
     return fits ? { kind: 'call', call } : UNAVAILABLE;
   }
 
@@ -229,7 +229,7 @@ export class RequestLocator {
   /** Subscriptions leave room for calls. */
   #subscribe(request: SipMessage, flow: Flow, addressee: Addressee | undefined): RequestLocation {
     if (!addressee) return NOT_ALLOWED;
-    const hasRoom = this.#pods.hasRoom(SUBSCRIPTIONS_SHARE);
+    const hasRoom = this.#parts.room.hasRoom(SUBSCRIPTIONS_SHARE);
     return hasRoom ? this.#pods.newCall(request, flow, addressee) : UNAVAILABLE;
   }
 

@@ -16,6 +16,7 @@ import { TargetChoices } from './target-choices.ts';
 
 /** Passes requests and responses between endpoints, and ends the calls that are over. */
 export interface ProxyingLayer {
+  readonly choices: TargetChoices;
   readonly inDialog: InDialogRequests;
   readonly newRequests: NewRequests;
   readonly responder: Responder;
@@ -36,16 +37,24 @@ interface Below {
 }
 
 export function newProxyingLayer(below: Below): ProxyingLayer {
-  const { base, cluster, transactions, routes, calls, rehoming } = below;
+  const { base, cluster, transactions, routes, calls, rehoming, admission } = below;
   const responder = new Responder({
     random: base.runtime.random,
     refusedCalls: calls.refused,
     send: transactions.send,
     transactions: transactions.table,
   });
+  const choices = new TargetChoices(base.runtime, {
+    callLimits: admission.callLimits,
+    chooser: routes.chooser,
+    refusedCalls: calls.refused,
+    responder,
+    routes: routes.table,
+  });
   return {
+    choices,
     inDialog: buildInDialogRequests(below, responder),
-    newRequests: buildNewRequests(below, responder),
+    newRequests: buildNewRequests(below, responder, choices),
     responder,
     timers: new CallTimers(base.runtime, {
       calls: calls.table,
@@ -86,14 +95,8 @@ function buildInDialogRequests(
 function buildNewRequests(
   { base, transport, cluster, transactions, phones, routes, media, calls, admission }: Below,
   responder: Responder,
+  choices: TargetChoices,
 ): NewRequests {
-  const choices = new TargetChoices(base.runtime, {
-    callLimits: admission.callLimits,
-    chooser: routes.chooser,
-    refusedCalls: calls.refused,
-    responder,
-    routes: routes.table,
-  });
   return new NewRequests(base.runtime, {
     callLimits: admission.callLimits,
     calls: calls.table,
@@ -115,6 +118,7 @@ function buildNewRequests(
     requests: calls.requests,
     responder,
     ringing: calls.ringing,
+    room: admission.room,
     tokens: base.tokens,
     transactions: transactions.table,
   });

@@ -1,5 +1,6 @@
 import type { LegHop } from '../../dialog/hop.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
+import type { CallRoom } from '../admission/call-room.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';
@@ -44,6 +45,7 @@ export type NewRequestParts = InitialInviteParts &
     readonly destinations: Destinations;
     readonly placement: NewCallPlacement;
     readonly refreshes: Refreshes;
+    readonly room: CallRoom;
     readonly tokens: TokenKeys;
   };
 
@@ -73,14 +75,14 @@ export class NewRequests {
     }
   }
 
-  /** The pod may have given up the shard while the targets were chosen. Undefined if the request gets 503 for that reason. */
+  /** While the targets were chosen, the pod may have filled up or given up the shard. Undefined if the request gets 503 for that reason. */
   #withRoute(start: NewRequest, server: ServerHandle, route: Route): NewRequest | undefined {
-    const { choices, mesh, placement } = this.#parts;
+    const { choices, mesh, placement, room } = this.#parts;
     const addressee: Addressee = { kind: 'route', route };
     if (start.kind === 'newCall') {
       const isUsable = mesh.isReady(start.shard) && !placement.isClosed;
       const shard = isUsable ? start.shard : placement.nextShard(route.group);
-      if (shard !== undefined) return { ...start, addressee, shard };
+      if (shard !== undefined && room.hasRoom()) return { ...start, addressee, shard };
     } else if (!start.register || mesh.isReady(start.register.shard)) {
       return { ...start, addressee };
     }

@@ -10,7 +10,7 @@ import type { Responder, Answer } from './responder.ts';
 /** How long a choice may take, in ms. The sender can then still try elsewhere before its transaction ends. */
 export const CHOICE_LIMIT_MS = 10_000;
 
-const UNAVAILABLE: TargetChoice = { kind: 'refusal', status: 503 };
+const UNAVAILABLE: TargetChoice & Answer = { kind: 'refusal', status: 503 };
 const CANCELLED: TargetChoice = { kind: 'refusal', status: 487 };
 
 /** Dependencies of `TargetChoices`. */
@@ -26,10 +26,16 @@ export interface TargetChoiceParts {
 export class TargetChoices {
   readonly #runtime: Runtime;
   readonly #parts: TargetChoiceParts;
+  #waiting = 0;
 
   constructor(runtime: Runtime, parts: TargetChoiceParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+  }
+
+  /** The number of requests that wait for their choice. */
+  get waiting(): number {
+    return this.#waiting;
   }
 
   /** Calls `use` once: with the route to the chosen targets, or with undefined if the request has been answered instead. */
@@ -41,6 +47,7 @@ export class TargetChoices {
       choice = first;
       if (!limit) return;
       this.#runtime.wheel.clear(limit);
+      this.#waiting--;
       use(this.#follow(route, server, choice));
     };
     this.#ask(route, server, chosen);
@@ -65,6 +72,7 @@ export class TargetChoices {
 
   /** Returns the timer that ends the wait. */
   #wait(server: ServerHandle, chosen: (choice: TargetChoice) => void): TimerEntry {
+    this.#waiting++;
     if (server.request.method === 'INVITE') {
       this.#parts.responder.respond(server, 100);
       server.cancel = chosen.bind(undefined, CANCELLED);
@@ -72,19 +80,21 @@ export class TargetChoices {
     return this.#runtime.wheel.set(CHOICE_LIMIT_MS, chosen.bind(undefined, UNAVAILABLE));
   }
 
+  /** The route to the first chosen target that has room. The route's own target has counted the request already. */
   #follow(route: Route, server: ServerHandle, choice: TargetChoice): Route | undefined {
-    if (choice.kind === 'configured') return route;
-    const chosen = choice.kind === 'targets' ? this.#withRoom(route, server, choice.targets) : undefined;
-    if (!chosen) this.refuse(server, choice.kind === 'refusal' ? choice : { status: 503 });
-    return chosen;
-  }
-
-  /** The route to the first of these targets that has room. The route's own target has counted the request already. */
-  #withRoom(route: Route, { request }: ServerHandle, targets: readonly string[]): Route | undefined {
+    if (choice.kind === 'refusal') {
+      const isFinal = choice.status >= 300 && choice.status <= 699;
+      this.refuse(server, isFinal ? choice : UNAVAILABLE);
+      return undefined;
+    }
     const { callLimits, routes } = this.#parts;
-    let next = routes.withTargets(route, targets);
-    while (next && next.target !== route.target && !callLimits.enterFurther(request.method, next.meters))
-      next = next.next;
-    return next;
+    const { method } = server.request;
+    let next = choice.kind === 'targets' ? routes.withTargets(route, choice.targets) : route;
+    for (; next; next = next.next) {
+      if (!callLimits.stillHasRoom(method, next.meters)) continue;
+      if (next.target === route.target || callLimits.enterFurther(method, next.meters)) return next;
+    }
+    this.refuse(server, UNAVAILABLE);
+    return undefined;
   }
 }

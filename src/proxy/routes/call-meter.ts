@@ -34,7 +34,12 @@ export class CallMeter {
 
   /** `calls`: how many there are, if others count them. */
   hasRoom(nowMs: number, calls = this.#calls): boolean {
-    return calls < this.#maxCalls && this.#rate?.has(nowMs) !== false;
+    return !this.isFull(calls) && this.#rate?.has(nowMs) !== false;
+  }
+
+  /** Whether so many calls leave no room for another one, whatever the rate. */
+  isFull(calls: number): boolean {
+    return calls >= this.#maxCalls;
   }
 
   /** Counts a new call until {@link leave}. */

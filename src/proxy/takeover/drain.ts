@@ -8,6 +8,7 @@ import type { Peers } from '../cluster/peers.ts';
 import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
 import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
 import type { HeldRequests } from '../inbound/held-requests.ts';
+import type { TargetChoices } from '../proxying/target-choices.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import type { FinalByes } from './final-byes.ts';
@@ -38,6 +39,7 @@ export interface DrainParts {
   readonly backlog: Backlog;
   readonly config: Pick<ProxyConfig, 'drain'>;
   readonly calls: CallTable;
+  readonly choices: TargetChoices;
   readonly finalByes: FinalByes;
   readonly forwarded: ForwardedRequests;
   readonly handovers: Handovers;
@@ -115,7 +117,7 @@ export class Drain {
         return false;
       }
       if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
-      return !isNeeded && (hadCalls || this.#isIdle(nowMs));
+      return !isNeeded && (hadCalls ? this.#parts.choices.waiting === 0 : this.#isIdle(nowMs));
     });
   }
 
@@ -125,8 +127,8 @@ export class Drain {
   }
 
   #owesResponses(nowMs: number): boolean {
-    const { backlog, forwarded, held } = this.#parts;
-    return held.size > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
+    const { backlog, choices, forwarded, held } = this.#parts;
+    return held.size > 0 || choices.waiting > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
   }
 
   #mayStayLonger(): boolean {

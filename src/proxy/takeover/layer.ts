@@ -4,6 +4,7 @@ import type { ClusterLayer } from '../cluster/layer.ts';
 import { forwardedFlow } from '../cluster/peers.ts';
 import type { InboundLayer } from '../inbound/layer.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
@@ -47,6 +48,7 @@ interface Below {
   readonly media: MediaLayer;
   readonly calls: CallsLayer;
   readonly rehoming: RehomingLayer;
+  readonly proxying: ProxyingLayer;
   readonly inbound: InboundLayer;
 }
 
@@ -136,7 +138,7 @@ function buildOwnerChanges(
     replicator,
     routes: routes.table,
   });
-  // These two register themselves as kinds of record. Ringing calls come first: giving up calls delivers messages that have waited.
+  // These two register themselves as kinds of record. Ringing calls go before answered ones, whose release delivers waiting messages.
   new RingingTakeover(runtime, {
     calls: table,
     cdrs,
@@ -191,7 +193,7 @@ function handlePodMessages(
 }
 
 function drainParts(
-  { base, transport, cluster, transactions, calls, rehoming, inbound }: Below,
+  { base, transport, cluster, transactions, calls, rehoming, proxying, inbound }: Below,
   handovers: Handovers,
 ): DrainParts {
   const { leaving, mesh, peers, placement, shards } = cluster;
@@ -199,6 +201,7 @@ function drainParts(
   return {
     backlog: transport.backlog,
     calls: calls.table,
+    choices: proxying.choices,
     config: base.config,
     finalByes: new FinalByes(base.runtime, {
       calls: calls.table,

@@ -71,7 +71,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, { cluster, pod, no
   };
 }
 
-/** The CDR of an INVITE that the pod refuses. */
+/** The CDR of an INVITE that the pod refuses, or that its caller cancels before it has a target. */
 export function cdrOfRefusal(
   invite: SipMessage,
   { address, listener, port }: Flow,
@@ -89,8 +89,8 @@ export function cdrOfRefusal(
     end: now,
     durationMs: 0,
     status,
-    cause: 'refused',
-    endedBy: 'pod',
+    cause: status === 487 ? 'cancelled' : 'refused',
+    endedBy: status === 487 ? 'caller' : 'pod',
     reason: '',
     from: textOf(withoutParam(invite.from, 'tag')),
     to: textOf(invite.to),

@@ -32,6 +32,7 @@ function newLocator(): RequestLocator {
     calls: calls.table,
     config: pod.config,
     phones: phones.finder,
+    room: admission.room,
     routes: routes.table,
     sources: admission.sources,
     tokens: pod.tokens,

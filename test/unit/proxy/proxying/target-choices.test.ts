@@ -22,8 +22,8 @@ let pod: TestPod;
 /** What answers each question that the chooser has got. */
 let asked: ((choice: TargetChoice) => void)[];
 
-function podWith(choose) {
-  return new TestPod(proxyConfig(CONFIG), undefined, undefined, { choose });
+function podWith(choose, changes = {}) {
+  return new TestPod(proxyConfig({ ...CONFIG, ...changes }), undefined, undefined, { choose });
 }
 
 function otherInvite(id: string): string {
@@ -53,7 +53,7 @@ describe('while the targets of a call are being chosen', () => {
     asked[0]({ kind: 'configured' });
     expect(pod.finalStatuses).toEqual(['200', '487']);
     expect(called()).toEqual([]);
-    expect(pod.cdrs).toMatchObject([{ status: 487 }]);
+    expect(pod.cdrs).toMatchObject([{ status: 487, cause: 'cancelled', endedBy: 'caller' }]);
   });
 
   test('the caller gets 503 if that takes too long', () => {
@@ -72,6 +72,32 @@ describe('while the targets of a call are being chosen', () => {
     asked[0]({ kind: 'refusal', status: 404 });
     pod.receive(otherInvite('d'));
     expect(asked).toHaveLength(3);
+  });
+
+  test.each([
+    ['target', { routes: [{ from: 'public', to: 'sales', via: 'trunk' }] }],
+    ['route', { routes: [{ from: 'public', to: 'pbx', via: 'trunk', maxCalls: 1 }] }],
+    ['pod', { limits: { maxDialogs: 1 } }],
+  ])('another call may fill the %s: the caller gets 503', (_what, changes) => {
+    pod = podWith((_route, _request, _flow, use) => asked.push(use), changes);
+    for (const id of ['a', 'b']) pod.receive(otherInvite(id));
+    for (const use of asked) use({ kind: 'configured' });
+    expect([asked.length, pod.pod.calls.table.size, pod.finalStatuses]).toEqual([2, 1, ['503']]);
+  });
+
+  test('a pod that shuts down stays until the caller has a final response', async () => {
+    pod = podWith(() => undefined, { drain: { relayWait: '1s' } });
+    pod.receive(INVITE);
+    let finals;
+    void pod.pod.takeover
+      .newDrain(() => [])
+      .run()
+      .then(() => (finals = pod.finalStatuses));
+    for (let step = 0; step < 1_000 && !finals; step++) {
+      pod.clock.advance(100);
+      await new Promise(setImmediate);
+    }
+    expect(finals).toContain('503');
   });
 
   test('the pod may lose its shard: the call gets another one', () => {
@@ -120,6 +146,12 @@ describe('the choice', () => {
     pod.receive(INVITE);
     asked[0]({ kind: 'targets', targets: ['unknown'] });
     expect([pod.finalStatuses, called()]).toEqual([['503'], []]);
+  });
+
+  test.each([180, 200, 700])('cannot answer with %i: the caller gets 503', (status) => {
+    pod.receive(INVITE);
+    asked[0]({ kind: 'refusal', status });
+    expect(pod.lines.slice(1)).toEqual(['SIP/2.0 503 Service Unavailable']);
   });
 
   test('can redirect the caller', () => {

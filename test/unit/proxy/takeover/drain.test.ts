@@ -70,6 +70,7 @@ beforeEach(() => {
   const parts = {
     backlog: pod.pod.transport.backlog,
     calls: table,
+    choices: pod.pod.proxying.choices,
     config,
     finalByes,
     forwarded: { isAwaited: (nowMs: number) => nowMs < answeredAtMs },
