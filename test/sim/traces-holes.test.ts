@@ -3,7 +3,7 @@ import type { ShardReport } from '../../src/mesh/protocol/index.ts';
 import { FIVE, cutBoth, expectSettled, settled, standbys } from './settled-world.ts';
 import type { World } from './world.ts';
 
-/* Bugs that random seeds found in earlier versions of the protocol, each reduced to the shortest sequence that shows it. */
+/* Gaps that a simpler protocol would have, each as the shortest sequence of events that shows it. */
 
 function copyOf(world: World, pod: string): ShardReport | undefined {
   const node = world.node(pod);

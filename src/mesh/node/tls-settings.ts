@@ -2,7 +2,7 @@ import { createSecureContext, type ConnectionOptions, type TlsOptions } from 'no
 import type { KeyRing } from './key-ring.ts';
 import { HANDSHAKE_TIMEOUT_MS } from './link.ts';
 
-/** A pre-shared key with forward secrecy. Node supports pre-shared keys only up to TLS 1.2. */
+/** A pre-shared key with forward secrecy. TLS 1.3 does not have this cipher suite. */
 const SUITE = {
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
   minVersion: 'TLSv1.2',
