@@ -18,18 +18,14 @@ import { SavedState, withState } from './control/desired-state.ts';
 import { newControlLayer } from './control/layer.ts';
 import { RelayClient } from './media/relay-client.ts';
 import { Pod } from './pod.ts';
-import type { Rehoming } from './rehoming/rehoming.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
 import { newTransports, type PodNetwork } from './transport/pod-network.ts';
 import { TargetTls } from './transport/target-tls.ts';
-import { SimulatedPod } from './warm-up/simulated-pod.ts';
-import { newSpecimens } from './warm-up/specimens.ts';
-import { WarmUp } from './warm-up/warm-up.ts';
+import { startWarmUp } from './warm-up/warm-up.ts';
 
 const VOTER_FILE = 'voter';
 const STATE_FILE = 'state';
-const US_PER_MS = 1000;
 
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -65,10 +61,9 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, assignment.complete]);
   if (!isOpen && assignment.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
-  const warmUp = newWarmUp(runtime, { mesh, node, rehoming: pod.rehoming.jobs });
-  warmUp.start();
+  const warmUp = startWarmUp(config, log, { node, rehoming: pod.rehoming.jobs });
   await stop;
-  warmUp.stop();
+  warmUp?.stop();
 
   log.info('shutting down');
   admin.readiness.isDraining = true;
@@ -130,23 +125,6 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
     code: 'POD_REMOVED',
     exitCode: EXIT_REMOVED,
   });
-}
-
-function newWarmUp(runtime: Runtime, parts: { mesh: MeshView; node: MeshNode; rehoming: Rehoming }): WarmUp {
-  let silent: Runtime | undefined;
-  const silentRuntime = (): Runtime =>
-    (silent ??= newRuntime(newLogger('silent', {}), new ProxyMetrics(), () => undefined));
-  return new WarmUp(runtime, {
-    ...parts,
-    cpuMs,
-    newSimulatedPod: () => new SimulatedPod(silentRuntime(), parts.rehoming.policy),
-    newSpecimens: () => newSpecimens(silentRuntime(), parts.rehoming.policy),
-  });
-}
-
-function cpuMs(): number {
-  const { system, user } = process.cpuUsage();
-  return (system + user) / US_PER_MS;
 }
 
 function openMesh(

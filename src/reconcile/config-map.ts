@@ -135,6 +135,8 @@ function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
       ...(tls && { tls: targetTlsOfPods(tls) }),
       ...(credentials && { credentials: credentialsOfPods(credentials) }),
     })),
+    // Pods of an older release refuse settings that they do not know, so the default is left out.
+    failover: { ...spec.failover, warmUp: spec.failover.warmUp ? undefined : false },
     drain: { deletionWaitMs: spec.deletionWaitMs, relayWaitMs: spec.relayWaitMs },
   };
   return { ...(proxySchema.write(document) as object), portOffset: '$(PORT_OFFSET)' };

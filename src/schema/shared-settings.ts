@@ -100,6 +100,11 @@ export const failoverFields = {
     doc: 'Whether a pod counts as dead, without waiting for silence, when its connection closes and a new one is refused.',
     default: true,
   },
+  warmUp: {
+    schema: flag,
+    doc: 'Whether a pod of a busy cluster simulates takeovers, so that their code is compiled before another pod dies. This takes up to 10% of a core for a few minutes, and some memory. Without it, the first takeover of a pod is slower.',
+    default: true,
+  },
 } as const;
 
 /** Settings that the config of a pod has under the same names as its SipCluster. */

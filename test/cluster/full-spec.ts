@@ -140,7 +140,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       legsPerSecond: 100,
       perPeer: { legsPerSecond: 50, maxInFlight: 10 },
     },
-    failover: { suspectAfter: '1.5s', delay: '0s', trustReset: false, unreadyAfter: '5s' },
+    failover: { suspectAfter: '1.5s', delay: '0s', trustReset: false, warmUp: false, unreadyAfter: '5s' },
     rollout: { maxSurge: 0 },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },

@@ -27,7 +27,8 @@ nightlyTest(
       await Promise.all((await fleet.hold(CALLS_AT_ONCE, owner)).map((call) => hangUp(call, 'caller')));
     const log = (): string => readFileSync(survivor.files.log, 'utf8');
     await until(() => log().includes(WARM_UP_FINISHED), TIMEOUT_MS, 'the warm-up');
-    for (const trace of ['simulated', ADDRESSES.caller, 'UNCAUGHT']) expect(log()).not.toContain(trace);
+    for (const trace of ['simulated', ADDRESSES.caller, 'UNCAUGHT', 'WARM_UP_FAILED'])
+      expect(log()).not.toContain(trace);
     // The warm-up has re-homed more than 10,000 legs. A busy machine may have caused a few real ones.
     expect(await metricOf(survivor, 'rehome_rehomes_total')).toBeLessThan(CALLS);
 

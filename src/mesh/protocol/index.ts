@@ -14,5 +14,4 @@ export type { Merged, MeshEffect, NoteCode, ReplicatedRecord, TakenOver } from '
 export type { BrokenCode } from './frame.ts';
 export type { ClaimReason, Owner } from './owner.ts';
 export type { MemberReport, MeshReport, ShardReport } from './report.ts';
-export { Rehearsal } from './rehearsal.ts';
 export { decodeVoterFile, encodeVoterFile, type VoterState } from './voter-file.ts';

@@ -1,6 +1,6 @@
 import { flat } from '../../common/flat.ts';
 import { SIP_PORT } from '../../common/transport.ts';
-import { Rehearsal, type Owner, type ReplicatedRecord } from '../../mesh/protocol/index.ts';
+import type { Owner, ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { parseProxyConfig, type ProxyConfig } from '../../schema/proxy-config.ts';
 import { TokenKeys } from '../base/keys.ts';
@@ -12,6 +12,9 @@ import { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { Send } from '../transport/flow.ts';
 import type { Sockets } from '../transport/sockets.ts';
 import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
+
+/** The settings of the real pod that decide which code a takeover runs. */
+export type RehomingPolicy = Pick<ProxyConfig['rehoming'], 'body' | 'method'>;
 
 /** Calls in each takeover. */
 export const SIMULATED_CALLS = 20;
@@ -27,16 +30,11 @@ export class SimulatedPod {
   readonly #pod: Pod;
   /** Messages that the endpoints have not replied to yet. */
   readonly #sent: { address: string; text: string }[] = [];
-  readonly #random: Runtime['random'];
-  /** The mesh's side of a takeover, which takes many steps. */
-  #failover: Iterator<unknown>;
   #calls = 0;
   #owner: Owner = { epoch: 1, pod: POD, boot: NAME };
 
   /** `runtime` must not be that of the real pod, whose log and metrics would show the calls. */
-  constructor(runtime: Runtime, rehoming: Pick<ProxyConfig['rehoming'], 'body' | 'method'>) {
-    this.#random = runtime.random;
-    this.#failover = this.#newFailover();
+  constructor(runtime: Runtime, rehoming: RehomingPolicy) {
     const config = simulatedConfig(rehoming);
     const mesh = new MeshView(
       POD,
@@ -47,7 +45,9 @@ export class SimulatedPod {
       return false;
     });
     this.#pod = new Pod({
-      ...{ config, mesh, runtime },
+      config,
+      mesh,
+      runtime,
       relayChannel: { ask: () => undefined, close: () => Promise.resolve() },
       targetHosts: new TargetHosts(runtime),
       tokens: new TokenKeys(config.mesh.keys),
@@ -63,7 +63,6 @@ export class SimulatedPod {
   step(): void {
     if (this.#pod.rehoming.jobs.waiting > 0 || this.#sent.length > 0) return;
     this.#takeOver();
-    if (this.#failover.next().done === true) this.#failover = this.#newFailover();
     if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
   }
 
@@ -75,10 +74,6 @@ export class SimulatedPod {
     }
   }
 
-  #newFailover(): Iterator<unknown> {
-    return new Rehearsal(() => this.#random.next()).run();
-  }
-
   #receive(text: string, address: string): void {
     const flow = { listener: NAME, transport: 'UDP', address, port: SIP_PORT } as const;
     this.#pod.inbound.dispatcher.receive(flat(text), flow);
@@ -86,30 +81,32 @@ export class SimulatedPod {
 
   /** Turns the calls into copies, as a standby has them, and takes them over in the next epoch. */
   #takeOver(): void {
+    const { events } = this.#pod.takeover;
     const records = [...this.#pod.calls.table.values()].map((call): ReplicatedRecord => {
       const { id: key, epoch, version, bytes } = copyOf(call);
       return { key, epoch, version, bytes, doubtful: false };
     });
     for (const { key } of records)
-      this.#pod.takeover.events.dispatch({
-        kind: 'merged',
-        shard: NAME,
-        key,
-        ended: true,
-        record: undefined,
-      });
+      events.dispatch({ kind: 'merged', shard: NAME, key, ended: true, record: undefined });
     const previous = { ...this.#owner, pod: 'dead' };
-    this.#pod.takeover.events.dispatch({ kind: 'member', pod: previous.pod, alive: false, reason: '' });
+    events.dispatch({ kind: 'member', pod: previous.pod, alive: false, reason: '' });
     const epoch = previous.epoch + 1;
     this.#owner = { epoch, pod: POD, boot: NAME };
-    this.#pod.takeover.events.dispatch({
-      ...{ kind: 'takenOver', shard: NAME, epoch, firstEpoch: epoch, reason: 'dead' },
-      ...{ previous, inSync: true, records, why: '' },
+    events.dispatch({
+      kind: 'takenOver',
+      shard: NAME,
+      epoch,
+      firstEpoch: epoch,
+      reason: 'dead',
+      previous,
+      inSync: true,
+      records,
+      why: '',
     });
   }
 }
 
-function simulatedConfig({ body, method }: Pick<ProxyConfig['rehoming'], 'body' | 'method'>): ProxyConfig {
+function simulatedConfig({ body, method }: RehomingPolicy): ProxyConfig {
   const parsed = parseProxyConfig({
     cluster: NAME,
     pod: POD,

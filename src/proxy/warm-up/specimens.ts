@@ -1,6 +1,5 @@
 import { hash } from 'node:crypto';
 import { Duplex } from 'node:stream';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { CodecReader } from '../../common/codec-reader.ts';
 import { HEADER_LENGTH } from '../../common/codec-writer.ts';
 import { Bits } from '../../mesh/protocol/index.ts';
@@ -9,18 +8,16 @@ import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
 import { DeliveryQueue } from '../media/delivery-queue.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { inviteFor } from './simulated-endpoints.ts';
-import { SimulatedPod } from './simulated-pod.ts';
-
-type Policy = Pick<ProxyConfig['rehoming'], 'body' | 'method'>;
+import { SimulatedPod, type RehomingPolicy } from './simulated-pod.ts';
 
 /** A queued leg starts within this time, in ms. With `Challenge`, the second leg is queued only after the first. */
 const LEG_START_MS = 10;
 
 /**
  * Creates objects of the classes that calls and takeovers use only briefly. In a quiet process, V8 runs a garbage collection that returns
- * memory to the system. It discards compiled code that refers to a class without a live object, and would thus undo the warm-up (decision 0016).
+ * memory to the system. It discards compiled code that refers to a class without a live object, and would thus undo the warm-up (docs/tuning.md).
  */
-export function newSpecimens(runtime: Runtime, rehoming: Policy): readonly unknown[] {
+export function newSpecimens(runtime: Runtime, rehoming: RehomingPolicy): readonly unknown[] {
   const message = parseMessage(inviteFor(0));
   return [
     frozenPod(runtime, rehoming),
@@ -39,7 +36,7 @@ export function newSpecimens(runtime: Runtime, rehoming: Policy): readonly unkno
 }
 
 /** A pod that has re-homed a call, and has begun its next takeover. Time stands still for it, so it keeps its transactions and jobs. */
-function frozenPod(runtime: Runtime, rehoming: Policy): readonly unknown[] {
+function frozenPod(runtime: Runtime, rehoming: RehomingPolicy): readonly unknown[] {
   let nowMs = runtime.monotonicMs();
   const timers: (() => void)[] = [];
   const wheel = new TimingWheel({ nowMs: () => nowMs, after: (_, callback) => timers.push(callback) });

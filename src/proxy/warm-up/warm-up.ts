@@ -1,20 +1,30 @@
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import { systemClock, type Clock } from '../../runtime/clock.ts';
+import type { Logger } from '../../runtime/logger.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { SimulatedPod } from './simulated-pod.ts';
+import { Sandbox, type Failure } from './sandbox.ts';
+import { SimulatedPod, type RehomingPolicy } from './simulated-pod.ts';
+import { newSpecimens } from './specimens.ts';
+
+/** All that the warm-up knows of the real pod. It only reads. */
+export interface RealPod {
+  readonly node: { report(): MeshReport };
+  readonly rehoming: { readonly waiting: number; readonly policy: RehomingPolicy };
+}
 
 /** Dependencies of `WarmUp`. */
-export interface WarmUpParts {
-  readonly mesh: Pick<MeshView, 'mayAct' | 'ownerOf' | 'put'>;
-  readonly node: { report(): MeshReport };
-  readonly rehoming: Pick<Rehoming, 'waiting'>;
-  readonly newSimulatedPod: () => Pick<SimulatedPod, 'step'>;
+export interface WarmUpOptions {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly real: RealPod;
+  readonly newSimulatedPod: (runtime: Runtime) => Steppable;
   /** Returns objects that keep the compiled code from being discarded while they are alive. */
-  readonly newSpecimens: () => unknown;
-  /** CPU time that this process has used, in ms. */
-  readonly cpuMs: () => number;
+  readonly newSpecimens: (runtime: Runtime) => unknown;
+}
+
+interface Steppable {
+  step(): void;
 }
 
 /** A takeover of fewer records is quick without a warm-up. */
@@ -24,7 +34,7 @@ const STOP_BELOW_RECORDS = 100;
 export const WARM_UP_STEPS = 700;
 /** The log message after these steps. */
 export const WARM_UP_FINISHED = 'warm-up for takeovers finished';
-/** Pause between these steps, in ms. */
+/** Shortest pause between these steps, in ms. */
 const STEP_MS = 20;
 /** Interval of later steps, because V8 discards code that does not run, and of the checks whether a warm-up is needed, in ms. */
 const CHECK_MS = 5_000;
@@ -33,21 +43,37 @@ const STEPS_PER_POD = 100;
 /** A timer that is later than this shows that the pod is short of CPU time, in ms. The warm-up then pauses. */
 const BUSY_MS = 40;
 const BUSY_PAUSE_MS = 1_000;
-/** A step that had to wait for a processor took it from others, too. The next step is delayed by this many times that wait. */
-const YIELD_FACTOR = 25;
-const MAX_YIELD_MS = 500;
+/**
+ * Simulated work is followed by a pause of this many times its duration. That keeps the warm-up below 10 % of a core, including the
+ * threads in which V8 compiles and collects garbage for it.
+ */
+const PAUSE_FACTOR = 29;
 
-/** Simulates takeovers, so that V8 has compiled their code before another pod dies (decision 0016). Real work goes first. */
+/** Starts the warm-up of a pod, unless `failover.warmUp` turns it off. */
+export function startWarmUp({ failover }: ProxyConfig, log: Logger, real: RealPod): WarmUp | undefined {
+  if (!failover.warmUp) return undefined;
+  const warmUp = new WarmUp({
+    clock: systemClock,
+    log,
+    real,
+    newSimulatedPod: (runtime) => new SimulatedPod(runtime, real.rehoming.policy),
+    newSpecimens: (runtime) => newSpecimens(runtime, real.rehoming.policy),
+  });
+  warmUp.start();
+  return warmUp;
+}
+
+/** Simulates takeovers, so that V8 has compiled their code before another pod dies (docs/tuning.md). Real work goes first. */
 export class WarmUp {
-  readonly #runtime: Pick<Runtime, 'log' | 'monotonicMs' | 'wheel'>;
-  readonly #parts: WarmUpParts;
-  #simulation: { pod: Pick<SimulatedPod, 'step'>; specimens: unknown } | undefined;
+  readonly #options: WarmUpOptions;
+  /** Created for the first step, so that an idle pod does not pay for it. */
+  #sandbox: Sandbox | undefined;
+  #simulation: { pod: Steppable; specimens: unknown } | undefined;
   #steps = 0;
-  #timer: TimerEntry | undefined;
+  #isStopped = false;
 
-  constructor(runtime: Pick<Runtime, 'log' | 'monotonicMs' | 'wheel'>, parts: WarmUpParts) {
-    this.#runtime = runtime;
-    this.#parts = parts;
+  constructor(options: WarmUpOptions) {
+    this.#options = options;
   }
 
   /** Starts to check whether a warm-up is needed. */
@@ -55,21 +81,25 @@ export class WarmUp {
     this.#runAfter(CHECK_MS);
   }
 
+  /** Ends the warm-up for good. */
   stop(): void {
-    this.#runtime.wheel.clear(this.#timer);
+    this.#isStopped = true;
+    this.#sandbox?.close();
+    this.#sandbox = undefined;
+    this.#simulation = undefined;
   }
 
   #runAfter(delayMs: number): void {
-    const { monotonicMs, wheel } = this.#runtime;
-    const dueMs = monotonicMs() + delayMs;
-    this.#timer = wheel.set(delayMs, () => {
-      this.#runAfter(this.#run(monotonicMs() - dueMs));
+    const { clock } = this.#options;
+    const dueMs = clock.nowMs() + delayMs;
+    clock.after(delayMs, () => {
+      if (!this.#isStopped) this.#runAfter(this.#run(clock.nowMs() - dueMs));
     });
   }
 
   /** Returns the time until the next run, in ms. */
   #run(lateMs: number): number {
-    const { node, rehoming } = this.#parts;
+    const { node, rehoming } = this.#options.real;
     const report = node.report();
     if (recordsOf(report) < (this.#simulation ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
       this.#simulation = undefined;
@@ -78,33 +108,34 @@ export class WarmUp {
     }
     if (rehoming.waiting > 0 || isChangingOwners(report)) return CHECK_MS;
     if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
-    const waitedMs = this.#step();
-    return this.#steps < WARM_UP_STEPS ? STEP_MS + Math.min(YIELD_FACTOR * waitedMs, MAX_YIELD_MS) : CHECK_MS;
+    const usedMs = this.#step();
+    return Math.max(PAUSE_FACTOR * usedMs, this.#steps < WARM_UP_STEPS ? STEP_MS : CHECK_MS);
   }
 
-  /** Returns how long the step waited for a processor, in ms. */
+  /** Returns the time that this step and the timers of the previous one have taken, in ms. */
   #step(): number {
-    const { log, monotonicMs } = this.#runtime;
-    const { cpuMs, mesh, newSimulatedPod, newSpecimens } = this.#parts;
-    const start = { atMs: monotonicMs(), cpuMs: cpuMs() };
-    if (this.#steps % STEPS_PER_POD === 0)
-      this.#simulation = { pod: newSimulatedPod(), specimens: newSpecimens() };
-    exerciseRealMesh(mesh);
-    this.#simulation?.pod.step();
-    if (++this.#steps === WARM_UP_STEPS) log.info(WARM_UP_FINISHED);
-    const elapsedMs = monotonicMs() - start.atMs;
-    return Math.max(0, elapsedMs - (cpuMs() - start.cpuMs));
+    const { clock, log, newSimulatedPod, newSpecimens } = this.#options;
+    const sandbox = (this.#sandbox ??= new Sandbox(clock, this.#fail));
+    sandbox.run(() => {
+      if (this.#steps % STEPS_PER_POD === 0)
+        this.#simulation = {
+          pod: newSimulatedPod(sandbox.runtime),
+          specimens: newSpecimens(sandbox.runtime),
+        };
+      this.#simulation?.pod.step();
+      if (++this.#steps === WARM_UP_STEPS) log.info(WARM_UP_FINISHED);
+    });
+    return sandbox.takeUsedMs();
   }
-}
 
-/**
- * Calls the real mesh as a takeover does, for a shard that does not exist. In a pod that has had no calls yet, V8 would otherwise compile code
- * that fits only the simulated mesh.
- */
-function exerciseRealMesh(mesh: WarmUpParts['mesh']): void {
-  mesh.mayAct('');
-  mesh.ownerOf('');
-  mesh.put('', '', 0, false);
+  readonly #fail = ({ error, stack }: Failure): void => {
+    this.stop();
+    this.#options.log.warn('warm-up for takeovers failed and was stopped', {
+      code: 'WARM_UP_FAILED',
+      error,
+      stack,
+    });
+  };
 }
 
 /** Whether this pod takes over or hands over a shard, or may be about to. */

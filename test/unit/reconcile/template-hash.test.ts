@@ -34,6 +34,7 @@ describe('the template hash', () => {
       { nodeSelector: { disk: 'ssd' } },
       { podTemplate: { labels: { team: 'voice' } } },
       { failover: { suspectAfter: '3s' } },
+      { failover: { warmUp: false } },
       { log: { level: 'debug' } },
       { podTemplate: { env: [{ name: 'A', value: '1' }] } },
       { podTemplate: { priorityClassName: 'voice' } },

@@ -1497,6 +1497,10 @@ spec:
                       description: "Whether a pod counts as dead, without waiting for silence, when its connection closes and a new one is refused. Default: true."
                       default: true
                       type: boolean
+                    warmUp:
+                      description: "Whether a pod of a busy cluster simulates takeovers, so that their code is compiled before another pod dies. This takes up to 10% of a core for a few minutes, and some memory. Without it, the first takeover of a pod is slower. Default: true."
+                      default: true
+                      type: boolean
                     unreadyAfter:
                       description: "How long a running pod may be unready before its calls are moved. A duration from 0s to 1h. Default: 5s."
                       default: 5s

@@ -1,6 +1,5 @@
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { Counter } from 'prom-client';
-import { Mesh } from '../../../../src/mesh/protocol/index.ts';
 import { SIMULATED_CALLS, SimulatedPod } from '../../../../src/proxy/warm-up/simulated-pod.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
@@ -49,17 +48,4 @@ describe.each([
     clock.advance(60_000);
     expect([runtime.wheel.size, await totalOf(runtime.metrics.drops)]).toEqual([0, 0]);
   });
-});
-
-test('its steps also run one failover of simulated meshes after the other', () => {
-  const refused = jest.spyOn(Mesh.prototype, 'connectRefused');
-  const clock = new ManualClock();
-  const pod = new SimulatedPod(fakeRuntime(clock), { body: 'Outbound', method: 'Reinvite' });
-  for (let step = 0; step < 120; step++) {
-    pod.step();
-    clock.advance(100);
-  }
-  const [failovers, survivors] = [6, 2];
-  expect(refused).toHaveBeenCalledTimes(failovers * survivors);
-  refused.mockRestore();
 });

@@ -1,32 +1,42 @@
-import { beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { MeshReport } from '../../../../src/mesh/protocol/index.ts';
-import { WARM_UP_STEPS, WarmUp } from '../../../../src/proxy/warm-up/warm-up.ts';
-import { fakeRuntime, ManualClock, meshReport, shardReport } from '../fakes.ts';
+import { reportFailure, type Runtime } from '../../../../src/proxy/base/runtime.ts';
+import { startWarmUp, WARM_UP_STEPS, WarmUp } from '../../../../src/proxy/warm-up/warm-up.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
+import { newLogger } from '../../../../src/runtime/logger.ts';
+import { ManualClock, meshReport, proxyConfig, shardReport } from '../fakes.ts';
 
 const MINUTE_MS = 60_000;
 /** One step every five seconds. */
 const STEPS_WHEN_WARM = 12;
 
-const step = jest.fn<() => void>();
+const step = jest.fn<(simulated: Runtime) => void>();
 const newSpecimens = jest.fn<() => unknown>();
-const rehoming = { waiting: 0 };
+const log = newLogger('silent', {});
+const rehoming = { waiting: 0, policy: proxyConfig().rehoming };
+const real = { node: { report: () => report }, rehoming };
 let clock: ManualClock;
-let cpuMs = 0;
 let report: MeshReport;
 let warmUp: WarmUp;
-const put = jest.fn<(shard: string) => undefined>();
 
 beforeEach(() => {
   clock = new ManualClock();
   rehoming.waiting = 0;
   step.mockReset();
-  put.mockClear();
   newSpecimens.mockClear();
   setRecords(1_000);
-  const mesh = { mayAct: () => false, ownerOf: () => undefined, put };
-  const parts = { mesh, node: { report: () => report }, rehoming, newSimulatedPod: () => ({ step }) };
-  warmUp = new WarmUp(fakeRuntime(clock), { ...parts, cpuMs: () => cpuMs, newSpecimens });
+  warmUp = new WarmUp({
+    clock,
+    log,
+    real,
+    newSpecimens,
+    newSimulatedPod: (runtime) => ({ step: step.bind(null, runtime) }),
+  });
   warmUp.start();
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
 });
 
 function setRecords(records: number, ended = 0): void {
@@ -44,11 +54,20 @@ test('a pod of a busy cluster warms up once, and then only keeps the code in use
   expect(stepsInAMinute()).toBe(STEPS_WHEN_WARM);
 });
 
-test('each step also calls the real mesh, but changes none of its shards', () => {
-  const steps = stepsInAMinute();
-  expect(put).toHaveBeenCalledTimes(steps);
-  expect(new Set(put.mock.calls.map(([shard]) => shard))).toEqual(new Set(['']));
-});
+test.each([
+  [{}, true],
+  [{ warmUp: false }, false],
+])(
+  'with the failover settings %j, a pod watches its mesh for the need to warm up: %s',
+  (failover, watches) => {
+    warmUp.stop();
+    jest.spyOn(systemClock, 'after').mockImplementation(clock.after.bind(clock));
+    const node = { report: jest.fn(() => meshReport({ shards: [] })) };
+    startWarmUp(proxyConfig({ failover }), log, { node, rehoming });
+    clock.advance(MINUTE_MS);
+    expect(node.report.mock.calls.length > 0).toBe(watches);
+  },
+);
 
 test('the warm-up begins at 500 records, including those that have recently ended', () => {
   setRecords(99, 400);
@@ -103,16 +122,20 @@ test('the warm-up waits while timers are late', () => {
   expect(step).not.toHaveBeenCalled();
 });
 
-test('the warm-up slows down while its steps have to wait for a processor, but not because they take long', () => {
-  step.mockImplementation(() => {
-    clock.sleep(10);
+test.each([
+  [2, 0],
+  [40, 0],
+  [1, 30],
+])('steps of %i ms with timers of %i ms take at most 4 %% of the time', (stepMs, timerMs) => {
+  step.mockImplementation(({ wheel }) => {
+    clock.sleep(stepMs);
+    wheel.set(0, () => {
+      clock.sleep(timerMs);
+    });
   });
-  expect(stepsInAMinute()).toBeLessThan(WARM_UP_STEPS / 3);
-  step.mockImplementation(() => {
-    clock.sleep(10);
-    cpuMs += 10;
-  });
-  expect(stepsInAMinute()).toBeGreaterThan((2 * WARM_UP_STEPS) / 3);
+  const share = (stepsInAMinute() * (stepMs + timerMs)) / MINUTE_MS;
+  expect(share).toBeGreaterThan(0.02);
+  expect(share).toBeLessThanOrEqual(0.04);
 });
 
 test.each([
@@ -126,10 +149,39 @@ test.each([
   expect(stepsInAMinute() >= WARM_UP_STEPS).toBe(isRepeated);
 });
 
-test('an error ends the warm-up', () => {
-  step.mockImplementation(() => {
-    throw new Error('broken');
+function fail(): never {
+  throw new Error('broken');
+}
+
+function failInMessage(simulated: Runtime): void {
+  reportFailure(simulated, 'MESSAGE_FAILED', new Error('broken'));
+}
+
+describe.each<[string, (simulated: Runtime) => void]>([
+  ['a step', fail],
+  ['a simulated timer', ({ wheel }) => wheel.set(0, fail)],
+  [
+    'each of two simulated messages',
+    (simulated) => {
+      failInMessage(simulated);
+      failInMessage(simulated);
+    },
+  ],
+])('an error in %s', (_, failingStep) => {
+  test('is logged once, is not thrown, and ends the warm-up with its timers', () => {
+    const warn = jest.spyOn(log, 'warn');
+    const laterTimer = jest.fn();
+    step.mockImplementation((simulated) => {
+      simulated.wheel.set(1_000, laterTimer);
+      failingStep(simulated);
+    });
+    expect(stepsInAMinute()).toBe(1);
+    expect(warn.mock.calls).toEqual([
+      [
+        'warm-up for takeovers failed and was stopped',
+        { code: 'WARM_UP_FAILED', error: 'Error: broken', stack: expect.stringContaining('warm-up.test') },
+      ],
+    ]);
+    expect(laterTimer).not.toHaveBeenCalled();
   });
-  expect(stepsInAMinute).toThrow('broken');
-  expect(stepsInAMinute()).toBe(0);
 });
