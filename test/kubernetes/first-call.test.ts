@@ -62,14 +62,15 @@ describe('the commands of docs/install.md', () => {
   }, START_MS);
 
   test.each([
-    ['Helm', 'values.yaml', `kubectl -n ${NAMESPACE} patch`],
-    ['kubectl', 'calls.yaml', 'helm upgrade'],
+    ['Helm', `kubectl -n ${NAMESPACE} patch`],
+    ['kubectl', 'helm upgrade'],
   ])(
     'place a first call after an install with %s, and it survives the deletion of its pod',
-    async (tool, file, otherWay) => {
+    async (tool, otherWay) => {
       // The suite has its own operator, and has made the namespace.
-      const [, manifest = '', install = ''] = blocksOf(`With ${tool}`);
-      writeFileSync(join(folder, file), manifest);
+      const [, values = ''] = blocksOf('With Helm');
+      const install = blocksOf(`With ${tool}`).at(-1) ?? '';
+      writeFileSync(join(folder, 'values.yaml'), values);
       const printed = await inShell(folder, [
         install.replace(/^kubectl create namespace .*$/m, ''),
         ...blocksOf('Place a first call').filter((block) => !block.startsWith(otherWay)),
