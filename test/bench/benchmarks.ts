@@ -59,7 +59,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     isPossible: sippThere,
     run: (short) => benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true }),
   },
-  { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90) },
+  { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90, !short) },
   {
     name: 'kill',
     run: async (short) => [
@@ -92,7 +92,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       ...(await benchMediaGaps(short ? 2 : 20)),
     ],
   },
-  { name: 'memory', run: (short) => benchHeldMemory(short ? 500 : 10_000) },
+  { name: 'memory', run: (short) => benchHeldMemory(short ? 500 : 10_000, !short) },
   {
     name: 'peer',
     isPossible: () => sippThere() && kamailioThere(),
@@ -113,10 +113,11 @@ export const BENCHMARKS: readonly Benchmark[] = [
 function ratioLoad(short: boolean): PeerOptions {
   return {
     perSecond: 500,
+    awaitsWarmUp: !short,
     ...(short ? { seconds: 3, warmUpSeconds: 20 } : { seconds: 15, warmUpSeconds: 60 }),
   };
 }
 
-function lengths(short: boolean): { seconds: number; warmUpSeconds: number } {
-  return short ? { seconds: 3, warmUpSeconds: 1 } : { seconds: 30, warmUpSeconds: 30 };
+function lengths(short: boolean): { seconds: number; warmUpSeconds: number; awaitsWarmUp: boolean } {
+  return { seconds: short ? 3 : 30, warmUpSeconds: short ? 1 : 30, awaitsWarmUp: !short };
 }

@@ -3,6 +3,7 @@ import { freeNetwork } from '../../workbench/free-network.ts';
 import { CallLoad, type LoadOptions } from './call-load.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { mustBeZero, type Figure } from './figure.ts';
+import { areWarm, untilWarm } from './warm-pods.ts';
 import { makeLastAWitness } from './witness.ts';
 
 /** Options of the measurement. */
@@ -10,15 +11,18 @@ export interface CallCostOptions extends Pick<LoadOptions, 'transports'> {
   perSecond: number;
   seconds: number;
   warmUpSeconds: number;
+  /** Whether to wait until the pods have finished their own warm-up. */
+  awaitsWarmUp: boolean;
   /** Whether a second pod stores a copy of each call; a witness is the third voter. */
   standby: boolean;
 }
 
 const FIRST_NETWORK = 60;
+const TURN_SECONDS = 5;
 
 /** CPU time of all pods per call, which consists of INVITE, 100, 180, 200, ACK, BYE and 200. */
 export async function benchCallCost(options: CallCostOptions): Promise<Figure[]> {
-  const { perSecond, seconds, standby, warmUpSeconds } = options;
+  const { awaitsWarmUp, perSecond, seconds, standby, warmUpSeconds } = options;
   const network = await freeNetwork(FIRST_NETWORK);
   const load = await CallLoad.start(network, options);
   const cluster = await StaticCluster.start({
@@ -33,6 +37,12 @@ export async function benchCallCost(options: CallCostOptions): Promise<Figure[]>
     const [pod] = cluster.pods;
     if (pod === undefined) throw new Error('no pod');
     await load.run(pod.place.public, perSecond, warmUpSeconds);
+    // A single pod simulates no takeovers.
+    if (standby && awaitsWarmUp)
+      await untilWarm(
+        () => areWarm(cluster.pods),
+        () => load.run(pod.place.public, perSecond, TURN_SECONDS),
+      );
     const meter = new CpuMeter(cluster.pods.slice(0, 2).map(({ pid = 0 }) => pid));
     const run = (): ReturnType<CallLoad['run']> => load.run(pod.place.public, perSecond, seconds);
     const { result, perProcessMs } = await meter.measure(run);

@@ -17,10 +17,13 @@ export interface FailoverTimeOptions {
   legsPerSecond?: number;
   /** What the pods run; the working tree if left out. */
   program?: string;
+  /** Saves time: the idle load is not measured, and so not subtracted, and the calls end faster. */
+  isBrief?: boolean;
 }
 
 const FIRST_NETWORK = 62;
 const CALLS_PER_SECOND = 300;
+const BRIEF_BYES_PER_SECOND = 1000;
 const PROTECTED_AFTER_MS = 2000;
 const REST_MS = 2000;
 const MOVED_WITHIN_MS = 30_000;
@@ -75,22 +78,25 @@ export interface Failover {
 export async function failOver(
   [victim, ...survivors]: readonly StaticPod[],
   holders: HolderProcess,
-  { calls, signal }: Pick<FailoverTimeOptions, 'calls' | 'signal'>,
+  { calls, isBrief = false, signal }: Pick<FailoverTimeOptions, 'calls' | 'isBrief' | 'signal'>,
 ): Promise<Failover> {
   if (victim === undefined) throw new Error('no pod');
   const pod = victim.place.public;
   const meter = new CpuMeter(survivors.map(({ pid = 0 }) => pid));
   // Also before the calls, because they may start the warm-up of the survivors.
-  await meter.rest(REST_MS);
+  if (!isBrief) await meter.rest(REST_MS);
   await holders.hold(calls, CALLS_PER_SECOND, pod);
   await pause(PROTECTED_AFTER_MS);
-  await meter.rest(REST_MS);
+  if (!isBrief) await meter.rest(REST_MS);
   const failedAtMs = wallClockMs();
   const { result: moved, perProcessMs } = await meter.measure(() => {
     victim.signal(signal);
     return waitUntilMoved(holders, survivors, { sinceMs: failedAtMs, legs: 2 * calls });
   });
-  const ended = await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
+  const ended = await holders.ask({
+    do: 'hangUp',
+    perSecond: isBrief ? BRIEF_BYES_PER_SECOND : CALLS_PER_SECOND,
+  });
   const perDialogMs = sum(perProcessMs) / Math.max(1, moved.moved / 2);
   const since = (atMs: number): number =>
     atMs === 0 ? Number.POSITIVE_INFINITY : (atMs - failedAtMs) / 1000;

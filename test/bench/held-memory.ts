@@ -6,6 +6,7 @@ import type { Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
 import { collectGarbage } from './inspector.ts';
 import { residentBytesOf } from './process-cost.ts';
+import { areWarm, untilWarm } from './warm-pods.ts';
 
 const FIRST_NETWORK = 64;
 const CALLS_PER_SECOND = 250;
@@ -16,7 +17,7 @@ const SETTLES_MS = 8_000;
 const TIMERS = { t1: '100ms', t2: '400ms', t4: '500ms' };
 
 /** Resident memory per held dialog in its owner and in a standby. */
-export async function benchHeldMemory(calls: number): Promise<Figure[]> {
+export async function benchHeldMemory(calls: number, awaitsWarmUp: boolean): Promise<Figure[]> {
   const network = await freeNetwork(FIRST_NETWORK);
   const holders = await HolderProcess.start(network);
   const cluster = await StaticCluster.start({
@@ -33,6 +34,7 @@ export async function benchHeldMemory(calls: number): Promise<Figure[]> {
     const pod = owner.place.public;
     await holders.hold(WARM_UP_CALLS, CALLS_PER_SECOND, pod);
     await holders.ask({ do: 'hangUp', perSecond: CALLS_PER_SECOND });
+    if (awaitsWarmUp) await untilWarm(() => areWarm(cluster.pods));
     const before = await settledBytes(cluster.pods);
     await holders.hold(calls, CALLS_PER_SECOND, pod);
     const after = await settledBytes(cluster.pods);

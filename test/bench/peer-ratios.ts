@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { WARM_UP_FINISHED } from '../../src/proxy/warm-up/warm-up.ts';
 import { at, freeNetwork } from '../../workbench/free-network.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { StaticCluster } from '../../workbench/static/static-cluster.ts';
@@ -12,6 +10,7 @@ import { CpuMeter, sum } from './cpu-meter.ts';
 import { medianRound, ratioOf, type Figure } from './figure.ts';
 import { Kamailio } from './kamailio.ts';
 import { median } from './median.ts';
+import { areWarm, untilWarm } from './warm-pods.ts';
 import { makeLastAWitness } from './witness.ts';
 
 /** Options of the comparison. */
@@ -20,6 +19,8 @@ export interface PeerOptions {
   /** Duration of one measurement. */
   seconds: number;
   warmUpSeconds: number;
+  /** Whether to wait until the pods have finished their own warm-up. */
+  awaitsWarmUp: boolean;
 }
 
 const FIRST_NETWORK = 70;
@@ -29,8 +30,6 @@ const ROUNDS = 3;
 const REST_MS = 5000;
 /** The speed of a shared machine drifts. Short turns keep that drift from hiding the small cost of a standby. */
 const SHORT_TURN_SECONDS = 3;
-/** How much longer a warm-up may last for pods that still simulate takeovers, in ms. They postpone that while the machine is busy. */
-const EXTRA_WARM_UP_MS = 90_000;
 
 /** Other clusters with one standby, which a full run also measures. */
 const VARIANTS: Readonly<Record<string, (config: ConfigDocument) => void>> = {
@@ -151,17 +150,11 @@ async function warmUp(
   options: PeerOptions,
 ): Promise<void> {
   await standbyRound(contestants, load, { ...options, seconds: options.warmUpSeconds });
-  const untilMs = performance.now() + EXTRA_WARM_UP_MS;
-  while (!contestants.copied.pods.every(isWarm) && performance.now() < untilMs)
-    await standbyRound(contestants, load, { ...options, seconds: SHORT_TURN_SECONDS });
-  if (!contestants.copied.pods.every(isWarm))
-    process.stderr.write('  the pods still simulate takeovers, which raises the standby ratio\n');
-}
-
-/** A witness takes over no calls, and so needs no warm-up. */
-function isWarm({ files }: StaticPod): boolean {
-  const { role } = JSON.parse(readFileSync(files.config, 'utf8')) as ConfigDocument;
-  return role === 'witness' || readFileSync(files.log).includes(WARM_UP_FINISHED);
+  if (!options.awaitsWarmUp) return;
+  await untilWarm(
+    () => areWarm(contestants.copied.pods),
+    () => standbyRound(contestants, load, { ...options, seconds: SHORT_TURN_SECONDS }),
+  );
 }
 
 async function standbyRound(

@@ -6,6 +6,7 @@ import { CpuMeter, sum } from './cpu-meter.ts';
 import { failOver, paceOf } from './failover-time.ts';
 import { medianRound, ratioOf, type Figure } from './figure.ts';
 import { HolderProcess } from './holder-process.ts';
+import { areWarm, untilWarm } from './warm-pods.ts';
 
 /** Options of the measurement. */
 export interface RehomeRatioOptions {
@@ -14,6 +15,8 @@ export interface RehomeRatioOptions {
   seconds: number;
   /** How long each survivor carries calls before that. */
   warmUpSeconds: number;
+  /** Whether to wait until the pods have finished their own warm-up. */
+  awaitsWarmUp: boolean;
   /** Number of calls that are re-homed. */
   held: number;
   /** Number of failovers, each in a new cluster, so that it is the first one of its survivors. */
@@ -24,6 +27,7 @@ export interface RehomeRatioOptions {
 
 const FIRST_NETWORK = 70;
 const REST_MS = 2000;
+const TURN_SECONDS = 3;
 const LEGS_PER_SECOND = 10_000;
 
 /** CPU time of both survivors of a `kill -9` for a re-homed dialog, over that of one of them for a call: the median round. */
@@ -59,7 +63,7 @@ async function measureRound(options: RehomeRatioOptions): Promise<Figure> {
 async function callCost(
   pods: readonly StaticPod[],
   load: CallLoad,
-  { perSecond, seconds, warmUpSeconds }: RehomeRatioOptions,
+  { awaitsWarmUp, perSecond, seconds, warmUpSeconds }: RehomeRatioOptions,
 ): Promise<number> {
   const last = pods.at(-1);
   if (last?.pid === undefined) throw new Error('no pod');
@@ -69,6 +73,11 @@ async function callCost(
     await meter.rest(REST_MS);
     await load.run(place.public, perSecond, warmUpSeconds);
   }
+  // Calls go on meanwhile, because an idle pod would shrink its heap.
+  const callAll = async (): Promise<void> => {
+    for (const { place } of pods) await load.run(place.public, perSecond, TURN_SECONDS);
+  };
+  if (awaitsWarmUp) await untilWarm(() => areWarm(pods), callAll);
   const { result, perProcessMs } = await meter.measure(() => load.run(last.place.public, perSecond, seconds));
   return sum(perProcessMs) / result.successful;
 }

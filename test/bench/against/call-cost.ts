@@ -5,6 +5,7 @@ import { CallLoad, type LoadResult } from '../call-load.ts';
 import { sum } from '../cpu-meter.ts';
 import { mustBeZero, type Figure } from '../figure.ts';
 import { cpuMsOf } from '../process-cost.ts';
+import { areWarm, untilWarm } from '../warm-pods.ts';
 import { ALLOWANCE, compareRounds, inTurns, roundLine, SIDES, type Pair, type Version } from './rounds.ts';
 
 /** The load on each version. */
@@ -13,14 +14,14 @@ export interface CallPlan {
   turnSeconds: number;
   /** How long each version carries calls before the first round. */
   warmUpSeconds: number;
-  /** How long the pods may then take to finish work that they do only once. */
-  settleSeconds: number;
+  /** Whether to wait until the pods have finished their own warm-up. */
+  awaitsWarmUp: boolean;
 }
 
 const FIRST_NETWORK = 70;
-const QUIET_MS = 2000;
+const QUIET_MS = 4000;
 /** A cluster is at rest if it uses less than this share of a core. */
-const QUIET_SHARE = 0.08;
+const QUIET_SHARE = 0.03;
 
 /** CPU time per call of three pods with default settings, in both versions. Both run all the time, and get calls in turns. */
 export async function compareCallCost(
@@ -47,7 +48,11 @@ export async function compareCallCost(
         load.run(clusters[side].pod('edge-0').place.public, plan.perSecond, plan.turnSeconds),
       );
     for (let round = 0; round * plan.turnSeconds < plan.warmUpSeconds; round++) await callBoth(round);
-    await settle(clusters, callBoth, plan.settleSeconds);
+    if (plan.awaitsWarmUp) {
+      await untilBothAreWarm(clusters);
+      // Pods shrink their heaps while they wait.
+      for (const round of [0, 1]) await callBoth(round);
+    }
     const costs: Pair<number>[] = [];
     const failed = { commit: 0, tree: 0 };
     for (let round = 0; round < rounds; round++) {
@@ -72,23 +77,16 @@ export async function compareCallCost(
   }
 }
 
-/** Waits until both clusters are at rest between calls, so that a warm-up of their own does not count as the cost of calls. */
-async function settle(
-  clusters: Pair<StaticCluster>,
-  callBoth: (round: number) => Promise<unknown>,
-  seconds: number,
-): Promise<void> {
-  if (seconds === 0) return;
-  const untilMs = performance.now() + seconds * 1000;
-  let isQuiet = false;
-  while (!isQuiet && performance.now() < untilMs) {
-    const { usedMs } = await measure(clusters, () => pause(QUIET_MS));
-    isQuiet = SIDES.every((side) => usedMs[side] < QUIET_SHARE * QUIET_MS);
-  }
-  if (!isQuiet)
-    process.stderr.write('  some pods are still busy without calls, which raises their cost per call\n');
-  // Pods shrink their heaps while they wait.
-  await callBoth(1);
+/** A version that has no warm-up, or logs its end in other words, counts as warm when it has been at rest. */
+async function untilBothAreWarm(clusters: Pair<StaticCluster>): Promise<void> {
+  const hasRested = { commit: false, tree: false };
+  await untilWarm(
+    () => SIDES.every((side) => hasRested[side] || areWarm(clusters[side].pods)),
+    async () => {
+      const { usedMs } = await measure(clusters, () => pause(QUIET_MS));
+      for (const side of SIDES) hasRested[side] = usedMs[side] < QUIET_SHARE * QUIET_MS;
+    },
+  );
 }
 
 /** The result of the work, and the CPU time that each cluster used meanwhile. */

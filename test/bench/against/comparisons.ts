@@ -5,8 +5,8 @@ import { compareFailover } from './failover-time.ts';
 import { useScratchFolder } from './scratch-folder.ts';
 import { unpackCommit, WORKING_TREE } from './versions.ts';
 
-const CALLS = { perSecond: 500, turnSeconds: 4, warmUpSeconds: 40, settleSeconds: 60 };
-const SHORT_CALLS = { perSecond: 100, turnSeconds: 2, warmUpSeconds: 2, settleSeconds: 0 };
+const CALLS = { perSecond: 500, turnSeconds: 4, warmUpSeconds: 32, awaitsWarmUp: true };
+const SHORT_CALLS = { perSecond: 100, turnSeconds: 2, warmUpSeconds: 2, awaitsWarmUp: false };
 
 /** Unpacks a commit, and returns the benchmarks that compare the working tree with it. */
 export function comparisonsWith(revision: string, rounds: number): Benchmark[] {

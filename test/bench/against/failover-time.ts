@@ -13,7 +13,7 @@ export async function compareFailover(
   const times: Pair<number>[] = [];
   for (let round = 0; round < rounds; round++) {
     const both = await inTurns(round, (side) =>
-      failOverNewCluster({ calls, signal: 'SIGKILL', program: versions[side].program }),
+      failOverNewCluster({ calls, signal: 'SIGKILL', program: versions[side].program, isBrief: true }),
     );
     const time = { commit: both.commit.lastSeconds, tree: both.tree.lastSeconds };
     process.stdout.write(roundLine(round, versions, time, 's'));
