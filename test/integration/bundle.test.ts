@@ -40,7 +40,7 @@ describe('the bundle in the image', () => {
   test('starts Node with the options of bin/rehome, with which the benchmarks run', () => {
     const optionsIn = (script: string): string[] => script.match(/(?<=[ '])--[-\w=]+/g) ?? [];
     const options = optionsIn(readFile('bin/rehome'));
-    expect(options).toContain('--heap-growing-percent=200');
+    expect(options).toContain('--max-semi-space-size=32');
     expect(optionsIn(readFileSync(join(folder, 'bin/rehome'), 'utf8')).toSorted()).toEqual(
       options.toSorted(),
     );
