@@ -22,7 +22,7 @@ import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
 import { newTransports, type PodNetwork } from './transport/pod-network.ts';
 import { TargetTls } from './transport/target-tls.ts';
-import { startWarmUp } from './warm-up/warm-up.ts';
+import { newWarmUpLayer } from './warm-up/layer.ts';
 
 const VOTER_FILE = 'voter';
 const STATE_FILE = 'state';
@@ -61,7 +61,8 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, assignment.complete]);
   if (!isOpen && assignment.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
-  const warmUp = startWarmUp(config, log, { node, rehoming: pod.rehoming.jobs });
+  const warmUp = newWarmUpLayer(pod, node);
+  warmUp?.start();
   await stop;
   warmUp?.stop();
 

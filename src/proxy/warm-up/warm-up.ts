@@ -1,10 +1,9 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
-import { systemClock, type Clock } from '../../runtime/clock.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Sandbox, type Failure } from './sandbox.ts';
-import { SimulatedPod, type RehomingPolicy } from './simulated-pod.ts';
+import type { RehomingPolicy } from './simulated-pod.ts';
 import { newSpecimens } from './specimens.ts';
 
 /** All that the warm-up knows of the real pod. It only reads. */
@@ -36,8 +35,10 @@ export const WARM_UP_STEPS = 700;
 export const WARM_UP_FINISHED = 'warm-up for takeovers finished';
 /** Shortest pause between these steps, in ms. */
 const STEP_MS = 20;
-/** Interval of later steps, because V8 discards code that does not run, and of the checks whether a warm-up is needed, in ms. */
-const CHECK_MS = 5_000;
+/** Interval of the checks whether a warm-up is needed, in ms. */
+const WATCH_MS = 1_000;
+/** Interval of later steps, because V8 discards code that does not run, in ms. */
+const LATER_STEP_MS = 5_000;
 /** The simulated pod is replaced after this many steps. Otherwise V8 would compile code that fits this one instance only. */
 const STEPS_PER_POD = 100;
 /** A timer that is later than this shows that the pod is short of CPU time, in ms. The warm-up then pauses. */
@@ -48,20 +49,6 @@ const BUSY_PAUSE_MS = 1_000;
  * threads in which V8 compiles and collects garbage for it.
  */
 const PAUSE_FACTOR = 29;
-
-/** Starts the warm-up of a pod, unless `failover.warmUp` turns it off. */
-export function startWarmUp({ failover }: ProxyConfig, log: Logger, real: RealPod): WarmUp | undefined {
-  if (!failover.warmUp) return undefined;
-  const warmUp = new WarmUp({
-    clock: systemClock,
-    log,
-    real,
-    newSimulatedPod: (runtime) => new SimulatedPod(runtime, real.rehoming.policy),
-    newSpecimens: (runtime) => newSpecimens(runtime, real.rehoming.policy),
-  });
-  warmUp.start();
-  return warmUp;
-}
 
 /** Simulates takeovers, so that V8 has compiled their code before another pod dies (docs/tuning.md). Real work goes first. */
 export class WarmUp {
@@ -78,7 +65,7 @@ export class WarmUp {
 
   /** Starts to check whether a warm-up is needed. */
   start(): void {
-    this.#runAfter(CHECK_MS);
+    this.#runAfter(WATCH_MS);
   }
 
   /** Ends the warm-up for good. */
@@ -104,12 +91,14 @@ export class WarmUp {
     if (recordsOf(report) < (this.#simulation ? STOP_BELOW_RECORDS : START_AT_RECORDS)) {
       this.#simulation = undefined;
       this.#steps = 0;
-      return CHECK_MS;
+      return WATCH_MS;
     }
-    if (rehoming.waiting > 0 || isChangingOwners(report)) return CHECK_MS;
+    if (rehoming.waiting > 0 || isChangingOwners(report)) return LATER_STEP_MS;
     if (lateMs > BUSY_MS) return BUSY_PAUSE_MS;
     const usedMs = this.#step();
-    return Math.max(PAUSE_FACTOR * usedMs, this.#steps < WARM_UP_STEPS ? STEP_MS : CHECK_MS);
+    // The first step is by far the longest, but the pod has rested before it, and the next few gain the most.
+    if (this.#steps === 1) return STEP_MS;
+    return Math.max(PAUSE_FACTOR * usedMs, this.#steps < WARM_UP_STEPS ? STEP_MS : LATER_STEP_MS);
   }
 
   /** Returns the time that this step and the timers of the previous one have taken, in ms. */

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { MeshReport } from '../../../../src/mesh/protocol/index.ts';
 import { reportFailure, type Runtime } from '../../../../src/proxy/base/runtime.ts';
-import { startWarmUp, WARM_UP_STEPS, WarmUp } from '../../../../src/proxy/warm-up/warm-up.ts';
+import { newWarmUpLayer } from '../../../../src/proxy/warm-up/layer.ts';
+import { WARM_UP_STEPS, WarmUp } from '../../../../src/proxy/warm-up/warm-up.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
 import { newLogger } from '../../../../src/runtime/logger.ts';
 import { ManualClock, meshReport, proxyConfig, shardReport } from '../fakes.ts';
@@ -63,7 +64,8 @@ test.each([
     warmUp.stop();
     jest.spyOn(systemClock, 'after').mockImplementation(clock.after.bind(clock));
     const node = { report: jest.fn(() => meshReport({ shards: [] })) };
-    startWarmUp(proxyConfig({ failover }), log, { node, rehoming });
+    const base = { config: proxyConfig({ failover }), runtime: { log } };
+    newWarmUpLayer({ base, rehoming: { jobs: rehoming } }, node)?.start();
     clock.advance(MINUTE_MS);
     expect(node.report.mock.calls.length > 0).toBe(watches);
   },
