@@ -13,7 +13,9 @@ const CITATION = /\b(protocol|design|promise|trace)s? ((?:§?\d+(?:, | and )?)+)
 
 const files = [
   ...['src', 'workbench', 'test', 'scripts', 'docs'].flatMap(filesUnder),
-  ...['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md'],
+  'README.md',
+  'ARCHITECTURE.md',
+  'CONTRIBUTING.md',
 ];
 const citations = files.flatMap(citationsIn);
 

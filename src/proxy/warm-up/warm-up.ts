@@ -4,7 +4,6 @@ import type { Logger } from '../../runtime/logger.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Sandbox, type Failure } from './sandbox.ts';
 import type { RehomingPolicy } from './simulated-pod.ts';
-import { newSpecimens } from './specimens.ts';
 
 /** All that the warm-up knows of the real pod. It only reads. */
 export interface RealPod {

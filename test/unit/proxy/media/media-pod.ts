@@ -1,3 +1,4 @@
+import { expect } from '@jest/globals';
 import type { RelayReply } from '../../../../src/proxy/media/relay-client.ts';
 import { buildResponse, sdpOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { copyOfRecord, EPOCH, proxyConfig, takenOver } from '../fakes.ts';
