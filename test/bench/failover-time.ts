@@ -19,10 +19,12 @@ export interface FailoverTimeOptions {
   program?: string;
   /** Saves time: the idle load is not measured, and so not subtracted, and the calls end faster. */
   isBrief?: boolean;
+  /** The calls are up already. */
+  isHeld?: boolean;
 }
 
 const FIRST_NETWORK = 62;
-const CALLS_PER_SECOND = 300;
+export const CALLS_PER_SECOND = 300;
 const BRIEF_BYES_PER_SECOND = 1000;
 const PROTECTED_AFTER_MS = 2000;
 const REST_MS = 2000;
@@ -36,12 +38,29 @@ export async function benchFailover(options: FailoverTimeOptions): Promise<Figur
 
 /** Starts three pods and the phones for a single failover. */
 export async function failOverNewCluster(options: FailoverTimeOptions): Promise<Failover> {
-  const { legsPerSecond, program } = options;
+  const { holders, pods, stop } = await startScene(options);
+  try {
+    return await failOver(pods, holders, options);
+  } finally {
+    await stop();
+  }
+}
+
+/** Three pods, and phones that have no calls yet. */
+export interface Scene {
+  pods: readonly StaticPod[];
+  holders: HolderProcess;
+  stop: () => Promise<void>;
+}
+
+export async function startScene({
+  legsPerSecond,
+  program,
+}: Pick<FailoverTimeOptions, 'legsPerSecond' | 'program'>): Promise<Scene> {
   const network = await freeNetwork(FIRST_NETWORK);
   const holders = await HolderProcess.start(network);
-  let cluster: StaticCluster | undefined;
   try {
-    cluster = await StaticCluster.start({
+    const cluster = await StaticCluster.start({
       callees: [holders.callee],
       network,
       program,
@@ -49,10 +68,14 @@ export async function failOverNewCluster(options: FailoverTimeOptions): Promise<
         if (legsPerSecond !== undefined) config['rehoming'] = paceOf(legsPerSecond);
       },
     });
-    return await failOver(cluster.pods, holders, options);
-  } finally {
-    await cluster?.stop();
+    const stop = async (): Promise<void> => {
+      await cluster.stop();
+      holders.stop();
+    };
+    return { pods: cluster.pods, holders, stop };
+  } catch (error) {
     holders.stop();
+    throw error;
   }
 }
 
@@ -78,14 +101,14 @@ export interface Failover {
 export async function failOver(
   [victim, ...survivors]: readonly StaticPod[],
   holders: HolderProcess,
-  { calls, isBrief = false, signal }: Pick<FailoverTimeOptions, 'calls' | 'isBrief' | 'signal'>,
+  { calls, isBrief = false, isHeld = false, signal }: FailoverTimeOptions,
 ): Promise<Failover> {
   if (victim === undefined) throw new Error('no pod');
   const pod = victim.place.public;
   const meter = new CpuMeter(survivors.map(({ pid = 0 }) => pid));
   // Also before the calls, because they may start the warm-up of the survivors.
   if (!isBrief) await meter.rest(REST_MS);
-  await holders.hold(calls, CALLS_PER_SECOND, pod);
+  if (!isHeld) await holders.hold(calls, CALLS_PER_SECOND, pod);
   await pause(PROTECTED_AFTER_MS);
   if (!isBrief) await meter.rest(REST_MS);
   const failedAtMs = wallClockMs();

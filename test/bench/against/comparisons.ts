@@ -1,7 +1,7 @@
 import { sippThere } from '../../sipp/sipp.ts';
 import type { Benchmark } from '../benchmarks.ts';
 import { compareCallCost } from './call-cost.ts';
-import { compareFailover } from './failover-time.ts';
+import { compareColdFailover, compareWarmFailover } from './failover-time.ts';
 import { useScratchFolder } from './scratch-folder.ts';
 import { unpackCommit, WORKING_TREE } from './versions.ts';
 
@@ -19,6 +19,12 @@ export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
       isPossible: sippThere,
       run: (short) => compareCallCost(versions, rounds, short ? SHORT_CALLS : CALLS),
     },
-    { name: 'kill', run: (short) => compareFailover(versions, rounds, short ? 100 : 1000) },
+    // With the few calls of a short run, no pod warms up.
+    {
+      name: 'kill',
+      run: (short) =>
+        short ? compareColdFailover(versions, rounds, 100) : compareWarmFailover(versions, rounds, 1000),
+    },
+    { name: 'cold', run: (short) => compareColdFailover(versions, rounds, short ? 100 : 1000) },
   ];
 }

@@ -1,26 +1,103 @@
 import { sum } from '../cpu-meter.ts';
-import { failOverNewCluster, type Failover } from '../failover-time.ts';
+import {
+  CALLS_PER_SECOND,
+  failOver,
+  failOverNewCluster,
+  startScene,
+  type Failover,
+  type Scene,
+} from '../failover-time.ts';
 import { mustBeZero, type Figure } from '../figure.ts';
-import { ALLOWANCE, compareRounds, inTurns, roundLine, SIDES, type Pair, type Version } from './rounds.ts';
+import { areWarm, untilWarm } from '../warm-pods.ts';
+import {
+  ALLOWANCE,
+  compareRounds,
+  inTurns,
+  roundLine,
+  SIDES,
+  type Pair,
+  type Side,
+  type Version,
+} from './rounds.ts';
 
-/** Time from `kill -9` of one of three pods with default settings until its calls have moved, in both versions. Each turn has a new cluster. */
-export async function compareFailover(
+/** The clusters of this many rounds warm up at the same time. More would leave no CPU time for it. */
+const MAX_WARM_ROUNDS = 5;
+
+/** Right after its first calls, 35dc2ae6 is faster, because its warm-up is not limited to a tenth of a core. */
+const COLD_ALLOWANCE = { ...ALLOWANCE, bar: { atMost: 1.35 } };
+
+/** Time from `kill -9` of one of three pods with default settings until its calls have moved, after the pods have finished their warm-up. */
+export async function compareWarmFailover(
   versions: Pair<Version>,
   rounds: number,
   calls: number,
 ): Promise<Figure[]> {
-  const failovers: Pair<Failover>[] = [];
-  const times: Pair<number>[] = [];
-  for (let round = 0; round < rounds; round++) {
-    const both = await inTurns(round, (side) =>
-      failOverNewCluster({ calls, signal: 'SIGKILL', program: versions[side].program, isBrief: true }),
-    );
-    const time = { commit: both.commit.lastSeconds, tree: both.tree.lastSeconds };
-    process.stdout.write(roundLine(round, versions, time, 's'));
-    failovers.push(both);
-    times.push(time);
+  const started: Scene[] = [];
+  const startWithCalls = async (side: Side): Promise<Scene> => {
+    const scene = await startScene({ program: versions[side].program });
+    started.push(scene);
+    await scene.holders.hold(calls, CALLS_PER_SECOND, scene.pods[0].place.public);
+    return scene;
+  };
+  try {
+    const scenes: Pair<Scene>[] = [];
+    while (scenes.length < Math.min(rounds, MAX_WARM_ROUNDS))
+      scenes.push(await inTurns(scenes.length, startWithCalls));
+    await untilWarm(() => started.every(({ pods }) => areWarm(pods)));
+    const failovers = await inRounds(versions, scenes.length, async (side, round) => {
+      const { holders, pods, stop } = scenes[round][side];
+      const failover = await failOver(pods, holders, {
+        calls,
+        signal: 'SIGKILL',
+        isBrief: true,
+        isHeld: true,
+      });
+      await stop();
+      return failover;
+    });
+    return figuresOf(`kill -9, ${calls} held calls`, versions, failovers, ALLOWANCE);
+  } finally {
+    for (const { stop } of started) await stop();
   }
-  const what = `kill -9, ${calls} held calls`;
+}
+
+/** The same, two seconds after a new cluster has got its calls. */
+export async function compareColdFailover(
+  versions: Pair<Version>,
+  rounds: number,
+  calls: number,
+): Promise<Figure[]> {
+  const failovers = await inRounds(versions, rounds, (side) =>
+    failOverNewCluster({ calls, signal: 'SIGKILL', program: versions[side].program, isBrief: true }),
+  );
+  return figuresOf(`kill -9 during the warm-up, ${calls} held calls`, versions, failovers, COLD_ALLOWANCE);
+}
+
+async function inRounds(
+  versions: Pair<Version>,
+  rounds: number,
+  turn: (side: Side, round: number) => Promise<Failover>,
+): Promise<Pair<Failover>[]> {
+  const failovers: Pair<Failover>[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const both = await inTurns(round, (side) => turn(side, round));
+    process.stdout.write(roundLine(round, versions, timesOf(both), 's'));
+    failovers.push(both);
+  }
+  return failovers;
+}
+
+function timesOf({ commit, tree }: Pair<Failover>): Pair<number> {
+  return { commit: commit.lastSeconds, tree: tree.lastSeconds };
+}
+
+function figuresOf(
+  what: string,
+  versions: Pair<Version>,
+  failovers: readonly Pair<Failover>[],
+  allowance: typeof ALLOWANCE,
+): Figure[] {
+  const times = failovers.map(timesOf);
   const { sides, ratio } = compareRounds({ name: `${what}: last leg's 200`, unit: 's' }, versions, times);
   const total = (name: string, count: (failover: Failover) => number): Figure[] =>
     SIDES.map((side) =>
@@ -28,7 +105,7 @@ export async function compareFailover(
     );
   return [
     ...sides,
-    { ...ratio, ...ALLOWANCE },
+    { ...ratio, ...allowance },
     ...total('calls lost', ({ ended, held }) => held - ended),
     ...total('legs with a wrong Contact', ({ moved }) => moved.wrong),
   ];
