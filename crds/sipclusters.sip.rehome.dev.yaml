@@ -1499,7 +1499,6 @@ spec:
                       type: boolean
                     warmUp:
                       description: "Whether a pod of a busy cluster simulates takeovers, so that their code is compiled before another pod dies. This takes up to 10% of a core for a few minutes, and some memory. Without it, the first takeover of a pod is slower. Default: true."
-                      default: true
                       type: boolean
                     unreadyAfter:
                       description: "How long a running pod may be unready before its calls are moved. A duration from 0s to 1h. Default: 5s."

@@ -12,7 +12,7 @@ interface Below {
 
 /** The warm-up of a pod, not started yet; undefined if `failover.warmUp` turns it off. */
 export function newWarmUpLayer({ base, rehoming }: Below, node: RealPod['node']): WarmUp | undefined {
-  if (!base.config.failover.warmUp) return undefined;
+  if (base.config.failover.warmUp === false) return undefined;
   const real: RealPod = { node, rehoming: rehoming.jobs };
   return new WarmUp({
     clock: systemClock,

@@ -26,7 +26,7 @@ describe('the defaults of a config file', () => {
   const config = configOf(sampleDocument());
 
   test('convert durations to milliseconds', () => {
-    expect(config.failover).toEqual({ suspectAfterMs: 1_000, delayMs: 0, trustReset: true, warmUp: true });
+    expect(config.failover).toEqual({ suspectAfterMs: 1_000, delayMs: 0, trustReset: true });
     expect(config.sip).toEqual({ t1Ms: 500, t2Ms: 4_000, t4Ms: 5_000, batchDelayMs: 8 });
     expect(config.replication).toEqual({ factor: 2, durability: 'acknowledged', protectTimeoutMs: 50 });
   });

@@ -66,7 +66,7 @@ test('a spec needs only listeners; all other fields have a default', () => {
       legsPerSecond: 4_000,
       perPeer: { legsPerSecond: 1_000, maxInFlight: 200 },
     },
-    failover: { suspectAfterMs: 1_000, delayMs: 0, trustReset: true, warmUp: true, unreadyAfterMs: 5_000 },
+    failover: { suspectAfterMs: 1_000, delayMs: 0, trustReset: true, unreadyAfterMs: 5_000 },
     rollout: { maxSurge: 1 },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDurationMs: 43_200_000 },
