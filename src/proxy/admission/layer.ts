@@ -32,7 +32,7 @@ interface Below {
 }
 
 export function newAdmissionLayer({ base, transport, cluster, transactions, calls }: Below): AdmissionLayer {
-  const { config, limitReports, runtime } = base;
+  const { config, limitReports, memory, runtime } = base;
   const { connections, targetHosts } = transport;
   const { addresses, inbox, mesh, peers } = cluster;
   const sources = new CallSources(config.listeners, targetHosts);
@@ -46,10 +46,10 @@ export function newAdmissionLayer({ base, transport, cluster, transactions, call
     callLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
     floodGuard: new FloodGuard({ addresses, config, limitReports, sources }, runtime.monotonicMs),
     limitedCalls,
-    room: new CallRoom(config.limits, calls.table),
+    room: new CallRoom(config.limits, calls.table, memory),
     sources,
     subscriptionLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
-    transactionLimits: new TransactionLimits(config.limits, transactions.table),
+    transactionLimits: new TransactionLimits(config.limits, transactions.table, memory),
     trustBoundary: new TrustBoundary(config),
   };
 }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { MemoryBudget } from '../../../../src/runtime/memory-budget.ts';
 import { TransactionLimits } from '../../../../src/proxy/admission/transaction-limits.ts';
 
 test.each([
@@ -8,16 +9,28 @@ test.each([
   { count: 125, bytes: 0, newCall: false, inCall: false },
   { count: 0, bytes: 1250, newCall: false, inCall: false },
 ])('$count transactions of $bytes bytes leave room for a new call: $newCall, in a call: $inCall', (row) => {
-  const limits = new TransactionLimits({ transactions: 100, transactionBytes: 1000 }, row);
+  const limits = new TransactionLimits(
+    { transactions: 100, transactionBytes: 1000 },
+    row,
+    new MemoryBudget(),
+  );
   expect([limits.hasRoom(), limits.hasRoom(0)]).toEqual([row.newCall, row.inCall]);
 });
 
 test('without a number of bytes, transactions may take a part of the heap', () => {
-  const limits = new TransactionLimits({ transactions: 100 }, { count: 0, bytes: 1_000_000 });
+  const limits = new TransactionLimits(
+    { transactions: 100 },
+    { count: 0, bytes: 1_000_000 },
+    new MemoryBudget(),
+  );
   expect(limits.hasRoom()).toBe(true);
 });
 
 test('one call may take a fiftieth of the memory', () => {
-  const limits = new TransactionLimits({ transactions: 100, transactionBytes: 1000 }, { count: 0, bytes: 0 });
+  const limits = new TransactionLimits(
+    { transactions: 100, transactionBytes: 1000 },
+    { count: 0, bytes: 0 },
+    new MemoryBudget(),
+  );
   expect([limits.hasRoom(20), limits.hasRoom(21)]).toEqual([true, false]);
 });

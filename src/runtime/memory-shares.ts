@@ -1,0 +1,60 @@
+import { totalmem } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+
+const MIB = 1024 * 1024;
+/** The part of V8's heap limit that is for new objects, with the options of `bin/rehome`. Nothing lasting fits there. */
+const YOUNG_GENERATION_BYTES = 96 * MIB;
+/** Less than this is never assumed, so that no share is empty. */
+const MIN_MEMORY_BYTES = 64 * MIB;
+
+/** What each thing may take of 512 MiB, in MiB. The shares grow and shrink with the memory. */
+const MIB_OF_512 = {
+  /** What the kinds of a `MemoryBudget` may take together. It leaves room in the heap for the program and for garbage. */
+  pool: 176,
+  calls: 118,
+  transactions: 59,
+  registrations: 80,
+  /** Open SIP connections, without what they buffer. */
+  connections: 96,
+  /** Requests that wait for an owner, for another pod or for an absent endpoint. */
+  held: 48,
+  /** The copies of one pod's calls, on all its standbys together. They are outside the heap. */
+  copies: 64,
+  /** Accepted connections that have not finished their TLS or WebSocket handshake. */
+  handshakes: 24,
+  /** Unfinished messages and unread data of all SIP connections. */
+  socketBuffers: 16,
+  /** Each table of the rates or bans of sources. */
+  sourceTable: 4,
+  /** Log lines and CDRs that nobody has read yet. */
+  output: 8,
+  /** Records that wait to be written to `dataDir`. */
+  disk: 8,
+} as const;
+
+/** How much memory each thing that peers can fill may take, in bytes. */
+export type MemoryShares = Readonly<Record<keyof typeof MIB_OF_512, number>>;
+
+/** The shares of a process with this much memory. */
+export function sharesOf(memoryBytes: number): MemoryShares {
+  const shares = Object.entries(MIB_OF_512).map(([name, mib]) => [
+    name,
+    Math.floor((memoryBytes * mib) / 512),
+  ]);
+  return Object.fromEntries(shares) as MemoryShares;
+}
+
+/**
+ * The memory that a process can use: the limit of its container or machine, but at most twice its heap, because V8 gives the heap half
+ * of the memory, up to a maximum. `containerBytes` is 0 or undefined without a limit.
+ */
+export function usableMemory(heapLimitBytes: number, machineBytes: number, containerBytes = 0): number {
+  const ofHeap = 2 * (heapLimitBytes - YOUNG_GENERATION_BYTES);
+  const ofContainer = containerBytes > 0 ? containerBytes : Infinity;
+  return Math.max(MIN_MEMORY_BYTES, Math.min(ofHeap, machineBytes, ofContainer));
+}
+
+/** The shares of this process. */
+export const MEMORY_SHARES: MemoryShares = sharesOf(
+  usableMemory(getHeapStatistics().heap_size_limit, totalmem(), process.constrainedMemory()),
+);
