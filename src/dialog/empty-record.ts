@@ -27,6 +27,7 @@ export function emptyRecord(legs: DialogRecord['legs']): DialogRecord {
     media: undefined,
     refers: [],
     subscription: undefined,
+    clock: undefined,
   };
 }
 

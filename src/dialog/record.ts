@@ -1,3 +1,4 @@
+import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
 import type { Rewrite } from './rewrite.ts';
 
@@ -201,4 +202,6 @@ export interface DialogRecord {
   refers: ReferNumbers[];
   /** Set if the dialog is a subscription instead of a call. */
   subscription: Subscription | undefined;
+  /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
+  clock: ClockReading | undefined;
 }

@@ -1,3 +1,4 @@
+import { clockReading } from '../common/clock-reading.ts';
 import {
   decode,
   encode,
@@ -177,6 +178,7 @@ const recordFields: Fields<DialogRecord> = {
       struct<Subscription>({ event: [1, text], accept: [2, text], seconds: [3, uint], untilMs: [4, uint] }),
     ),
   ],
+  clock: [21, optional(clockReading)],
 };
 
 const dialogRecord: MessageType<DialogRecord> = record(recordFields, () =>

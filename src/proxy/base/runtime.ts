@@ -1,13 +1,15 @@
-import { randomFillSync } from 'node:crypto';
+import { randomFillSync, randomInt } from 'node:crypto';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyMetrics } from './metrics.ts';
+import { PodClock } from './pod-clock.ts';
 
 /** Random bytes that are fetched at once, because a large request takes no longer than a small one. */
 const POOL_BYTES = 4096;
 /** When the monotonic clock was 0, in ms since 1970. */
 const START_MS = performance.timeOrigin;
+const CLOCK_IDS = 2 ** 42;
 
 /** Unpredictable values. */
 export interface RandomSource {
@@ -25,8 +27,10 @@ export interface Runtime {
   readonly random: RandomSource;
   /** Milliseconds that never go back, for intervals in this process. */
   readonly monotonicMs: () => number;
-  /** Milliseconds since 1970, for what other pods read. */
+  /** Milliseconds since 1970 by the steady clock, for records. It does not follow when the system clock is set. */
   readonly wallMs: () => number;
+  /** Converts times of `wallMs` to those of the system clock, which people and the operator read, and from those of other pods. */
+  readonly clock: PodClock;
   /** Writes a line to standard output when the current task has ended, whatever the log level is. */
   readonly writeLine: (line: string) => void;
 }
@@ -40,6 +44,7 @@ export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = write
     random: new RandomPool(),
     monotonicMs,
     wallMs,
+    clock: new PodClock(randomInt(CLOCK_IDS), { steadyMs: wallMs, systemMs: Date.now }),
     writeLine,
   };
 }

@@ -67,6 +67,7 @@ export class CallTable {
   }
 
   add(record: DialogRecord, phase: CallPhase): Call {
+    this.#runtime.clock.adopt(record);
     const call = new Call(record, phase, this.#events);
     const { id, legs } = record;
     const former = this.#byId.get(id);

@@ -49,12 +49,13 @@ export class ClusterAddresses {
     this.announce();
   }
 
-  /** Sends all known addresses to the other pods now. */
+  /** Sends all known addresses to the other pods now, and the time, by which they convert this pod's records. */
   announce(): void {
     const nowMs = this.#runtime.monotonicMs();
     // Rounded up, so that no address lives longer by being passed on.
     const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
-    this.#parts.peers.broadcast({ kind: 'addresses', addresses: this.#own, others });
+    const clock = this.#runtime.clock.read();
+    this.#parts.peers.broadcast({ kind: 'addresses', addresses: this.#own, others, clock });
   }
 
   /** Sends this pod's addresses to one pod, before a request that contains them. */
@@ -62,8 +63,9 @@ export class ClusterAddresses {
     this.#parts.peers.send(pod, { kind: 'addresses', addresses: this.#own, others: [] });
   }
 
-  /** Stores the addresses that another pod has sent. */
-  learn(from: string, { addresses, others }: Pick<Announcement, 'addresses' | 'others'>): void {
+  /** Stores the addresses and the time that another pod has sent. */
+  learn(from: string, { addresses, clock, others }: Omit<Announcement, 'kind'>): void {
+    if (clock) this.#runtime.clock.compare(clock);
     const nowMs = this.#runtime.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others])
       this.#heard.set(address, Math.max(nowMs - ageMs, this.#heard.get(address) ?? -Infinity));

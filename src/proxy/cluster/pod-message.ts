@@ -1,3 +1,4 @@
+import { clockReading, type ClockReading } from '../../common/clock-reading.ts';
 import {
   bytes,
   decode,
@@ -38,7 +39,7 @@ import type { Flow } from '../transport/flow.ts';
  * - `moved`: the call in `record` has left `shard` for the one that the record names. The receiver owns one of the two. The record says if the
  *   call has ended since.
  * - `ended`: a call of the receiver's shard has ended. The receiver writes its CDR, `line`.
- * - `addresses`: the host:port values at which the sender takes SIP messages, and `others`, at which other pods do or did.
+ * - `addresses`: the host:port values at which the sender takes SIP messages, and `others`, at which other pods do or did. `clock` has just been read.
  * - `limitedCalls`: how many calls the sender has of each route and target with a limit.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
  * - `leaving`: the sender is stopping and takes nothing over any more. It needs the receiver's vote while it still has calls.
@@ -66,7 +67,7 @@ export type PodMessage =
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
   | { kind: 'leaving'; hasCalls: boolean }
-  | { kind: 'addresses'; addresses: string[]; others: HeardAddress[] }
+  | { kind: 'addresses'; addresses: string[]; others: HeardAddress[]; clock?: ClockReading }
   | { kind: 'limitedCalls'; counts: CallCount[] };
 
 /** The host:port of a pod, and how long ago that pod sent it, in ms. */
@@ -129,6 +130,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
     {
       addresses: [1, list(text)],
       others: [2, list(struct<HeardAddress>({ address: [1, text], ageMs: [2, uint] }))],
+      clock: [3, optional(clockReading)],
     },
   ],
   accept: [9, { offerId: [1, uint], replaces: [2, optional(text)] }],

@@ -1,3 +1,4 @@
+import { clockReading, type ClockReading } from '../../common/clock-reading.ts';
 import {
   decode,
   encode,
@@ -51,10 +52,12 @@ export interface Binding {
   untilMs: number;
   /** Present if the pod may answer refreshes. */
   accepted: AcceptedRegister | undefined;
+  /** The clock by which its times count; undefined for the system clock. */
+  clock: ClockReading | undefined;
 }
 
 /** What a pod may know of a new binding before it is stored. */
-export type NewBinding = Omit<Binding, 'version'>;
+export type NewBinding = Omit<Binding, 'clock' | 'version'>;
 
 /** What a refresh is compared with, and answered by. */
 export interface AcceptedRegister {
@@ -94,6 +97,7 @@ const binding: MessageType<Binding> = record<Binding>({
   ],
   callId: [12, text],
   login: [13, uint],
+  clock: [14, optional(clockReading)],
 });
 
 /** Encodes a binding for other pods. */
@@ -105,6 +109,16 @@ export function encodeBinding(value: Binding): Uint8Array {
 export function decodeBinding(bytes: Uint8Array): Binding | undefined {
   const value = decode(binding, bytes);
   return typeof value === 'string' || value.id === '' ? undefined : value;
+}
+
+/** The binding with its times moved by `ms`, so that they count by another clock. */
+export function withShiftedTimes(value: Binding, ms: number): Binding {
+  const { accepted, untilMs } = value;
+  return {
+    ...value,
+    untilMs: untilMs + ms,
+    accepted: accepted && { ...accepted, registrarUntilMs: accepted.registrarUntilMs + ms },
+  };
 }
 
 /** The address of record that a REGISTER is for (RFC 3261 §10.2). */

@@ -3,12 +3,14 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
-import { decodeBinding, encodeBinding, type Binding, type NewBinding } from './binding.ts';
+import { decodeBinding, encodeBinding, withShiftedTimes, type Binding, type NewBinding } from './binding.ts';
 
 /** How the keys of these records start; no token does. */
 const KEY_PREFIX = 'phone:';
 /** How often bindings are checked for their end, in ms. */
 const EXPIRY_MS = 5_000;
+/** More at once would delay calls. */
+const COPIES_PER_SWEEP = 2_000;
 
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations implements RecordKind {
@@ -23,8 +25,7 @@ export class Registrations implements RecordKind {
     this.#runtime = runtime;
     this.#mesh = mesh;
     this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
-      const nowMs = runtime.wallMs();
-      for (const binding of this.#byId.values()) if (binding.untilMs <= nowMs) this.end(binding);
+      this.#sweep();
       return this.size > 0;
     });
     records.register(this);
@@ -53,7 +54,7 @@ export class Registrations implements RecordKind {
   /** Stores a binding instead of the one with its id, and replicates it. */
   save(binding: NewBinding): void {
     const version = (this.#byId.get(binding.id)?.version ?? 0) + 1;
-    this.#add({ ...binding, version });
+    this.#add({ ...binding, version, clock: this.#runtime.clock.stamp });
     this.#mesh.put(binding.shard, keyOf(binding), version, false);
   }
 
@@ -71,8 +72,10 @@ export class Registrations implements RecordKind {
   /** Takes the copy of a binding whose shard this pod has got, unless it has a newer one. */
   takeOver(_shard: string, { bytes }: ReplicatedRecord): void {
     const binding = decodeBinding(bytes);
-    if (binding === undefined) this.#runtime.metrics.drops.inc({ reason: 'binding_record' });
-    else if (binding.version > (this.#byId.get(binding.id)?.version ?? 0)) this.#add(binding);
+    const { clock, metrics } = this.#runtime;
+    if (binding === undefined) metrics.drops.inc({ reason: 'binding_record' });
+    else if (binding.version > (this.#byId.get(binding.id)?.version ?? 0))
+      this.#add({ ...withShiftedTimes(binding, clock.shiftFrom(binding.clock)), clock: clock.stamp });
   }
 
   ended(_shard: string, key: string): void {
@@ -82,6 +85,18 @@ export class Registrations implements RecordKind {
 
   lost(shard: string): void {
     for (const binding of this.#byId.values()) if (binding.shard === shard) this.#remove(binding);
+  }
+
+  /** Ends the bindings whose time is over. After a step of the system clock, the others are copied again with the new stamp. */
+  #sweep(): void {
+    const { clock, wallMs } = this.#runtime;
+    const nowMs = wallMs();
+    let copies = 0;
+    clock.follow();
+    for (const binding of this.#byId.values()) {
+      if (binding.untilMs <= nowMs) this.end(binding);
+      else if (binding.clock !== clock.stamp && copies++ < COPIES_PER_SWEEP) this.save(binding);
+    }
   }
 
   #add(binding: Binding): void {

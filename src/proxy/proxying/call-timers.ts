@@ -131,6 +131,7 @@ export class CallTimers {
 
   #newRound(): Iterator<Call> {
     const { calls, mesh } = this.#parts;
+    this.#runtime.clock.follow();
     for (const shard of mesh.ownedShards()) {
       const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
       if (this.#owned.get(shard)?.epoch !== epoch)
@@ -143,6 +144,7 @@ export class CallTimers {
   #mayBeDue(record: DialogRecord, nowMs: number): boolean {
     const { legs, subscription } = record;
     const { reconnections } = this.#parts;
+    if (record.clock !== this.#runtime.clock.stamp) return true;
     if (reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1])) return true;
     if (subscription) return isExpired(subscription, nowMs);
     if (this.#endingOf(record, 0, nowMs)) return true;
@@ -173,10 +175,13 @@ export class CallTimers {
     this.#keepAliveRounds.spend(this.#keepAlive?.check(call) ?? 0);
   }
 
-  /** The next owner may have started after the phone had connected again, so it learns that from the record. */
+  /** The next owner may have started after the phone had connected again, or the system clock was set, so it learns that from the record. */
   #follow(call: Call): void {
     const { reconnections, replicator } = this.#parts;
-    if (call.record.legs.filter((leg) => reconnections.follow(leg)).length === 0) return;
+    const { clock } = this.#runtime;
+    const moved = call.record.legs.filter((leg) => reconnections.follow(leg));
+    if (moved.length === 0 && call.record.clock === clock.stamp) return;
+    clock.adopt(call.record);
     call.record.version++;
     replicator.replicate(call, false);
   }

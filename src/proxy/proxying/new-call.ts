@@ -31,7 +31,7 @@ export interface NewRecordParts {
 
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
-  { random, wallMs }: Runtime,
+  { clock, random, wallMs }: Runtime,
   { config, mesh }: NewRecordParts,
   { flow, request }: ServerHandle,
   { id, shard, targets, isResumed }: NewCall,
@@ -40,7 +40,7 @@ export function newRecord(
   const callerLeg = legAt(flow, mesh.pod);
   // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
   const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
-  return startCall({
+  const record = startCall({
     ...destination,
     invite: request,
     id,
@@ -53,4 +53,6 @@ export function newRecord(
     nowMs: wallMs(),
     mask: isMasked ? { callId: random.hex(32), tag: random.hex(16) } : undefined,
   });
+  record.clock = clock.stamp;
+  return record;
 }

@@ -26,6 +26,7 @@ import {
   registeredContact,
   type AcceptedRegister,
   type Binding,
+  type NewBinding,
 } from '../phones/binding.ts';
 import { reconnectionsOf } from '../phones/changed-flows.ts';
 import { listedForPhone } from '../phones/listed-contact.ts';
@@ -208,7 +209,7 @@ export class RegisterTranslation implements Translation {
     return { proof: proofOf(request), cseq: request.cseq, response, seconds, registrarUntilMs };
   }
 
-  #newBinding(contact: string, seconds: number): Omit<Binding, 'accepted' | 'version'> {
+  #newBinding(contact: string, seconds: number): Omit<NewBinding, 'accepted'> {
     const { flow } = this.#server;
     return {
       id: this.#id,

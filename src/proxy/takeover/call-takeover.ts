@@ -174,6 +174,7 @@ export class CallTakeover {
   /** What is open in a known call continues with its newest record. */
   #callWith(record: DialogRecord, known: Call | undefined): Call {
     if (known === undefined) return this.#parts.calls.add(record, { name: 'up' });
+    this.#runtime.clock.adopt(record);
     known.record = record;
     return known;
   }

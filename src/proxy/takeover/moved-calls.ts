@@ -105,6 +105,7 @@ export class MovedCalls {
       known.left?.();
       known.left = undefined;
       known.skipped = undefined;
+      this.#runtime.clock.adopt(record);
       known.record = record;
       known.enter({ name: 'relayed' });
     }

@@ -101,7 +101,7 @@ class RequestedMove {
     this.#runtime = runtime;
     this.#parts = parts;
     this.id = id;
-    this.#startedAtMs = startedAtMs;
+    this.#startedAtMs = startedAtMs - runtime.clock.offsetMs();
     this.#to = isPodName(to) ? podNamed(to, parts) : relayNamed(to, parts);
     this.#filter = readDialogFilter(new URLSearchParams(calls));
     this.#isPaused = paused;

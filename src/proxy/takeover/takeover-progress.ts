@@ -40,7 +40,7 @@ export class TakeoverProgress implements RehomeObserver {
     this.#runtime = runtime;
     this.#cause = cause;
     this.#startedMs = runtime.monotonicMs();
-    this.#startedAtMs = runtime.wallMs();
+    this.#startedAtMs = runtime.wallMs() + runtime.clock.offsetMs();
   }
 
   report(): TakeoverReport {

@@ -32,7 +32,7 @@ export class CertificateFiles<Value> {
     this.#files = new WatchedFiles(() => kind.read(directory), {
       changed: (files) => {
         try {
-          const { flaw, value } = kind.parse(files, runtime.wallMs());
+          const { flaw, value } = kind.parse(files, runtime.wallMs() + runtime.clock.offsetMs());
           this.#value = value;
           changed(value);
           runtime.metrics.keyReloads.inc({ ring: 'tls', outcome: 'taken' });

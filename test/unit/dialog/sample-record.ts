@@ -92,6 +92,7 @@ export function sampleRecord(): DialogRecord {
     media: undefined,
     refers: [],
     subscription: undefined,
+    clock: undefined,
   });
 }
 

@@ -2,6 +2,7 @@ import type { DialogRecord } from '../../../src/dialog/record.ts';
 import { encodeRecord } from '../../../src/dialog/snapshot.ts';
 import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
 import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
+import { PodClock } from '../../../src/proxy/base/pod-clock.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
 import {
@@ -95,6 +96,7 @@ export function fakeRuntime(clock: Clock, lines: string[] = []): Runtime {
     },
     monotonicMs: () => clock.nowMs(),
     wallMs: () => clock.nowMs(),
+    clock: new PodClock(1, { steadyMs: () => clock.nowMs(), systemMs: () => Math.floor(clock.nowMs()) }),
     writeLine: (line) => {
       lines.push(line);
     },

@@ -75,7 +75,9 @@ export class CdrWriter {
 
   #lineOf(record: DialogRecord, end: CallEnd): string {
     const { config, mesh } = this.#parts;
-    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: this.#runtime.wallMs() };
+    const { clock, wallMs } = this.#runtime;
+    clock.adopt(record);
+    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
     return cdrLine(cdrOfCall(record, end, context));
   }
 

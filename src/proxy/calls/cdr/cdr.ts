@@ -29,14 +29,18 @@ export interface CallEnd {
 export interface CdrContext {
   readonly cluster: string;
   readonly pod: string;
+  /** By the clock of the pod's records. */
   readonly nowMs: number;
+  /** What turns a time of that clock into one of the system clock. */
+  readonly offsetMs: number;
 }
 
 /** The CDR of a call with a record. */
-export function cdrOfCall(record: DialogRecord, end: CallEnd, { cluster, pod, nowMs }: CdrContext): Cdr {
+export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
+  const { cluster, nowMs, offsetMs, pod } = context;
   const { formerPods, hangUp, legs } = record;
   const [caller, callee] = legs;
-  const { start, ring, answer, end: endTime, durationMs } = timesOf(record, hangUp?.atMs ?? nowMs);
+  const { start, ring, answer, end: endTime, durationMs } = timesOf(record, hangUp?.atMs ?? nowMs, offsetMs);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
   return {
     cdr: publicPartOf(record.id),
@@ -76,9 +80,9 @@ export function cdrOfRefusal(
   invite: SipMessage,
   { address, listener, port }: Flow,
   { id, status }: { id: string; status: number },
-  { cluster, pod, nowMs }: CdrContext,
+  { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
-  const now = timeText(nowMs);
+  const now = timeText(nowMs + offsetMs);
   const valueOf = (header: Parameters<SipMessage['all']>[0]): string => textOf(invite.all(header).join(', '));
   return {
     cdr: id,
@@ -125,12 +129,13 @@ export function cdrLine(cdr: Cdr): string {
 function timesOf(
   { answeredMs, createdMs, ringMs }: DialogRecord,
   endMs: number,
+  offsetMs: number,
 ): Pick<Cdr, 'start' | 'ring' | 'answer' | 'end' | 'durationMs'> {
   return {
-    start: timeText(createdMs),
-    ring: ringMs === 0 ? '' : timeText(createdMs + ringMs),
-    answer: answeredMs === 0 ? '' : timeText(answeredMs),
-    end: timeText(endMs),
+    start: timeText(createdMs + offsetMs),
+    ring: ringMs === 0 ? '' : timeText(createdMs + ringMs + offsetMs),
+    answer: answeredMs === 0 ? '' : timeText(answeredMs + offsetMs),
+    end: timeText(endMs + offsetMs),
     durationMs: answeredMs === 0 ? 0 : Math.max(0, Math.round(endMs - answeredMs)),
   };
 }

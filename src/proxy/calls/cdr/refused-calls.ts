@@ -45,7 +45,8 @@ export class RefusedCalls {
     this.#inSecond++;
     this.#remember(id);
     const { config, mesh } = this.#parts;
-    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: this.#runtime.wallMs() };
+    const { clock, wallMs } = this.#runtime;
+    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
     this.#runtime.writeLine(cdrLine(cdrOfRefusal(request, flow, { id, status }, context)));
   }
 

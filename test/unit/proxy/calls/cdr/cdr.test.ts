@@ -4,7 +4,7 @@ import { cdrSchema } from '../../../../../src/schema/cdr.ts';
 import { sampleRecord } from '../../../dialog/sample-record.ts';
 import { CALLER, message, requestText } from '../../test-pod.ts';
 
-const CONTEXT = { cluster: 'calls', pod: 'edge-0.1a2b3c4d', nowMs: 1_700_000_062_000 };
+const CONTEXT = { cluster: 'calls', pod: 'edge-0.1a2b3c4d', nowMs: 1_700_000_062_000, offsetMs: 0 };
 
 function ofCall(caller: object): ReturnType<typeof cdrOfCall> {
   const record = sampleRecord();

@@ -1,0 +1,14 @@
+import type { DialogRecord } from './record.ts';
+
+/** Moves every point in time of a record by `ms`, so that it counts by another clock. A time of 0 means "not yet", and stays. */
+export function shiftTimes(record: DialogRecord, ms: number): void {
+  const shifted = (timeMs: number): number => (timeMs === 0 ? 0 : timeMs + ms);
+  record.createdMs = shifted(record.createdMs);
+  record.answeredMs = shifted(record.answeredMs);
+  if (record.hangUp) record.hangUp.atMs = shifted(record.hangUp.atMs);
+  if (record.subscription) record.subscription.untilMs = shifted(record.subscription.untilMs);
+  for (const { rehomeResult, session } of record.legs) {
+    rehomeResult.sinceMs = shifted(rehomeResult.sinceMs);
+    if (session) session.refreshedAtMs = shifted(session.refreshedAtMs);
+  }
+}
