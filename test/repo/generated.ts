@@ -8,6 +8,7 @@ import { commandsPage } from './commands-page.ts';
 import { crdsPage } from './crds-page.ts';
 import { errorsPage } from './errors-page.ts';
 import { folderPicture } from './folder-picture.ts';
+import { limitsPage } from './limits-page.ts';
 import { metricsPage } from './metrics-page.ts';
 import { reasonsPage } from './reasons-page.ts';
 import { readFile } from './repository.ts';
@@ -26,6 +27,7 @@ export const GENERATED: Readonly<Record<string, () => string | Promise<string>>>
   ...CRD_FILES,
   'docs/reference/reasons.md': reasonsPage,
   'docs/reference/metrics.md': metricsPage,
+  'docs/reference/limits.md': limitsPage,
   ...CHART_FILES,
   'ARCHITECTURE.md': () =>
     readFile('ARCHITECTURE.md').replace(

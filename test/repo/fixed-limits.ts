@@ -1,0 +1,158 @@
+/** A limit that no setting changes. The reference takes its value from the source. */
+export interface FixedLimit {
+  what: string;
+  /** The file below `src`, and the name of the constant in it. */
+  constant: readonly [file: string, name: string];
+  unit?: 'bytes';
+  /** What happens beyond the limit. */
+  beyond: string;
+}
+
+/** The fixed limits of docs/reference/limits.md, by the heading of their table. */
+export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
+  'SIP messages': [
+    {
+      what: 'a message',
+      constant: ['sip/message.ts', 'MAX_MESSAGE_LENGTH'],
+      unit: 'bytes',
+      beyond: 'The message is refused.',
+    },
+    {
+      what: 'start line and headers together, over TCP or TLS',
+      constant: ['sip/stream-framing.ts', 'MAX_HEAD_BYTES'],
+      unit: 'bytes',
+      beyond: 'The connection is closed.',
+    },
+    {
+      what: 'the start line, or one header field',
+      constant: ['sip/header-table.ts', 'MAX_LINE_LENGTH'],
+      unit: 'bytes',
+      beyond: 'The message is refused.',
+    },
+    {
+      what: 'header fields of a message',
+      constant: ['sip/header-table.ts', 'MAX_HEADER_LINES'],
+      beyond: 'The message is refused.',
+    },
+    {
+      what: 'the Request-URI outside a dialog',
+      constant: ['proxy/inbound/locate-request.ts', 'MAX_URI_BYTES'],
+      unit: 'bytes',
+      beyond: 'The request gets 414.',
+    },
+    {
+      what: 'the headers of a WebSocket handshake',
+      constant: ['proxy/transport/web-socket-upgrades.ts', 'MAX_HEADER_BYTES'],
+      unit: 'bytes',
+      beyond: 'The connection is closed.',
+    },
+  ],
+  'Calls and phones': [
+    {
+      what: 'early dialogs of a call',
+      constant: ['dialog/early-dialogs.ts', 'MAX_EARLY_DIALOGS'],
+      beyond: 'Provisional responses that would open another one are dropped.',
+    },
+    {
+      what: 'unanswered re-INVITEs and UPDATEs of a call',
+      constant: ['dialog/open-request.ts', 'MAX_OPEN'],
+      beyond: 'Further ones are rejected.',
+    },
+    {
+      what: 'REFERs of a call whose NOTIFYs are awaited',
+      constant: ['dialog/forward-request.ts', 'MAX_REFERS'],
+      beyond: 'The oldest is forgotten.',
+    },
+    {
+      what: 'challenges that a pod answers for a new call',
+      constant: ['proxy/routes/log-in.ts', 'MAX_CHALLENGES'],
+      beyond: 'The credentials count as refused.',
+    },
+    {
+      what: 'phones of one address of record',
+      constant: ['proxy/inbound/locate-phone.ts', 'MAX_PHONES'],
+      beyond: 'The REGISTER gets 503.',
+    },
+    {
+      what: 'all requests that a pod holds during a takeover',
+      constant: ['proxy/inbound/pending-request.ts', 'MAX_PENDING_BYTES'],
+      unit: 'bytes',
+      beyond: 'Further requests are not held.',
+    },
+    {
+      what: 'CDRs per second for calls that a pod refuses itself',
+      constant: ['proxy/calls/cdr/refused-calls.ts', 'MAX_PER_SECOND'],
+      beyond: 'The others are only counted.',
+    },
+    {
+      what: 'a text from an endpoint in a CDR',
+      constant: ['proxy/calls/cdr/cdr.ts', 'MAX_TEXT'],
+      unit: 'bytes',
+      beyond: 'The text is cut off.',
+    },
+  ],
+  'Sources and names': [
+    {
+      what: 'sources whose rate of requests a pod tracks',
+      constant: ['proxy/base/source-table.ts', 'MAX_SOURCES'],
+      beyond: 'The oldest are forgotten.',
+    },
+    {
+      what: 'NAPTR records of a domain, and SRV records of a name',
+      constant: ['proxy/transport/dns/domain-servers.ts', 'MAX_SERVERS'],
+      beyond: 'The others are ignored.',
+    },
+  ],
+  'The mesh': [
+    {
+      what: 'shards that a pod knows, including removed ones that still have calls',
+      constant: ['common/mesh-limits.ts', 'MAX_KNOWN_SHARDS'],
+      beyond: 'Further ones are ignored.',
+    },
+    {
+      what: '[guests](../protocol.md#guests) of a pod',
+      constant: ['mesh/protocol/core.ts', 'MAX_GUESTS'],
+      beyond: 'Their streams are closed.',
+    },
+    {
+      what: 'unsent data on the stream to a peer',
+      constant: ['mesh/node/link.ts', 'MAX_WAITING_BYTES'],
+      unit: 'bytes',
+      beyond: 'The stream is closed and opened again.',
+    },
+    {
+      what: 'unacknowledged changes of a shard, for each standby',
+      constant: ['mesh/protocol/replication-stream.ts', 'MAX_UNACKNOWLEDGED_BYTES'],
+      unit: 'bytes',
+      beyond: 'The standby gets no changes until it has caught up.',
+    },
+  ],
+  'HTTP and the operator': [
+    {
+      what: 'pipelined HTTP requests on a connection',
+      constant: ['runtime/open-http-server.ts', 'MAX_PIPELINED'],
+      beyond: 'The connection is closed.',
+    },
+    {
+      what: '`limit` of `/debug/dialogs`',
+      constant: ['proxy/calls/dialog-filter.ts', 'MAX_LIMIT'],
+      beyond: 'The request is refused.',
+    },
+    {
+      what: 'the state that the operator sends to a pod',
+      constant: ['proxy/control/control-server.ts', 'MAX_BODY_BYTES'],
+      unit: 'bytes',
+      beyond: 'The request gets 413.',
+    },
+    {
+      what: 'characters of the spec of a SipCluster, as JSON',
+      constant: ['schema/sip-cluster.ts', 'MAX_SPEC_LENGTH'],
+      beyond: 'The spec is rejected.',
+    },
+    {
+      what: 'characters of the name of a SipCluster',
+      constant: ['schema/sip-cluster.ts', 'MAX_CLUSTER_NAME_LENGTH'],
+      beyond: 'The SipCluster is rejected.',
+    },
+  ],
+};
