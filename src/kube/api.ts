@@ -24,8 +24,16 @@ export interface Selection {
   namespace?: string;
   /** Label selector: required value by label. */
   labels?: Readonly<Record<string, string>>;
+  /** Label selector: a label that must exist, with any value. */
+  hasLabel?: string;
   /** Field selector: required value by path. Servers support few paths, such as `metadata.name`, and `type` of Secrets. */
   fields?: Readonly<Record<string, string>>;
+}
+
+/** Options of a list. */
+export interface ListOptions<T extends KubeObject> extends Selection {
+  /** Lets the client reduce the objects of each page, so that it never holds all of them in full. */
+  trim?: (object: T) => T;
 }
 
 /** An event of a watch. A bookmark only advances the resource version. */
@@ -44,7 +52,7 @@ export interface KubeApi {
   get<T extends KubeObject>(kind: ResourceKind<T>, ref: ObjectRef): Promise<T>;
   list<T extends KubeObject>(
     kind: ResourceKind<T>,
-    selection: Selection,
+    options: ListOptions<T>,
   ): Promise<{ items: T[]; resourceVersion: string }>;
   /**
    * Reports the events after `resourceVersion` in order. Resolves when the server ends the stream or `signal` aborts. Rejects with

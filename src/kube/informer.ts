@@ -28,6 +28,8 @@ export interface InformerOptions<T extends KubeObject> {
   api: KubeApi;
   kind: ResourceKind<T>;
   selection: Selection;
+  /** Returns the part of an object that is kept; by default all of it. It may be applied to its own result. */
+  trim?: (object: T) => T;
   clock: Clock;
   /** Returns a number in [0, 1). */
   random: () => number;
@@ -43,6 +45,7 @@ export interface InformerOptions<T extends KubeObject> {
 export class Informer<T extends KubeObject> {
   private readonly options: InformerOptions<T>;
   private readonly cache: ObjectCache<T>;
+  private readonly trim: (object: T) => T;
   private readonly stopping = new AbortController();
   private running: Promise<void> | undefined;
   /** Resource version at which the next watch starts; undefined if all objects must be listed. */
@@ -57,6 +60,7 @@ export class Informer<T extends KubeObject> {
 
   constructor(options: InformerOptions<T>) {
     this.options = options;
+    this.trim = options.trim ?? ((object): T => object);
     this.cache = new ObjectCache(options.onChange);
   }
 
@@ -106,11 +110,11 @@ export class Informer<T extends KubeObject> {
 
   private async relist(): Promise<void> {
     const { api, kind, selection, clock, onRelist } = this.options;
-    const { items, resourceVersion } = await api.list(kind, selection);
+    const { items, resourceVersion } = await api.list(kind, { ...selection, trim: this.trim });
     if (this.stopping.signal.aborted) return;
     this.contactMs = this.listedMs = clock.nowMs();
     this.version = resourceVersion;
-    const found = this.cache.replaceAll(items);
+    const found = this.cache.replaceAll(items.map(this.trim));
     this.synced = true;
     onRelist?.(this.cause, this.cause === 'start' ? 0 : found);
   }
@@ -130,7 +134,7 @@ export class Informer<T extends KubeObject> {
         if (event.type === 'BOOKMARK') this.version = event.resourceVersion;
         else {
           this.version = event.object.metadata.resourceVersion ?? this.version;
-          this.cache.accept(event);
+          this.cache.accept({ type: event.type, object: this.trim(event.object) });
         }
       });
     } catch (error) {

@@ -7,7 +7,9 @@ export class LineSplitter {
 
   /** Returns the lines completed by `chunk`, without line breaks and blank lines. */
   push(chunk: Buffer): string[] {
-    const pieces = (this.rest + this.decoder.write(chunk)).split('\n');
+    const pieces = this.decoder.write(chunk).split('\n');
+    // Only the new text is searched, or a long line would be copied again for each chunk.
+    pieces[0] = this.rest + (pieces[0] ?? '');
     this.rest = pieces.pop() ?? '';
     return pieces.filter((line) => line.trim() !== '');
   }

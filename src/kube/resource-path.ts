@@ -21,13 +21,16 @@ export function objectPath(kind: ResourceKind, ref: ObjectRef, subresource?: str
 /** Returns the query of a list or a watch: the selectors and the parameters in `more`. */
 export function selectionQuery(selection: Selection, more: Record<string, string>): string {
   const query = new URLSearchParams(more);
-  for (const [name, selector] of [
-    ['labelSelector', selection.labels],
-    ['fieldSelector', selection.fields],
-  ] as const) {
-    const terms = Object.entries(selector ?? {}).map(([key, value]) => `${key}=${value}`);
+  const { labels, hasLabel, fields } = selection;
+  for (const [name, terms] of [
+    ['labelSelector', [...termsOf(labels), ...(hasLabel === undefined ? [] : [hasLabel])]],
+    ['fieldSelector', termsOf(fields)],
+  ] as const)
     if (terms.length > 0) query.set(name, terms.join());
-  }
   const text = query.toString();
   return text === '' ? '' : `?${text}`;
+}
+
+function termsOf(selector: Readonly<Record<string, string>> = {}): string[] {
+  return Object.entries(selector).map(([key, value]) => `${key}=${value}`);
 }

@@ -4,6 +4,7 @@ import {
   KubeError,
   type JsonPatchOperation,
   type KubeApi,
+  type ListOptions,
   type ObjectRef,
   type ResourceKind,
   type Selection,
@@ -16,8 +17,8 @@ import { errorOfStatus, unreachable } from './kube-error.ts';
 import { LineSplitter } from './line-splitter.ts';
 import { apiVersionOf, collectionPath, objectPath, selectionQuery } from './resource-path.ts';
 
-/** Objects per page of a list. */
-const PAGE = 500;
+/** Objects per page of a list. A page is in memory several times while it is parsed, and one object may have more than 1 MiB. */
+const PAGE = 20;
 /**
  * Closes a watch that receives nothing for this time. Bookmarks usually arrive every minute, but not from a server that was restored
  * from a backup and waits to reach the requested version.
@@ -49,7 +50,7 @@ export class RestClient implements KubeApi {
 
   async list<T extends KubeObject>(
     kind: ResourceKind<T>,
-    selection: Selection,
+    { trim = (object): T => object, ...selection }: ListOptions<T>,
   ): Promise<{ items: T[]; resourceVersion: string }> {
     const items: T[] = [];
     const type = { apiVersion: apiVersionOf(kind), kind: kind.kind };
@@ -60,7 +61,7 @@ export class RestClient implements KubeApi {
       const query = selectionQuery(selection, more);
       const page = parsed(await this.transport.request({ method: 'GET', path: path + query })) as ListPage<T>;
       // Lists of built-in kinds leave `apiVersion` and `kind` out of their items.
-      items.push(...(page.items ?? []).map((item) => ({ ...type, ...item })));
+      items.push(...(page.items ?? []).map((item) => trim({ ...type, ...item })));
       token = page.metadata.continue;
       if (token === undefined || token === '')
         return { items, resourceVersion: page.metadata.resourceVersion };

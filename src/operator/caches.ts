@@ -1,4 +1,5 @@
-import { ANNOTATIONS, LABELS } from '../schema/annotations.ts';
+import { LABELS } from '../schema/annotations.ts';
+import { API_GROUP } from '../schema/api-group.ts';
 import type { ClusterPolicy } from '../schema/cluster-policy.ts';
 import type { DialogShard } from '../schema/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
@@ -9,7 +10,6 @@ import type { Informer } from '../kube/informer.ts';
 import {
   CONFIG_MAPS,
   DIALOG_SHARDS,
-  ENDPOINT_SLICES,
   NETWORK_POLICIES,
   POD_DISRUPTION_BUDGETS,
   PODS,
@@ -17,14 +17,13 @@ import {
   SERVICES,
   SIP_CLUSTERS,
 } from '../kube/kinds.ts';
-import type { ObjectChange } from '../kube/object-cache.ts';
 import type { ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, Secret, Service } from '../kube/objects.ts';
 import { KEY_SECRET } from '../reconcile/key-secret.ts';
-import { EndpointWatches } from './endpoint-watches.ts';
 import { Informers, type InformersParts } from './informers.ts';
 import { NodeCache } from './node-cache.ts';
-import { isCordoned, type ClusterObjects, type ServiceObjects } from './observe.ts';
+import type { ClusterObjects } from './observe.ts';
 import { targetServices } from './target-services.ts';
+import { TargetWatches } from './target-watches.ts';
 
 /** Dependencies of `Caches`. */
 export interface CachesParts extends InformersParts {
@@ -38,7 +37,7 @@ export interface CachesParts extends InformersParts {
 /** What follows the name of a cluster in the names of its objects. */
 const OWN_SUFFIX = /-(?:mesh|proxy|\d+)$/;
 
-/** Caches of all objects that the operator reads, by the cluster that they belong to. */
+/** Caches of the operator's own objects, of nodes, and of what targets refer to, by the cluster that they belong to. */
 export class Caches {
   /** Called with `namespace/name` of each cluster for which something changed. */
   onChange: ((key: string) => void) | undefined;
@@ -51,36 +50,28 @@ export class Caches {
   readonly #configMaps: Informer<ConfigMap>;
   readonly #keySecrets: Informer<Secret>;
   readonly #budgets: Informer<PodDisruptionBudget>;
-  readonly #endpoints: EndpointWatches;
+  readonly #targets: TargetWatches;
   readonly #services: Informer<Service>;
   readonly #policies: Informer<NetworkPolicy>;
 
   constructor(parts: CachesParts) {
     this.#parts = parts;
     this.#informers = new Informers(parts);
-    const { api, clock, random, onFailure } = parts;
-    this.#endpoints = new EndpointWatches({
-      api,
-      clock,
-      random,
-      onFailure,
+    this.#targets = new TargetWatches({
+      ...parts,
       onChange: (service) => {
         this.#notifyReferrers(service);
       },
-      onRelist: (cause, found) => parts.onRelist?.(ENDPOINT_SLICES.plural, cause, found),
     });
     this.#clusters = this.#open(
       SIP_CLUSTERS,
       ({ metadata }) => metadata.name,
       () => {
-        this.#followServices();
+        this.#targets.follow(this.#clusters.list());
       },
     );
     this.#shards = this.#open(DIALOG_SHARDS, clusterOf);
-    this.#pods = this.#open(PODS, labelOf, (_name, { before, after }) => {
-      // It may be a media relay of any cluster.
-      if (isCordoned(before) !== isCordoned(after)) this.#allChanged();
-    });
+    this.#pods = this.#open(PODS, labelOf);
     this.#configMaps = this.#open(CONFIG_MAPS, labelOf);
     // The operator has no permission to read any other Secret.
     this.#keySecrets = this.#informers.add(
@@ -91,13 +82,11 @@ export class Caches {
       },
     );
     this.#budgets = this.#open(POD_DISRUPTION_BUDGETS, labelOf);
-    this.#services = this.#open(SERVICES, labelOf, (service) => {
-      this.#notifyReferrers(service);
-    });
+    this.#services = this.#open(SERVICES, labelOf);
     this.#policies = this.#open(NETWORK_POLICIES, labelOf);
     this.#nodes = new NodeCache({
       informers: this.#informers,
-      clock,
+      clock: parts.clock,
       wallMs: parts.wallMs,
       onChange: () => {
         this.#allChanged();
@@ -110,7 +99,7 @@ export class Caches {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#endpoints.stop(), this.#informers.stop()]);
+    await Promise.all([this.#targets.stop(), this.#informers.stop()]);
   }
 
   /** Required kinds that have not been listed yet. Nodes and Leases may stay forbidden. */
@@ -118,17 +107,27 @@ export class Caches {
     return this.#informers.unlisted.filter((plural) => !this.#nodes.isDispensable(plural));
   }
 
-  /** When the API server last sent something about each kind; -Infinity if never. */
+  /** When the API server last sent something about each kind, on its most silent watch; -Infinity if never. */
   lastContactMs(): [plural: string, atMs: number][] {
-    const heard = this.#informers.lastContactMs();
-    const endpointsMs = this.#endpoints.lastContactMs();
-    if (endpointsMs !== undefined) heard.push([ENDPOINT_SLICES.plural, endpointsMs]);
-    return heard;
+    const oldest = new Map(this.#informers.lastContactMs());
+    for (const [plural, atMs] of this.#targets.lastContactMs())
+      oldest.set(plural, Math.min(atMs, oldest.get(plural) ?? Infinity));
+    return [...oldest];
   }
 
   /** Whether the cache of a kind is at least as new as a resourceVersion. */
   hasSeen(plural: string, version: string): boolean {
     return this.#informers.hasSeen(plural, version);
+  }
+
+  /** The objects of a kind that are cached: all SipClusters and DialogShards, and other objects only if they have the label of a cluster. */
+  selectionOf({ group }: ResourceKind): Selection {
+    return group === API_GROUP ? this.#watched : { ...this.#watched, hasLabel: LABELS.cluster.key };
+  }
+
+  /** All SipClusters. */
+  clusters(): SipCluster[] {
+    return this.#clusters.list();
   }
 
   /** Keys of all clusters, and of missing clusters that DialogShards refer to or that have keys. */
@@ -173,13 +172,13 @@ export class Caches {
       ...this.#nodes.visible(),
       configMap: own(this.#configMaps.get({ namespace, name: `${name}-proxy` })),
       keySecret: this.keySecretOf(key),
-      serviceOf: (service) => this.#serviceOf(service, namespace),
+      serviceOf: (service) => this.#targets.of(service, namespace),
       objects: this.#objectsNamedAfter(key),
       disruptionBudget: own(this.#budgets.get({ namespace, name })),
     };
   }
 
-  /** All objects with names that the operator uses for a cluster. The data of ConfigMaps is left out. */
+  /** All cached objects with names that the operator uses for a cluster. The data of ConfigMaps is left out. */
   #objectsNamedAfter(key: string): KubeObject[] {
     const [namespace = '', name = ''] = key.split('/');
     const shards = this.#shards.list().filter((shard) => {
@@ -203,28 +202,6 @@ export class Caches {
     ].filter((object) => object !== undefined);
   }
 
-  /** `from`: the namespace of the SipCluster. */
-  #serviceOf(key: string, from: string): ServiceObjects {
-    const [namespace = '', name = ''] = key.split('/');
-    const isWatched = this.#parts.namespace === '' || this.#parts.namespace === namespace;
-    const service = this.#services.get({ namespace, name });
-    // An operator that cannot read the Service reads its endpoints with a permission that was granted in that namespace.
-    const isAllowed = namespace === from || !isWatched || (service !== undefined && allows(service, from));
-    return {
-      endpoints: this.#endpoints.of(key),
-      isWatched,
-      isAllowed,
-      service,
-      isCordoned: (pod) => isCordoned(this.#pods.get({ namespace, name: pod })),
-    };
-  }
-
-  /** Watches the endpoints of the Services that clusters refer to. */
-  #followServices(): void {
-    const named = this.#clusters.list().flatMap((cluster) => [...targetServices(cluster)]);
-    this.#endpoints.follow(new Set(named));
-  }
-
   /** Reports a change of an object that has a name which the operator uses for a cluster, whoever owns it. */
   #notifyNamesake(object: string): void {
     for (const key of new Set([object, object.replace(OWN_SUFFIX, '')])) {
@@ -246,23 +223,21 @@ export class Caches {
   }
 
   /**
-   * A cache of objects that each belong to one cluster in their namespace. `onObject` gets `namespace/name` of each changed object.
+   * A cache of objects that each belong to one cluster in their namespace. `onObject` is called for each change.
    */
   #open<T extends KubeObject>(
     kind: ResourceKind<T>,
     nameOf: (object: T) => string,
-    onObject: (object: string, change: ObjectChange<T>) => void = () => undefined,
+    onObject: () => void = () => undefined,
   ): Informer<T> {
-    return this.#informers.add(kind, this.#watched, (change) => {
-      const { before, after } = change;
+    return this.#informers.add(kind, this.selectionOf(kind), ({ before, after }) => {
       const objects = [before, after].filter((object) => object !== undefined);
       const named = objects.filter((object) => nameOf(object) !== '');
       for (const key of new Set(named.map((object) => keyOf(object.metadata, nameOf(object)))))
         this.onChange?.(key);
-      for (const name of new Set(objects.map(({ metadata }) => keyOf(metadata, metadata.name)))) {
+      for (const name of new Set(objects.map(({ metadata }) => keyOf(metadata, metadata.name))))
         this.#notifyNamesake(name);
-        onObject(name, change);
-      }
+      onObject();
     });
   }
 
@@ -275,12 +250,6 @@ export class Caches {
   #allChanged(): void {
     for (const key of this.keys()) this.onChange?.(key);
   }
-}
-
-/** Whether a Service allows SipClusters of another namespace to use it. */
-function allows({ metadata }: Service, namespace: string): boolean {
-  const allowed = (metadata.annotations?.[ANNOTATIONS.allowFrom.key] ?? '').split(',');
-  return allowed.some((each) => ['*', namespace].includes(each.trim()));
 }
 
 /** Empty if the object belongs to no cluster. */

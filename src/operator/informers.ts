@@ -1,8 +1,9 @@
 import type { KubeObject } from '../schema/object-type.ts';
-import { KubeError, type KubeApi, type ResourceKind, type Selection } from '../kube/api.ts';
+import { KubeError, type KubeApi, type ListOptions, type ResourceKind } from '../kube/api.ts';
 import { Informer, type RelistCause } from '../kube/informer.ts';
 import type { ObjectChange } from '../kube/object-cache.ts';
 import type { Clock } from '../runtime/clock.ts';
+import { trimOwn } from './trimmed-objects.ts';
 
 /** Dependencies of `Informers`. */
 export interface InformersParts {
@@ -29,7 +30,7 @@ export class Informers {
   /** Adds the informer of a kind. */
   add<T extends KubeObject>(
     kind: ResourceKind<T>,
-    selection: Selection,
+    { trim = trimOwn, ...selection }: ListOptions<T>,
     onChange: (change: ObjectChange<T>) => void,
     onAccess?: AccessListener,
   ): Informer<T> {
@@ -38,6 +39,7 @@ export class Informers {
       api,
       kind,
       selection,
+      trim,
       clock,
       random,
       onChange,

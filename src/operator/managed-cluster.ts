@@ -10,6 +10,7 @@ import type { KeyRingName, Observed, ObservedOperator } from '../reconcile/obser
 import { eventStep, type EventSubject, type Plan, type Step } from '../reconcile/step.ts';
 import { ContestedObjects } from './contested-objects.ts';
 import type { LinkedPod, PodLinks } from './links/pod-links.ts';
+import { Namesakes } from './namesakes.ts';
 import { observe, type ClusterObjects } from './observe.ts';
 import { OwnWrites, type HasSeen } from './own-writes.ts';
 import { isRejection, RejectedPods } from './rejected-pods.ts';
@@ -45,6 +46,7 @@ export class ManagedCluster {
   readonly #writes = new OwnWrites();
   readonly #rejected = new RejectedPods();
   readonly #contested = new ContestedObjects();
+  readonly #namesakes: Namesakes;
   #rejectedObjects: NonNullable<Observed['rejectedObjects']> = [];
   #hasPlanned = false;
   /** Uid and generation of the specs that were examined for deprecated fields. */
@@ -56,13 +58,15 @@ export class ManagedCluster {
   constructor(uid: string, parts: ManagedClusterParts) {
     this.uid = uid;
     this.#parts = parts;
+    this.#namesakes = new Namesakes(parts.api, this.#writes);
   }
 
   /**
    * Performs the next plan. Resolves to the time of the next one, in milliseconds since 1970, if nothing changes before; rejects with
    * StepsFailed if steps must be repeated.
    */
-  async reconcile(objects: ClusterObjects, hasSeen: HasSeen): Promise<number> {
+  async reconcile(cached: ClusterObjects, hasSeen: HasSeen): Promise<number> {
+    const objects = this.#namesakes.addTo(cached);
     const keys = this.#readKeys(objects);
     this.#parts.links.setPods(linkedPods(objects.pods), keys);
     if (this.#isEnding) return Infinity;
@@ -76,16 +80,20 @@ export class ManagedCluster {
     const { metadata } = objects.cluster;
     const accepted = this.#rejected.filter(plan.steps, metadata.generation ?? 0, nowMs);
     const steps = this.#contested.filter(accepted, nowMs);
-    const failed = await perform(steps, this.#contextOf(metadata));
+    const names = await this.#namesakes.check(steps, objects);
+    if (names.isOutdated) return nowMs;
+    const failed = await perform(steps, this.#contextOf(metadata), names.failed);
     if (failed.some(({ error }) => isNamespaceTerminating(error))) return this.#end();
     this.#log(steps, failed);
     this.#reportRejected(metadata, steps, failed);
     this.#contested.update(steps, failed, nowMs);
     this.#rejectedObjects = rejectedObjects(failed);
+    const namesDueAtMs = await this.#namesakes.refresh(nowMs);
     const serious = failed.filter(({ step, error }) => step.type !== 'createPod' || !isRejection(error));
     if (serious.length > 0) throw new StepsFailed(serious);
     return Math.min(
       plan.againAtMs,
+      namesDueAtMs,
       this.#rejected.dueAtMs(this.#parts.wallMs()),
       this.#contested.dueAtMs(nowMs),
     );

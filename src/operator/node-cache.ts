@@ -5,6 +5,7 @@ import type { KubeLease, Node } from '../kube/objects.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Informers } from './informers.ts';
 import { observeNode, type ClusterObjects } from './observe.ts';
+import { trimLease, trimNode } from './trimmed-objects.ts';
 
 /** A kubelet renews its Lease every 10 s. If no Lease of any node was renewed for this long, the operator cannot see Leases. */
 const LEASES_TIMEOUT_MS = 20_000;
@@ -31,10 +32,15 @@ export class NodeCache {
 
   constructor(parts: NodeCacheParts) {
     this.#parts = parts;
-    this.#nodes = parts.informers.add(NODES, {}, this.#nodeChanged.bind(this), this.#setRefusal.bind(this));
+    this.#nodes = parts.informers.add(
+      NODES,
+      { trim: trimNode },
+      this.#nodeChanged.bind(this),
+      this.#setRefusal.bind(this),
+    );
     this.#leases = parts.informers.add(
       LEASES,
-      { namespace: NODE_LEASE_NAMESPACE },
+      { namespace: NODE_LEASE_NAMESPACE, trim: trimLease },
       this.#leaseChanged.bind(this),
     );
   }
@@ -76,5 +82,5 @@ export class NodeCache {
 function nodeText(node: Node | undefined): string {
   if (node === undefined) return '';
   const { metadata, ...seen } = observeNode(node);
-  return JSON.stringify([metadata.uid, metadata.labels, metadata.annotations, seen]);
+  return JSON.stringify([metadata.uid, metadata.labels, seen]);
 }

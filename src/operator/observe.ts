@@ -38,9 +38,9 @@ import {
   type ObservedService,
   type ObservedShard,
 } from '../reconcile/observed.ts';
-import type { WatchedEndpoints } from './endpoint-watches.ts';
 import type { LinkView } from './links/pod-link.ts';
 import { podTrouble, whyUnschedulable } from './pod-trouble.ts';
+import type { Watched } from './selected-watches.ts';
 import { keyIdsIn } from './steps/key-secret.ts';
 import { targetServices } from './target-services.ts';
 
@@ -187,8 +187,8 @@ function observeStart(
 }
 
 /** Whether a pod has the annotation for a cordon. */
-export function isCordoned(pod: Pod | undefined): boolean {
-  return pod?.metadata.annotations?.[ANNOTATIONS.cordon.key] !== undefined;
+export function isCordoned(pod: Pod): boolean {
+  return pod.metadata.annotations?.[ANNOTATIONS.cordon.key] !== undefined;
 }
 
 /** Kubernetes restarts terminated containers, unless the pod has ended or is being deleted. */
@@ -232,13 +232,15 @@ function timeOf(rfc3339: string | undefined): number {
 
 /** The Service of a target from the caches. */
 export interface ServiceObjects {
-  endpoints: WatchedEndpoints;
+  endpoints: Watched<EndpointSlice>;
   /** Whether the operator watches the namespace of the Service. */
   isWatched: boolean;
+  /** Whether the Service, or the pods of its media relays, have not been read yet. */
+  isPending: boolean;
   /** Whether the Service is in the namespace of the SipCluster, or allows that namespace by an annotation. */
   isAllowed: boolean;
   service: Service | undefined;
-  /** Whether a pod in the namespace of the Service is cordoned. */
+  /** Whether the pod of a media relay behind the Service is cordoned. */
   isCordoned: (pod: string) => boolean;
 }
 
@@ -246,11 +248,11 @@ const NOT_ALLOWED = `it does not exist, or its annotation ${ANNOTATIONS.allowFro
 
 /** A Service as input of the plan. */
 export function observeService(objects: ServiceObjects): ObservedService {
-  const { endpoints, isAllowed, service, isCordoned } = objects;
+  const { endpoints, isAllowed, isPending, service, isCordoned } = objects;
   // The message must not reveal whether the Service exists, because its namespace has not allowed this one.
-  if (!isAllowed) return { pending: false, problem: NOT_ALLOWED, endpoints: [] };
-  const { slices, hasSynced, failure } = endpoints;
-  const pending = !hasSynced && failure === undefined;
+  if (!isAllowed) return { pending: isPending, ...(!isPending && { problem: NOT_ALLOWED }), endpoints: [] };
+  const { objects: slices, hasSynced, failure } = endpoints;
+  const pending = isPending || (!hasSynced && failure === undefined);
   // After a failure, the last known endpoints are used.
   const problem = problemOf(objects);
   return {
@@ -266,7 +268,7 @@ function problemOf({ endpoints, isWatched, service }: ServiceObjects): string | 
   if (service?.spec.type === 'ExternalName')
     return `it has no endpoints: write its name, ${service.spec.externalName ?? ''}, into addresses`;
   if (!endpoints.hasSynced) return endpoints.failure;
-  return endpoints.slices.length === 0 ? 'it has no EndpointSlices' : undefined;
+  return endpoints.objects.length === 0 ? 'it has no EndpointSlices' : undefined;
 }
 
 function portsOf({ spec }: Service): { name: string; port: number }[] {

@@ -153,9 +153,9 @@ export class Operator {
    * yet, and a voter whose pod is not in the cache would look dead. Rejects with KubeError if the API server does not answer.
    */
   async #catchUp(leads: () => boolean): Promise<void> {
-    const { api, namespace } = this.#parts;
+    const { api } = this.#parts;
     for (const kind of [SIP_CLUSTERS, DIALOG_SHARDS, PODS] as ResourceKind[]) {
-      const { items } = await api.list(kind, namespace === '' ? {} : { namespace });
+      const { items } = await api.list(kind, this.#caches.selectionOf(kind));
       const versions = items.map(({ metadata }: KubeObject) => metadata.resourceVersion ?? '');
       while (leads() && !versions.every((version) => this.#caches.hasSeen(kind.plural, version)))
         await setTimeout(SYNC_PAUSE_MS);

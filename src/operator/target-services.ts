@@ -1,23 +1,37 @@
 import { lastValidSpec, parseSipClusterSpec, type SipCluster } from '../schema/sip-cluster.ts';
 import { serviceKey } from '../reconcile/target-addresses.ts';
 
+/** The Services of a cluster's targets, as `namespace/name`. */
+interface Services {
+  all: ReadonlySet<string>;
+  relays: ReadonlySet<string>;
+}
+
 /** Cached results. The caches replace objects and never change them. */
-const known = new WeakMap<SipCluster, ReadonlySet<string>>();
+const known = new WeakMap<SipCluster, Services>();
 
 /** Services of the targets in the current spec and in the last valid one, as `namespace/name`. */
 export function targetServices(cluster: SipCluster): ReadonlySet<string> {
+  return servicesOf(cluster).all;
+}
+
+/** Those of them whose endpoints are media relays. */
+export function relayServices(cluster: SipCluster): ReadonlySet<string> {
+  return servicesOf(cluster).relays;
+}
+
+function servicesOf(cluster: SipCluster): Services {
   const found = known.get(cluster) ?? readServices(cluster);
   known.set(cluster, found);
   return found;
 }
 
-function readServices({ metadata: { namespace = '' }, spec, status }: SipCluster): ReadonlySet<string> {
-  const specs = [spec, lastValidSpec(status)].flatMap((written) => {
+function readServices({ metadata: { namespace = '' }, spec, status }: SipCluster): Services {
+  const targets = [spec, lastValidSpec(status)].flatMap((written) => {
     const parsed = written === undefined ? undefined : parseSipClusterSpec(written, written);
-    return parsed?.ok === true ? [parsed.value] : [];
+    return parsed?.ok === true ? parsed.value.targets : [];
   });
-  const services = specs.flatMap(({ targets }) =>
-    targets.flatMap(({ service }) => (service === undefined ? [] : [serviceKey(service, namespace)])),
-  );
-  return new Set(services);
+  const keysOf = (some: typeof targets): Set<string> =>
+    new Set(some.flatMap(({ service }) => (service === undefined ? [] : [serviceKey(service, namespace)])));
+  return { all: keysOf(targets), relays: keysOf(targets.filter((each) => each.mediaRelays !== undefined)) };
 }

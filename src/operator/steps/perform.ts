@@ -53,11 +53,16 @@ export interface FailedStep {
 
 /**
  * Performs the steps of a plan in order, and neighbours of one type in parallel. A failed step does not stop the others, except for a failed
- * write of the roster.
+ * write of the roster. The steps in `refused` count as failed without an attempt.
  */
-export async function perform(steps: readonly Step[], context: StepContext): Promise<FailedStep[]> {
-  const failed: FailedStep[] = [];
-  for (const planned of batchesOf(steps)) {
+export async function perform(
+  steps: readonly Step[],
+  context: StepContext,
+  refused: readonly FailedStep[] = [],
+): Promise<FailedStep[]> {
+  const failed = [...refused];
+  const allowed = steps.filter((step) => !refused.some((each) => each.step === step));
+  for (const planned of batchesOf(allowed)) {
     const batch = planned.filter((step) => !isObsolete(step, failed));
     const results = await Promise.allSettled(batch.map((step) => performOne(step, context)));
     for (const [index, result] of results.entries()) {

@@ -113,9 +113,20 @@ describe('the REST client', () => {
       { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'b' } },
     ]);
     expect(resourceVersion).toBe('7');
-    expect(asked[0]).toBe('/api/v1/namespaces/default/pods?limit=500&labelSelector=a%3Db');
+    expect(asked[0]).toBe('/api/v1/namespaces/default/pods?limit=20&labelSelector=a%3Db');
     await api.list(SECRETS, { fields: { type: 'Opaque' } });
-    expect(asked[2]).toBe('/api/v1/secrets?limit=500&fieldSelector=type%3DOpaque');
+    expect(asked[2]).toBe('/api/v1/secrets?limit=20&fieldSelector=type%3DOpaque');
+    const requestsAtTrim: number[] = [];
+    await api.list(PODS, {
+      hasLabel: 'a',
+      trim: (pod) => {
+        requestsAtTrim.push(asked.length);
+        return pod;
+      },
+    });
+    expect(asked[4]).toBe('/api/v1/pods?limit=20&labelSelector=a');
+    // Each page is reduced before the next one is requested.
+    expect(requestsAtTrim).toEqual([5, 6]);
   });
 
   test('reads watch events across chunk boundaries', async () => {

@@ -97,18 +97,20 @@ describe('the caches of the operator', () => {
     const { metadata: other } = await api.create(SIP_CLUSTERS, sipCluster('other'));
     await api.create(PODS, pod('edge-0', other.uid ?? ''));
     await api.create(PODS, pod('edge-1', uid));
-    for (const name of ['edge-2', 'lane-3'])
-      await api.create(PODS, { ...pod(name, ''), metadata: { name, namespace: NAMESPACE } });
     const caches = open(api);
     await until(() => caches.missing.length === 0, LIMIT_MS, 'all is read');
     const objects = caches.objectsOf(KEY);
     expect(objects?.pods.map(({ metadata }) => metadata.name)).toEqual(['edge-1']);
-    expect(objects?.takenNames).toEqual(['edge-0', 'edge-2']);
+    expect(objects?.takenNames).toEqual(['edge-0']);
   });
 
-  test('contain objects of others with a name that the cluster needs, and report their deletion', async () => {
+  test('contain objects of other clusters with a name that the cluster needs, and report their deletion', async () => {
     const api = await kubernetes();
-    const metadata = { name: 'edge-proxy', namespace: NAMESPACE };
+    const metadata = {
+      name: 'edge-proxy',
+      namespace: NAMESPACE,
+      labels: { 'sip.rehome.dev/cluster': 'other' },
+    };
     await api.create(CONFIG_MAPS, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { a: 'b' } });
     await api.create(DIALOG_SHARDS, dialogShard('other', 'edge-03'));
     await api.create(DIALOG_SHARDS, dialogShard('edge', 'edge-04'));
@@ -173,7 +175,7 @@ describe('the caches of the operator', () => {
 
   test('have the endpoints of a Service in another namespace only if its annotation allows that', async () => {
     const api = await kubernetes();
-    const targets = [{ name: 'pbx', service: { name: 'pbx', namespace: 'office', port: 5060 } }];
+    const targets = [{ name: 'media', service: { name: 'pbx', namespace: 'office', port: 5060 } }];
     const ref = { namespace: 'office', name: 'pbx' };
     const service: Service = {
       apiVersion: 'v1',
@@ -188,6 +190,11 @@ describe('the caches of the operator', () => {
     const caches = open(api);
     await until(() => caches.missing.length === 0, LIMIT_MS, 'all is read');
     const isAllowed = (): boolean | undefined => caches.objectsOf(KEY)?.serviceOf?.('office/pbx').isAllowed;
+    await until(
+      () => caches.objectsOf(KEY)?.serviceOf?.('office/pbx').isPending === false,
+      LIMIT_MS,
+      'the Service is read',
+    );
     expect(isAllowed()).toBe(false);
     const allow = (value: string): Promise<unknown> =>
       api.patch(SERVICES, ref, [
@@ -199,49 +206,96 @@ describe('the caches of the operator', () => {
     await until(() => isAllowed() === false, LIMIT_MS, 'the namespace is no longer allowed');
   });
 
-  test('know the cordoned and deleted pods behind a Service, and report a change to all clusters', async () => {
+  test.each([{ app: 'relay' }, {}])(
+    'know the cordoned and deleted pods behind a Service with the selector %j',
+    async (selector) => {
+      const api = await kubernetes();
+      const metadata = { name: 'relays', namespace: NAMESPACE };
+      await api.create(SERVICES, { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector } });
+      const target = { name: 'relays', service: { name: 'relays', port: 'ng' }, mediaRelays: {} };
+      await api.patch(SIP_CLUSTERS, { namespace: NAMESPACE, name: 'edge' }, [
+        { op: 'add', path: '/spec/targets/-', value: target },
+      ]);
+      const relay = { name: 'relay-a', namespace: NAMESPACE };
+      const pod: Pod = {
+        apiVersion: 'v1',
+        kind: 'Pod',
+        metadata: { ...relay, labels: selector },
+        spec: { containers: [] },
+      };
+      await api.create(PODS, pod);
+      await api.create(ENDPOINT_SLICES, {
+        apiVersion: 'discovery.k8s.io/v1',
+        kind: 'EndpointSlice',
+        addressType: 'IPv4',
+        metadata: { ...relay, labels: { 'kubernetes.io/service-name': 'relays' } },
+        endpoints: [
+          { addresses: ['10.9.0.1'], nodeName: 'n1', targetRef: { kind: 'Pod', ...relay } },
+          { addresses: ['10.9.0.2'], conditions: { ready: false, serving: true, terminating: true } },
+        ],
+        ports: [{ name: 'ng', protocol: 'UDP', port: 2223 }],
+      });
+      const changed: string[] = [];
+      const caches = open(api, changed);
+      const endpoints = (index = 0): unknown => {
+        const objects = caches.objectsOf(KEY)?.serviceOf?.(`${NAMESPACE}/relays`);
+        return objects && observeService(objects).endpoints[index];
+      };
+      await until(() => endpoints() !== undefined, LIMIT_MS, 'the endpoint is known');
+      const known = {
+        address: '10.9.0.1',
+        portName: 'ng',
+        port: 2223,
+        transport: 'UDP',
+        ready: true,
+        node: 'n1',
+      };
+      expect(endpoints()).toEqual(known);
+      expect(endpoints(1)).toMatchObject({ ready: false, cordoned: true });
+      changed.length = 0;
+      await api.patch(PODS, relay, [
+        { op: 'add', path: '/metadata/annotations', value: { 'sip.rehome.dev/cordon': 'new kernel' } },
+      ]);
+      await until(() => changed.includes(KEY), LIMIT_MS, 'the cluster is planned again');
+      expect(endpoints()).toEqual({ ...known, cordoned: true });
+    },
+  );
+
+  test('keep only a few fields of nodes and of the Services of targets', async () => {
     const api = await kubernetes();
-    const target = { name: 'relays', service: { name: 'relays', port: 'ng' }, mediaRelays: {} };
+    const bulk = 'x'.repeat(100_000);
+    const annotate = [{ op: 'add', path: '/metadata/annotations', value: { bulk } }] as const;
+    const targets = [{ name: 'media', service: { name: 'pbx', port: 5060 } }];
     await api.patch(SIP_CLUSTERS, { namespace: NAMESPACE, name: 'edge' }, [
-      { op: 'add', path: '/spec/targets/-', value: target },
+      { op: 'replace', path: '/spec/targets', value: targets },
     ]);
-    const relay = { name: 'relay-a', namespace: NAMESPACE };
-    const pod: Pod = { apiVersion: 'v1', kind: 'Pod', metadata: relay, spec: { containers: [] } };
-    await api.create(PODS, pod);
-    await api.create(ENDPOINT_SLICES, {
-      apiVersion: 'discovery.k8s.io/v1',
-      kind: 'EndpointSlice',
-      addressType: 'IPv4',
-      metadata: { ...relay, labels: { 'kubernetes.io/service-name': 'relays' } },
-      endpoints: [
-        { addresses: ['10.9.0.1'], nodeName: 'n1', targetRef: { kind: 'Pod', ...relay } },
-        { addresses: ['10.9.0.2'], conditions: { ready: false, serving: true, terminating: true } },
-      ],
-      ports: [{ name: 'ng', protocol: 'UDP', port: 2223 }],
+    const metadata = { name: 'pbx', namespace: NAMESPACE, annotations: { bulk } };
+    await api.create(SERVICES, { apiVersion: 'v1', kind: 'Service', metadata, spec: {} });
+    await api.patch(NODES, { namespace: '', name: 'n1' }, annotate);
+    const caches = open(api);
+    await until(() => caches.missing.length === 0, LIMIT_MS, 'all is read');
+    await api.create(NODES, {
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: 'n2', labels: { zone: 'a' }, annotations: { bulk } },
+      spec: { unschedulable: true },
+      status: {
+        images: [{ names: [bulk] }],
+        conditions: [{ type: 'Ready', status: 'False', message: bulk }],
+      },
     });
-    const changed: string[] = [];
-    const caches = open(api, changed);
-    const endpoints = (index = 0): unknown => {
-      const objects = caches.objectsOf(KEY)?.serviceOf?.(`${NAMESPACE}/relays`);
-      return objects && observeService(objects).endpoints[index];
-    };
-    await until(() => endpoints() !== undefined, LIMIT_MS, 'the endpoint is known');
-    const known = {
-      address: '10.9.0.1',
-      portName: 'ng',
-      port: 2223,
-      transport: 'UDP',
-      ready: true,
-      node: 'n1',
-    };
-    expect(endpoints()).toEqual(known);
-    expect(endpoints(1)).toMatchObject({ ready: false, cordoned: true });
-    changed.length = 0;
-    await api.patch(PODS, relay, [
-      { op: 'add', path: '/metadata/annotations', value: { 'sip.rehome.dev/cordon': 'new kernel' } },
-    ]);
-    await until(() => changed.includes(KEY), LIMIT_MS, 'the cluster is planned again');
-    expect(endpoints()).toEqual({ ...known, cordoned: true });
+    const service = (): unknown => caches.objectsOf(KEY)?.serviceOf?.(`${NAMESPACE}/pbx`).service;
+    await until(
+      () => caches.objectsOf(KEY)?.nodes.length === 2 && service() !== undefined,
+      LIMIT_MS,
+      'all is seen',
+    );
+    const objects = caches.objectsOf(KEY);
+    expect(objects?.nodes[1]).toMatchObject({
+      metadata: { labels: { zone: 'a' } },
+      spec: { unschedulable: true },
+    });
+    expect(JSON.stringify([objects, service()]).length).toBeLessThan(3000);
   });
 
   test('are incomplete without permission to read any other kind', async () => {

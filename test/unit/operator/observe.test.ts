@@ -174,11 +174,12 @@ describe('the observed state', () => {
       metadata: { name: 'pbx' },
       spec: { type: 'ExternalName', externalName: 'pbx.example.com' },
     };
-    const endpoints = { slices: [], hasSynced: true, failure: undefined };
+    const endpoints = { objects: [], hasSynced: true, failure: undefined };
     const seen = observeService({
       endpoints,
       service,
       isWatched: true,
+      isPending: false,
       isAllowed: true,
       isCordoned: () => false,
     });

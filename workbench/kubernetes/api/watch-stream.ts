@@ -20,11 +20,12 @@ export interface StoreSelection extends Selection {
 
 /** Whether an object belongs to a selection. */
 export function isSelected(object: StoredObject, selection: StoreSelection): boolean {
-  const { namespace, labels = {}, fields = {}, matches } = selection;
+  const { namespace, labels = {}, hasLabel, fields = {}, matches } = selection;
   if (namespace !== undefined && (object.metadata.namespace ?? '') !== namespace) return false;
   const own = object.metadata.labels ?? {};
   return (
     Object.entries(labels).every(([key, value]) => own[key] === value) &&
+    (hasLabel === undefined || Object.hasOwn(own, hasLabel)) &&
     Object.entries(fields).every(([path, value]) => fieldAt(object, path) === value) &&
     matches?.(object) !== false
   );

@@ -1,0 +1,104 @@
+import type { KubeObject } from '../schema/object-type.ts';
+import type { ResourceKind, Selection } from '../kube/api.ts';
+import { Informer } from '../kube/informer.ts';
+import type { InformersParts } from './informers.ts';
+
+/** Dependencies of `SelectedWatches`. */
+export interface SelectedWatchesParts<T extends KubeObject> extends InformersParts {
+  readonly kind: ResourceKind<T>;
+  /** Returns the part of an object that is kept. */
+  readonly trim: (object: T) => T;
+  /** Called with the key of a selection when its objects, or the permission to read them, have changed. */
+  readonly onChange: (key: string) => void;
+}
+
+/** The objects of a selection. */
+export interface Watched<T extends KubeObject> {
+  objects: T[];
+  hasSynced: boolean;
+  /** Message of the last failure, until the next successful list. */
+  failure: string | undefined;
+}
+
+interface Watch<T extends KubeObject> {
+  informer: Informer<T>;
+  /** As JSON. */
+  selection: string;
+  failure: string | undefined;
+}
+
+/** Watches a changing set of selections of one kind, each under a key. */
+export class SelectedWatches<T extends KubeObject> {
+  readonly #parts: SelectedWatchesParts<T>;
+  readonly #watches = new Map<string, Watch<T>>();
+
+  constructor(parts: SelectedWatchesParts<T>) {
+    this.#parts = parts;
+  }
+
+  /** Watches these selections, and stops watching all others. */
+  follow(selections: ReadonlyMap<string, Selection>): void {
+    for (const [key, { informer, selection }] of this.#watches) {
+      if (JSON.stringify(selections.get(key)) === selection) continue;
+      this.#watches.delete(key);
+      void informer.stop();
+    }
+    for (const [key, selection] of selections) if (!this.#watches.has(key)) this.#open(key, selection);
+  }
+
+  /** The known objects; none for a key that is not watched. */
+  of(key: string): Watched<T> {
+    const watch = this.#watches.get(key);
+    if (watch === undefined) return { objects: [], hasSynced: false, failure: undefined };
+    const { informer, failure } = watch;
+    return { objects: informer.list(), hasSynced: informer.hasSynced(), failure };
+  }
+
+  /** The kind (plural) and the last contact with the API server of each watch. */
+  lastContactMs(): [plural: string, atMs: number][] {
+    return [...this.#watches.values()].map(({ informer }) => [
+      this.#parts.kind.plural,
+      informer.lastContactMs(),
+    ]);
+  }
+
+  async stop(): Promise<void> {
+    const all = [...this.#watches.values()];
+    this.#watches.clear();
+    await Promise.all(all.map(({ informer }) => informer.stop()));
+  }
+
+  #open(key: string, selection: Selection): void {
+    const { api, kind, trim, clock, random, onChange, onFailure, onRelist } = this.#parts;
+    const setFailure = (failure: string | undefined): void => {
+      if (watch.failure === failure) return;
+      watch.failure = failure;
+      onChange(key);
+    };
+    const informer = new Informer({
+      api,
+      kind,
+      trim,
+      clock,
+      random,
+      selection,
+      onChange: () => {
+        // The first list is reported as a whole.
+        if (informer.hasSynced()) onChange(key);
+      },
+      onRelist: (cause, found) => {
+        onRelist?.(kind.plural, cause, found);
+        watch.failure = undefined;
+        // An empty list is a change, too.
+        onChange(key);
+      },
+      onFailure: (error) => {
+        setFailure(error instanceof Error ? error.message : String(error));
+        onFailure(kind.plural, error);
+      },
+    });
+    const watch: Watch<T> = { informer, selection: JSON.stringify(selection), failure: undefined };
+    this.#watches.set(key, watch);
+    informer.start();
+  }
+}

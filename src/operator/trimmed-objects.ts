@@ -1,0 +1,75 @@
+import { ANNOTATIONS } from '../schema/annotations.ts';
+import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
+import type { EndpointSlice, KubeLease, Node, Pod, Service } from '../kube/objects.ts';
+
+// What the operator keeps of objects. Those of others are reduced to the fields that a plan reads, so that their size does not matter.
+
+/** An object of the operator, without the record of who has set which field, which is often its larger half. */
+export function trimOwn<T extends KubeObject>(object: T): T {
+  const metadata: ObjectMeta & { managedFields?: unknown } = { ...object.metadata };
+  delete metadata.managedFields;
+  return { ...object, metadata };
+}
+
+/** Keeps the name and the owners of an object. */
+export function trimNamesake({ apiVersion, kind, metadata }: KubeObject): KubeObject {
+  return { apiVersion, kind, metadata: { ...identityOf(metadata), ...only(metadata, ['ownerReferences']) } };
+}
+
+/** Keeps what decides whether pods can run on a node, and its addresses. */
+export function trimNode({ apiVersion, kind, metadata, spec, status = {} }: Node): Node {
+  const ready = (status.conditions ?? []).filter(({ type }) => type === 'Ready');
+  return {
+    apiVersion,
+    kind,
+    metadata: { ...identityOf(metadata), ...only(metadata, ['labels', 'creationTimestamp']) },
+    spec: only(spec, ['unschedulable', 'taints']),
+    status: {
+      ...only(status, ['allocatable', 'addresses']),
+      conditions: ready.map((each) => ({ type: each.type, status: each.status })),
+    },
+  };
+}
+
+/** Keeps the time of the last renewal of a node's Lease. */
+export function trimLease({ apiVersion, kind, metadata, spec }: KubeLease): KubeLease {
+  return { apiVersion, kind, metadata: identityOf(metadata), spec: only(spec, ['renewTime']) };
+}
+
+/** Keeps the ports and the selector of a target's Service, and who may use it. */
+export function trimService({ apiVersion, kind, metadata, spec }: Service): Service {
+  return {
+    apiVersion,
+    kind,
+    metadata: withAnnotation(metadata, ANNOTATIONS.allowFrom.key),
+    spec: only(spec, ['type', 'externalName', 'ports', 'selector']),
+  };
+}
+
+/** Keeps the endpoints and ports of an EndpointSlice. */
+export function trimSlice(slice: EndpointSlice): EndpointSlice {
+  return { ...slice, metadata: identityOf(slice.metadata) };
+}
+
+/** Keeps whether the pod of a media relay is cordoned. */
+export function trimRelayPod({ apiVersion, kind, metadata }: Pod): Pod {
+  return {
+    apiVersion,
+    kind,
+    metadata: withAnnotation(metadata, ANNOTATIONS.cordon.key),
+    spec: { containers: [] },
+  };
+}
+
+function identityOf(metadata: ObjectMeta): ObjectMeta {
+  return only(metadata, ['name', 'namespace', 'uid', 'resourceVersion']);
+}
+
+function withAnnotation(metadata: ObjectMeta, key: string): ObjectMeta {
+  return { ...identityOf(metadata), annotations: only(metadata.annotations ?? {}, [key]) };
+}
+
+function only<T extends object, Key extends keyof T>(object: T, keys: readonly Key[]): Pick<T, Key> {
+  const present = keys.filter((key) => object[key] !== undefined);
+  return Object.fromEntries(present.map((key) => [key, object[key]])) as Pick<T, Key>;
+}
