@@ -22,9 +22,15 @@ export function lastMove(
   return newRecord(shard, arrival, causeOf(shard, arrival, world, draining));
 }
 
-/** Number of calls that were lost because no copy was left. */
-export function callsLost({ claim, dialogs }: TakeoverReport, before: DialogShardStatus | undefined): number {
-  if (claim !== 'vacant' || before === undefined || before.epoch === 0) return 0;
+/**
+ * Number of calls that were lost because no copy was left. A saved copy is newer than the count in the status, so calls that it lacks have
+ * ended.
+ */
+export function callsLost(
+  { claim, dialogs, restored }: TakeoverReport,
+  before: DialogShardStatus | undefined,
+): number {
+  if (claim !== 'vacant' || restored === true || before === undefined || before.epoch === 0) return 0;
   return Math.max(0, before.dialogs - dialogs);
 }
 

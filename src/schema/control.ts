@@ -178,6 +178,11 @@ const takeover = object({
   rehomed: { schema: count, doc: 'Dialogs whose endpoints both send to the new owner.', default: 0 },
   kept: { schema: count, doc: 'Dialogs with an endpoint that still sends to the old address.', default: 0 },
   lost: { schema: count, doc: 'Dialogs that ended because of the takeover.', default: 0 },
+  restored: {
+    schema: flag,
+    doc: 'Whether the shard came from a copy that a pod had saved to disk, even an empty one.',
+    optional: true,
+  },
   durationMs: {
     schema: count,
     doc: 'Milliseconds until every endpoint had answered; absent until then.',
