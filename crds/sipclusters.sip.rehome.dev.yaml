@@ -1709,7 +1709,7 @@ spec:
                       default: 200000
                       type: integer
                     callBytes:
-                      description: "Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, a third of the heap of the process: some 35,000 calls with a memory limit of 512 MiB. From 1000000 to 1000000000000."
+                      description: "Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, 23 % of the memory limit of the pod: some 35,000 calls with a memory limit of 512 MiB. From 1000000 to 1000000000000."
                       minimum: 1000000
                       maximum: 1000000000000
                       type: integer
@@ -1732,7 +1732,7 @@ spec:
                       default: 200000
                       type: integer
                     transactionBytes:
-                      description: Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, a sixth of the heap of the process, which depends on the memory limit of the pod. From 1000000 to 1000000000000.
+                      description: Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, 12 % of the memory limit of the pod. From 1000000 to 1000000000000.
                       minimum: 1000000
                       maximum: 1000000000000
                       type: integer
@@ -1755,13 +1755,13 @@ spec:
                       default: 100
                       type: integer
                     connections:
-                      description: "Maximum number of TCP connections that a listener accepts. From 1 to 1000000. Default: 20000."
+                      description: "Maximum number of TCP connections that a listener accepts. At the default, the memory limit of the pod also bounds the connections of all listeners: to some 20,000 over TCP or 2,500 over TLS with 512 MiB. Any other number lifts that bound. From 1 to 1000000. Default: 20000."
                       minimum: 1
                       maximum: 1000000
                       default: 20000
                       type: integer
                     connectionsPerSource:
-                      description: "Maximum number of TCP connections that a listener accepts from one address. Increase it if many phones share an address. From 1 to 1000000. Default: 1000."
+                      description: "Maximum number of TCP connections that a listener accepts from one IPv4 address or IPv6 /64. Increase it if many phones share an address. From 1 to 1000000. Default: 1000."
                       minimum: 1
                       maximum: 1000000
                       default: 1000

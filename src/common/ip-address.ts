@@ -53,12 +53,23 @@ function groupValues(text: string): number[] {
   return [(a << 8) | b, (c << 8) | d];
 }
 
+const MAPPED_PREFIX = '0:0:0:0:0:ffff:';
+
+/** An IPv4 address, also one that is mapped into IPv6 (RFC 4291 §2.5.5.2), in dotted decimal; any other as `expandedIPv6`, without its zone. */
+export function plainAddress(address: string): string {
+  if (!address.includes(':')) return address;
+  const expanded = expandedIPv6(address.replace(/%.*/, ''));
+  if (!expanded.startsWith(MAPPED_PREFIX)) return expanded;
+  const groups = expanded.slice(MAPPED_PREFIX.length).split(':').flatMap(groupValues);
+  return groups.flatMap((group) => [group >> 8, group & 0xff]).join('.');
+}
+
 /** What all addresses of one subscriber have in common: the first 64 bits of IPv6, all of IPv4. */
 export function subscriberOf(address: string): string {
   if (!address.includes(':')) return address;
-  const [head = [], tail = []] = address.split('::').map((half) => half.split(':').filter(Boolean));
-  const zeros = new Array<string>(Math.max(0, GROUPS - head.length - tail.length)).fill('0');
-  return [...head, ...zeros, ...tail].slice(0, GROUPS / 2).join(':');
+  return plainAddress(address)
+    .split(':', GROUPS / 2)
+    .join(':');
 }
 
 /** Number of 16-bit groups in a part without `::`; infinite when one is malformed. */

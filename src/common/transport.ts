@@ -28,3 +28,6 @@ export function isSecure(transport: Transport): boolean {
 export function isWebSocket(transport: Transport): boolean {
   return transport === 'WS' || transport === 'WSS';
 }
+
+/** A transport over TCP. */
+export type StreamTransport = Exclude<Transport, 'UDP'>;

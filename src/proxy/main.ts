@@ -4,6 +4,7 @@ import { MeshNode } from '../mesh/node/mesh-node.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { newLogger, type Logger } from '../runtime/logger.ts';
+import { MemoryBudget } from '../runtime/memory-budget.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
@@ -21,7 +22,9 @@ import { Pod } from './pod.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
 import { newTransports, type PodNetwork } from './transport/pod-network.ts';
+import { reportReceiveBuffers } from './transport/receive-buffers.ts';
 import { TargetTls } from './transport/target-tls.ts';
+import type { Transports } from './transport/transports.ts';
 import { newWarmUpLayer } from './warm-up/layer.ts';
 
 const VOTER_FILE = 'voter';
@@ -40,6 +43,7 @@ interface ProxyProcess {
   readonly node: MeshNode;
   readonly pod: Pod;
   readonly saved: SavedState;
+  readonly transports: Transports;
 }
 
 /** Runs a proxy until SIGTERM or SIGINT, or until its cluster gives it up, then drains and stops it. Returns the exit code. */
@@ -47,7 +51,10 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
   const runtime = newRuntime(log, new ProxyMetrics());
   keepRunning(runtime);
-  const { admin, assignment, control, feed, keys, node, pod, saved } = await build(written, runtime);
+  const { admin, assignment, control, feed, keys, node, pod, saved, transports } = await build(
+    written,
+    runtime,
+  );
   const { config } = pod.base;
   const { mesh } = pod.cluster;
   const stop = untilStop(mesh, log);
@@ -61,6 +68,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, assignment.complete]);
   if (!isOpen && assignment.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
+  reportReceiveBuffers(runtime, { sip: transports.receiveBuffer });
   const warmUp = newWarmUpLayer(pod, node);
   warmUp?.start();
   await stop;
@@ -95,9 +103,11 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
   const targetHosts = new TargetHosts(runtime);
   const targetTls = new TargetTls(runtime, targetHosts);
   await targetTls.replace(config.targets);
-  const transports = newTransports(config, runtime, targetTls);
+  const memory = new MemoryBudget();
+  const transports = newTransports(config, runtime, { memory, targetHosts, targetTls });
   const pod: Pod = new Pod({
     config,
+    memory,
     mesh,
     relayChannel: new RelayClient(runtime),
     runtime,
@@ -115,7 +125,7 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
   const network: PodNetwork = { assignment, targetTls, transports };
   const admin = newAdminLayer(pod, network, node);
   const control = newControlLayer(pod, { admin, feed, keys, network, node, saved });
-  return { admin, assignment, control, feed, keys, node, pod, saved };
+  return { admin, assignment, control, feed, keys, node, pod, saved, transports };
 }
 
 /** Resolves when the process is to end. */

@@ -1,4 +1,7 @@
 import type { Socket } from 'node:net';
+import { subscriberOf } from '../common/ip-address.ts';
+import { SourceQueue } from '../common/source-queue.ts';
+import { Tally } from '../common/tally.ts';
 
 /** How many connections a server keeps. */
 export interface ConnectionBounds {
@@ -6,54 +9,89 @@ export interface ConnectionBounds {
   readonly total: number;
 }
 
-/** The open connections of a server, oldest first. Over a bound, an older one is closed for a new one. */
-export class Connections {
-  readonly #bounds: ConnectionBounds;
-  /** Each with its source: a closed socket has forgotten its address. */
-  readonly #all = new Map<Socket, string>();
-  readonly #bySource = new Map<string, Set<Socket>>();
-  /** Connections that are closed last, such as those with an open request. */
-  readonly #busy = new WeakSet<Socket>();
+interface Entry {
+  readonly socket: Socket;
+  /** A closed socket has forgotten these. */
+  readonly address: string;
+  readonly key: string;
+  readonly source: string;
+}
 
-  constructor(bounds: ConnectionBounds) {
-    this.#bounds = bounds;
+/**
+ * The open connections of a server. Over a bound, an older one is closed for a new one: an idle one if possible, and of the source that
+ * has most.
+ */
+export class Connections {
+  bounds: ConnectionBounds;
+  readonly #displaced: (address: string) => void;
+  /** By both ends, so that a TLS socket stands for the connection that carries it. */
+  readonly #all = new Map<string, Entry>();
+  readonly #bySource = new Tally();
+  readonly #idle = new SourceQueue<Entry>();
+  /** Connections that are closed last, such as those with an open request. */
+  readonly #busy = new SourceQueue<Entry>();
+
+  /** `displaced` gets the address of each connection that is closed for a new one. */
+  constructor(bounds: ConnectionBounds, displaced: (address: string) => void = () => undefined) {
+    this.bounds = bounds;
+    this.#displaced = displaced;
   }
 
   add(socket: Socket): void {
-    const source = socket.remoteAddress ?? '';
-    const ofSource = this.#bySource.get(source) ?? new Set();
-    if (ofSource.size >= this.#bounds.perSource) this.#closeOldest(ofSource);
-    if (this.#all.size >= this.#bounds.total) this.#closeOldest(this.#all);
-    this.#all.set(socket, source);
-    this.#bySource.set(source, ofSource.add(socket));
+    const { remoteAddress: address } = socket;
+    // A peer that has gone already has no address.
+    if (address === undefined) {
+      socket.destroy();
+      return;
+    }
+    const source = subscriberOf(address);
+    const entry = { socket, address, key: endsOf(socket), source };
+    // The system has given these ports to a new connection before the end of the last one was seen.
+    const former = this.#all.get(entry.key);
+    if (former) this.#remove(former);
+    if (this.#bySource.countOf(source) >= this.bounds.perSource)
+      this.#close(this.#idle.oldestOf(source) ?? this.#busy.oldestOf(source));
+    if (this.#all.size >= this.bounds.total) this.#close(this.#idle.next ?? this.#busy.next);
+    this.#all.set(entry.key, entry);
+    this.#bySource.add(source, 1);
+    this.#idle.add(entry, source);
     socket.once('close', () => {
-      this.#remove(socket);
+      this.#remove(entry);
     });
   }
 
   markBusy(socket: Socket): void {
-    this.#busy.add(socket);
+    this.#move(socket, this.#idle, this.#busy);
   }
 
   markIdle(socket: Socket): void {
-    this.#busy.delete(socket);
+    this.#move(socket, this.#busy, this.#idle);
   }
 
-  /** Closes the oldest idle connection; if all are busy, the oldest. */
-  #closeOldest(sockets: Pick<ReadonlySet<Socket>, 'keys'>): void {
-    const open = [...sockets.keys()];
-    const victim = open.find((socket) => !this.#busy.has(socket)) ?? open[0];
-    if (victim === undefined) return;
-    this.#remove(victim);
-    victim.destroy();
+  #move(socket: Socket, from: SourceQueue<Entry>, to: SourceQueue<Entry>): void {
+    const entry = this.#all.get(endsOf(socket));
+    if (entry === undefined) return;
+    from.delete(entry);
+    to.add(entry, entry.source);
   }
 
-  #remove(socket: Socket): void {
-    const source = this.#all.get(socket);
-    if (source === undefined) return;
-    this.#all.delete(socket);
-    const ofSource = this.#bySource.get(source);
-    ofSource?.delete(socket);
-    if (ofSource?.size === 0) this.#bySource.delete(source);
+  #close(entry: Entry | undefined): void {
+    if (entry === undefined) return;
+    this.#remove(entry);
+    this.#displaced(entry.address);
+    entry.socket.destroy();
   }
+
+  #remove(entry: Entry): void {
+    if (this.#all.get(entry.key) !== entry) return;
+    this.#all.delete(entry.key);
+    this.#bySource.add(entry.source, -1);
+    this.#idle.delete(entry);
+    this.#busy.delete(entry);
+  }
+}
+
+/** What tells the connections to one port apart. A TLS socket has the same as the socket below it. */
+export function endsOf({ localAddress = '', remoteAddress = '', remotePort = 0 }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${String(remotePort)}`;
 }

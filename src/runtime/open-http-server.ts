@@ -19,7 +19,9 @@ export const METRICS_PAUSE_MS = 50;
 export interface OpenHttpOptions {
   readonly bounds?: ConnectionBounds;
   /** A connection was closed because of too many pipelined requests. */
-  readonly flooded?: () => void;
+  readonly flooded?: (address: string) => void;
+  /** A connection was closed for a new one. */
+  readonly displaced?: (address: string) => void;
 }
 
 /**
@@ -28,14 +30,14 @@ export interface OpenHttpOptions {
  */
 export function openHttpServer(
   listener: RequestListener,
-  { bounds = BOUNDS, flooded = () => undefined }: OpenHttpOptions = {},
+  { bounds = BOUNDS, displaced, flooded = () => undefined }: OpenHttpOptions = {},
 ): Server {
   const options = {
     headersTimeout: REQUEST_MS,
     requestTimeout: REQUEST_MS,
     connectionsCheckingInterval: CHECK_MS,
   };
-  const connections = new Connections(bounds);
+  const connections = new Connections(bounds, displaced);
   const serve: RequestListener = (request, response) => {
     connections.markBusy(request.socket);
     response.on('close', () => {
@@ -52,7 +54,7 @@ export function openHttpServer(
 }
 
 /** Node passes on all pipelined requests at once, but gives a response its socket only when those before it have been sent. */
-function inTurns(listener: RequestListener, flooded: () => void): RequestListener {
+function inTurns(listener: RequestListener, flooded: (address: string) => void): RequestListener {
   const waiting = new WeakMap<Socket, number>();
   const count = (socket: Socket, change: number): number => {
     const sum = (waiting.get(socket) ?? 0) + change;
@@ -65,7 +67,7 @@ function inTurns(listener: RequestListener, flooded: () => void): RequestListene
     if (response.socket) {
       listener(request, response);
     } else if (count(socket, 1) > MAX_PIPELINED) {
-      flooded();
+      flooded(socket.remoteAddress ?? '');
       socket.destroy();
     } else {
       response.once('socket', () => {

@@ -29,6 +29,9 @@ export const targetLimits = {
   },
 } as const;
 
+/** The default of `limits.connections`. */
+export const DEFAULT_CONNECTIONS = 20_000;
+
 /** What a pod keeps at most. */
 export const limits = {
   schema: object({
@@ -39,7 +42,7 @@ export const limits = {
     },
     callBytes: {
       schema: integer(1_000_000, 1_000_000_000_000),
-      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, a third of the heap of the process: some 35,000 calls with a memory limit of 512 MiB.',
+      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, 23 % of the memory limit of the pod: some 35,000 calls with a memory limit of 512 MiB.',
       optional: true,
     },
     registrations: {
@@ -59,7 +62,7 @@ export const limits = {
     },
     transactionBytes: {
       schema: integer(1_000_000, 1_000_000_000_000),
-      doc: 'Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, a sixth of the heap of the process, which depends on the memory limit of the pod.',
+      doc: 'Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, 12 % of the memory limit of the pod.',
       optional: true,
     },
     messageBytes: {
@@ -79,12 +82,12 @@ export const limits = {
     },
     connections: {
       schema: integer(1, 1_000_000),
-      doc: 'Maximum number of TCP connections that a listener accepts.',
-      default: 20_000,
+      doc: 'Maximum number of TCP connections that a listener accepts. At the default, the memory limit of the pod also bounds the connections of all listeners: to some 20,000 over TCP or 2,500 over TLS with 512 MiB. Any other number lifts that bound.',
+      default: DEFAULT_CONNECTIONS,
     },
     connectionsPerSource: {
       schema: integer(1, 1_000_000),
-      doc: 'Maximum number of TCP connections that a listener accepts from one address. Increase it if many phones share an address.',
+      doc: 'Maximum number of TCP connections that a listener accepts from one IPv4 address or IPv6 /64. Increase it if many phones share an address.',
       default: 1_000,
     },
   }),

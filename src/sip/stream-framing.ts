@@ -1,3 +1,4 @@
+import { flat } from '../common/flat.ts';
 import { MAX_MESSAGE_LENGTH } from './message.ts';
 
 /** Why a byte stream cannot be split into messages any further. The codes are stable. */
@@ -18,6 +19,9 @@ export type StreamEvent =
 
 /** Longest start line and headers together, in bytes. */
 export const MAX_HEAD_BYTES: number = 32 * 1024;
+
+/** An unfinished message in more pieces than this is joined. */
+const MAX_PIECES = 16;
 
 const CRLF = '\r\n';
 /** Some phones send the NUL at the end of their keep-alive too. */
@@ -57,6 +61,9 @@ export class StreamFraming {
     while (position < chunk.length) {
       position = this.#advance(chunk, position, events);
     }
+    // A piece keeps its whole chunk in memory, and a tiny one takes many times its length.
+    const keepsMore = this.#held < chunk.length || this.#pieces.length > MAX_PIECES;
+    if (this.#held > 0 && keepsMore) this.#pieces = [flat(this.#pieces.join(''))];
     return events;
   }
 
@@ -124,7 +131,9 @@ export class StreamFraming {
     const stop = Math.min(chunk.length, start + this.#length - this.#held);
     this.#keep(chunk, start, stop);
     if (this.#held === this.#length) {
-      events.push({ type: 'message', text: this.#pieces.join('') });
+      const text = this.#pieces.join('');
+      // Whoever keeps the message must not keep a much longer chunk with it.
+      events.push({ type: 'message', text: 2 * text.length < chunk.length ? flat(text) : text });
       this.#release();
       this.#state = 'idle';
     }

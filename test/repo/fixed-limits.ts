@@ -93,7 +93,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
   'Sources and names': [
     {
-      what: 'sources whose rate of requests a pod tracks',
+      what: 'sources whose rate of requests a pod tracks; some 20,000 with a memory limit of 512 MiB',
       constant: ['proxy/base/source-table.ts', 'MAX_SOURCES'],
       beyond: 'The oldest are forgotten.',
     },

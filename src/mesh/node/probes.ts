@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
+import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { MeshAddress } from './links.ts';
 import type { ProbeSeal, SealFailure } from './probe-seal.ts';
 
@@ -40,6 +41,11 @@ export class Probes {
       recvBufferSize: RECEIVE_BUFFER_BYTES,
       lookup: parts.lookup.one,
     });
+  }
+
+  /** What the kernel has granted; only for a bound socket. */
+  get receiveBuffer(): ReceiveBuffer {
+    return receiveBufferOf(this.#socket, RECEIVE_BUFFER_BYTES);
   }
 
   /** Binds the socket. Rejects if that fails. */

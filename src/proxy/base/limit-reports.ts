@@ -99,6 +99,14 @@ export class LimitReports {
     });
   }
 
+  /** An open connection was closed because of what its far end has sent, or left unread. */
+  broken(reason: string, source: string): void {
+    this.drop(reason);
+    this.#logRarely(reason, (count) => {
+      this.#runtime.log.warn('connection given up', { code: 'CONNECTION_BROKEN', reason, source, count });
+    });
+  }
+
   /** The pod could not open a TLS connection. */
   unconnected(address: string, error: Error): void {
     this.drop('tls_connect');

@@ -44,6 +44,16 @@ export class ProxyMetrics extends MetricSet {
     'Dialogs of calls by state, and by the role of this pod: owner, relay (it forwards late messages to the owner).',
     ['state', 'role'],
   );
+  readonly receiveBuffer: Gauge<'socket'> = this.gauge(
+    'rehome_udp_receive_buffer_bytes',
+    'Receive buffer that the kernel has granted, by socket: sip, mesh.',
+    ['socket'],
+  );
+  readonly wantedReceiveBuffer: Gauge<'socket'> = this.gauge(
+    'rehome_udp_receive_buffer_wanted_bytes',
+    'Receive buffer that the pod has asked for, by socket: sip, mesh.',
+    ['socket'],
+  );
   readonly dialogCopies: Gauge = this.gauge('rehome_dialog_copies', 'Copies of dialogs that other pods own.');
   readonly registrations: Gauge = this.gauge(
     'rehome_registrations',

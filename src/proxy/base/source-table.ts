@@ -1,7 +1,11 @@
 import { subscriberOf } from '../../common/ip-address.ts';
+import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 
-/** Sources can be forged, so the number of those that are known is bounded; they take some 10 MB. */
+/** Memory of a source with a small state. */
+const SOURCE_BYTES = 200;
+/** Sources can be forged, so the number of those that are known is bounded. */
 const MAX_SOURCES = 50_000;
+const CAPACITY = Math.min(MAX_SOURCES, Math.floor(MEMORY_SHARES.sourceTable / SOURCE_BYTES));
 /**
  * The order of use is accurate to this many sources, and as many are forgotten together. A Map that has one entry deleted for each request
  * takes up to 40 times as long, because it walks over the deleted ones.
@@ -37,7 +41,7 @@ export class SourceTable<State> {
       return;
     }
     this.#entries.delete(key);
-    if (this.#entries.size >= MAX_SOURCES) this.#forgetOldest();
+    if (this.#entries.size >= CAPACITY) this.#forgetOldest();
     this.#entries.set(key, { state, place: ++this.#lastPlace });
   }
 
@@ -47,7 +51,7 @@ export class SourceTable<State> {
 
   #forgetOldest(): void {
     for (const key of this.#entries.keys()) {
-      if (this.#entries.size <= MAX_SOURCES - STEP) return;
+      if (this.#entries.size <= CAPACITY - STEP) return;
       this.#entries.delete(key);
     }
   }

@@ -38,7 +38,9 @@ export interface ControlActions {
   /** Whether an operator that may control this pod has signed the connection. */
   isOperator(connection: TLSSocket, authorization: string): boolean;
   /** A client without a mesh key or without the key of an operator was refused. */
-  stranger(reason: string): void;
+  stranger(reason: string, address: string): void;
+  /** A connection of this address was closed for a new one. */
+  displaced(address: string): void;
 }
 
 /** The HTTPS server of the control API: TLS with the keys of the mesh, and requests that an operator has signed. */
@@ -46,13 +48,14 @@ export class ControlServer {
   readonly #server: Server;
   readonly #actions: ControlActions;
   readonly #log: Logger;
-  readonly #connections = new Connections(BOUNDS);
-  /** The TCP connections by remote address and port. */
-  readonly #sockets = new Map<string, Socket>();
+  readonly #connections: Connections;
 
   constructor(tls: TlsOptions, actions: ControlActions, log: Logger) {
     this.#actions = actions;
     this.#log = log;
+    this.#connections = new Connections(BOUNDS, (address) => {
+      actions.displaced(address);
+    });
     const limits = { requestTimeout: REQUEST_LIMIT_MS, headersTimeout: REQUEST_LIMIT_MS };
     this.#server = createServer({ ...tls, ...limits }, (request, response) => {
       this.#serve(request, response).catch((error: unknown) => {
@@ -62,10 +65,10 @@ export class ControlServer {
     this.#server.keepAliveTimeout = IDLE_LIMIT_MS;
     this.#server.on('connection', (socket) => {
       // The server listens to TCP.
-      this.#add(socket as Socket);
+      this.#connections.add(socket as Socket);
     });
-    this.#server.on('tlsClientError', (error) => {
-      actions.stranger(error.message);
+    this.#server.on('tlsClientError', (error, { remoteAddress = '' }) => {
+      actions.stranger(error.message, remoteAddress);
     });
   }
 
@@ -78,20 +81,10 @@ export class ControlServer {
     await endServer(this.#server);
   }
 
-  #add(socket: Socket): void {
-    const peer = peerOf(socket);
-    this.#connections.add(socket);
-    this.#sockets.set(peer, socket);
-    socket.once('close', () => {
-      if (this.#sockets.get(peer) === socket) this.#sockets.delete(peer);
-    });
-  }
-
   /** Whether an operator has signed the request. Its connection then outlives all others. */
   #isOperator({ headers, socket }: IncomingMessage): boolean {
     if (!this.#actions.isOperator(socket as TLSSocket, headers.authorization ?? '')) return false;
-    const connection = this.#sockets.get(peerOf(socket));
-    if (connection !== undefined) this.#connections.markBusy(connection);
+    this.#connections.markBusy(socket);
     return true;
   }
 
@@ -104,7 +97,10 @@ export class ControlServer {
 
   async #answer(request: IncomingMessage, url: URL | null): Promise<ControlReport | Refused> {
     if (!this.#isOperator(request)) {
-      this.#actions.stranger('the request has no signature of an operator');
+      this.#actions.stranger(
+        'the request has no signature of an operator',
+        request.socket.remoteAddress ?? '',
+      );
       await bodyOf(request, 0);
       return new Refused(401, 'CONTROL_SIGNATURE', 'the request has no signature of an operator of this pod');
     }
@@ -145,10 +141,6 @@ export class ControlServer {
     });
     response.destroy();
   }
-}
-
-function peerOf({ remoteAddress = '', remotePort = 0 }: Socket): string {
-  return `${remoteAddress} ${remotePort}`;
 }
 
 function wrongMethod(method: string): Refused {

@@ -4,6 +4,7 @@ import { MountPaths } from '../../runtime/mount-paths.ts';
 import { parseControlState, type ControlReport } from '../../schema/control.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { PodKeys } from '../base/keys.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import type { ControlReports } from './control-reports.ts';
@@ -22,6 +23,7 @@ export interface ControlParts {
   readonly desired: DesiredState;
   readonly feed: ReportFeed;
   readonly keys: PodKeys;
+  readonly limitReports: LimitReports;
   readonly node: { report(): MeshReport };
   readonly reports: ControlReports;
   readonly saved: SavedState;
@@ -43,8 +45,11 @@ export class Control {
       report: this.#report.bind(this),
       isOperator: (connection: TLSSocket, authorization: string) =>
         parts.keys.control.accept(authorization, connection, parts.config.pod),
-      stranger: () => {
-        runtime.metrics.drops.inc({ reason: 'control_stranger' });
+      stranger: (reason: string, address: string) => {
+        parts.limitReports.refuse('control_stranger', address, new Error(reason));
+      },
+      displaced: (address: string) => {
+        parts.limitReports.add('control_connection_limit', address);
       },
     };
     this.#server = new ControlServer(tls, actions, runtime.log);

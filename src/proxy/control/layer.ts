@@ -41,7 +41,7 @@ export function newControlLayer(
   { base, transport, cluster, routes, media, rehoming, admission, takeover }: Below,
   { admin, feed, keys, network, node, saved }: ControlledProcess,
 ): Control | undefined {
-  const { config, runtime } = base;
+  const { config, limitReports, runtime } = base;
   if (!config.control) return undefined;
   const { credentials, targetRegistrations, targets } = routes;
   const { handovers, history, requestedMoves } = takeover;
@@ -80,6 +80,6 @@ export function newControlLayer(
     transports,
   });
   const applier = new StateApplier(configured, runtime.log);
-  const parts: ControlParts = { applier, config, desired, feed, keys, node, reports, saved };
+  const parts: ControlParts = { applier, config, desired, feed, keys, limitReports, node, reports, saved };
   return new Control(runtime, parts, serverSettings(keys.mesh));
 }

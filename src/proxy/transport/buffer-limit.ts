@@ -1,17 +1,23 @@
 import type { MessageConnection } from './tcp-connection.ts';
 
-/** Interval of the checks, in ms. */
-export const CHECK_MS = 250;
+/** Above this share of the limit, a count closes connections. The next count is then at least a quarter of the limit away. */
+const CLOSE_ABOVE = 0.75;
 
 type Buffering = Pick<MessageConnection, 'bufferedBytes' | 'close'>;
+
+/** Whose connection it is. */
+interface Holder {
+  readonly address: string;
+  readonly isInUse: boolean;
+}
 
 /** Limits the memory that connections hold together, since each may be within its own limits. Idle connections cost no CPU time. */
 export class BufferLimit {
   readonly #maxBytes: number;
   readonly #exceeded: (address: string) => void;
-  /** The connections that may hold anything, with the addresses of their peers. */
-  readonly #watched = new Map<Buffering, string>();
-  #timer: NodeJS.Timeout | undefined;
+  /** The connections that held anything when they last read or wrote. They may hold less by now, but not more. */
+  readonly #held = new Map<Buffering, { holder: Holder; bytes: number }>();
+  #total = 0;
 
   /** `exceeded` is called for each connection that is closed. */
   constructor(maxBytes: number, exceeded: (address: string) => void) {
@@ -19,35 +25,41 @@ export class BufferLimit {
     this.#exceeded = exceeded;
   }
 
-  /** Counts a connection until it holds nothing; to be called whenever it reads or writes. */
-  watch(connection: Buffering, address: string): void {
-    this.#watched.set(connection, address);
-    this.#timer ??= setInterval(this.#check, CHECK_MS);
+  /** To be called whenever a connection has read or written. */
+  watch(connection: Buffering, holder: Holder): void {
+    this.#measure(connection, holder);
+    if (this.#total > this.#maxBytes) this.#makeRoom();
   }
 
-  /** Stops counting a connection; to be called when it has closed. */
+  /** To be called when a connection has closed. */
   forget(connection: Buffering): void {
-    this.#watched.delete(connection);
-    if (this.#watched.size > 0) return;
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#total -= this.#held.get(connection)?.bytes ?? 0;
+    this.#held.delete(connection);
   }
 
-  /** Above the limit, closes the connections that hold most, until half of it is free. */
-  readonly #check = (): void => {
-    let total = 0;
-    for (const connection of this.#watched.keys()) {
-      const { bufferedBytes } = connection;
-      if (bufferedBytes === 0) this.forget(connection);
-      total += bufferedBytes;
+  #measure(connection: Buffering, holder: Holder): void {
+    const { bufferedBytes: bytes } = connection;
+    if (bytes === 0) {
+      this.forget(connection);
+      return;
     }
-    if (total <= this.#maxBytes) return;
-    const largest = [...this.#watched].sort(([one], [other]) => other.bufferedBytes - one.bufferedBytes);
-    for (const [connection, address] of largest) {
-      if (total <= this.#maxBytes / 2) return;
-      total -= connection.bufferedBytes;
-      this.#exceeded(address);
+    this.#total += bytes - (this.#held.get(connection)?.bytes ?? 0);
+    this.#held.set(connection, { holder, bytes });
+  }
+
+  /** Closes those that hold most: connections that are not in use until half of the limit is free, then others until a quarter is. */
+  #makeRoom(): void {
+    for (const [connection, { holder }] of this.#held) this.#measure(connection, holder);
+    if (this.#total <= CLOSE_ABOVE * this.#maxBytes) return;
+    const inOrder = [...this.#held].sort(
+      ([, one], [, other]) =>
+        Number(one.holder.isInUse) - Number(other.holder.isInUse) || other.bytes - one.bytes,
+    );
+    for (const [connection, { holder }] of inOrder) {
+      if (this.#total <= (holder.isInUse ? CLOSE_ABOVE : 1 / 2) * this.#maxBytes) return;
+      this.forget(connection);
+      this.#exceeded(holder.address);
       connection.close();
     }
-  };
+  }
 }

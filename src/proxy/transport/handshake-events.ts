@@ -1,9 +1,7 @@
 import type { WebSocket } from 'ws';
 import type { Socket } from 'node:net';
-import type { Transport } from '../../common/transport.ts';
-
-/** A transport over TCP. */
-export type StreamTransport = Exclude<Transport, 'UDP'>;
+import type { StreamTransport } from '../../common/transport.ts';
+import type { Slot } from './connection-room.ts';
 
 /** A socket that can carry SIP messages. */
 export interface ReadyStream {
@@ -15,7 +13,7 @@ export interface ReadyStream {
 
 /** The results of the handshake on an accepted connection. */
 export interface HandshakeEvents {
-  ready(stream: ReadyStream): void;
+  ready(stream: ReadyStream, slot: Slot): void;
   /** The connection of this address is closed, and why; `error` says more, if there is one. */
   refused(reason: string, address: string, error?: Error): void;
 }

@@ -1,7 +1,10 @@
 import type { Socket } from 'node:net';
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { Transport } from '../../common/transport.ts';
+import type { StreamTransport, Transport } from '../../common/transport.ts';
+import { endsOf } from '../../runtime/connections.ts';
 import { SourceTable } from '../base/source-table.ts';
+import { tlsHandshakeBytes, UPGRADE_BYTES } from './connection-bytes.ts';
+import type { ConnectionRoom, Slot } from './connection-room.ts';
 import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import type { ListenerTls } from './listener-tls.ts';
 import { WebSocketUpgrades } from './web-socket-upgrades.ts';
@@ -37,14 +40,17 @@ export class Handshakes {
   readonly #limits: HandshakeLimits;
   readonly #rates = new SourceTable<TokenBucket>();
   readonly #events: HandshakeEvents;
-  /** By the far end of each connection that is not ready yet. */
-  readonly #deadlines = new Map<string, NodeJS.Timeout>();
+  readonly #room: ConnectionRoom;
+  /** The connections that are not ready yet, by their ends. */
+  readonly #pending = new Map<string, { deadline: NodeJS.Timeout; slot: Slot }>();
 
   constructor(
     { origins, transports, tls }: HandshakeBinding,
     limits: HandshakeLimits,
+    room: ConnectionRoom,
     events: HandshakeEvents,
   ) {
+    this.#room = room;
     this.#transports = transports.filter((each) => each !== 'UDP');
     this.#tls = tls;
     this.#limits = limits;
@@ -74,33 +80,35 @@ export class Handshakes {
     this.#tls?.stop();
   }
 
-  accept(socket: Socket): void {
+  accept(socket: Socket, slot: Slot): void {
     socket.on('error', () => undefined);
     // A phone may open its connection long before it sends anything.
     if (this.#transports.length === 1 && this.#transports[0] === 'TCP') {
-      this.#events.ready({ transport: 'TCP', socket });
+      this.#events.ready({ transport: 'TCP', socket }, slot);
       return;
     }
-    this.#limitTime(socket);
+    this.#limitTime(socket, slot);
     this.#identify(socket);
   }
 
   /** The timeouts of sockets start again with each byte, so this is a timer. */
-  #limitTime(socket: Socket): void {
-    const key = farEndOf(socket);
+  #limitTime(socket: Socket, slot: Slot): void {
+    const key = endsOf(socket);
     const deadline = setTimeout(() => {
       this.#refuse('handshake_timeout', socket);
     }, this.#limits.handshakeMs);
-    this.#deadlines.set(key, deadline);
+    this.#pending.set(key, { deadline, slot });
     socket.once('close', () => {
       clearTimeout(deadline);
-      if (this.#deadlines.get(key) === deadline) this.#deadlines.delete(key);
+      if (this.#pending.get(key)?.slot === slot) this.#pending.delete(key);
     });
   }
 
   /** Reads the first byte: of the connection itself, and again of what TLS has decrypted. */
   #identify(socket: Socket): void {
     const stream = isEncrypted(socket) ? 'TLS' : 'TCP';
+    const pending = this.#pending.get(endsOf(socket));
+    if (pending) this.#room.endHandshake(pending.slot);
     if (stream === 'TLS' && !this.#transports.includes('WSS')) {
       this.#finish({ transport: 'TLS', socket });
       return;
@@ -109,18 +117,18 @@ export class Handshakes {
       socket.pause();
       socket.unshift(bytes);
       const [first] = bytes;
-      if (first === TLS_HANDSHAKE && stream === 'TCP' && this.#tls) this.#secure(socket, this.#tls);
+      if (first === TLS_HANDSHAKE && stream === 'TCP' && this.#tls) this.#secure(socket, this.#tls, bytes);
       else if (first === TLS_HANDSHAKE && stream === 'TCP' && this.#transports.includes('TLS'))
         this.#refuse('tls_handshake', socket, new Error('the listener has no certificate: set its tls'));
       else if (first === LETTER_G && this.#transports.includes(stream === 'TLS' ? 'WSS' : 'WS'))
-        this.#upgrades.accept(socket);
+        this.#upgrade(socket);
       else if (this.#transports.includes(stream)) this.#finish({ transport: stream, socket });
       else this.#refuse('wrong_transport', socket);
     });
   }
 
   /** A handshake takes about as much CPU time as a call, so each source has a limited rate. */
-  #secure(socket: Socket, tls: ListenerTls): void {
+  #secure(socket: Socket, tls: ListenerTls, first: Buffer): void {
     const nowMs = performance.now();
     const rate = this.#rates.use(
       socket.remoteAddress ?? '',
@@ -128,25 +136,39 @@ export class Handshakes {
     );
     if (rate.has(nowMs)) {
       rate.take(nowMs);
-      tls.accept(socket);
+      const transport = this.#transports.includes('WSS') ? 'WSS' : 'TLS';
+      if (this.#begin(socket, transport, tlsHandshakeBytes(first))) tls.accept(socket);
     } else this.#refuse('tls_rate_limit', socket);
   }
 
+  #upgrade(socket: Socket): void {
+    if (this.#begin(socket, isEncrypted(socket) ? 'WSS' : 'WS', UPGRADE_BYTES)) this.#upgrades.accept(socket);
+  }
+
+  /** Whether there is room for a handshake. If not, the connection is closed. */
+  #begin(socket: Socket, transport: StreamTransport, bytes: number): boolean {
+    const pending = this.#pending.get(endsOf(socket));
+    if (!pending) socket.destroy();
+    return pending !== undefined && this.#room.beginHandshake(pending.slot, transport, bytes);
+  }
+
   #finish(stream: ReadyStream): void {
-    const key = farEndOf(stream.socket);
-    clearTimeout(this.#deadlines.get(key));
-    this.#deadlines.delete(key);
-    this.#events.ready(stream);
+    const key = endsOf(stream.socket);
+    const pending = this.#pending.get(key);
+    if (!pending) {
+      stream.socket.destroy();
+      return;
+    }
+    clearTimeout(pending.deadline);
+    this.#pending.delete(key);
+    this.#room.endHandshake(pending.slot);
+    this.#events.ready(stream, pending.slot);
   }
 
   #refuse(reason: string, socket: Socket, error?: Error): void {
     this.#events.refused(reason, socket.remoteAddress ?? '', error);
     socket.destroy();
   }
-}
-
-function farEndOf({ remoteAddress = '', remotePort = 0 }: Socket): string {
-  return `${remoteAddress} ${String(remotePort)}`;
 }
 
 function isEncrypted(socket: Socket): boolean {

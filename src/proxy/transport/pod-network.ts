@@ -1,10 +1,14 @@
+import type { MemoryBudget } from '../../runtime/memory-budget.ts';
+import { DEFAULT_CONNECTIONS } from '../../schema/limit-settings.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { TargetHosts } from './dns/target-hosts.ts';
 import { ListenerTls } from './listener-tls.ts';
 import type { AddressAssignment } from './listeners.ts';
 import type { TargetTls } from './target-tls.ts';
-import { DEFAULT_TCP_LIMITS, type TransportEvents } from './tcp-listener.ts';
+import { DEFAULT_TCP_LIMITS } from './tcp-limits.ts';
+import type { TransportEvents } from './tcp-listener.ts';
 import { Transports, type BoundListener } from './transports.ts';
 
 /** The real sockets of a pod, with what else decides whether they can be used. */
@@ -14,11 +18,18 @@ export interface PodNetwork {
   readonly transports: Transports;
 }
 
+/** Dependencies of the sockets. */
+interface TransportParts {
+  readonly memory: MemoryBudget;
+  readonly targetHosts: TargetHosts;
+  readonly targetTls: TargetTls;
+}
+
 /** The sockets of the listeners in a config, not bound yet. */
 export function newTransports(
   { limits, listeners, sip }: ProxyConfig,
   runtime: Runtime,
-  targetTls: TargetTls,
+  { memory, targetHosts, targetTls }: TransportParts,
 ): Transports {
   const bound = listeners.map(({ tls, ...listener }): BoundListener => ({
     ...listener,
@@ -36,11 +47,17 @@ export function newTransports(
     refused: (reason, address, error) => {
       limitReports.refuse(reason, address, error);
     },
+    broken: (reason, address) => {
+      limitReports.broken(reason, address);
+    },
     unconnected: (address, error) => {
       limitReports.unconnected(address, error);
     },
   };
   const { connections, connectionsPerSource } = limits;
   const tcpLimits = { ...DEFAULT_TCP_LIMITS, connections, connectionsPerSource };
-  return new Transports(bound, events, tcpLimits, sip.batchDelayMs);
+  // The API server writes the default into each SipCluster, so only another number is known to be a user's decision.
+  if (connections !== DEFAULT_CONNECTIONS) tcpLimits.connectionBytes = Infinity;
+  const isTarget = (address: string): boolean => targetHosts.has(address);
+  return new Transports(bound, events, tcpLimits, { batchDelayMs: sip.batchDelayMs, isTarget, memory });
 }

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
+import type { StreamTransport } from '../../common/transport.ts';
 import { StreamFraming } from '../../sip/stream-framing.ts';
-import type { StreamTransport } from './handshake-events.ts';
 import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
 
@@ -16,6 +16,8 @@ export interface FarEnd {
 /** What a connection reports. */
 export interface ConnectionEvents {
   message(text: string): void;
+  /** Bytes have arrived, and their messages have been reported. */
+  read(): void;
   /** The connection is given up, and why: it carries something other than SIP, or the peer reads nothing. */
   broken(reason: string): void;
   closed(): void;
@@ -63,6 +65,7 @@ export class TcpConnection implements MessageConnection {
     socket.setNoDelay(true);
     socket.on('data', (bytes: Buffer) => {
       this.#read(bytes);
+      events.read();
     });
     // What could not be written is reported to whoever wrote it; 'close' follows.
     socket.on('error', () => undefined);

@@ -1,59 +1,31 @@
-import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { connect, createServer, isIPv6, type Server, type Socket, type TcpNetConnectOpts } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import type { X509Certificate } from 'node:crypto';
-import { Tally } from '../../common/tally.ts';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
-import { BufferLimit } from './buffer-limit.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
-import { handshakeErrorText } from './handshake-errors.ts';
+import { TLS_HANDSHAKE_BYTES } from './connection-bytes.ts';
+import { ConnectionGroup, type ConnectionRoom, type Slot } from './connection-room.ts';
 import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
-import { Handshakes, type HandshakeBinding, type HandshakeLimits } from './handshakes.ts';
+import { Handshakes, type HandshakeBinding } from './handshakes.ts';
+import { openTls } from './open-tls.ts';
 import type { TargetTls } from './target-tls.ts';
 import {
   TcpConnection,
   type ConnectionEvents,
-  type ConnectionLimits,
   type FarEnd,
   type MessageConnection,
+  type SendResult,
 } from './tcp-connection.ts';
-import { UnansweredRequests, type OutgoingMessage, type SilenceLimits } from './unanswered-requests.ts';
+import type { TcpLimits } from './tcp-limits.ts';
+import { UnansweredRequests, type OutgoingMessage } from './unanswered-requests.ts';
 import { openWebSocket, WebSocketConnection } from './web-socket-connection.ts';
-
-/** Bounds of one listener's connections. */
-export interface TcpLimits extends ConnectionLimits, HandshakeLimits, SilenceLimits {
-  /** How long a connection may take to be made. */
-  connectMs: number;
-  /** How long a connection may carry nothing. */
-  idleMs: number;
-  /** Connections that peers have caused, and as many that the pod has opened for requests. */
-  connections: number;
-  /** Connections that one address has caused. */
-  connectionsPerSource: number;
-  /** What the connections that peers have caused may hold in memory together. */
-  bufferedBytes: number;
-}
 
 /** Idle time after which the system probes a connection, in ms. It keeps firewalls open and finds dead peers within 40 s. */
 const KEEP_ALIVE_MS = 30_000;
 
-/**
- * `inviteMs` is longer than the 200 ms after which a 100 is due (RFC 3261 §17.2.1), and so short that the INVITE is sent again before the
- * next target is tried, after 4 s. `requestMs` is the limit of RFC 5626 §4.4.1. `idleMs` outlasts most session refreshes. `unsentBytes` has
- * room for the re-home requests of about 3,000 calls.
- */
-export const DEFAULT_TCP_LIMITS: TcpLimits = {
-  connectMs: 4000,
-  inviteMs: 2_000,
-  requestMs: 10_000,
-  handshakeMs: 10_000,
-  handshakesPerSecond: 100,
-  idleMs: 3_600_000,
-  messageMs: 10_000,
-  connections: 20_000,
-  connectionsPerSource: 1_000,
-  bufferedBytes: 32 * 1024 * 1024,
-  unsentBytes: 4 * 1024 * 1024,
-};
+/** A response by which a call rings or a request is accepted. Anybody gets other responses, and a 200 to OPTIONS. */
+const ACCEPTING = /^SIP\/2\.0 (?:18|2)/;
+const OF_OPTIONS = /\r\nCSeq[ \t]*:\s*\d+\s+OPTIONS/i;
 
 /** What transports report besides messages. */
 export interface TransportEvents extends Pick<HandshakeEvents, 'refused'> {
@@ -61,6 +33,8 @@ export interface TransportEvents extends Pick<HandshakeEvents, 'refused'> {
   drop(reason: string): void;
   /** A connection was refused because a limit is reached. */
   limit(reason: string, address: string): void;
+  /** An open connection was closed because of what its far end has sent, or left unread. */
+  broken(reason: string, address: string): void;
   /** A TLS connection of the pod's own failed. */
   unconnected(address: string, error: Error): void;
 }
@@ -78,28 +52,21 @@ export interface TcpBinding extends HandshakeBinding {
   readonly targetTls?: TargetTls | undefined;
 }
 
-/** Who has caused a connection. */
-interface Peer {
-  readonly address: string;
-  /** False if the pod has opened the connection for a response. */
-  readonly isAccepted: boolean;
-}
-
 /** The connections from one address, and to its TCP port if that is bound; a connection is known by its far end. */
 export class TcpListener {
-  readonly #address: string;
-  readonly #targetTls: TcpBinding['targetTls'];
+  readonly #binding: TcpBinding;
   readonly #events: TcpEvents;
   readonly #limits: TcpLimits;
   readonly #server: Server;
   readonly #handshakes: Handshakes;
-  /** Sockets that peers have caused, and their numbers by address: accepted ones, and those opened for responses. */
-  readonly #peerSockets = new Set<Socket>();
-  readonly #bySource = new Tally();
-  /** The connections on these sockets. */
-  readonly #peerConnections = new Map<MessageConnection, Peer>();
-  readonly #all = new Set<MessageConnection>();
-  readonly #buffers: BufferLimit;
+  readonly #room: ConnectionRoom;
+  /** Anybody can make the pod connect, by closing a connection before its response. So those connections count as accepted ones. */
+  readonly #ofPeers = new ConnectionGroup();
+  readonly #forRequests = new ConnectionGroup();
+  /** Accepted sockets, also those that carry no messages yet. */
+  readonly #sockets = new Set<Socket>();
+  readonly #all = new Map<MessageConnection, Slot>();
+  readonly #accepted = new WeakSet<MessageConnection>();
   readonly #byFarEnd = new Map<string, MessageConnection>();
   /** Connections that were replaced by others to the same far end, one for each, and may still bring late responses. */
   readonly #replaced = new Map<string, MessageConnection>();
@@ -108,17 +75,14 @@ export class TcpListener {
   readonly #aliases = new ConnectionAliases();
   #isClosed = false;
 
-  constructor(binding: TcpBinding, events: TcpEvents, limits: TcpLimits) {
-    this.#address = binding.address;
-    this.#targetTls = binding.targetTls;
+  constructor(binding: TcpBinding, events: TcpEvents, limits: TcpLimits, room: ConnectionRoom) {
+    this.#binding = binding;
     this.#events = events;
     this.#limits = limits;
-    this.#buffers = new BufferLimit(limits.bufferedBytes, (address) => {
-      events.limit('tcp_buffer_limit', address);
-    });
-    this.#handshakes = new Handshakes(binding, limits, {
-      ready: (stream) => {
-        this.#startReading(stream);
+    this.#room = room;
+    this.#handshakes = new Handshakes(binding, limits, room, {
+      ready: (stream, slot) => {
+        this.#startReading(stream, slot);
       },
       refused: events.refused,
     });
@@ -130,10 +94,11 @@ export class TcpListener {
 
   /** Rejects when the address is taken or not this machine's. */
   async listen(port: number): Promise<void> {
+    const { address } = this.#binding;
     await this.#handshakes.start();
     await new Promise<void>((resolve, reject) => {
       this.#server.once('error', reject);
-      this.#server.listen({ port, host: this.#address, ipv6Only: isIPv6(this.#address) }, () => {
+      this.#server.listen({ port, host: address, ipv6Only: isIPv6(address) }, () => {
         this.#server.off('error', reject);
         this.#server.on('error', () => {
           this.#events.drop('tcp_accept');
@@ -152,22 +117,24 @@ export class TcpListener {
   /** Whether this far end has a live connection that it opened itself. */
   isConnected(from: FarEnd): boolean {
     const connection = this.connectionTo(from);
-    return connection !== undefined && this.#peerConnections.get(connection)?.isAccepted === true;
+    return connection !== undefined && this.#accepted.has(connection);
   }
 
   /** Sends on the connection to that far end, or makes one; `failed` is called, later, when the message did not leave. */
   send(text: string, to: FarEnd, failed: (() => void) | undefined): void {
     const connection = this.#connectionFor(to, text);
-    if (!failed) connection?.send(text);
-    else if (!connection) process.nextTick(failed);
-    else this.#transmit(connection, { text, to, failed, isSettled: false }, this.#unanswered.get(connection));
+    if (!connection) {
+      if (failed) process.nextTick(failed);
+    } else if (failed) {
+      this.#transmit(connection, { text, to, failed, isSettled: false }, this.#unanswered.get(connection));
+    } else this.#write(connection, text);
   }
 
   close(): Promise<void> {
     this.#isClosed = true;
     this.#handshakes.stop();
-    for (const connection of this.#all) connection.close();
-    for (const socket of this.#peerSockets) socket.destroy();
+    for (const connection of this.#all.keys()) connection.close();
+    for (const socket of this.#sockets) socket.destroy();
     return new Promise((resolve) => {
       this.#server.close(() => {
         resolve();
@@ -177,12 +144,8 @@ export class TcpListener {
 
   /** The connection over which a message is about to be sent. */
   #connectionFor(to: FarEnd, text: string): MessageConnection | undefined {
-    const connection =
-      this.connectionTo(to) ??
-      this.#aliasOf(to) ??
-      (text.startsWith('SIP/') ? this.#openForResponse(to) : this.#openForRequest(to));
-    if (connection) this.#watchBuffers(connection);
-    return connection;
+    const group = text.startsWith('SIP/') ? this.#ofPeers : this.#forRequests;
+    return this.connectionTo(to) ?? this.#aliasOf(to) ?? this.#open(to, group);
   }
 
   /** A firewall or the far end has forgotten the connection without closing it, so the next request opens another one. */
@@ -211,49 +174,59 @@ export class TcpListener {
 
   #transmit(connection: MessageConnection, message: OutgoingMessage, unanswered?: UnansweredRequests): void {
     unanswered?.add(message);
-    connection.send(message.text, (error) => {
+    this.#write(connection, message.text, (error) => {
       if (!error || message.isSettled) return;
       message.isSettled = true;
       message.failed();
     });
   }
 
+  #write(connection: MessageConnection, text: string, done?: SendResult): void {
+    connection.send(text, done);
+    const slot = this.#all.get(connection);
+    if (!slot || !connection.isOpen) return;
+    if (!slot.isInUse && slot.group === this.#ofPeers && showsUse(text)) this.#room.markInUse(slot);
+    this.#room.buffers.watch(connection, slot);
+  }
+
   /** A connection that the far end has opened and wants to be used (RFC 5923). */
   #aliasOf(to: FarEnd): MessageConnection | undefined {
-    if (to.transport !== 'TLS' || this.#targetTls === undefined) return undefined;
-    return this.#aliases.find(to.port, this.#targetTls.domainOf(to));
+    const { targetTls } = this.#binding;
+    if (to.transport !== 'TLS' || targetTls === undefined) return undefined;
+    return this.#aliases.find(to.port, targetTls.domainOf(to));
   }
 
   #accept(socket: Socket): void {
     const { remoteAddress: address } = socket;
     // A peer that has gone already has no address.
-    if (address === undefined || !this.#admits(address)) {
+    const slot = address === undefined ? undefined : this.#room.take(this.#ofPeers, address, 'TCP');
+    if (!slot) {
       socket.destroy();
       return;
     }
-    this.#addPeerSocket(socket, address);
-    this.#handshakes.accept(socket);
+    this.#occupy(slot, socket);
+    this.#sockets.add(socket);
+    this.#handshakes.accept(socket, slot);
   }
 
-  #addPeerSocket(socket: Socket, address: string): void {
-    this.#peerSockets.add(socket);
-    this.#bySource.add(address, 1);
+  #occupy(slot: Slot, socket: Socket): void {
+    slot.close = socket.destroy.bind(socket);
     socket.once('close', () => {
-      this.#peerSockets.delete(socket);
-      this.#bySource.add(address, -1);
+      this.#sockets.delete(socket);
+      this.#room.free(slot);
     });
   }
 
   /** Reads messages from an accepted connection. */
-  #startReading(stream: ReadyStream): void {
+  #startReading(stream: ReadyStream, slot: Slot): void {
     const { transport, socket } = stream;
     const { remoteAddress: address, remotePort: port } = socket;
     if (address === undefined || port === undefined) {
       socket.destroy();
       return;
     }
-    const connection = this.#adopt(stream, { transport, address, port });
-    this.#addPeerConnection(connection, socket, { address, isAccepted: true });
+    const connection = this.#adopt(stream, { transport, address, port }, slot);
+    this.#accepted.add(connection);
     const certificate = transport === 'TLS' ? verifiedCertificate(socket as TLSSocket) : undefined;
     if (certificate) this.#aliases.add(connection, certificate);
     socket.once('close', () => {
@@ -263,53 +236,20 @@ export class TcpListener {
     socket.resume();
   }
 
-  #addPeerConnection(connection: MessageConnection, socket: Socket, peer: Peer): void {
-    this.#peerConnections.set(connection, peer);
-    socket.on('data', () => {
-      this.#watchBuffers(connection);
-    });
-  }
-
-  #watchBuffers(connection: MessageConnection): void {
-    const address = this.#peerConnections.get(connection)?.address;
-    if (address !== undefined) this.#buffers.watch(connection, address);
-  }
-
-  #admits(address: string): boolean {
-    const { connections, connectionsPerSource } = this.#limits;
-    const isFull = this.#peerSockets.size >= connections;
-    if (isFull) this.#events.limit('tcp_connection_limit', address);
-    else if (this.#bySource.countOf(address) < connectionsPerSource) return true;
-    else this.#events.limit('tcp_source_limit', address);
-    return false;
-  }
-
-  /** Anybody can make the pod connect, by closing a connection before its response. So the limits of accepted connections apply. */
-  #openForResponse(to: FarEnd): MessageConnection | undefined {
-    const { address } = to;
-    if (!this.#admits(address)) return undefined;
-    const { connection, socket } = this.#open(to);
-    this.#addPeerSocket(socket, address);
-    this.#addPeerConnection(connection, socket, { address, isAccepted: false });
-    return connection;
-  }
-
-  #openForRequest(to: FarEnd): MessageConnection | undefined {
-    if (this.#all.size - this.#peerConnections.size < this.#limits.connections)
-      return this.#open(to).connection;
-    this.#events.limit('tcp_connection_limit', to.address);
-    return undefined;
-  }
-
-  #open(to: FarEnd): { connection: MessageConnection; socket: Socket } {
+  /** Undefined if there is no room for another connection. */
+  #open(to: FarEnd, group: ConnectionGroup): MessageConnection | undefined {
     const { transport, address, port } = to;
-    const where = { host: address, port, localAddress: this.#address };
-    const socket = isSecure(transport) ? this.#openTls(to, where) : connect(where);
+    const slot = this.#room.take(group, address, transport);
+    if (!slot) return undefined;
+    if (isSecure(transport) && !this.#room.beginHandshake(slot, transport, TLS_HANDSHAKE_BYTES))
+      return undefined;
+    const socket = isSecure(transport)
+      ? openTls(to, this.#binding, this.#events.unconnected.bind(this.#events, address))
+      : connect({ host: address, port, localAddress: this.#binding.address });
+    this.#occupy(slot, socket);
     const webSocket = isWebSocket(transport) ? openWebSocket(socket, to, this.#limits.connectMs) : undefined;
-    const connection = this.#adopt(
-      { transport, socket, ...(webSocket && { webSocket }) },
-      { transport, address, port },
-    );
+    const stream = { transport, socket, ...(webSocket && { webSocket }) };
+    const connection = this.#adopt(stream, { transport, address, port }, slot);
     if (!webSocket) {
       const silent = (): void => {
         this.#replaceSilent(connection, to);
@@ -318,42 +258,31 @@ export class TcpListener {
     }
     socket.setTimeout(this.#limits.connectMs);
     socket.once(isSecure(transport) ? 'secureConnect' : 'connect', () => {
+      this.#room.endHandshake(slot);
       socket.setTimeout(this.#limits.idleMs);
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
     });
-    return { connection, socket };
+    return connection;
   }
 
-  #openTls(to: FarEnd, where: TcpNetConnectOpts): TLSSocket {
-    const socket = this.#targetTls?.connect(to, this.#address) ?? connectTls(where);
-    const report = (error: Error): void => {
-      this.#events.unconnected(to.address, new Error(handshakeErrorText(error)));
-    };
-    socket.once('error', report);
-    // Node 20 reports a write as successful if it waited for a handshake whose certificate is then refused.
-    socket.cork();
-    socket.once('secureConnect', () => {
-      socket.off('error', report);
-      socket.uncork();
-    });
-    return socket;
-  }
-
-  #adopt({ socket, webSocket }: ReadyStream, to: FarEnd): MessageConnection {
+  #adopt({ socket, webSocket }: ReadyStream, to: FarEnd, slot: Slot): MessageConnection {
     const key = keyOf(to);
     const events: ConnectionEvents = {
       message: (text) => {
         this.#unanswered.get(connection)?.heard();
+        if (slot.group === this.#forRequests) this.#room.markInUse(slot);
         if (to.transport === 'TLS') this.#aliases.note(connection, text);
         this.#events.message(text, to);
       },
+      read: () => {
+        if (connection.isOpen) this.#room.buffers.watch(connection, slot);
+      },
       broken: (reason) => {
-        this.#events.drop(reason);
+        this.#events.broken(reason, to.address);
       },
       closed: () => {
         this.#all.delete(connection);
-        this.#peerConnections.delete(connection);
-        this.#buffers.forget(connection);
+        this.#room.buffers.forget(connection);
         for (const connections of [this.#byFarEnd, this.#replaced])
           if (connections.get(key) === connection) connections.delete(key);
         // What could not be sent is reported first.
@@ -365,16 +294,21 @@ export class TcpListener {
     const connection: MessageConnection = webSocket
       ? new WebSocketConnection(webSocket, socket, events, this.#limits)
       : new TcpConnection(socket, events, this.#limits);
+    slot.close = connection.close.bind(connection);
     socket.on('end', () => {
       this.#events.halfClosed();
     });
     socket.on('timeout', () => {
       connection.close();
     });
-    this.#all.add(connection);
+    this.#all.set(connection, slot);
     this.#byFarEnd.set(key, connection);
     return connection;
   }
+}
+
+function showsUse(text: string): boolean {
+  return !text.startsWith('SIP/') || (ACCEPTING.test(text) && !OF_OPTIONS.test(text));
 }
 
 function keyOf({ transport, address, port }: FarEnd): string {

@@ -1,17 +1,20 @@
 import { isIPv6 } from 'node:net';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
+import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MissingCertificate } from './certificate-files.ts';
 import { CongestionDetector } from './congestion-detector.ts';
+import { ConnectionRoom, type RoomParts } from './connection-room.ts';
 import type { Flow } from './flow.ts';
 import type { ListenerTls } from './listener-tls.ts';
 import { MessageBatches } from './message-batches.ts';
 import type { Sockets, Receive } from './sockets.ts';
 import type { TargetTls } from './target-tls.ts';
 import type { FarEnd } from './tcp-connection.ts';
-import { DEFAULT_TCP_LIMITS, TcpListener, type TcpLimits, type TransportEvents } from './tcp-listener.ts';
+import { DEFAULT_TCP_LIMITS, type TcpLimits } from './tcp-limits.ts';
+import { TcpListener, type TransportEvents } from './tcp-listener.ts';
 import { UdpSocket } from './udp-socket.ts';
 
 /** The address at which a socket that is bound to all addresses reaches itself. */
@@ -26,12 +29,19 @@ export interface BoundListener extends Pick<
   targetTls?: TargetTls | undefined;
 }
 
+/** What only the sockets of a real pod need. */
+export interface TransportOptions extends RoomParts {
+  /** See `MessageBatches`. */
+  readonly batchDelayMs?: number;
+}
+
 /** All sockets of the pod's listeners. */
 export class Transports implements Sockets {
   readonly #bindings: readonly BoundListener[];
   readonly #events: TransportEvents;
   readonly #limits: TcpLimits;
   readonly #batchDelayMs: number;
+  readonly #room: ConnectionRoom;
   readonly #udp = new Map<string, UdpSocket>();
   readonly #tcp = new Map<string, TcpListener>();
   /** Names of the listeners without a TCP port. They still open TLS connections. */
@@ -39,17 +49,17 @@ export class Transports implements Sockets {
   readonly #detectors: CongestionDetector[] = [];
   #batches: MessageBatches | undefined;
 
-  /** `batchDelayMs`: see `MessageBatches`. */
   constructor(
     bindings: readonly BoundListener[],
     events: TransportEvents,
     limits: TcpLimits = DEFAULT_TCP_LIMITS,
-    batchDelayMs = 0,
+    { batchDelayMs = 0, ...parts }: TransportOptions = {},
   ) {
     this.#bindings = bindings;
     this.#events = events;
     this.#limits = limits;
     this.#batchDelayMs = batchDelayMs;
+    this.#room = new ConnectionRoom(limits, events.limit.bind(events), parts);
   }
 
   /** Names of the listeners to which nobody can connect over TLS, because they have no valid certificate yet. */
@@ -60,6 +70,12 @@ export class Transports implements Sockets {
   /** Directories of the listeners without a valid certificate. */
   get missingCertificates(): readonly MissingCertificate[] {
     return this.#bindings.flatMap(({ tls }) => tls?.missing ?? []);
+  }
+
+  /** The receive buffer that the kernel grants to each listener; undefined if none is bound for UDP. */
+  get receiveBuffer(): ReceiveBuffer | undefined {
+    const [socket] = this.#udp.values();
+    return socket?.receiveBuffer;
   }
 
   async start(receive: Receive): Promise<void> {
@@ -166,6 +182,7 @@ export class Transports implements Sockets {
         },
       },
       this.#limits,
+      this.#room,
     );
     if (binding.transports.some((each) => each !== 'UDP')) await listener.listen(port);
     else this.#unbound.add(name);

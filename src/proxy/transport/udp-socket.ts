@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
+import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 
 /** A pause of some hundred milliseconds must not lose what came in meanwhile. */
 const RECEIVE_BUFFER_BYTES = 4 * 1024 * 1024;
@@ -40,6 +41,11 @@ export class UdpSocket {
     this.#socket.on('message', (bytes, remote) => {
       events.message(bytes.toString('latin1'), remote.address, remote.port);
     });
+  }
+
+  /** What the kernel has granted; only for a bound socket. */
+  get receiveBuffer(): ReceiveBuffer {
+    return receiveBufferOf(this.#socket, RECEIVE_BUFFER_BYTES);
   }
 
   /** Rejects, and closes the socket, when the address is taken or not this machine's. */

@@ -14,6 +14,9 @@ const PING_MS = 25_000;
 /** Keep-alives, pings and pongs that a peer may send in that time. Each has a few bytes, and costs nearly as much as a message. */
 const MAX_KEEP_ALIVES = 1_000;
 
+/** Memory of a piece of a message besides its bytes. */
+const PIECE_BYTES = 250;
+
 /** One WebSocket that carries SIP messages, one in each WebSocket message (RFC 7118 §5). */
 export class WebSocketConnection implements MessageConnection {
   readonly #socket: WebSocket;
@@ -101,6 +104,7 @@ export class WebSocketConnection implements MessageConnection {
     }
     stream.on('data', () => {
       this.#deadline.watch(heldBytes(this.#socket) > 0);
+      this.#events.read();
     });
   }
 
@@ -148,11 +152,19 @@ export class WebSocketConnection implements MessageConnection {
   }
 }
 
-/** Received bytes of an incomplete message. The package has no public field for this. */
+/** Memory of an incomplete message. The package has no public field for this. */
 function heldBytes({ _receiver: receiver }: WebSocket): number {
   if (!receiver) return 0;
   const isInFrame = receiver._state !== 0;
-  return receiver._bufferedBytes + receiver._messageLength + (isInFrame ? 1 : 0);
+  let bytes = isInFrame ? 1 : 0;
+  let last: ArrayBufferLike | undefined;
+  // Each piece is a view, and keeps all that was read with it.
+  for (const pieces of [receiver._fragments, receiver._buffers])
+    for (const { buffer } of pieces) {
+      if (buffer !== last) bytes += PIECE_BYTES + buffer.byteLength;
+      last = buffer;
+    }
+  return bytes;
 }
 
 /** Asks the server at the other end of a new connection for a WebSocket. Asterisk takes them at this path only, others at any. */

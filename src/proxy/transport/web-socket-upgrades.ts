@@ -56,8 +56,24 @@ export class WebSocketUpgrades {
         events.open(socket, webSocket);
       });
     });
+    const malformed = (error: NodeJS.ErrnoException, socket: Socket): void => {
+      // The parser reports each further read again.
+      if (!socket.writable || error.code === 'ECONNRESET') {
+        socket.destroy();
+        return;
+      }
+      events.refused('ws_request', socket.remoteAddress ?? '', error);
+      reject(
+        socket,
+        error.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request',
+      );
+    };
+    upgrades.on('wsClientError', malformed);
+    this.#http.on('clientError', malformed);
     // Health checks of load balancers, and people who try the address in a browser.
-    this.#http.on('request', (_request, response) => {
+    this.#http.on('request', (request, response) => {
+      // Requests that were sent ahead would each wait in memory.
+      if (!response.socket) request.socket.destroy();
       response
         .writeHead(426, { Upgrade: 'websocket', Connection: 'close' })
         .end('SIP over WebSocket (RFC 7118)\n');
@@ -72,7 +88,10 @@ export class WebSocketUpgrades {
 }
 
 function reject(socket: Socket, status: string): void {
-  socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
+  socket.write(
+    `HTTP/1.1 ${status}\r\nConnection: close\r\nSec-WebSocket-Version: 13\r\nContent-Length: 0\r\n\r\n`,
+  );
+  socket.destroySoon();
 }
 
 function offersSip({ headers }: IncomingMessage): boolean {

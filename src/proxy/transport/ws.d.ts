@@ -2,6 +2,7 @@
 declare module 'ws' {
   import type { EventEmitter } from 'node:events';
   import type { IncomingMessage } from 'node:http';
+  import type { Socket } from 'node:net';
   import type { Duplex } from 'node:stream';
 
   interface FrameOptions {
@@ -39,8 +40,8 @@ declare module 'ws' {
     readonly readyState: number;
     /** Not part of the API: what has arrived of an incomplete message. `_state` is 0 between two frames. */
     readonly _receiver?: {
-      readonly _bufferedBytes: number;
-      readonly _messageLength: number;
+      readonly _buffers: readonly Buffer[];
+      readonly _fragments: readonly Buffer[];
       readonly _state: number;
     };
     /** Bytes that the peer has not read yet. */
@@ -51,7 +52,7 @@ declare module 'ws' {
     terminate(): void;
   }
 
-  export class WebSocketServer {
+  export class WebSocketServer extends EventEmitter<{ wsClientError: [Error, Socket] }> {
     constructor(options: ServerOptions);
     handleUpgrade(
       request: IncomingMessage,

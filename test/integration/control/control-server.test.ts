@@ -38,6 +38,7 @@ describe('the server of the control API', () => {
       report: () => Promise.resolve(report),
       isOperator: (connection: TLSSocket, authorization: string) =>
         keys.accept(authorization, connection, 'edge-0'),
+      displaced: () => undefined,
       stranger: (reason: string) => strangers.push(reason),
     };
     server = new ControlServer(serverSettings(ring), actions, newLogger('error', {}));

@@ -4,7 +4,7 @@ import { createServer, type TlsOptions } from 'node:tls';
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
-import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-listener.ts';
+import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-limits.ts';
 import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { pemIn, TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { Receive } from '../../../../src/proxy/transport/sockets.ts';
-import type { TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
+import type { TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
 import { Transports, type BoundListener } from '../../../../src/proxy/transport/transports.ts';
 
 const DEADLINE_MS = 60_000;
@@ -58,12 +58,15 @@ export class Loopback {
           this.drops.push(reason);
           this.refused.push(address);
         },
+        broken: (reason) => {
+          this.drops.push(reason);
+        },
         unconnected: (_address, error) => {
           this.drops.push(error.message);
         },
       },
       limits,
-      batchDelayMs,
+      { batchDelayMs },
     );
   }
 

@@ -27,6 +27,7 @@ function startEcho(messageMs = 10_000): { socket: Duplex; writes: string[] } {
       message: (text) => {
         connection.send(text, undefined);
       },
+      read: () => undefined,
       broken: () => undefined,
       closed: () => undefined,
     },

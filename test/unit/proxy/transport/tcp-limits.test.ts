@@ -1,7 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
 import { connect } from 'node:net';
-import { CHECK_MS } from '../../../../src/proxy/transport/buffer-limit.ts';
-import { pause } from '../../../../workbench/until.ts';
 import { request, until, type Loopback } from './loopback.ts';
 import { closers, dial, flowTo, PEER, POD, startPeer, startPod, type Peer } from './tcp-peers.ts';
 
@@ -81,8 +79,38 @@ it('what a silent peer leaves unread counts towards the buffer limit', async () 
   socket.pause();
   socket.write(request('one'));
   await until(() => pod.received.length === 1, 'the connection');
-  await pause(2 * CHECK_MS);
   pod.transports.send(pod.flow, request('large', 'x'.repeat(32_000_000)));
   await until(() => pod.drops.length > 0, 'the limit');
+  expect(pod.drops).toEqual([`tcp_buffer_limit ${PEER}`]);
+});
+
+it.each([
+  ['403 Forbidden', 'INVITE', false],
+  ['100 Trying', 'INVITE', false],
+  ['200 OK', 'OPTIONS', false],
+  ['180 Ringing', 'INVITE', true],
+  ['200 OK', 'REGISTER', true],
+])(
+  'a connection that got %s for %s stays when a full listener gets another source: %s',
+  async (status, method, stays) => {
+    const pod = await startPod({ connections: 1 });
+    const first = await dial(pod.port);
+    first.socket.write(request('one'));
+    await until(() => pod.received.length === 1, 'the first connection');
+    pod.transports.send(pod.flow, `SIP/2.0 ${status}\r\nCSeq: 1 ${method}\r\nContent-Length: 0\r\n\r\n`);
+    const other = connect({ host: POD, port: pod.port, localAddress: '127.0.78.3' }).resume();
+    closers.push(() => other.destroy());
+    await until(() => (stays ? other : first.socket).destroyed, 'the end of a connection');
+    expect(pod.drops).toEqual([`tcp_connection_limit ${stays ? '127.0.78.3' : PEER}`]);
+  },
+);
+
+it('a connection that the pod has opened for a request counts towards the buffer limit', async () => {
+  const pod = await startPod({ bufferedBytes: 10_000 });
+  const peer = await startPeer();
+  pod.transports.send(flowTo(peer.port), request('out'));
+  await until(() => peer.received !== '', 'the request');
+  peer.sockets[0]?.write(`SIP/2.0 200 OK\r\nX: ${'x'.repeat(20_000)}`);
+  await until(() => pod.drops.length > 0, 'a limit');
   expect(pod.drops).toEqual([`tcp_buffer_limit ${PEER}`]);
 });

@@ -1,7 +1,7 @@
 import { afterEach } from '@jest/globals';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
+import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
 import { freePort, Loopback } from './loopback.ts';
 
 export const POD = '127.0.78.1';

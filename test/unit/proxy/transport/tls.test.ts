@@ -5,7 +5,7 @@ import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'n
 import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
-import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
+import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
 import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
 import { pause } from '../../../../workbench/until.ts';
 import { pemIn, TestAuthority } from '../../../test-authority.ts';
@@ -312,4 +312,20 @@ describe('a TLS connection to a target', () => {
     const tls = { directory, caDirectory: authority.directory, serverName: 'sip.example.com' };
     expect((await call(tls)).client).toBe('DNS:pod.example.com');
   });
+});
+
+it('a phone connects while unfinished ClientHellos fill the memory for handshakes', async () => {
+  const pod = await startPod({ limits: { handshakeBytes: 400_000 } });
+  const flood = Array.from({ length: 10 }, () => {
+    const socket = connectTcp({ host: POD, port: pod.port, localAddress: '127.0.79.2' });
+    closers.push(() => socket.destroy());
+    socket.on('error', () => undefined).resume();
+    socket.write(Buffer.from('16030140000101ffb80303', 'hex'));
+    return socket;
+  });
+  await until(() => flood.filter(({ destroyed }) => destroyed).length === 8, 'the end of all but two');
+  const phone = await dial(pod.port);
+  phone.socket.write(request('one'));
+  await until(() => pod.received.length === 1, 'the request');
+  expect(pod.drops).toEqual(new Array(9).fill('handshake_limit 127.0.79.2'));
 });

@@ -4,7 +4,7 @@ import { connect as connectTls } from 'node:tls';
 import { connect, type AddressInfo } from 'node:net';
 import { createServer, get } from 'node:http';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
-import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-listener.ts';
+import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
 import { TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';
@@ -223,6 +223,27 @@ describe('a WebSocket listener', () => {
     stream.write(Buffer.concat([Buffer.from([0x81, 0xfe, 0xf0, 0, 1, 2, 3, 4]), Buffer.alloc(20_000)]));
     await until(() => stream.destroyed, 'the end');
     expect(pod.drops).toEqual(['tcp_buffer_limit 127.0.0.1']);
+  });
+
+  it('counts all that was read together with the start of a frame', async () => {
+    const pod = await startPod({ bufferedBytes: 10_000 });
+    const stream = connect({ host: POD, port: pod.port });
+    stream.on('error', () => undefined);
+    stream.write(UPGRADE);
+    await new Promise((resolve) => stream.once('data', resolve));
+    const whole = Buffer.concat([Buffer.from([0x81, 0xfe, 0x40, 0, 0, 0, 0, 0]), Buffer.alloc(0x4000)]);
+    stream.write(Buffer.concat([whole, Buffer.from([0x81])]));
+    await until(() => stream.destroyed, 'the end');
+    expect(pod.drops).toEqual(['tcp_buffer_limit 127.0.0.1']);
+  });
+
+  it('answers a malformed request for a WebSocket with 400, and counts it', async () => {
+    const pod = await startPod();
+    const stream = connect({ host: POD, port: pod.port });
+    stream.write('GET / NOTHING\r\n\r\n');
+    expect(String(await new Promise((resolve) => stream.once('data', resolve)))).toMatch(/^HTTP\/1.1 400/);
+    await until(() => stream.destroyed, 'the end');
+    expect(pod.drops).toEqual(['ws_request']);
   });
 
   it('closes a connection with a message that is too long, and one whose request never ends', async () => {

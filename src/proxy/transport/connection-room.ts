@@ -1,0 +1,185 @@
+import { subscriberOf } from '../../common/ip-address.ts';
+import { SourceQueue } from '../../common/source-queue.ts';
+import { Tally } from '../../common/tally.ts';
+import type { StreamTransport } from '../../common/transport.ts';
+import { MemoryBudget, type MemoryAccount } from '../../runtime/memory-budget.ts';
+import { BufferLimit } from './buffer-limit.ts';
+import { connectionBytes } from './connection-bytes.ts';
+
+/** Bounds of the number and the memory of connections. */
+export interface RoomLimits {
+  /** Connections of one group. */
+  connections: number;
+  /** Connections of one group with one source. */
+  connectionsPerSource: number;
+  /** Memory of all connections; their share of the budget if left out. */
+  connectionBytes?: number;
+  /** Memory of all unfinished handshakes. */
+  handshakeBytes: number;
+  /** Memory of all unfinished messages and unread data. */
+  bufferedBytes: number;
+}
+
+/** What the room knows of the rest of the pod. */
+export interface RoomParts {
+  readonly memory?: MemoryBudget;
+  /** Connections with targets count as in use from the start, and always get memory: all calls depend on them. */
+  readonly isTarget?: (address: string) => boolean;
+}
+
+/** Connections that count together: those that peers have caused at one listener, or those that it has opened for requests. */
+export class ConnectionGroup {
+  size = 0;
+  readonly bySource: Tally = new Tally();
+  readonly unused: SourceQueue<Slot> = new SourceQueue();
+}
+
+/** The room of one connection. Only `ConnectionRoom` changes it, except for `close`. */
+export interface Slot {
+  readonly group: ConnectionGroup;
+  readonly address: string;
+  readonly source: string;
+  transport: StreamTransport;
+  /** Whether a call or a registration may depend on the connection. Others give way to new ones. */
+  isInUse: boolean;
+  isFree: boolean;
+  bytes: number;
+  handshakeBytes: number;
+  close: () => void;
+}
+
+/**
+ * The room that a pod has for connections. When it is full, a new connection displaces one that is not in use, of a source that has more
+ * of those. So a flood of connections keeps no phone out, and ends no call.
+ */
+export class ConnectionRoom {
+  readonly buffers: BufferLimit;
+  readonly #limits: RoomLimits;
+  readonly #reached: (reason: string, address: string) => void;
+  readonly #isTarget: (address: string) => boolean;
+  readonly #memory: MemoryAccount;
+  readonly #unused = new SourceQueue<Slot>();
+  readonly #handshakes = new SourceQueue<Slot>();
+  #bytes = 0;
+  #handshakeBytes = 0;
+
+  /** `reached` is called for each connection that is refused or closed. */
+  constructor(
+    limits: RoomLimits,
+    reached: (reason: string, address: string) => void,
+    { memory = new MemoryBudget(), isTarget = () => false }: RoomParts = {},
+  ) {
+    this.#limits = limits;
+    this.#reached = reached;
+    this.#isTarget = isTarget;
+    this.#memory = memory.open('connections', () => this.#bytes, limits.connectionBytes);
+    this.buffers = new BufferLimit(limits.bufferedBytes, (address) => {
+      reached('tcp_buffer_limit', address);
+    });
+  }
+
+  /** Takes room for a connection with this address; undefined if there is none. */
+  take(group: ConnectionGroup, address: string, transport: StreamTransport): Slot | undefined {
+    const source = subscriberOf(address);
+    const full = this.#fullCountOf(group, source);
+    if (full !== undefined) {
+      this.#reached(full, address);
+      return undefined;
+    }
+    const isInUse = this.#isTarget(address);
+    const slot: Slot = {
+      group,
+      address,
+      source,
+      transport,
+      isInUse,
+      isFree: false,
+      bytes: 0,
+      handshakeBytes: 0,
+      close: () => undefined,
+    };
+    group.size++;
+    group.bySource.add(source, 1);
+    if (!isInUse) for (const unused of [group.unused, this.#unused]) unused.add(slot, source);
+    return this.#grow(slot) ? slot : undefined;
+  }
+
+  /** Takes room for a handshake that leads to this transport. If there is none, the connection is closed, and the result is false. */
+  beginHandshake(slot: Slot, transport: StreamTransport, bytes: number): boolean {
+    this.endHandshake(slot);
+    slot.transport = transport;
+    if (slot.isFree || !this.#grow(slot)) return false;
+    if (slot.isInUse) return true;
+    while (this.#handshakeBytes + bytes > this.#limits.handshakeBytes) {
+      const oldest = this.#handshakes.next;
+      if (oldest === undefined) break;
+      this.#close(oldest, 'handshake_limit');
+    }
+    slot.handshakeBytes = bytes;
+    this.#handshakeBytes += bytes;
+    this.#handshakes.add(slot, slot.source);
+    return true;
+  }
+
+  endHandshake(slot: Slot): void {
+    this.#handshakes.delete(slot);
+    this.#handshakeBytes -= slot.handshakeBytes;
+    slot.handshakeBytes = 0;
+  }
+
+  /** From now on, the connection gives way to no other. */
+  markInUse(slot: Slot): void {
+    if (slot.isInUse || slot.isFree) return;
+    slot.isInUse = true;
+    for (const unused of [slot.group.unused, this.#unused]) unused.delete(slot);
+    this.#resize(slot, connectionBytes(slot.transport, true));
+  }
+
+  /** To be called when the connection has closed. */
+  free(slot: Slot): void {
+    if (slot.isFree) return;
+    slot.isFree = true;
+    slot.group.size--;
+    slot.group.bySource.add(slot.source, -1);
+    for (const unused of [slot.group.unused, this.#unused]) unused.delete(slot);
+    this.endHandshake(slot);
+    this.#resize(slot, 0);
+  }
+
+  /** The limit on numbers that leaves no room for another connection, even if one gives way. */
+  #fullCountOf(group: ConnectionGroup, source: string): string | undefined {
+    const { connections, connectionsPerSource } = this.#limits;
+    if (group.bySource.countOf(source) >= connectionsPerSource) return 'tcp_source_limit';
+    if (group.size < connections) return undefined;
+    const { next, most } = group.unused;
+    if (next === undefined || most <= group.unused.countOf(source)) return 'tcp_connection_limit';
+    this.#close(next, 'tcp_connection_limit');
+    return undefined;
+  }
+
+  /** Gives a connection the memory for its transport, or closes it. */
+  #grow(slot: Slot): boolean {
+    this.#resize(slot, connectionBytes(slot.transport, slot.isInUse));
+    while (this.#bytes > this.#memory.limit()) {
+      const { next } = this.#unused;
+      if (next !== undefined && next.source !== slot.source) {
+        this.#close(next, 'tcp_memory_limit');
+        continue;
+      }
+      if (!slot.isInUse) this.#close(slot, 'tcp_memory_limit');
+      break;
+    }
+    return !slot.isFree;
+  }
+
+  #resize(slot: Slot, bytes: number): void {
+    this.#bytes += bytes - slot.bytes;
+    slot.bytes = bytes;
+  }
+
+  #close(slot: Slot, reason: string): void {
+    this.free(slot);
+    this.#reached(reason, slot.address);
+    slot.close();
+  }
+}

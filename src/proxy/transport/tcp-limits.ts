@@ -1,0 +1,34 @@
+import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
+import { DEFAULT_CONNECTIONS } from '../../schema/limit-settings.ts';
+import type { RoomLimits } from './connection-room.ts';
+import type { HandshakeLimits } from './handshakes.ts';
+import type { ConnectionLimits } from './tcp-connection.ts';
+import type { SilenceLimits } from './unanswered-requests.ts';
+
+/** Bounds of the connections of a pod. */
+export interface TcpLimits extends ConnectionLimits, HandshakeLimits, RoomLimits, SilenceLimits {
+  /** How long a connection may take to be made. */
+  connectMs: number;
+  /** How long a connection may carry nothing. */
+  idleMs: number;
+}
+
+/**
+ * `inviteMs` is longer than the 200 ms after which a 100 is due (RFC 3261 §17.2.1), and so short that the INVITE is sent again before the
+ * next target is tried, after 4 s. `requestMs` is the limit of RFC 5626 §4.4.1. `idleMs` outlasts most session refreshes. `unsentBytes` has
+ * room for the re-home requests of about 3,000 calls.
+ */
+export const DEFAULT_TCP_LIMITS: TcpLimits = {
+  connectMs: 4000,
+  inviteMs: 2_000,
+  requestMs: 10_000,
+  handshakeMs: 10_000,
+  handshakesPerSecond: 100,
+  handshakeBytes: MEMORY_SHARES.handshakes,
+  idleMs: 3_600_000,
+  messageMs: 10_000,
+  connections: DEFAULT_CONNECTIONS,
+  connectionsPerSource: 1_000,
+  bufferedBytes: MEMORY_SHARES.socketBuffers,
+  unsentBytes: 4 * 1024 * 1024,
+};
