@@ -11,13 +11,22 @@ export {
   type HexHash,
 } from './digest.ts';
 export { HeaderFilter } from './header-filter.ts';
+export { splitList } from './header-list.ts';
 export { H, headerId, headerName, type HeaderId, type HeaderLine } from './header-names.ts';
 export { isGroupAddress, parseHostPort } from './host.ts';
 export { identifyingPart } from './identifying-part.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
 export { MessageEdit } from './message-edit.ts';
 export type { MessageSource } from './message-source.ts';
-export { parseNameAddr, uriOf, withQuotedName, withTag, withUri, type NameAddr } from './name-addr.ts';
+export {
+  parseNameAddr,
+  uriBracket,
+  uriOf,
+  withQuotedName,
+  withTag,
+  withUri,
+  type NameAddr,
+} from './name-addr.ts';
 export { headerParam, withoutParam, withParam } from './parameters.ts';
 export { parseDeltaSeconds } from './number.ts';
 export { isOutsideDialog } from './outside-dialog.ts';

@@ -44,6 +44,7 @@ const FIELDS = `
 ## Fields
 
 Every record has all fields. Texts of endpoints are cut off after 256 bytes, and control characters in them are escaped.
+A longer address loses the end of its display name first, so that it keeps its number.
 `;
 
 const CAUSES = `

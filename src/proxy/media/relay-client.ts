@@ -16,7 +16,7 @@ export interface RelayCommand {
 
 /** A relay's answer. */
 export interface RelayReply {
-  /** `ok` or `pong`; otherwise why the relay did nothing. */
+  /** `ok` or `pong`; otherwise why the relay did nothing, or '' if the reply lacks it. */
   readonly result: string;
   /** The relay's own words for an error. */
   readonly reason?: string;
@@ -157,13 +157,17 @@ function parseReply(text: string): RelayReply | undefined {
   const reply: unknown = decode(text);
   if (!isPlainObject(reply)) return undefined;
   const { result, sdp, 'error-reason': reason } = reply;
-  if (typeof result !== 'string') return undefined;
   return {
-    result: result.slice(0, MAX_REASON_LENGTH),
-    reason: typeof reason === 'string' ? reason.slice(0, MAX_REASON_LENGTH) : '',
+    result: textIn(result),
+    reason: textIn(reason),
     sdp: typeof sdp === 'string' ? sdp : '',
     quality: qualityIn(reply),
   };
+}
+
+/** Words of a relay, which are UTF-8; '' for any other value. */
+function textIn(value: unknown): string {
+  return typeof value === 'string' ? Buffer.from(value.slice(0, MAX_REASON_LENGTH), 'latin1').toString() : '';
 }
 
 /** A relay as logs and metrics name it. */

@@ -137,7 +137,7 @@ export class MediaRelays {
     this.#confirmations.set(name, waiting);
     this.#client.ask(relay, { command: 'ping' }, (reply) => {
       this.#confirmations.delete(name);
-      if (reply) for (const each of waiting) each();
+      if (reply?.result) for (const each of waiting) each();
     });
   }
 
@@ -181,7 +181,7 @@ export class MediaRelays {
   #ping(relay: Relay): void {
     relay.unanswered++;
     this.#client.ask(relay.address, { command: 'ping' }, (reply) => {
-      if (!reply) return;
+      if (!reply?.result) return;
       relay.unanswered = 0;
       this.#judge(relay, true);
     });

@@ -30,6 +30,8 @@ const TAGS = ['caller', 'callee'] as const;
 /** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
 const LEARNING = 'endpoint-learning-heuristic';
 
+const NEEDED_LINES = [/^v=/m, /^c=/m, /^m=/m];
+
 /** Tells media relays about the sessions of calls. */
 export class SessionCommands {
   readonly #parts: SessionCommandParts;
@@ -76,7 +78,7 @@ export class SessionCommands {
   find(record: DialogRecord, relay: PeerAddress, use: (isThere: boolean) => void): void {
     this.#parts.client.ask(relay, { command: 'query', ...idOf(record) }, (reply) => {
       if (reply?.result === 'error')
-        this.#parts.limitReports.relayFailed(nameOfRelay(relay), 'query', 'no session');
+        this.#parts.limitReports.relayFailed(nameOfRelay(relay), 'query', `no session${reasonIn(reply)}`);
       use(reply?.result !== 'error');
     });
   }
@@ -96,7 +98,7 @@ export class SessionCommands {
   ): void {
     const { client, limitReports, relays } = this.#parts;
     client.ask(relay, this.#commandFor(record, relay, description), (reply, wasWorking) => {
-      if (reply?.result === 'ok' && reply.sdp !== '') {
+      if (reply?.result === 'ok' && isTranslation(reply.sdp, description.sdp)) {
         use(flat(reply.sdp));
         return;
       }
@@ -138,8 +140,17 @@ export class SessionCommands {
 /** Why a relay has not translated a description. */
 function failureOf(reply: RelayReply | undefined): string {
   if (!reply) return 'no answer';
-  if (reply.result === 'ok') return 'ok, but no session description';
-  return reply.reason ? `${reply.result}: ${reply.reason}` : reply.result;
+  if (reply.result !== 'ok') return `${reply.result || 'no result'}${reasonIn(reply)}`;
+  return reply.sdp === '' ? 'ok, but no session description' : 'ok, but an incomplete session description';
+}
+
+function reasonIn({ reason }: RelayReply): string {
+  return reason ? `: ${reason}` : '';
+}
+
+/** Whether a relay's text can stand for a description: it has each kind of line without which no media flows. */
+function isTranslation(translated: string, given: string): boolean {
+  return translated !== '' && NEEDED_LINES.every((line) => line.test(translated) || !line.test(given));
 }
 
 /** The address family of a session description. */

@@ -9,9 +9,8 @@ import { H, uriOf, withoutParam, type SipMessage } from '../../../sip/index.ts';
 import type { MediaQuality } from '../../media/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
 import type { Flow } from '../../transport/flow.ts';
+import { addressesOf, addressOf, textOf } from './cdr-text.ts';
 
-/** Longer strings from endpoints are cut off. */
-const MAX_TEXT = 256;
 const CLOCK = '00:00:00.000Z';
 const PARTIES = { 0: 'caller', 1: 'callee' } as const satisfies Record<LegIndex, Cdr['endedBy']>;
 
@@ -54,10 +53,10 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     cause: end.cause,
     endedBy: hangUp ? PARTIES[hangUp.by] : 'pod',
     reason: textOf(hangUp?.reason ?? end.reason ?? ''),
-    from: textOf(caller.remote),
-    to: textOf(caller.local),
+    from: addressOf(caller.remote),
+    to: addressOf(caller.local),
     requestUri: textOf(record.requestUri || uriOf(caller.local)),
-    assertedIdentity: textOf(caller.assertedIdentity || caller.remotePartyId),
+    assertedIdentity: addressesOf(caller.assertedIdentity || caller.remotePartyId),
     privacy: textOf(caller.privacy),
     callId: textOf(caller.callId),
     calleeCallId: textOf(callee.callId),
@@ -83,7 +82,7 @@ export function cdrOfRefusal(
   { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
   const now = timeText(nowMs + offsetMs);
-  const valueOf = (header: Parameters<SipMessage['all']>[0]): string => textOf(invite.all(header).join(', '));
+  const valueOf = (header: Parameters<SipMessage['all']>[0]): string => invite.all(header).join(', ');
   return {
     cdr: id,
     cluster,
@@ -96,11 +95,11 @@ export function cdrOfRefusal(
     cause: status === 487 ? 'cancelled' : 'refused',
     endedBy: status === 487 ? 'caller' : 'pod',
     reason: '',
-    from: textOf(withoutParam(invite.from, 'tag')),
-    to: textOf(invite.to),
+    from: addressOf(withoutParam(invite.from, 'tag')),
+    to: addressOf(invite.to),
     requestUri: textOf(invite.requestUri),
-    assertedIdentity: valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId),
-    privacy: valueOf(H.Privacy),
+    assertedIdentity: addressesOf(valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId)),
+    privacy: textOf(valueOf(H.Privacy)),
     callId: textOf(invite.callId),
     calleeCallId: '',
     source: formatHostPort(address, port),
@@ -153,12 +152,6 @@ function timeText(ms: number): string {
 
 function digits(value: number, length = 2): string {
   return String(Math.floor(value)).padStart(length, '0');
-}
-
-/** A string of an endpoint. SIP messages are read as Latin-1, so that no byte is lost, but their text is UTF-8. */
-function textOf(text: string): string {
-  const bounded = text.slice(0, MAX_TEXT);
-  return /[\u0080-\u00ff]/.test(bounded) ? Buffer.from(bounded, 'latin1').toString() : bounded;
 }
 
 function firstPeerOf({ firstPeer, peer }: Leg): string {

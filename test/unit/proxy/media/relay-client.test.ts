@@ -41,7 +41,7 @@ test('a command without an answer is repeated, and the first answer counts', asy
   expect(second).toEqual(first);
   const cookie = first.toString().split(' ', 1);
   relay.send('no reply', port, address);
-  relay.send(`${String(cookie)} d6:resulti1ee`, port, address);
+  relay.send(`${String(cookie)} d6:result`, port, address);
   relay.send(`${String(cookie)} d6:result4:ponge`, port, address);
   expect(await pong).toMatchObject({ result: 'pong', sdp: '' });
 });
@@ -80,6 +80,11 @@ test('a description that is not UTF-8 goes to the relay and comes back byte for 
   );
   expect(received).toEqual([PING, 'd7:command5:offer3:sdp4:s=M\xfce']);
   expect(await outcome).toMatchObject({ reply: { result: 'ok', sdp: '\xff\x00' } });
+});
+
+test('a reply without a result settles the command at once, with its reason as UTF-8', async () => {
+  const { outcome } = await offer(() => 'd12:error-reason2:\xc3\xbce');
+  expect(await outcome).toMatchObject({ reply: { result: '', reason: 'ü' } });
 });
 
 test('the reason of an error is kept, and cut short if it is long', async () => {

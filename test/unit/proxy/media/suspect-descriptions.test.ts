@@ -66,12 +66,15 @@ test('a call that has to move, and whose description crashes a relay, is given t
   expect(dead.size).toBe(1);
 });
 
-test('a relay that says ok without a description has failed', () => {
-  invite(SDP);
-  pass(100, { sdp: '' });
-  expect(pod.sentTo(PBX, 'INVITE')).toEqual([]);
-  expect(pod.sentTo(CALLER.address, 'SIP/2.0 503')).toHaveLength(1);
-});
+test.each([{ sdp: '' }, { sdp: 'v=0\r\n' }, { sdp: 'done' }, { result: '' }])(
+  'a relay whose reply has %j has failed',
+  (reply) => {
+    invite(SDP);
+    pass(100, reply);
+    expect(pod.sentTo(PBX, 'INVITE')).toEqual([]);
+    expect(pod.sentTo(CALLER.address, 'SIP/2.0 503')).toHaveLength(1);
+  },
+);
 
 test('the log has the reason that a relay gives for an error', () => {
   const warn = jest.spyOn(pod.runtime.log, 'warn');
