@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { configWarnings } from '../compat/stored/warnings.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
+import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { newLogger, type Logger } from '../runtime/logger.ts';
@@ -9,6 +10,7 @@ import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
 import { newAdminLayer, type AdminLayer } from './admin/layer.ts';
+import { newVoterStore } from './admin/voter-store.ts';
 import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, type Runtime } from './base/runtime.ts';
@@ -44,6 +46,7 @@ interface ProxyProcess {
   readonly pod: Pod;
   readonly saved: SavedState;
   readonly transports: Transports;
+  readonly voterFile: CheckedStore;
 }
 
 /** Runs a proxy until SIGTERM or SIGINT, or until its cluster gives it up, then drains and stops it. Returns the exit code. */
@@ -51,7 +54,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
   const runtime = newRuntime(log, new ProxyMetrics());
   keepRunning(runtime);
-  const { admin, assignment, control, feed, keys, node, pod, saved, transports } = await build(
+  const { admin, assignment, control, feed, keys, node, pod, saved, transports, voterFile } = await build(
     written,
     runtime,
   );
@@ -63,6 +66,9 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   const isOpen = assignment.missing.length === 0;
   if (isOpen) await pod.start();
   await node.start();
+  voterFile.start(() => {
+    pod.cluster.peers.broadcast({ kind: 'cannotVote' });
+  });
   if (config.control) await control?.start(config.control.bind);
   keys.follow(feed.touch);
   await Promise.race([stop, assignment.complete]);
@@ -82,6 +88,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await control?.stop();
   await saved.close();
   await pod.stop();
+  voterFile.stop();
   await node.stop();
   await admin.server.stop();
   log.info('stopped');
@@ -96,8 +103,9 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
   const config = withState(written, state);
   for (const warning of configWarnings(config)) log.warn(warning, { code: 'CONFIG_WARNING' });
   const keys = new PodKeys(config, log, runtime.metrics);
+  const voterFile = newVoterStore(join(config.dataDir, VOTER_FILE), runtime);
   // The mesh asks for no record and has no effect before it starts, and by then the pod is there.
-  const node = await openMesh(config, runtime, keys, () => pod);
+  const node = await openMesh(config, runtime, { keys, voterFile }, () => pod);
   const mesh = new MeshView(config.pod, node);
   const feed = new ReportFeed(runtime.wheel, node.bootId);
   const targetHosts = new TargetHosts(runtime);
@@ -123,9 +131,9 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
     log,
   );
   const network: PodNetwork = { assignment, targetTls, transports };
-  const admin = newAdminLayer(pod, network, node);
+  const admin = newAdminLayer(pod, network, node, voterFile);
   const control = newControlLayer(pod, { admin, feed, keys, network, node, saved });
-  return { admin, assignment, control, feed, keys, node, pod, saved, transports };
+  return { admin, assignment, control, feed, keys, node, pod, saved, transports, voterFile };
 }
 
 /** Resolves when the process is to end. */
@@ -141,7 +149,7 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 function openMesh(
   config: ProxyConfig,
   { log, metrics, random }: Runtime,
-  keys: PodKeys,
+  { keys, voterFile }: Pick<ProxyProcess, 'keys' | 'voterFile'>,
   podOf: () => Pod,
 ): Promise<MeshNode> {
   return MeshNode.open({
@@ -150,7 +158,7 @@ function openMesh(
     metrics,
     clock: systemClock,
     keys: keys.mesh,
-    store: new VoterFile(join(config.dataDir, VOTER_FILE)),
+    store: voterFile,
     random: () => random.next(),
     source: { read: (shard, key) => podOf().cluster.records.read(shard, key) },
     onEffect: (effect) => {

@@ -1,5 +1,6 @@
 import { ANNOTATIONS } from '../schema/annotations.ts';
 import type { MoveCause } from '../schema/dialog-shard.ts';
+import { CANNOT_VOTE } from '../schema/pod-report.ts';
 import { drainReason, reasonToWait } from './node-drain.ts';
 import { isLost, isUnreadyForKubelet } from './evidence.ts';
 import { planInPlace, type InPlace } from './in-place.ts';
@@ -84,6 +85,8 @@ function isUnready(pod: PodView, world: World): MoveReason | undefined {
   const { object, report } = pod;
   const { unreadyAfterMs } = world.spec.failover;
   if (pod.ready || !pod.reachable || report === undefined) return undefined;
+  // Such a pod serves its shards well, and a handover may need the very vote that it cannot give.
+  if (report.status.reason.startsWith(CANNOT_VOTE)) return undefined;
   if (report.status.ready && !isUnreadyForKubelet(pod, world)) return undefined;
   if (!(world.nowMs - object.readySinceMs >= unreadyAfterMs) || wasCordoned(pod, world)) return undefined;
   const canTake = world.pods.some(

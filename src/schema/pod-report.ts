@@ -4,6 +4,9 @@ import type { ValueOf } from './schema.ts';
 import { anyText, choice, flag } from './schema-value.ts';
 import { count, epoch } from './status-schema.ts';
 
+/** How the reason of a pod begins that is not ready because it cannot write its voter file. */
+export const CANNOT_VOTE = 'cannot vote';
+
 const role = {
   schema: choice('proxy', 'witness'),
   doc: 'A witness votes and carries no calls.',

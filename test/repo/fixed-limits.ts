@@ -86,7 +86,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'a text from an endpoint in a CDR',
-      constant: ['proxy/calls/cdr/cdr.ts', 'MAX_TEXT'],
+      constant: ['proxy/calls/cdr/cdr-text.ts', 'MAX_TEXT'],
       unit: 'bytes',
       beyond: 'The text is cut off.',
     },

@@ -1,8 +1,10 @@
-import { constants, mkdir, open, readFile, rename } from 'node:fs/promises';
+import { constants, mkdir, open, readFile, rename, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { VoterStore } from './voter-store.ts';
 
-const { O_CREAT, O_SYNC, O_TRUNC, O_WRONLY } = constants;
+const { O_CREAT, O_NONBLOCK, O_SYNC, O_TRUNC, O_WRONLY } = constants;
+/** O_NONBLOCK: anything but a regular file under the draft's name must fail, not wait. */
+const DRAFT_FLAGS = O_WRONLY | O_CREAT | O_TRUNC | O_SYNC | O_NONBLOCK;
 
 /** Stores bytes in a file so that they survive a crash. */
 export class VoterFile implements VoterStore {
@@ -12,24 +14,23 @@ export class VoterFile implements VoterStore {
     this.#path = path;
   }
 
-  /** Reads the file, undefined if there is none. Creates its folder if necessary. */
+  /** Reads the file, undefined if there is none. */
   async read(): Promise<Uint8Array | undefined> {
-    await mkdir(dirname(this.#path), { recursive: true });
     try {
       return await readFile(this.#path);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      if (isMissing(error)) return undefined;
       throw error;
     }
   }
 
   /**
-   * Replaces the file atomically. Once this resolves, the new bytes survive a crash. Each step that is awaited takes a turn of the event loop,
+   * Replaces the file atomically, and creates its folder if necessary. Once this resolves, the new bytes survive a crash. Each step that is awaited takes a turn of the event loop,
    * which is long on a busy pod, and an election or a lease waits for it. So independent steps run together.
    */
   async write(bytes: Uint8Array): Promise<void> {
     const draft = `${this.#path}.new`;
-    const file = await open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, 0o600);
+    const file = await openDraft(draft);
     const folder = open(dirname(this.#path), 'r');
     const written = file.writeFile(bytes);
     try {
@@ -43,4 +44,19 @@ export class VoterFile implements VoterStore {
       void Promise.allSettled([file.close(), folder.then((opened) => opened.close())]);
     }
   }
+}
+
+async function openDraft(path: string): Promise<FileHandle> {
+  try {
+    return await open(path, DRAFT_FLAGS, 0o600);
+  } catch (error) {
+    if (!isMissing(error)) throw error;
+    await mkdir(dirname(path), { recursive: true });
+    return open(path, DRAFT_FLAGS, 0o600);
+  }
+}
+
+function isMissing(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOENT' || code === 'ENOTDIR';
 }

@@ -1,6 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { VoterStore } from './voter-store.ts';
 
 const RETRY_MS = 1000;
+/** A disk that hangs must not keep a process from leaving the mesh. Nothing relies on a write that was not confirmed. */
+const CLOSE_MS = 3000;
 
 /** Callbacks of the writer. */
 export interface VoterWriterEvents {
@@ -29,10 +32,10 @@ export class VoterWriter {
     this.#writing ??= this.#writeAll();
   }
 
-  /** Waits for pending writes, but does not repeat failed ones. */
+  /** Waits a moment for pending writes, but does not repeat failed ones. */
   async close(): Promise<void> {
     this.#closing = true;
-    await this.#writing;
+    await Promise.race([this.#writing, sleep(CLOSE_MS, undefined, { ref: false })]);
   }
 
   async #writeAll(): Promise<void> {

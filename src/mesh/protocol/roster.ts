@@ -332,7 +332,7 @@ export class Roster {
       this.#core.note(
         'not-a-voter',
         {},
-        `the roster has another voter id for ${own.pod}, so this pod has no vote`,
+        `the roster has another voter id for ${own.pod}, so this pod has no vote until the next roster; without an operator, raise roster.number in all config files`,
       );
       return;
     }

@@ -1,4 +1,5 @@
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
+import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
@@ -33,9 +34,11 @@ export function newAdminLayer(
   { base, cluster, transactions, routes, media, calls, rehoming, inbound }: Below,
   { assignment, targetTls, transports }: PodNetwork,
   node: MeshNode,
+  voterFile: CheckedStore,
 ): AdminLayer {
   const { config, runtime, tokens } = base;
-  const readiness = new Readiness(config.role, { assignment, transports });
+  const { unwritable } = cluster;
+  const readiness = new Readiness(config.role, { assignment, transports, unwritable, voterFile });
   const reports = new PodReports(runtime, {
     calls: calls.table,
     config,

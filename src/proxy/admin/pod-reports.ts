@@ -1,11 +1,18 @@
+import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
-import type { DialogsReport, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
+import {
+  CANNOT_VOTE,
+  type DialogsReport,
+  type PodStatus,
+  type ShardStatus,
+} from '../../schema/pod-report.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { DialogFilter } from '../calls/dialog-filter.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { HeldRequests } from '../inbound/held-requests.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
@@ -24,6 +31,8 @@ const US_PER_S = 1e6;
 export interface ReadinessParts {
   readonly assignment: AddressAssignment;
   readonly transports: Transports;
+  readonly unwritable: UnwritablePods;
+  readonly voterFile: Pick<CheckedStore, 'hasWritten' | 'trouble'>;
 }
 
 /** What decides, besides the mesh, whether a pod is ready. */
@@ -42,11 +51,20 @@ export class Readiness {
 
   /** Why the pod is not ready (design §8); '' if it is. */
   unreadyReason(report: MeshReport): string {
+    const { hasWritten, trouble } = this.#parts.voterFile;
+    if (this.isDraining) return 'draining: handing over shards';
+    if (this.cordon !== undefined) return `cordoned: ${this.cordon}`;
+    const reason = this.#whatIsMissing(report);
+    if (trouble === '') return reason || (hasWritten ? '' : 'starting: writing the voter file');
+    // Calls need no vote. If every pod were unready for this reason, the Service would have none to give them to.
+    if (reason === '' && this.#parts.unwritable.areAll(report.members)) return '';
+    return `${CANNOT_VOTE}: the voter file in dataDir cannot be written: ${trouble}`;
+  }
+
+  #whatIsMissing(report: MeshReport): string {
     const { roster, members, shards } = report;
     const { missing } = this.#parts.assignment;
     const { uncertified } = this.#parts.transports;
-    if (this.isDraining) return 'draining: handing over shards';
-    if (this.cordon !== undefined) return `cordoned: ${this.cordon}`;
     if (missing.length > 0) return `no address: waiting for the operator to assign ${missing.join(', ')}`;
     if (uncertified.length > 0) return `no valid certificate for listener ${uncertified.join(', ')}`;
     if (roster.conflict) return `roster conflict: another list has number ${String(roster.number)}`;

@@ -190,6 +190,10 @@ export class ProxyMetrics extends MetricSet {
     'Members of the roster, this pod included, by state: alive, dead.',
     ['state'],
   );
+  readonly voterFileWritable: Gauge = this.gauge(
+    'rehome_voter_file_writable',
+    'Whether this pod can write its votes to `dataDir` (1) or not (0).',
+  );
   readonly meshLinks: Gauge = this.gauge('rehome_mesh_links', 'Open streams to other members.');
   readonly shards: Gauge<'role'> = this.gauge(
     'rehome_shards',

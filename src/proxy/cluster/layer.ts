@@ -9,6 +9,7 @@ import { PodInbox } from './pod-inbox.ts';
 import { Reconnections } from './reconnections.ts';
 import { RecordKinds } from './record-kinds.ts';
 import { SharedConnections } from './shared-connections.ts';
+import { UnwritablePods } from './unwritable-pods.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
 export interface ClusterLayer {
@@ -22,6 +23,7 @@ export interface ClusterLayer {
   readonly records: RecordKinds;
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
+  readonly unwritable: UnwritablePods;
 }
 
 interface Below {
@@ -47,12 +49,14 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     records: new RecordKinds(),
     shards,
     sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
+    unwritable: new UnwritablePods(runtime.monotonicMs),
   };
   handlePodMessages(layer);
   return layer;
 }
 
-function handlePodMessages({ addresses, inbox, leaving, peers, reconnections }: ClusterLayer): void {
+function handlePodMessages(layer: ClusterLayer): void {
+  const { addresses, inbox, leaving, peers, reconnections, unwritable } = layer;
   inbox.on('accept', (from, { offerId, replaces }) => {
     peers.accepted(from, offerId, replaces);
   });
@@ -61,6 +65,9 @@ function handlePodMessages({ addresses, inbox, leaving, peers, reconnections }: 
   });
   inbox.on('addresses', (from, message) => {
     addresses.learn(from, message);
+  });
+  inbox.on('cannotVote', (from) => {
+    unwritable.add(from);
   });
   inbox.on('leaving', (from, { hasCalls }) => {
     leaving.add(from, hasCalls);

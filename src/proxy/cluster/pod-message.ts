@@ -42,6 +42,7 @@ import type { Flow } from '../transport/flow.ts';
  * - `addresses`: the host:port values at which the sender takes SIP messages, and `others`, at which other pods do or did. `clock` has just been read.
  * - `limitedCalls`: how many calls the sender has of each route and target with a limit.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
+ * - `cannotVote`: the sender cannot write its voter file.
  * - `leaving`: the sender is stopping and takes nothing over any more. It needs the receiver's vote while it still has calls.
  */
 export type PodMessage =
@@ -66,6 +67,7 @@ export type PodMessage =
   | { kind: 'adopt'; record: RecordCopy }
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
+  | { kind: 'cannotVote' }
   | { kind: 'leaving'; hasCalls: boolean }
   | { kind: 'addresses'; addresses: string[]; others: HeardAddress[]; clock?: ClockReading }
   | { kind: 'limitedCalls'; counts: CallCount[] };
@@ -142,6 +144,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   connected: [15, { flow: [1, flowType] }],
   moved: [16, { shard: [1, text], record: [2, bytes] }],
   needed: [17, { offerId: [1, uint] }],
+  cannotVote: [24, {}],
 });
 
 /** Encodes a message for `Mesh.send`. */

@@ -73,6 +73,13 @@ describe('an unready pod that runs', () => {
     expect(cluster.counts()).toEqual([4, 4, 4]);
   });
 
+  it('keeps its shards if it only cannot write its vote', () => {
+    const cluster = settled();
+    Object.assign(cluster.pod('edge-1'), { sick: true, sickness: 'cannot vote: ENOSPC' });
+    cluster.run(20, checkPlan);
+    expect(cluster.moves).toEqual([]);
+  });
+
   it('keeps its shards while no pod is ready', () => {
     const cluster = settled();
     for (const name of cluster.podNames) cluster.pod(name).sick = true;

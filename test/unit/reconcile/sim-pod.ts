@@ -29,6 +29,8 @@ export interface SimPod {
   readySinceMs: number;
   /** Fault: the pod never becomes ready. */
   sick: boolean;
+  /** What a sick pod reports. */
+  sickness?: string;
   /** Fault: the node is cut off; this is the last report of the pod. Its process and kubelet do nothing. */
   cutOff?: ControlReport;
   /** Fault: the pod does not start, for this reason. With `failed`, its kubelet rejects it. */
@@ -96,7 +98,7 @@ export function reportOf(
       role: 'proxy',
       boot: `boot-${member}`,
       ready: pod.ready,
-      reason: pod.ready ? '' : 'not yet',
+      reason: pod.ready ? '' : (pod.sickness ?? 'not yet'),
       draining: false,
       members: pods.filter(({ ip }) => ip !== '').map(memberStatus),
       roster: { number: pod.rosterNumber, majority: 1, conflict: false },

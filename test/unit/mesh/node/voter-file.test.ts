@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -28,14 +28,21 @@ describe('VoterFile', () => {
   });
 
   it('rejects if the file exists but cannot be read', async () => {
-    await file.read();
-    mkdirSync(path);
+    mkdirSync(path, { recursive: true });
     await expect(file.read()).rejects.toThrow('EISDIR');
   });
 
+  it('finds no file if its folder cannot exist, and creates the folder once it can', async () => {
+    writeFileSync(join(folder, 'data'), '');
+    expect(await file.read()).toBeUndefined();
+    await expect(file.write(Buffer.from('one'))).rejects.toThrow('EEXIST');
+    rmSync(join(folder, 'data'));
+    await file.write(Buffer.from('two'));
+    expect(await file.read()).toEqual(Buffer.from('two'));
+  });
+
   it('rejects if the file cannot be written', async () => {
-    await file.read();
-    mkdirSync(path);
+    mkdirSync(path, { recursive: true });
     await expect(file.write(Buffer.from('one'))).rejects.toThrow('EISDIR');
   });
 });

@@ -1,10 +1,15 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { MeshReport, ShardReport } from '../../../../src/mesh/protocol/index.ts';
 import { PodReports, Readiness } from '../../../../src/proxy/admin/pod-reports.ts';
+import { UnwritablePods } from '../../../../src/proxy/cluster/unwritable-pods.ts';
 import { meshReport, POD, proxyConfig, SHARD, shardReport } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 
-const NO_MISSING = { assignment: { missing: [] }, transports: { uncertified: [] } };
+const NO_MISSING = {
+  assignment: { missing: [] },
+  transports: { uncertified: [] },
+  voterFile: { hasWritten: true, trouble: '' },
+};
 
 describe('PodReports', () => {
   let pod: TestPod;
@@ -139,6 +144,22 @@ describe('a pod', () => {
     expect(reason([owned], { voter: false })).toBe('not joined: no vote in roster 2 yet');
     const roster = { ...meshReport().roster, conflict: true };
     expect(reason([owned], { roster })).toBe('roster conflict: another list has number 2');
+  });
+
+  test('is not ready while it cannot write its vote, unless no other proxy can either', () => {
+    let nowMs = 0;
+    const unwritable = new UnwritablePods(() => nowMs);
+    const voterFile = { hasWritten: true, trouble: 'ENOSPC' };
+    const readiness = new Readiness('proxy', { ...NO_MISSING, unwritable, voterFile });
+    const report = meshReport({ shards: [owned] });
+    const expected = 'cannot vote: the voter file in dataDir cannot be written: ENOSPC';
+    unwritable.add('b');
+    expect(readiness.unreadyReason(report)).toBe(expected);
+    unwritable.add('c');
+    expect(readiness.unreadyReason(report)).toBe('');
+    expect(readiness.unreadyReason({ ...report, voter: false })).toBe(expected);
+    nowMs = 5_000;
+    expect(readiness.unreadyReason(report)).toBe(expected);
   });
 
   test('is not ready while it is cordoned or a listener has no address', () => {
