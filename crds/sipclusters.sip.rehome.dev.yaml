@@ -1472,6 +1472,9 @@ spec:
                       minimum: 0.001
                       maximum: 60
                       x-kubernetes-preserve-unknown-fields: true
+                    saveToDisk:
+                      description: "Whether pods save their calls and copies in dataDir, so that these survive a restart of all pods. A pod that starts with false removes its saved calls. Default: true."
+                      type: boolean
                 failover:
                   description: When the calls of a dead or unready pod are taken over.
                   default: {}

@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import { configWarnings } from '../compat/stored/warnings.ts';
+import { CallFile } from '../mesh/node/call-file.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { newLogger, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
+import { MEMORY_SHARES } from '../runtime/memory-shares.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
@@ -31,6 +33,9 @@ import { newWarmUpLayer } from './warm-up/layer.ts';
 
 const VOTER_FILE = 'voter';
 const STATE_FILE = 'state';
+const CALL_FILE = 'calls';
+/** Half of the memory: room for the records of this pod, its copies of others, and their outdated versions. */
+const MAX_CALL_FILE_BYTES = 4 * MEMORY_SHARES.copies;
 
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -74,7 +79,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await Promise.race([stop, assignment.complete]);
   if (!isOpen && assignment.missing.length === 0) await pod.start();
   log.info('started', { version: VERSION, node: process.version, boot: node.bootId });
-  reportReceiveBuffers(runtime, { sip: transports.receiveBuffer });
+  reportReceiveBuffers(runtime, { mesh: node.receiveBuffer, sip: transports.receiveBuffer });
   const warmUp = newWarmUpLayer(pod, node);
   warmUp?.start();
   await stop;
@@ -148,7 +153,7 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 
 function openMesh(
   config: ProxyConfig,
-  { log, metrics, random }: Runtime,
+  { clock, log, metrics, random, wallMs }: Runtime,
   { keys, voterFile }: Pick<ProxyProcess, 'keys' | 'voterFile'>,
   podOf: () => Pod,
 ): Promise<MeshNode> {
@@ -159,6 +164,13 @@ function openMesh(
     clock: systemClock,
     keys: keys.mesh,
     store: voterFile,
+    savedCalls: {
+      store: new CallFile(join(config.dataDir, CALL_FILE)),
+      isEnabled: config.replication.saveToDisk !== false,
+      maxBytes: MAX_CALL_FILE_BYTES,
+      metrics,
+      wallMs: () => wallMs() + clock.offsetMs(),
+    },
     random: () => random.next(),
     source: { read: (shard, key) => podOf().cluster.records.read(shard, key) },
     onEffect: (effect) => {

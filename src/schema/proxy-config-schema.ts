@@ -158,7 +158,10 @@ export const proxySchema = object({
     default: false,
   },
   role,
-  dataDir: { schema: line, doc: 'Directory of the voter file. It must survive a restart.' },
+  dataDir: {
+    schema: line,
+    doc: 'Directory of the voter file and the saved calls. It must survive a restart.',
+  },
   roster: {
     schema: object({
       number: {

@@ -81,6 +81,11 @@ export const replicationFields = {
     doc: 'Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time, and at most 70ms, on batching. Raising it up to 100ms saves CPU time, but delays answers longer.',
     default: '50ms',
   },
+  saveToDisk: {
+    schema: flag,
+    doc: 'Whether pods save their calls and copies in dataDir, so that these survive a restart of all pods. A pod that starts with false removes its saved calls. Default: true.',
+    optional: true,
+  },
 } as const;
 
 /** Fields of `failover`. */

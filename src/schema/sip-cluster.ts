@@ -30,7 +30,7 @@ export const API_VERSION = 'sip.rehome.dev/v1alpha1';
 
 /** `spec` of a SipCluster, all defaults filled in; durations in milliseconds. */
 export interface SipClusterSpec extends SipClusterDocument {
-  replication: Required<SipClusterDocument['replication']>;
+  replication: SipClusterDocument['replication'] & { factor: number };
 }
 
 /** A SipCluster, whose spec may be invalid. */

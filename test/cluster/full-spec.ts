@@ -133,7 +133,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     deletionWait: '1m',
     relayWait: '10s',
     drain: { taints: ['example.org/going'] },
-    replication: { factor: 2, durability: 'async', protectTimeout: '50ms' },
+    replication: { factor: 2, durability: 'async', protectTimeout: '50ms', saveToDisk: false },
     rehoming: {
       method: 'Auto',
       body: 'Inbound',

@@ -126,6 +126,18 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       unit: 'bytes',
       beyond: 'The standby gets no changes until it has caught up.',
     },
+    {
+      what: 'changes that wait for a disk that hangs',
+      constant: ['mesh/node/saved-calls.ts', 'MAX_BACKLOG'],
+      beyond: 'They are forgotten, and the call file is written anew when the disk works.',
+    },
+    {
+      what: 'disk space that the [call file](../operations.md#when-all-pods-restart) leaves free, or a quarter of a small disk',
+      constant: ['mesh/node/call-file.ts', 'RESERVE_BYTES'],
+      unit: 'bytes',
+      beyond:
+        'The file is removed until the calls fit again. The same happens if it would exceed half of the memory limit.',
+    },
   ],
   'HTTP and the operator': [
     {

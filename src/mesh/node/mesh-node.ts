@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseHostPort } from '../../schema/address.ts';
 import {
   Mesh,
@@ -12,9 +13,10 @@ import {
   type RosterConfig,
   type ShardConfig,
 } from '../protocol/index.ts';
-import type { Clock } from '../../runtime/clock.ts';
+import { systemClock, type Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { AddressLookup } from '../../runtime/address-lookup.ts';
+import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { MeshInstruments } from './instruments.ts';
 import { KeyRing } from './key-ring.ts';
 import { Links, type MeshAddress } from './links.ts';
@@ -24,10 +26,13 @@ import { MeshMetrics } from './mesh-metrics.ts';
 import { MeshTimer } from './mesh-timer.ts';
 import { ProbeSeal } from './probe-seal.ts';
 import { Probes } from './probes.ts';
+import { SavedCalls, type SavedCallsOptions } from './saved-calls.ts';
 import type { VoterStore } from './voter-store.ts';
 import { VoterWriter } from './voter-writer.ts';
 
 const BOOT_ID_BYTES = 8;
+/** A node that stops waits for the last batches of changes, its own and those of others, so that no disk keeps a call that has ended. */
+const LAST_BATCH_MS = 150;
 
 /** Effects that concern the program; the node performs the others itself. */
 export type ProgramEffect = Exclude<
@@ -42,6 +47,8 @@ export interface MeshNodeParts {
   readonly keys?: KeyRing;
   /** Stores this member's state as a voter. */
   readonly store: VoterStore;
+  /** Left out by a member that has no copies. */
+  readonly savedCalls?: SavedCallsOptions;
   readonly source: RecordSource;
   readonly onEffect: (effect: ProgramEffect) => void;
   readonly log: Logger;
@@ -67,6 +74,7 @@ export class MeshNode {
   readonly #probes: Probes;
   readonly #seal: ProbeSeal;
   readonly #voterWriter: VoterWriter;
+  readonly #savedCalls: SavedCalls | undefined;
   readonly #timer: MeshTimer;
   #performing = false;
   #turn: NodeJS.Immediate | undefined;
@@ -74,7 +82,9 @@ export class MeshNode {
 
   /** Creates a node with the state of its store. Rejects if that cannot be read. */
   static async open(parts: MeshNodeParts): Promise<MeshNode> {
-    return new MeshNode(parts, await parts.store.read());
+    const node = new MeshNode(parts, await parts.store.read());
+    await node.#savedCalls?.open();
+    return node;
   }
 
   private constructor(parts: MeshNodeParts, voterFile: Uint8Array | undefined) {
@@ -91,6 +101,7 @@ export class MeshNode {
     this.#seal = new ProbeSeal(self, keys, Date.now());
     this.#voterWriter = this.#newVoterWriter();
     this.#mesh = new Mesh(optionsOf(config, this.bootId, parts.source), voterFile, nowMs(), random);
+    this.#savedCalls = parts.savedCalls && new SavedCalls(this.#mesh, parts.savedCalls, systemClock, log);
     this.#links = this.#newLinks({ self, keys, bind, peers, lookup, nowMs, random });
     this.#probes = this.#newProbes({ bind, peers, lookup, seal: this.#seal });
     this.#timer = new MeshTimer(nowMs, () => {
@@ -113,14 +124,21 @@ export class MeshNode {
     });
   }
 
+  /** What the kernel has granted to the socket of the probes; only after `start`. */
+  get receiveBuffer(): ReceiveBuffer {
+    return this.#probes.receiveBuffer;
+  }
+
   /** Leaves the mesh. Closes the listener last, because the other pods then consider this process dead. */
   async stop(): Promise<void> {
+    if (this.#savedCalls !== undefined) await sleep(LAST_BATCH_MS);
     this.#state = 'stopped';
     this.#timer.stop();
     clearImmediate(this.#turn);
     await this.#voterWriter.close();
     this.#probes.stop();
     this.#links.stop();
+    await this.#savedCalls?.close();
   }
 
   /** Replicates a change with the next batch; see `Mesh.put`. */

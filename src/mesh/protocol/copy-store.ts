@@ -1,8 +1,10 @@
 import { flat } from '../../common/flat.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
+import { CopyHistory } from './copy-history.ts';
 import { bucketOf, hashText, SetDigest, type Bits } from './digest.ts';
 import { EndedKeys, keepNewEndMs } from './ended-keys.ts';
 import type { InventoryItem, RecordItem } from './message.ts';
+import type { UnsavedChanges } from './unsaved-changes.ts';
 
 /** A copy that missed updates for longer than this hands over only the records that its own pod changed (protocol §6). */
 export const STALE_AFTER_MS = 300_000;
@@ -28,6 +30,9 @@ export type MergeResult = 'older' | 'newer' | 'ended';
 /** A pod's copies of one shard's records. An owner's program holds the bytes itself; a standby keeps them here. */
 export class CopyStore {
   readonly ended: EndedKeys = new EndedKeys();
+  readonly history: CopyHistory = new CopyHistory();
+  /** Undefined while the copy is not saved to disk. */
+  unsaved: UnsavedChanges | undefined;
   readonly #copies = new Map<string, Copy>();
   readonly #digest = new SetDigest();
   /** When this copy was last known to be complete, in ms. */
@@ -64,6 +69,7 @@ export class CopyStore {
     const copy = this.#copies.get(key) ?? this.#add(key);
     if (copy === undefined) return false;
     this.#setVersion(copy, epoch, version);
+    this.unsaved?.put(key, false);
     copy.bytes = undefined;
     copy.doubtful = false;
     copy.putAtSeconds = Math.ceil(nowMs / SECOND_MS);
@@ -78,6 +84,7 @@ export class CopyStore {
     const copy = held ?? this.#add(flat(item.key));
     if (copy === undefined) return 'older';
     this.#setVersion(copy, item.epoch, item.version);
+    this.unsaved?.put(item.key, false);
     // Not `slice`, which returns a view if this is a Buffer.
     copy.bytes = new Uint8Array(item.bytes);
     copy.doubtful = item.doubtful;
@@ -89,14 +96,14 @@ export class CopyStore {
   end(key: string, nowMs: number, keepMs: number = keepNewEndMs(nowMs)): boolean {
     const hash = hashText(key);
     const isNew = this.ended.add(hash, keepMs, nowMs);
-    if (isNew) this.#toggleEnd(hash);
+    if (isNew) this.#endAdded(hash);
     return this.delete(key) || isNew;
   }
 
   /** Merges encoded ends; returns the keys of the live records that they end. */
   endAll(parts: readonly Uint8Array[], nowMs: number): string[] {
     const known = this.ended.size;
-    for (const part of parts) this.ended.addEncoded(part, nowMs, this.#toggleEnd);
+    for (const part of parts) this.ended.addEncoded(part, nowMs, this.#endAdded);
     const keys = this.ended.size > known ? this.liveAmong(this.ended) : [];
     for (const key of keys) this.delete(key);
     return keys;
@@ -115,7 +122,7 @@ export class CopyStore {
 
   /** Removes ends that are old enough to be forgotten. */
   expire(nowMs: number): void {
-    this.ended.expire(nowMs, this.#toggleEnd);
+    this.ended.expire(nowMs, this.#endForgotten);
   }
 
   /** Removes a live record without ending it; false if there is none. */
@@ -123,12 +130,14 @@ export class CopyStore {
     const held = this.#copies.get(key);
     if (held === undefined) return false;
     this.#toggle(held);
+    this.unsaved?.remove(key);
     return this.#copies.delete(key);
   }
 
   /** Removes all live records; ends stay. */
   clear(): void {
     for (const key of this.keys()) this.delete(key);
+    this.history.reset();
   }
 
   /** Copies the bytes that only the program has, so that it can free them. */
@@ -157,8 +166,8 @@ export class CopyStore {
     }
   }
 
-  markAllDoubtful(): void {
-    for (const copy of this.#copies.values()) copy.doubtful = true;
+  markAllDoubtful(doubtful = true): void {
+    for (const copy of this.#copies.values()) copy.doubtful = doubtful;
   }
 
   digest(): Uint8Array {
@@ -190,6 +199,7 @@ export class CopyStore {
     if (this.ended.has(hash)) return undefined;
     const copy = { hash, epoch: 0, version: 0, bytes: undefined, doubtful: false, putAtSeconds: NEVER };
     this.#copies.set(key, copy);
+    this.unsaved?.put(key, true);
     this.#toggle(copy);
     return copy;
   }
@@ -205,8 +215,14 @@ export class CopyStore {
     this.#digest.toggle(hash, epoch, version);
   }
 
-  readonly #toggleEnd = (hash: number): void => {
+  readonly #endAdded = (hash: number): void => {
     this.#digest.toggleEnd(hash);
+    this.unsaved?.end(hash);
+  };
+
+  readonly #endForgotten = (hash: number): void => {
+    this.#digest.toggleEnd(hash);
+    this.history.forget();
   };
 }
 

@@ -122,6 +122,9 @@ export class Dispatch {
           if (state !== undefined) streams.receiveAck(state, peer, position);
         }
         break;
+      case 'forgotten':
+        standby.forgotten(peer, message);
+        break;
       case 'heartbeat':
         standby.heartbeat(peer, message);
         break;

@@ -8,7 +8,7 @@ export interface ReplicatedRecord {
   version: number;
   /** A view that is valid until the next input to the mesh. */
   bytes: Uint8Array;
-  /** The copy missed updates for more than 5 min: ask the endpoints whether the call still exists. */
+  /** The copy comes from disk, or missed updates for more than 5 min: ask the endpoints whether the call still exists. */
   doubtful: boolean;
 }
 
@@ -24,6 +24,8 @@ export interface TakenOver {
   previous: Owner | undefined;
   /** Whether this pod's copy was in sync when it claimed the shard; if not, CSeqs skip another 1,000,000 (protocol §8). */
   inSync: boolean;
+  /** Whether the records were on disk while no pod had them in memory, even if there are none. */
+  restored?: boolean;
   /** The records that the program does not hold yet; for `renew`, those that other pods had in a newer version. */
   records: ReplicatedRecord[];
   /** The reason in words, for log, status and Event. */

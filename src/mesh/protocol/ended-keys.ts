@@ -1,4 +1,4 @@
-import { bucketOf, type Bits } from './digest.ts';
+import { Bits, bucketOf, BUCKETS } from './digest.ts';
 
 /** How long the end of a record is remembered at least (protocol §6). */
 export const REMEMBER_ENDS_MS = 600_000;
@@ -17,6 +17,7 @@ const STRIDE = 17;
 /** An encoded end: 8 bytes of hash, and 2 bytes for the ticks until it is forgotten. */
 const ENTRY_LENGTH = 10;
 const ENDS_PER_FRAME = 8192;
+const ALL_BUCKETS = new Bits(new Uint8Array(BUCKETS / 8).fill(0xff));
 
 /**
  * Remembers ended records (tombstones). A busy pod ends a thousand calls a second, so only the hashes of their keys are stored, in 16 to 32
@@ -75,11 +76,29 @@ export class EndedKeys {
       const slot = (step * STRIDE) & (hashes.length - 1);
       const hash = hashes[slot] ?? 0;
       if (hash === 0 || !buckets.has(bucketOf(hash)) || known?.has(hash) === true) continue;
-      view.setFloat64(length, hash);
-      view.setUint16(length + 8, this.#ticksLeft(slot, nowMs));
+      this.#write(view, length, slot, nowMs);
       length += ENTRY_LENGTH;
     }
     return partsOf(new Uint8Array(view.buffer, 0, length), ENDS_PER_FRAME * ENTRY_LENGTH);
+  }
+
+  /** Encodes all ends, as `encode` does. */
+  encodeAll(nowMs: number): Uint8Array[] {
+    return this.encode(ALL_BUCKETS, nowMs);
+  }
+
+  /** Encodes the ends with these hashes. One that is forgotten by now becomes an entry that readers skip. */
+  encodeSome(hashes: readonly number[], nowMs: number): Uint8Array {
+    const view = new DataView(new ArrayBuffer(hashes.length * ENTRY_LENGTH));
+    hashes.forEach((hash, index) => {
+      this.#write(view, index * ENTRY_LENGTH, this.#slotOf(hash), nowMs);
+    });
+    return new Uint8Array(view.buffer);
+  }
+
+  /** The hashes of all ends. */
+  hashes(): Float64Array {
+    return this.#hashes.filter((hash) => hash !== 0);
   }
 
   /** Adds encoded ends, except invalid ones, and calls `added` with the hash of each new one. */
@@ -92,6 +111,11 @@ export class EndedKeys {
       const keepMs = view.getUint16(at + 8) * TICK_MS;
       if (Number.isSafeInteger(hash) && hash > 0 && this.add(hash, keepMs, nowMs)) added?.(hash);
     }
+  }
+
+  #write(view: DataView, at: number, slot: number, nowMs: number): void {
+    view.setFloat64(at, this.#hashes[slot] ?? 0);
+    view.setUint16(at + 8, this.#ticksLeft(slot, nowMs));
   }
 
   /** Rounded down, so that pods do not keep an end alive by exchanging it. */

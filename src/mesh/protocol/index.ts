@@ -14,4 +14,6 @@ export type { Merged, MeshEffect, NoteCode, ReplicatedRecord, TakenOver } from '
 export type { BrokenCode } from './frame.ts';
 export type { ClaimReason, Owner } from './owner.ts';
 export type { MemberReport, MeshReport, ShardReport } from './report.ts';
+export type { Journal } from './journal.ts';
+export { savedPart, type SavedPart } from './saved-part.ts';
 export { decodeVoterFile, encodeVoterFile, type VoterState } from './voter-file.ts';

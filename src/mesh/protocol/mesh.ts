@@ -8,6 +8,7 @@ import type { MeshEffect } from './effects.ts';
 import { Evidence } from './evidence.ts';
 import { Guests } from './guests.ts';
 import { Handover } from './handover.ts';
+import { Journal, withJournal } from './journal.ts';
 import { Membership } from './membership.ts';
 import {
   compileOptions,
@@ -22,6 +23,8 @@ import { newLink, type Peer } from './peer.ts';
 import { logChange, Repairs } from './repair.ts';
 import { ReplicationStreams } from './replication-stream.ts';
 import { reportMesh, type MeshReport } from './report.ts';
+import { Restore } from './restore.ts';
+import { sendForgotten } from './restored-copies.ts';
 import { Roster } from './roster.ts';
 import type { ShardState, Tenure } from './shard-state.ts';
 import { Standby } from './standby.ts';
@@ -58,6 +61,8 @@ export const MAX_PAYLOAD_LENGTH = 1_048_576;
  * `takeEffects` after each of them. Changes from `put` that are not prompt can wait until the end of its event loop turn.
  */
 export class Mesh {
+  /** What the caller saves to disk, so that records outlive all processes. */
+  readonly journal: Journal;
   readonly #core: MeshCore;
   readonly #evidence: Evidence;
   readonly #memory: VoterMemory;
@@ -80,8 +85,10 @@ export class Mesh {
 
   /** `voterFile`: bytes of the last `save` effect, undefined at the very first start. `random` returns unpredictable numbers in [0, 1). */
   constructor(options: MeshOptions, voterFile: Uint8Array | undefined, nowMs: number, random: () => number) {
-    const core = new MeshCore(compileOptions(options), nowMs, random);
+    const source = withJournal(options.source, () => this.journal);
+    const core = new MeshCore(compileOptions({ ...options, source }), nowMs, random);
     this.#core = core;
+    this.journal = new Journal(core);
     const stored = voterFile && decodeVoterFile(voterFile);
     if (voterFile !== undefined && stored === undefined)
       core.note(
@@ -132,6 +139,16 @@ export class Mesh {
     return this.#dirty.size > 0 && this.#flushAtMs > this.#streams.nextBatchAtMs;
   }
 
+  /** Id of this process as a voter. It lasts as long as the voter file. */
+  get voterId(): string {
+    return this.#memory.voterId;
+  }
+
+  /** Begins to load what a former process has saved; only before any other input. */
+  restore(): Restore {
+    return new Restore(this.#core);
+  }
+
   /** When `tick` must be called at the latest. */
   get nextTickAt(): number {
     return Math.min(this.#core.wakeAtMs, this.#membership.repeatAtMs, this.#flushAtMs, this.#standby.ackAtMs);
@@ -170,6 +187,7 @@ export class Mesh {
     peer.closedAtMs = -Infinity;
     peer.link = newLink();
     this.#core.sendHello(peer, this.#memory.voterId);
+    sendForgotten(this.#core, peer, this.#core.shards.values());
     this.#core.sendFrame(peer, this.#roster.frame());
     this.#membership.sendTable(peer);
   }
@@ -348,6 +366,7 @@ export class Mesh {
     this.#desired.refresh();
     for (const state of this.#core.shards.values()) {
       if (this.#ownership.dropIfIdle(state)) continue;
+      this.journal.watch(state);
       this.#ownership.tick(state);
       this.#handover.tick(state);
       this.#claims.tick(state);

@@ -185,6 +185,7 @@ export const meshMessage: MessageType<Message> = union<Message>({
   release: [15, { shard: [1, text], epoch: [2, uint], to: [3, text], sequence: [4, uint] }],
   dropCopy: [16, { shard: [1, text], epoch: [2, uint] }],
   payload: [17, { bytes: [1, bytes] }],
+  forgotten: [18, { positions: [1, list(position)] }],
   probe: [
     32,
     {

@@ -180,6 +180,12 @@ export interface Ack {
   positions: Position[];
 }
 
+/** For each shard, the position up to which the sender may have forgotten ends; `synced` is not used (protocol §6). */
+export interface Forgotten {
+  kind: 'forgotten';
+  positions: Position[];
+}
+
 /** Rejects a message because there is a higher epoch. */
 export interface Reject {
   kind: 'reject';
@@ -350,6 +356,7 @@ export type StreamMessage =
   | Heartbeat
   | Release
   | DropCopy
+  | Forgotten
   | Payload;
 /** Messages in UDP datagrams. */
 export type DatagramMessage = Probe | ProbeResponse | VoteRequest | VoteResponse;

@@ -3,6 +3,7 @@ import type { MeshCore } from './core.ts';
 import { hashText } from './digest.ts';
 import type { ReplicatedRecord } from './effects.ts';
 import type { Evidence } from './evidence.ts';
+import { noteProgress } from './journal.ts';
 import type { LeaseAnswer, OwnedShard } from './message.ts';
 import { sameOwner, type Owner } from './owner.ts';
 import type { Peer } from './peer.ts';
@@ -13,6 +14,8 @@ import type { VoterMemory } from './voter-memory.ts';
 
 /** How long a new owner waits for the copies of a living pod (protocol §3). */
 const GATHER_TIMEOUT_MS = 2000;
+/** How long it waits after a restart for pods that have not started yet, if the newest copies may all be on their disks (protocol §6). */
+const ABSENT_PODS_MS = 15_000;
 /** Interval of the extra probes with which a new owner obtains its first lease. */
 const FIRST_LEASE_PROBE_MS = 30;
 /** A removed shard has no owner any more once nobody has asked for its lease for this long. */
@@ -37,6 +40,8 @@ export class Ownership {
   tableDigest = 0;
   /** Asks the membership to probe at once instead of at the next interval. */
   probeNow = false;
+  /** Whether this process has found copies or ends on its disk. */
+  #hasRestored = false;
   #probedAtMs = -Infinity;
 
   constructor(parts: OwnershipParts) {
@@ -92,6 +97,8 @@ export class Ownership {
   /** Advances a shard that this pod owns, and reports when its lease is gained or lost. */
   tick(state: ShardState): void {
     this.updateOrphan(state);
+    this.#hasRestored ||= state.store.history.isRestored && !state.store.isEmpty;
+    noteProgress(state, this.#core.nowMs);
     state.store.expire(this.#core.nowMs);
     const { tenure } = state;
     if (tenure === undefined) return;
@@ -228,7 +235,7 @@ export class Ownership {
 
   /** Fetches copies from every pod that is not dead; returns whether there is nobody left to wait for. */
   #gather(state: ShardState, tenure: Tenure): boolean {
-    let waiting = false;
+    let waiting = this.#awaitsAbsentPods(tenure);
     for (const pod of tenure.gather) {
       const peer = this.#core.peers.get(pod);
       if (peer === undefined || this.#parts.evidence.peerDeath(peer) !== undefined) continue;
@@ -241,6 +248,20 @@ export class Ownership {
       }
     }
     return !waiting;
+  }
+
+  /** Whether the pods whose copies are missing are enough to have been the owner and all its standbys, or to have held a lease. */
+  #awaitsAbsentPods({ electedAtMs, gather, inSync }: Tenure): boolean {
+    const deadlineMs = electedAtMs + ABSENT_PODS_MS;
+    if (!this.#hasRestored || inSync || this.#core.nowMs >= deadlineMs) return false;
+    const { evidence, roster } = this.#parts;
+    // A pod that this process has seen dying is not waited for.
+    const absent = [...gather].filter((pod) => this.#core.peers.get(pod)?.boot === '' || evidence.alive(pod));
+    const voters = roster.members.filter(({ pod, role }) => role === 'witness' || absent.includes(pod));
+    const couldActAlone = absent.length > 0 && voters.length >= roster.majority;
+    if (!couldActAlone && absent.length <= this.#core.settings.replicationFactor) return false;
+    this.#core.wakeAt(deadlineMs);
+    return true;
   }
 
   #activate(state: ShardState, tenure: Tenure): void {
@@ -269,6 +290,9 @@ export class Ownership {
     }
     for (const peer of this.#core.greetedPeers()) if (peer.role === 'proxy') peer.heldShards.add(state.shard);
     const { epoch, firstEpoch, reason, previous, inSync, why } = tenure;
+    const { history, isEmpty } = state.store;
+    const restored = history.isRestored || (previous === undefined && !isEmpty);
+    history.isRestored = false;
     this.#core.emit({
       kind: 'takenOver',
       shard: state.shard,
@@ -277,6 +301,7 @@ export class Ownership {
       reason,
       previous,
       inSync,
+      restored,
       why,
       records,
     });

@@ -8,6 +8,7 @@ import { Bits } from './digest.ts';
 import { EndedKeys } from './ended-keys.ts';
 import type { CompareMode, Inventory, RecordItem, Records } from './message.ts';
 import { endItem, readChunk } from './record-reader.ts';
+import { sendForgotten } from './restored-copies.ts';
 
 const KEYS_PER_FETCH = 256;
 
@@ -25,6 +26,7 @@ export class Repairs {
     if (tenure === undefined) return;
     const round = this.#core.nextNonce();
     tenure.repairs.set(peer.pod, newRepair(mode, round));
+    if (mode !== 'check' && state.store.history.forgotten.epoch > 0) sendForgotten(this.#core, peer, [state]);
     this.#core.sendFrame(peer, {
       kind: 'compare',
       shard: state.shard,

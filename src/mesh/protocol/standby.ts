@@ -7,6 +7,7 @@ import type {
   Compare,
   DropCopy,
   Fetch,
+  Forgotten,
   Heartbeat,
   Inventory,
   Position,
@@ -18,6 +19,7 @@ import { sameOwner } from './owner.ts';
 import type { Ownership } from './ownership.ts';
 import type { Peer } from './peer.ts';
 import { readChunk } from './record-reader.ts';
+import { receiveForgotten } from './restored-copies.ts';
 import type { ShardState } from './shard-state.ts';
 import type { VoterMemory } from './voter-memory.ts';
 
@@ -30,6 +32,8 @@ export class Standby {
   readonly #core: MeshCore;
   readonly #ownership: Ownership;
   readonly #memory: VoterMemory;
+  /** The boot ids of peers that say which ends they have forgotten. Pods of the release 35dc2ae6 do not. */
+  readonly #telling = new WeakMap<Peer, string>();
   #ackAtMs = Infinity;
 
   constructor(core: MeshCore, ownership: Ownership, memory: VoterMemory) {
@@ -48,14 +52,22 @@ export class Standby {
     const state = this.#fence(peer, message);
     if (state === undefined) return;
     const { store } = state;
-    if (message.mode !== 'check' && !store.isCurrent(this.#core.nowMs) && !store.isEmpty)
-      store.keepOwnChanges();
+    const isTrusted = store.isCurrent(this.#core.nowMs) || (store.history.isRestored && this.#tells(peer));
+    if (message.mode !== 'check' && !isTrusted && !store.isEmpty) store.keepOwnChanges();
     if (message.mode === 'attach') {
+      if (store.history.isRestored) store.markAllDoubtful(false);
+      store.history.isRestored = false;
       state.copy = { epoch: message.epoch, sequence: message.sequence, synced: false };
       store.currentAtMs = this.#core.nowMs;
     }
     dropBulk(peer, message.shard);
     for (const part of inventoryOf(store, message, this.#core.nowMs)) sendBulk(this.#core, peer, part);
+  }
+
+  /** A peer says which ends it may have forgotten. */
+  forgotten(peer: Peer, message: Forgotten): void {
+    this.#telling.set(peer, peer.boot);
+    receiveForgotten(this.#core, message, peer);
   }
 
   /** Sends the requested records. */
@@ -83,6 +95,7 @@ export class Standby {
     const state = this.#fence(peer, message);
     if (state?.copy.epoch !== message.epoch || state.copy.sequence < message.sequence) return;
     state.copy.synced = true;
+    if (!this.#tells(peer)) state.store.history.forget(message);
     this.#acknowledge(peer, [position(state)]);
   }
 
@@ -113,6 +126,7 @@ export class Standby {
       state.standbys = beat.standbys;
       state.heartbeatAtMs = this.#core.nowMs;
       state.heartbeatSequence = beat.sequence;
+      if (state.store.isEmpty) state.store.history.isRestored = false;
       const { copy } = state;
       // The owner sends no changes to a pod that it does not list.
       if (!beat.standbys.includes(this.#core.pod)) copy.synced = false;
@@ -182,6 +196,10 @@ export class Standby {
     const sender = { epoch, pod: peer.pod, boot: peer.boot };
     this.#ownership.learn(state, sender);
     return sameOwner(state.owner, sender) ? state : undefined;
+  }
+
+  #tells(peer: Peer): boolean {
+    return this.#telling.get(peer) === peer.boot;
   }
 
   #acknowledge(peer: Peer, positions: Position[]): void {

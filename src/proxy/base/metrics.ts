@@ -222,6 +222,19 @@ export class ProxyMetrics extends MetricSet {
     'rehome_replication_unacknowledged_changes',
     'Replication lag: changes that no standby has acknowledged yet, over all shards of this pod. Those of the last 250 ms are normal.',
   );
+  readonly callFileBytes: Gauge = this.gauge(
+    'rehome_call_file_bytes',
+    'Size of the file in `dataDir` in which this pod saves its calls and copies.',
+  );
+  readonly callFileFailing: Gauge = this.gauge(
+    'rehome_call_file_failing',
+    'Whether changes of calls are not being saved (1), because the disk is full, slow or cannot be written.',
+  );
+  readonly callFileErrors: Counter<'reason'> = this.counter(
+    'rehome_call_file_errors_total',
+    'Problems with the call file, by reason: full, write, slow; at the start read, damaged, version (it is of a later release).',
+    { reason: ['full', 'write', 'slow', 'read', 'damaged', 'version'] },
+  );
   readonly eventLoopLag: Gauge<'quantile'> = this.gauge(
     'rehome_event_loop_lag_seconds',
     'Delay of the event loop: the highest of the last two intervals of at least 15 s.',

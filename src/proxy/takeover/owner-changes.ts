@@ -42,9 +42,9 @@ export class OwnerChanges {
 
   /** This pod owns the shard, has all copies, and may act. Calls `ready` when it has taken over all calls. */
   takenOver(event: TakenOver, ready: () => void): void {
-    const { shard, epoch, reason, previous, why } = event;
+    const { shard, epoch, reason, previous, restored, why } = event;
     const from = previous?.pod ?? '';
-    const progress = new TakeoverProgress(this.#runtime, { shard, epoch, reason, from, why });
+    const progress = new TakeoverProgress(this.#runtime, { shard, epoch, reason, from, restored, why });
     this.#parts.history.add(progress);
     const before = reason === 'renew' ? this.#owned.get(shard) : undefined;
     const owned: OwnedShard = {

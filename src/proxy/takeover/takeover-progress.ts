@@ -16,6 +16,8 @@ export interface TakeoverCause {
   reason: TakeoverReport['claim'];
   from: string;
   why: string;
+  /** Whether its records came from disk. */
+  restored?: boolean | undefined;
 }
 
 /** How far the takeover of one shard has come. Writes it to log and metrics. */
@@ -56,6 +58,7 @@ export class TakeoverProgress implements RehomeObserver {
       rehomed: this.#rehomed,
       kept: this.#kept.size,
       lost: this.#lost,
+      ...(this.#cause.restored === true && { restored: true }),
       ...(this.#durationMs !== undefined && { durationMs: this.#durationMs }),
     };
   }

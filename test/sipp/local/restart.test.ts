@@ -15,6 +15,37 @@ const BACK_WITHIN_MS = 60_000;
 const CALLS = 9;
 const SHARDS = 6;
 const TALK_MS = 1500;
+const SAVED_MS = 2000;
+
+nightlyDescribe.each([1, 2, 3])('with an operator and %i pods,', (replicas) => {
+  test(
+    'calls survive the kill of all containers, and no pod is replaced and no call reported as lost',
+    async () => {
+      const fleet = await LocalFleet.start({ replicas, shards: SHARDS });
+      try {
+        const pods = await fleet.pods();
+        const calls = await fleet.hold(CALLS, pods);
+        await pause(SAVED_MS);
+        await Promise.all(pods.map(({ metadata }) => fleet.rehome('kill', metadata.name)));
+        const isInvited = ({ caller }: TalkCall): boolean =>
+          caller.ledger.entries.some(
+            ({ method, status, way }) => way === 'received' && status === 0 && method === 'ACK',
+          );
+        await until(() => calls.every(isInvited), BACK_WITHIN_MS, 'the re-INVITEs');
+        await fleet.settled(replicas);
+        expect(await fleet.useAll(calls)).toEqual([]);
+        expect((await fleet.pods()).map(({ metadata }) => metadata.uid)).toEqual(
+          pods.map(({ metadata }) => metadata.uid),
+        );
+        const { shards } = await fleet.look();
+        expect(shards.map(({ status }) => status?.lastMove?.failed)).toEqual(shards.map(() => 0));
+      } finally {
+        await fleet.stop();
+      }
+    },
+    TIMEOUT_MS,
+  );
+});
 
 nightlyDescribe('while the operator is frozen,', () => {
   let fleet: LocalFleet;

@@ -37,6 +37,7 @@ const MESSAGES: Message[] = [
     last: true,
   },
   { kind: 'bulkRead' },
+  { kind: 'forgotten', positions: [{ shard: 'T', epoch: 3, sequence: 9, synced: false }] },
   { kind: 'fetch', ...base, round: 4, keys: ['a', '', 'c'] },
   { kind: 'records', ...base, round: 4, items: [item], ended: bytes, done: true },
   { kind: 'synced', ...base, sequence: 5 },

@@ -1,0 +1,71 @@
+import type { Logger } from '../../runtime/logger.ts';
+
+/** Why the call file was not written or read. */
+export type CallFileProblem = 'full' | 'write' | 'slow' | 'read' | 'damaged' | 'version';
+
+/** The metrics of the call file; docs/reference/metrics.md describes them. */
+export interface CallFileInstruments {
+  readonly callFileBytes: { set(value: number): void };
+  readonly callFileErrors: { inc(labels: { reason: CallFileProblem }): void };
+  readonly callFileFailing: { set(value: number): void };
+}
+
+const EVENTS: Readonly<Record<CallFileProblem, string>> = {
+  full: 'no room to save calls',
+  write: 'call file not written',
+  slow: 'disk is too slow; the latest changes of calls are not saved',
+  read: 'unreadable call file',
+  damaged: 'call file is damaged or belongs to another voter file; using the valid parts',
+  version: 'call file is of a later release; ignoring it',
+};
+
+/** A problem that lasts is logged again after this time. */
+const REPEAT_AFTER_MS = 60_000;
+
+/** Logs and counts what happens to the call file. */
+export class CallFileStatus {
+  readonly #log: Logger;
+  readonly #metrics: CallFileInstruments;
+  readonly #nowMs: () => number;
+  readonly #loggedAtMs = new Map<CallFileProblem, number>();
+  #isFailing = false;
+  /** Whether a problem was logged since saving last worked. */
+  #isLogged = false;
+
+  constructor(log: Logger, metrics: CallFileInstruments, nowMs: () => number) {
+    this.#log = log;
+    this.#metrics = metrics;
+    this.#nowMs = nowMs;
+  }
+
+  restored(records: number, ageMs: number): void {
+    this.#log.info('records restored from disk', { records, ageSeconds: Math.round(ageMs / 1000) });
+  }
+
+  /** A problem that does not keep changes from being saved. Returns whether it was logged. */
+  problem(reason: CallFileProblem, details: object): boolean {
+    this.#metrics.callFileErrors.inc({ reason });
+    if (this.#nowMs() - (this.#loggedAtMs.get(reason) ?? -Infinity) < REPEAT_AFTER_MS) return false;
+    this.#loggedAtMs.set(reason, this.#nowMs());
+    this.#log.warn(EVENTS[reason], { code: 'CALL_FILE', reason, ...details });
+    return true;
+  }
+
+  /** Changes are not saved until `saved` is called. */
+  failing(reason: CallFileProblem, details: object): void {
+    if (this.problem(reason, details)) this.#isLogged = true;
+    this.#isFailing = true;
+    this.#metrics.callFileFailing.set(1);
+  }
+
+  saved(): void {
+    if (!this.#isFailing) return;
+    if (this.#isLogged) this.#log.info('calls are saved again');
+    this.#isFailing = this.#isLogged = false;
+    this.#metrics.callFileFailing.set(0);
+  }
+
+  resized(bytes: number): void {
+    this.#metrics.callFileBytes.set(bytes);
+  }
+}

@@ -1,0 +1,246 @@
+import { failureText } from '../../runtime/failure-text.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import type { Journal, Mesh } from '../protocol/index.ts';
+import type { CallFileName, CallStore } from './call-file.ts';
+import { BlockReader, markerOf } from './call-file-format.ts';
+import { CallFileStatus, type CallFileInstruments, type CallFileProblem } from './call-file-status.ts';
+import { CallFileWriter } from './call-file-writer.ts';
+
+/** How long changes wait for their write. With the write itself, this is less than the second that a crash may lose. */
+const SAVE_MS = 500;
+/** A step that is still running at this many turns of the timer is slow. Unlike a time, that does not count a pause of the process. */
+const SLOW_TURNS = 3;
+/** While the disk is slow, more unsaved changes are forgotten, and a new file is written later. */
+const MAX_BACKLOG = 100_000;
+/** The waits after failures double up to this. */
+const MAX_RETRY_MS = 4000;
+/** How long a process that stops waits for its disk. */
+const CLOSE_WAIT_MS = 5000;
+
+/** Where and whether a pod saves its copies. */
+export interface SavedCallsOptions {
+  readonly store: CallStore;
+  /** If false, nothing is saved, and the file of a former process is removed. */
+  readonly isEnabled: boolean;
+  /** Limit of the file, and of its draft. */
+  readonly maxBytes: number;
+  readonly metrics: CallFileInstruments;
+  readonly wallMs: () => number;
+}
+
+/** Keeps the copies of a pod on its disk, so that they outlive all processes (protocol §6). Nothing waits for that. */
+export class SavedCalls {
+  readonly #mesh: Mesh;
+  readonly #journal: Journal;
+  readonly #options: SavedCallsOptions;
+  readonly #clock: Clock;
+  readonly #status: CallFileStatus;
+  readonly #writer: CallFileWriter;
+  #working: Promise<void> | undefined;
+  #isTimerSet = false;
+  /** Whether changes have waited long enough. */
+  #isDue = false;
+  /** Turns of the timer during the current step. */
+  #turns = 0;
+  /** Whether changes were forgotten, so that the files are outdated. */
+  #hasGap = false;
+  #failures = 0;
+  #rewriteAtMs = -Infinity;
+  #isClosed = false;
+
+  constructor(mesh: Mesh, options: SavedCallsOptions, clock: Clock, log: Logger) {
+    const { maxBytes, metrics, store, wallMs } = options;
+    const nowMs = (): number => clock.nowMs();
+    const { journal } = mesh;
+    this.#mesh = mesh;
+    this.#journal = journal;
+    this.#options = options;
+    this.#clock = clock;
+    this.#status = new CallFileStatus(log, metrics, nowMs);
+    const marker = markerOf(mesh.voterId);
+    this.#writer = new CallFileWriter({ journal, marker, maxBytes, nowMs, store, wallMs });
+  }
+
+  /** Gives the mesh what a former process has saved, and begins to save. Never rejects. */
+  async open(): Promise<void> {
+    if (!this.#options.isEnabled) {
+      await this.#remove(['draft', 'file']);
+      return;
+    }
+    const hadFile = await this.#restore();
+    this.#track();
+    if (hadFile) this.#work();
+  }
+
+  /** Saves the last changes, unless the disk hangs. */
+  async close(): Promise<void> {
+    this.#isDue = this.#journal.hasChanges;
+    if (this.#isDue) this.#work();
+    await Promise.race([
+      (this.#working ?? Promise.resolve()).then(() => {
+        this.#isClosed = true;
+        return this.#options.store.close();
+      }),
+      new Promise<void>((resolve) => {
+        this.#clock.after(CLOSE_WAIT_MS, resolve);
+      }),
+    ]);
+    this.#isClosed = true;
+    this.#journal.stop();
+  }
+
+  /** Returns whether there was a file. */
+  async #restore(): Promise<boolean> {
+    const { store, wallMs } = this.#options;
+    const restore = this.#mesh.restore();
+    let savedAtMs: number | undefined;
+    let length = 0;
+    const reader = new BlockReader(markerOf(this.#mesh.voterId), (block) => {
+      savedAtMs = block.wallMs;
+      for (const part of block.parts) restore.add(part);
+    });
+    try {
+      await store.read((chunk) => {
+        length += chunk.length;
+        reader.feed(chunk);
+      });
+    } catch (error) {
+      this.#status.problem('read', { error: failureText(error) });
+    }
+    reader.end();
+    const { damagedBytes, laterVersion } = reader;
+    if (laterVersion !== undefined) this.#status.problem('version', { version: laterVersion });
+    if (damagedBytes > 0) this.#status.problem('damaged', { bytes: length, damagedBytes });
+    if (savedAtMs !== undefined) {
+      const ageMs = Math.max(0, wallMs() - savedAtMs);
+      this.#status.restored(restore.finish(ageMs), ageMs);
+    }
+    return length > 0;
+  }
+
+  #track(): void {
+    this.#journal.start(() => {
+      this.#setTimer();
+    });
+  }
+
+  #setTimer(): void {
+    if (this.#isTimerSet) return;
+    this.#isTimerSet = true;
+    this.#clock.after(SAVE_MS, () => {
+      this.#isTimerSet = false;
+      if (!this.#isClosed) this.#turn();
+    });
+  }
+
+  #turn(): void {
+    this.#isDue = this.#journal.hasChanges;
+    if (this.#working === undefined) {
+      if (this.#isDue) this.#work();
+      return;
+    }
+    this.#setTimer();
+    if (++this.#turns === SLOW_TURNS) this.#status.failing('slow', {});
+    if (this.#turns < SLOW_TURNS || this.#journal.backlog() <= MAX_BACKLOG) return;
+    this.#journal.stop();
+    this.#hasGap = true;
+  }
+
+  #work(): void {
+    this.#working ??= this.#doSteps();
+    this.#setTimer();
+  }
+
+  /** Changes and a rewrite take turns, so that neither waits for the other to end. */
+  async #doSteps(): Promise<void> {
+    const writer = this.#writer;
+    try {
+      do {
+        await this.#step(() => this.#rewrite());
+        await this.#step(() => this.#saveChanges());
+      } while (!this.#isClosed && (this.#isDue || writer.isRewriting || this.#isRewriteDue()));
+      this.#failures = 0;
+    } catch (error) {
+      await this.#fail(error);
+    }
+    this.#status.resized(writer.fileBytes);
+    this.#working = undefined;
+  }
+
+  async #step(step: () => Promise<void>): Promise<void> {
+    this.#turns = 0;
+    await step();
+    if (!this.#hasGap) return;
+    this.#hasGap = false;
+    this.#writer.giveUp('file');
+    this.#writer.giveUp('draft');
+    this.#isDue = false;
+    this.#track();
+  }
+
+  #isRewriteDue(): boolean {
+    const writer = this.#writer;
+    return !writer.hasFile || (writer.needsRewrite && this.#clock.nowMs() >= this.#rewriteAtMs);
+  }
+
+  async #rewrite(): Promise<void> {
+    const writer = this.#writer;
+    if (!writer.isRewriting && !this.#isRewriteDue()) return;
+    await this.#forDraft(writer.rewrite());
+    if (!writer.isRewriting) this.#noteSaved();
+  }
+
+  async #saveChanges(): Promise<void> {
+    if (!this.#isDue) return;
+    const block = this.#writer.encode(this.#journal.takeChanges());
+    this.#isDue = this.#journal.hasChanges;
+    await this.#writer.append('file', block);
+    await this.#forDraft(this.#writer.append('draft', block));
+    this.#noteSaved();
+  }
+
+  #noteSaved(): void {
+    this.#status.resized(this.#writer.fileBytes);
+    if (this.#writer.hasFile && !this.#hasGap && this.#turns < SLOW_TURNS) this.#status.saved();
+  }
+
+  /** A draft that fails does no harm while the file in use gets the changes. */
+  async #forDraft(writing: Promise<void>): Promise<void> {
+    try {
+      await writing;
+    } catch (error) {
+      if (!this.#writer.hasFile) throw error;
+      this.#status.problem(problemOf(error), { error: failureText(error) });
+      this.#rewriteAtMs = this.#clock.nowMs() + MAX_RETRY_MS;
+      await this.#remove(['draft']);
+    }
+  }
+
+  /** A file that misses changes would bring ended calls back, and the voter file may need its space. */
+  async #fail(error: unknown): Promise<void> {
+    this.#status.failing(problemOf(error), { error: failureText(error) });
+    this.#journal.stop();
+    this.#isDue = this.#hasGap = false;
+    await this.#remove(['draft', 'file']);
+    this.#clock.after(Math.min(MAX_RETRY_MS, SAVE_MS * 2 ** this.#failures++), () => {
+      if (this.#isClosed) return;
+      this.#track();
+      this.#work();
+    });
+  }
+
+  async #remove(names: readonly CallFileName[]): Promise<void> {
+    for (const name of names) {
+      this.#writer.giveUp(name);
+      await this.#options.store.remove(name).catch((error: unknown) => {
+        this.#status.problem('write', { error: failureText(error) });
+      });
+    }
+  }
+}
+
+function problemOf(error: unknown): CallFileProblem {
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'ENOSPC' || code === 'EDQUOT' ? 'full' : 'write';
+}
