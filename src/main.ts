@@ -8,6 +8,7 @@ import { EXIT_FAILED, EXIT_USAGE } from './cli/output.ts';
 import { runCommand, type Command } from './cli/run-command.ts';
 import { failureText } from './runtime/failure-text.ts';
 import { untilShutdownSignal } from './runtime/shutdown-signal.ts';
+import { drainStandardOutput } from './runtime/standard-output.ts';
 import { StandardStreams } from './runtime/standard-streams.ts';
 import { VERSION } from './runtime/version.ts';
 
@@ -44,7 +45,7 @@ function program(load: () => Promise<Command>): Command {
     void untilShutdownSignal();
     const run = await load();
     const code = await run(line);
-    await streams.flush(LOG_FLUSH_MS);
+    await Promise.all([streams.flush(LOG_FLUSH_MS), drainStandardOutput(LOG_FLUSH_MS)]);
     return process.exit(code);
   };
 }

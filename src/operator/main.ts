@@ -10,7 +10,7 @@ import { LEADER_TIMES } from '../kube/leader-election.ts';
 import { RestClient } from '../kube/rest-client.ts';
 import type { StepOf } from '../reconcile/step.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { newLogger, type Logger } from '../runtime/logger.ts';
+import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import { HealthServer } from './health.ts';
@@ -36,6 +36,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   const log = newLogger(options.logLevel, { operator: identity });
   keepRunning(log);
   const metrics = new OperatorMetrics();
+  reportOutput(log, metrics);
   const operator = newOperator(options, access, identity, { log, metrics });
   const health = new HealthServer({
     unreadyReason: () => operator.unreadyReason(),

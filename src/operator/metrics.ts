@@ -63,6 +63,15 @@ export class OperatorMetrics extends MetricSet {
     'Logged events of the mesh by code, in clusters where this operator is a voter.',
     ['code'],
   );
+  readonly outputLost: Counter<'kind'> = this.counter(
+    'rehome_operator_output_lost_lines_total',
+    'Lines that were lost because standard output was blocked, full or closed, by kind: log.',
+    { kind: ['log'] },
+  );
+  readonly outputWaitingBytes: Gauge = this.gauge(
+    'rehome_operator_output_waiting_bytes',
+    'Memory of the log lines that standard output has not taken yet.',
+  );
   readonly drops: Counter<'reason'> = this.counter(
     'rehome_operator_mesh_drops_total',
     'Dropped packets and connections by reason, in clusters where this operator is a voter.',

@@ -5,7 +5,7 @@ import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { newLogger, type Logger } from '../runtime/logger.ts';
+import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
 import { MEMORY_SHARES } from '../runtime/memory-shares.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
@@ -59,6 +59,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
   const runtime = newRuntime(log, new ProxyMetrics());
   keepRunning(runtime);
+  reportOutput(log, runtime.metrics);
   const { admin, assignment, control, feed, keys, node, pod, saved, transports, voterFile } = await build(
     written,
     runtime,

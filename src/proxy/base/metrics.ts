@@ -88,6 +88,15 @@ export class ProxyMetrics extends MetricSet {
     // Those that can cost calls.
     { reason: ['dialog_record', 'held_limit', 'held_too_long', 'internal_error', 'pod_message'] },
   );
+  readonly outputLost: Counter<'kind'> = this.counter(
+    'rehome_output_lost_lines_total',
+    'Lines that were lost because standard output was blocked, full or closed, by kind: cdr, log.',
+    { kind: ['cdr', 'log'] },
+  );
+  readonly outputWaitingBytes: Gauge = this.gauge(
+    'rehome_output_waiting_bytes',
+    'Memory of the log lines and CDRs that standard output has not taken yet.',
+  );
   readonly bans: Counter<'cause'> = this.counter(
     'rehome_bans_total',
     'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`).',

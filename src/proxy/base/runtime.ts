@@ -1,6 +1,7 @@
 import { randomFillSync, randomInt } from 'node:crypto';
 import { systemClock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { standardOutput } from '../../runtime/standard-output.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import { PodClock } from './pod-clock.ts';
@@ -31,7 +32,7 @@ export interface Runtime {
   readonly wallMs: () => number;
   /** Converts times of `wallMs` to those of the system clock, which people and the operator read, and from those of other pods. */
   readonly clock: PodClock;
-  /** Writes a line to standard output when the current task has ended, whatever the log level is. */
+  /** Writes a CDR to standard output when the current task has ended, whatever the log level is. */
   readonly writeLine: (line: string) => void;
 }
 
@@ -58,18 +59,8 @@ function wallMs(): number {
   return START_MS + systemClock.nowMs();
 }
 
-/** Lines for standard output. Those of one task take one system call. */
-let lines = '';
-
 function writeToOutput(line: string): void {
-  if (lines === '') process.nextTick(flushLines);
-  lines += `${line}\n`;
-}
-
-function flushLines(): void {
-  const text = lines;
-  lines = '';
-  process.stdout.write(text);
+  standardOutput().write('cdr', line);
 }
 
 /** Counts and logs the error that ended the handling of one message or event; everything else goes on (promise 7). */
