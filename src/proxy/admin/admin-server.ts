@@ -20,8 +20,8 @@ export interface AdminSource {
   status(): PodStatus;
   dialogs(filter: DialogFilter): DialogsReport;
   metrics(): Promise<string>;
-  /** Counts a client that was disconnected for too many pipelined requests. */
-  countFlood(): void;
+  /** Counts and logs a client that was disconnected because of a limit. */
+  limitReached(reason: string, address: string): void;
   /** One of error, warn, info, debug. */
   logLevel: string;
 }
@@ -64,10 +64,10 @@ export class AdminServer {
         if (!response.headersSent) send(response, text(500, 'internal error'), false);
       });
     };
-    const flooded = (): void => {
-      source.countFlood();
-    };
-    this.#server = openHttpServer(listener, { flooded });
+    this.#server = openHttpServer(listener, {
+      displaced: source.limitReached.bind(source, 'http_connection_limit'),
+      flooded: source.limitReached.bind(source, 'http_pipeline_limit'),
+    });
   }
 
   /** Listens. Rejects if the address is taken. */

@@ -43,6 +43,7 @@ export function newAdminLayer(
     calls: calls.table,
     config,
     held: inbound.held,
+    limitReports: base.limitReports,
     mesh: cluster.mesh,
     node,
     readiness,

@@ -8,6 +8,7 @@ import {
 } from '../../schema/pod-report.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { TokenKeys } from '../base/keys.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { DialogFilter } from '../calls/dialog-filter.ts';
@@ -103,6 +104,7 @@ export interface ReportedPod {
   readonly config: Pick<ProxyConfig, 'cluster' | 'pod' | 'role'>;
   readonly calls: CallTable;
   readonly held: HeldRequests;
+  readonly limitReports: LimitReports;
   readonly mesh: MeshView;
   readonly node: { report(): MeshReport };
   readonly readiness: Readiness;
@@ -178,8 +180,8 @@ export class PodReports {
     return this.#runtime.metrics.text();
   }
 
-  countFlood(): void {
-    this.#runtime.metrics.drops.inc({ reason: 'http_pipeline_limit' });
+  limitReached(reason: string, address: string): void {
+    this.#pod.limitReports.add(reason, address);
   }
 
   get logLevel(): string {
