@@ -47,7 +47,7 @@ export const limits = {
     },
     registrations: {
       schema: integer(1, 10_000_000),
-      doc: 'Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503.',
+      doc: 'Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are those that do not fit into its memory.',
       default: 200_000,
     },
     heldMessages: {

@@ -70,8 +70,26 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'phones of one address of record',
-      constant: ['proxy/inbound/locate-phone.ts', 'MAX_PHONES'],
+      constant: ['proxy/phones/registration-room.ts', 'MAX_PHONES'],
+      beyond:
+        'The oldest one that the registrar no longer lists makes room. Without one, the REGISTER gets 503.',
+    },
+    {
+      what: 'phones of all addresses of record that differ only in case',
+      constant: ['proxy/phones/registration-room.ts', 'MAX_SIMILAR_PHONES'],
       beyond: 'The REGISTER gets 503.',
+    },
+    {
+      what: 'Contact, Call-ID and address of record of a REGISTER together',
+      constant: ['proxy/inbound/locate-phone.ts', 'MAX_NAMES'],
+      unit: 'bytes',
+      beyond: 'The REGISTER gets 400.',
+    },
+    {
+      what: "a registrar's response that a pod keeps to answer refreshes",
+      constant: ['proxy/proxying/register-translation.ts', 'MAX_RESPONSE'],
+      unit: 'bytes',
+      beyond: 'The registrar gets each refresh.',
     },
     {
       what: 'all requests that a pod holds during a takeover',

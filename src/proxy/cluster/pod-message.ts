@@ -14,6 +14,7 @@ import {
   type FieldType,
   type MessageType,
 } from '../../common/codec.ts';
+import { flat } from '../../common/flat.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -94,12 +95,15 @@ export interface RecordCopy {
   bytes: Uint8Array;
 }
 
+/** Records keep the strings of a flow, which must not keep the SIP message that came with them. */
+const ownText: FieldType<string> = { ...text, read: (reader, kind) => flat(text.read(reader, kind)) };
+
 export const flowType: FieldType<Flow> = struct<Omit<Flow, 'orUdp' | 'others' | 'otherwise' | 'serverName'>>({
-  listener: [1, text],
+  listener: [1, ownText],
   transport: [2, oneOf(...TRANSPORTS)],
-  address: [3, text],
+  address: [3, ownText],
   port: [4, uint],
-  via: [5, optional(text)],
+  via: [5, optional(ownText)],
 });
 
 const record: FieldType<RecordCopy> = struct<RecordCopy>({

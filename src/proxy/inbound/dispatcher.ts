@@ -247,6 +247,7 @@ export class Dispatcher {
         this.#askOthers(location, request, flow);
         return;
       case 'respond':
+        if (location.limit) this.#parts.limitReports.add(location.limit, flow.address);
         this.#parts.answers.answer(request, flow, location.answer);
         return;
       case 'refuse':

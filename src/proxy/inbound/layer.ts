@@ -103,6 +103,7 @@ function buildLocator(
     phones: phones.finder,
     placement: cluster.placement,
     refreshes: phones.refreshes,
+    registrationRoom: phones.room,
     registrations: phones.registrations,
     replaced: calls.replaced,
     room: admission.room,

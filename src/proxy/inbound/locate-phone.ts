@@ -1,31 +1,31 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
-import { aorOf, phoneOf, registeredContact, type Binding } from '../phones/binding.ts';
+import { accountOf, isRemoval, phoneOf, registeredContact, type Binding } from '../phones/binding.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { Phones } from '../phones/phones.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
+import type { RegistrationRoom } from '../phones/registration-room.ts';
 import type { Registrations } from '../phones/registrations.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { PodLocator } from './locate-pod.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
+import { beyond, NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PhoneLocator`. */
 export interface PhoneLocatorParts {
-  readonly config: Pick<ProxyConfig, 'limits'>;
   readonly held: HeldRequests;
   readonly mesh: MeshView;
   readonly phones: Phones;
   readonly refreshes: Refreshes;
+  readonly registrationRoom: RegistrationRoom;
   readonly registrations: Registrations;
   readonly routes: RouteTable;
   readonly shards: ShardTable;
@@ -40,8 +40,6 @@ const TO_PHONES: ReadonlySet<string> = new Set(['MESSAGE', 'NOTIFY', 'OPTIONS'])
 
 /** Longest Contact, Call-ID and address of record of a phone, together. */
 const MAX_NAMES = 1_000;
-/** Maximum number of phones of one address of record. */
-const MAX_PHONES = 50;
 
 /** Decides where registrations, and requests for registered phones, are handled. Changes nothing. */
 export class PhoneLocator {
@@ -59,23 +57,30 @@ export class PhoneLocator {
    * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
    */
   register(request: SipMessage, flow: Flow): RequestLocation {
-    const { config, mesh, refreshes, registrations, shards } = this.#parts;
+    const { mesh, refreshes, registrations, shards } = this.#parts;
     const route = this.#parts.routes.find(request, flow);
     if (!route) return NOT_ALLOWED;
-    const aor = aorOf(request);
+    const account = accountOf(request);
     const contact = registeredContact(request) ?? '';
-    if (contact.length + request.callId.length + aor.length > MAX_NAMES) return BAD_CONTACT;
+    if (contact.length + request.callId.length + account.length > MAX_NAMES) return BAD_CONTACT;
     const group = shards.inGroup(route.group).sort();
-    const shard = group[fnv1a(aor) % group.length];
+    const shard = group[fnv1a(account.toLowerCase()) % group.length];
     if (shard === undefined) return UNAVAILABLE;
     if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
-    const known = registrations.find(shard, aor, phoneOf(contact));
-    const hasRoom =
-      registrations.size < config.limits.registrations && registrations.ofAor(aor).length < MAX_PHONES;
-    if (known === undefined && !hasRoom) return UNAVAILABLE;
+    const known = registrations.find(shard, account, phoneOf(contact));
+    const limit = known ? undefined : this.#limitFor(request, account, contact);
+    if (limit) return beyond(limit);
     const isRefresh = known !== undefined && refreshes.covers(known, request, flow);
     const register = { shard, media: route.media, ...(isRefresh && { refreshes: known }) };
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
+  }
+
+  /** Queries and removals need no room, and a phone with a new Contact may take the place of its old one. */
+  #limitFor(request: SipMessage, account: string, contact: string): string | undefined {
+    const { registrationRoom, registrations } = this.#parts;
+    if (contact === '' || isRemoval(contact, request)) return undefined;
+    const isBack = registrations.ofAccount(account).some(({ callId }) => callId === request.callId);
+    return isBack ? undefined : registrationRoom.limitFor(account);
   }
 
   /** A request of the registrar for a phone: the pod with the phone's flow relays it. */

@@ -9,7 +9,7 @@ import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
-import { UNAVAILABLE, type RequestLocation } from './request-location.ts';
+import { beyond, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PodLocator`. */
 export interface PodLocatorParts {
@@ -101,7 +101,8 @@ export class PodLocator {
     const { listeners, placement, room } = this.#parts;
     const callerHop = listeners.hop(flow.listener, flow.transport);
     const shard = placement.nextShard(this.#groupOf(addressee));
-    if (!callerHop || shard === undefined || !room.hasRoom()) return UNAVAILABLE;
+    if (!callerHop || shard === undefined) return UNAVAILABLE;
+    if (!room.hasRoom()) return beyond('dialog_limit');
     return { kind: 'newCall', addressee, shard, callerHop };
   }
 }

@@ -1,6 +1,7 @@
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -15,11 +16,12 @@ import type { Flow } from '../transport/flow.ts';
 import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
 import { type PodLocatorParts, PodLocator } from './locate-pod.ts';
 import { TransferLocator, type TransferLocatorParts } from './locate-transfer.ts';
-import { NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
+import { beyond, NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 import { unlessUnrewritable } from './unrewritable.ts';
 
 /** Dependencies of `RequestLocator`. */
 export interface LocatorParts extends PhoneLocatorParts, PodLocatorParts, TransferLocatorParts {
+  readonly config: Pick<ProxyConfig, 'limits'>;
   readonly addresses: ClusterAddresses;
   readonly sources: CallSources;
   readonly transactions: Transactions;
@@ -162,7 +164,7 @@ export class RequestLocator {
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */
   #handledHere(call: Call, { text }: SipMessage): RequestLocation {
     const fits = text.length <= this.#parts.config.limits.messageBytes || this.#parts.room.hasMemory();
-    return fits ? { kind: 'call', call } : UNAVAILABLE;
+    return fits ? { kind: 'call', call } : beyond('dialog_limit');
   }
 
   /** A call with an open exchange, or an ended one, stays with the pod that relayed it; any other is handled by the owner of its shard. */
@@ -230,7 +232,7 @@ export class RequestLocator {
   #subscribe(request: SipMessage, flow: Flow, addressee: Addressee | undefined): RequestLocation {
     if (!addressee) return NOT_ALLOWED;
     const hasRoom = this.#parts.room.hasRoom(SUBSCRIPTIONS_SHARE);
-    return hasRoom ? this.#pods.newCall(request, flow, addressee) : UNAVAILABLE;
+    return hasRoom ? this.#pods.newCall(request, flow, addressee) : beyond('subscription_limit');
   }
 
   #standalone(addressee: Addressee | undefined, otherwise: RequestLocation): RequestLocation {

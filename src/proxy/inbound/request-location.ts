@@ -29,7 +29,8 @@ export type RequestLocation =
   | { kind: 'offer'; isTransfer?: false }
   /** An INVITE that replaces a call which is not here. When the other pods have been asked for it, it is located again. */
   | { kind: 'offer'; isTransfer: true }
-  | { kind: 'respond'; answer: Answer }
+  /** `limit`: the reason under which a refusal for lack of room is counted and logged. */
+  | { kind: 'respond'; answer: Answer; limit?: string }
   /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
   | {
       kind: 'refuse';
@@ -45,6 +46,12 @@ export const OVERLOADED: Answer = { status: 503, headers: [[H.RetryAfter, RETRY_
 
 /** The response to a request that no pod can take now. */
 export const UNAVAILABLE: RequestLocation = { kind: 'respond', answer: OVERLOADED };
+
+/** The response to a request that would exceed a limit. */
+export function beyond(limit: string): RequestLocation {
+  return { kind: 'respond', answer: OVERLOADED, limit };
+}
+
 /** No route takes the method. */
 export const NOT_ALLOWED: RequestLocation = { kind: 'respond', answer: { status: 405 } };
 

@@ -26,6 +26,9 @@ import type { Flow } from '../transport/flow.ts';
 /** A phone may be late by the time that a REGISTER takes when its first packets are lost, in ms. */
 export const GRACE_MS = 32_000;
 
+/** The Contact that stands for all phones of an address of record. */
+export const ALL_PHONES = '*';
+
 /** A phone that a registrar has accepted, and the way to it. */
 export interface Binding {
   /** The token that names it towards the registrar, without its last letter. */
@@ -34,6 +37,8 @@ export interface Binding {
   version: number;
   /** Address of record, as user@host in lower case. */
   aor: string;
+  /** The same with the user's own case, which tells accounts apart (RFC 3261 §19.1.4); '' if a release without it wrote the binding. */
+  account: string;
   /** What tells the phones of one address of record apart. */
   phone: string;
   /** Call-ID of its REGISTER. */
@@ -98,6 +103,7 @@ const binding: MessageType<Binding> = record<Binding>({
   callId: [12, text],
   login: [13, uint],
   clock: [14, optional(clockReading)],
+  account: [15, text],
 });
 
 /** Encodes a binding for other pods. */
@@ -121,9 +127,9 @@ export function withShiftedTimes(value: Binding, ms: number): Binding {
   };
 }
 
-/** The address of record that a REGISTER is for (RFC 3261 §10.2). */
-export function aorOf(register: SipMessage): string {
-  return flat(userAtHost(uriOf(register.to)).toLowerCase());
+/** The address of record that a REGISTER is for (RFC 3261 §10.2), as user@host with the host in lower case. */
+export function accountOf(register: SipMessage): string {
+  return flat(userAtHost(uriOf(register.to)));
 }
 
 /** Hash of the user and nonce in the credentials of a REGISTER; 0 if it has none. */
@@ -156,4 +162,9 @@ export function registeredContact(register: SipMessage): string | undefined {
 /** Seconds until a Contact expires, by itself or by its message; undefined if neither says so. */
 export function expiresIn(contact: string, message: SipMessage): number | undefined {
   return parseDeltaSeconds(headerParam(contact, 'expires') ?? message.get(H.Expires) ?? '');
+}
+
+/** Whether a REGISTER with this Contact ends one registration, or all of its account (RFC 3261 §10.2.2). */
+export function isRemoval(contact: string, register: SipMessage): boolean {
+  return contact === ALL_PHONES || expiresIn(contact, register) === 0;
 }

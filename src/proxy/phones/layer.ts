@@ -5,6 +5,7 @@ import type { TransportLayer } from '../transport/layer.ts';
 import { FlowProbes } from './flow-probes.ts';
 import { Phones } from './phones.ts';
 import { Refreshes } from './refreshes.ts';
+import { RegistrationRoom } from './registration-room.ts';
 import { Registrations } from './registrations.ts';
 
 /** Registered phones: their bindings, and the way to each. */
@@ -13,6 +14,7 @@ export interface PhonesLayer {
   readonly flowProbes: FlowProbes;
   readonly refreshes: Refreshes;
   readonly registrations: Registrations;
+  readonly room: RegistrationRoom;
 }
 
 interface Below {
@@ -23,14 +25,15 @@ interface Below {
 }
 
 export function newPhonesLayer({ base, transport, cluster, transactions }: Below): PhonesLayer {
-  const { runtime } = base;
+  const { config, memory, runtime } = base;
   const { connections, listeners } = transport;
   const { mesh, records, shards } = cluster;
-  const registrations = new Registrations(runtime, mesh, records);
+  const registrations = new Registrations(runtime, mesh, records, config.replication.factor);
   return {
     finder: new Phones(runtime, { connections, mesh, registrations, shards }),
     flowProbes: new FlowProbes(runtime, { listeners, mesh, registrations, transactions: transactions.table }),
     refreshes: new Refreshes(runtime, { mesh, registrations }),
     registrations,
+    room: new RegistrationRoom(config.limits, registrations, memory),
   };
 }

@@ -34,6 +34,13 @@ export function listedForPhone(listed: readonly string[], contact: string, id: s
   return listedWithUri(ofInstance, uri) ?? ofInstance[0] ?? listedWithUri(possible, uri);
 }
 
+/** Whether the Contact values in a registrar's response have the token with this `id`, or this URI. */
+export function isListed(listed: readonly string[], uri: string, id: string): boolean {
+  return (
+    listed.some((each) => tokenOfUri(uriOf(each))?.id === id) || listedWithUri(listed, uri) !== undefined
+  );
+}
+
 function flowOf(contact: string): [instance: string | undefined, regId: string | undefined] {
   return [headerParam(contact, '+sip.instance')?.toLowerCase(), headerParam(contact, 'reg-id')];
 }

@@ -3,6 +3,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
+import { bindingBytes } from './binding-bytes.ts';
 import { decodeBinding, encodeBinding, withShiftedTimes, type Binding, type NewBinding } from './binding.ts';
 
 /** How the keys of these records start; no token does. */
@@ -20,8 +21,12 @@ export class Registrations implements RecordKind {
   readonly #mesh: MeshView;
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new Map<string, Set<Binding>>();
+  readonly #copies: number;
+  #bytes = 0;
 
-  constructor(runtime: Runtime, mesh: MeshView, records: RecordKinds) {
+  /** `copies`: how many standbys each shard has. */
+  constructor(runtime: Runtime, mesh: MeshView, records: RecordKinds, copies: number) {
+    this.#copies = copies;
     this.#runtime = runtime;
     this.#mesh = mesh;
     this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
@@ -35,18 +40,32 @@ export class Registrations implements RecordKind {
     return this.#byId.size;
   }
 
+  /** Estimated memory of all bindings, with their copies. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  bytesOf(binding: NewBinding): number {
+    return bindingBytes(binding, this.#copies);
+  }
+
   get(id: string): Binding | undefined {
     return this.#byId.get(id);
   }
 
   /** The binding of one phone in a shard; see `phoneOf`. */
-  find(shard: string, aor: string, phone: string): Binding | undefined {
-    for (const binding of this.#byAor.get(aor) ?? [])
-      if (binding.phone === phone && binding.shard === shard) return binding;
-    return undefined;
+  find(shard: string, account: string, phone: string): Binding | undefined {
+    return this.ofAccount(account).find((binding) => binding.phone === phone && binding.shard === shard);
   }
 
-  /** All phones of an address of record. */
+  /** All phones of an account; the one that was heard longest ago comes first. */
+  ofAccount(account: string): Binding[] {
+    return this.ofAor(account.toLowerCase()).filter(
+      (each) => each.account === account || each.account === '',
+    );
+  }
+
+  /** All phones of the accounts that are this address of record in lower case. */
   ofAor(aor: string): Binding[] {
     return [...(this.#byAor.get(aor) ?? [])];
   }
@@ -103,6 +122,7 @@ export class Registrations implements RecordKind {
     const known = this.#byId.get(binding.id);
     if (known) this.#remove(known);
     this.#byId.set(binding.id, binding);
+    this.#bytes += this.bytesOf(binding);
     const others = this.#byAor.get(binding.aor) ?? new Set();
     this.#byAor.set(binding.aor, others.add(binding));
     this.#runtime.metrics.registrations.set(this.size);
@@ -110,7 +130,9 @@ export class Registrations implements RecordKind {
   }
 
   #remove(binding: Binding): void {
+    if (this.#byId.get(binding.id) !== binding) return;
     this.#byId.delete(binding.id);
+    this.#bytes -= this.bytesOf(binding);
     const others = this.#byAor.get(binding.aor);
     others?.delete(binding);
     if (others?.size === 0) this.#byAor.delete(binding.aor);

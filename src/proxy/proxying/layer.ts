@@ -113,6 +113,7 @@ function buildNewRequests(
     placement: cluster.placement,
     reconnections: cluster.reconnections,
     refreshes: phones.refreshes,
+    registrationRoom: phones.room,
     registrations: phones.registrations,
     replicator: calls.replicator,
     requests: calls.requests,

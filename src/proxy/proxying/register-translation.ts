@@ -13,14 +13,17 @@ import {
   type MessageEdit,
   type SipMessage,
 } from '../../sip/index.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { localFlow } from '../cluster/peers.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
 import {
-  aorOf,
+  accountOf,
+  ALL_PHONES,
   expiresIn,
   GRACE_MS,
+  isSamePhone,
   loginOf,
   phoneOf,
   registeredContact,
@@ -31,6 +34,7 @@ import {
 import { reconnectionsOf } from '../phones/changed-flows.ts';
 import { listedForPhone } from '../phones/listed-contact.ts';
 import { proofOf } from '../phones/refreshes.ts';
+import { displaced, type RegistrationRoom } from '../phones/registration-room.ts';
 import type { Registrations } from '../phones/registrations.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Translation } from './standalone-request.ts';
@@ -39,16 +43,16 @@ import type { Translation } from './standalone-request.ts';
 const DEFAULT_EXPIRES_SECONDS = 3600;
 /** Longest response that is kept to answer refreshes. */
 const MAX_RESPONSE = 2_000;
-/** The Contact that stands for all phones of an address of record. */
-const ALL = '*';
 /** Stands for a Contact that a response lacks, for which its Expires header counts. */
 const NOT_LISTED = '';
 
 /** Dependencies of `RegisterTranslation`. */
 export interface RegisterParts {
   readonly config: Pick<ProxyConfig, 'registrations'>;
+  readonly limitReports: LimitReports;
   readonly mesh: MeshView;
   readonly reconnections: Reconnections;
+  readonly registrationRoom: RegistrationRoom;
   readonly registrations: Registrations;
 }
 
@@ -57,12 +61,13 @@ export interface RegisterParts {
  * binding, so nobody gets the calls of a phone without its credentials.
  */
 export class RegisterTranslation implements Translation {
+  isRefused = false;
   readonly #runtime: Runtime;
   readonly #parts: RegisterParts;
   readonly #server: ServerHandle;
   readonly #shard: string;
   readonly #media: string;
-  readonly #aor: string;
+  readonly #account: string;
   /** The Contact of the phone; undefined in a query. */
   readonly #contact: string | undefined;
   readonly #id: string;
@@ -79,15 +84,15 @@ export class RegisterTranslation implements Translation {
     this.#server = server;
     this.#shard = shard;
     this.#media = media;
-    this.#aor = aorOf(server.request);
+    this.#account = accountOf(server.request);
     this.#contact = registeredContact(server.request);
-    this.#id = this.#known()?.id ?? newId();
+    this.#id = flat(this.#known()?.id ?? newId());
   }
 
   request(edit: MessageEdit, hop: Hop): void {
     const { request } = this.#server;
     if (this.#isBorrowed()) edit.remove(H.Authorization);
-    if (this.#contact === undefined || this.#contact === ALL) return;
+    if (this.#contact === undefined || this.#contact === ALL_PHONES) return;
     const { header } = this.#parts.config.registrations;
     const contact = this.#prolong(edit, this.#contact);
     if (header === 'Contact') {
@@ -122,7 +127,7 @@ export class RegisterTranslation implements Translation {
       if (shown !== own) edit.setAll(H.Contact, contacts.with(contacts.indexOf(own), shown));
     }
     if (seconds < granted && response.get(H.Expires) !== undefined) edit.set(H.Expires, String(seconds));
-    this.#apply(seconds, granted, edit);
+    this.#apply(seconds, granted, edit, contacts);
   }
 
   /** Asks the registrar for a longer registration than the phone does, if the pod answers its refreshes. */
@@ -142,7 +147,7 @@ export class RegisterTranslation implements Translation {
   #isBorrowed(): boolean {
     const { flow, request } = this.#server;
     const login = loginOf(request);
-    const others = login === 0 ? [] : this.#parts.registrations.ofAor(this.#aor);
+    const others = login === 0 ? [] : this.#parts.registrations.ofAor(this.#account.toLowerCase());
     return others.some((known) => known.login === login && known.flow.address !== flow.address);
   }
 
@@ -162,26 +167,46 @@ export class RegisterTranslation implements Translation {
   #known(): Binding | undefined {
     return this.#contact === undefined
       ? undefined
-      : this.#parts.registrations.find(this.#shard, this.#aor, phoneOf(this.#contact));
+      : this.#parts.registrations.find(this.#shard, this.#account, phoneOf(this.#contact));
   }
 
   /** The registrar has accepted, for `granted` seconds, of which the phone sees `seconds`. */
-  #apply(seconds: number, granted: number, edit: MessageEdit): void {
-    const { reconnections, registrations } = this.#parts;
+  #apply(seconds: number, granted: number, edit: MessageEdit, listed: readonly string[]): void {
+    const { reconnections, registrationRoom, registrations } = this.#parts;
     const contact = this.#contact;
     if (contact === undefined) return;
-    const before = registrations.ofAor(this.#aor);
-    const isOver = seconds === 0 || contact === ALL;
-    // The phone has another token if two of its first requests were open at once.
+    const before = registrations.ofAccount(this.#account);
     const known = this.#known();
-    const ended =
-      contact === ALL ? before : before.filter((each) => each === known && (isOver || each.id !== this.#id));
-    for (const binding of ended) registrations.end(binding);
-    const accepted = seconds < granted ? this.#accepted(seconds, granted, edit.toString()) : undefined;
+    // In a full pod, the registrar answers each refresh of a further phone.
+    const isKept = seconds < granted && (known?.accepted !== undefined || registrationRoom.hasMemory());
+    const accepted = isKept ? this.#accepted(seconds, granted, edit.toString()) : undefined;
     const binding = { ...this.#newBinding(contact, seconds), accepted };
-    if (!isOver) registrations.save(binding);
+    if (contact === ALL_PHONES) for (const each of before) registrations.end(each);
+    else if (seconds > 0) this.#save(binding, known, before, listed);
+    else if (known) registrations.end(known);
+    if (this.isRefused) return;
     // Many phones unregister first when they have connected again.
     for (const reconnection of reconnectionsOf(binding, before)) reconnections.announce(reconnection);
+  }
+
+  /** Stores a binding in the place of those that it replaces, if there is room. */
+  #save(
+    binding: NewBinding,
+    known: Binding | undefined,
+    before: readonly Binding[],
+    listed: readonly string[],
+  ): void {
+    const { limitReports, registrationRoom, registrations } = this.#parts;
+    const ended = known ? [known] : displaced(before, listed, (each) => isSamePhone(each, binding));
+    const limit = registrationRoom.limitForAccepted(binding, ended);
+    if (limit) {
+      limitReports.add(limit, binding.flow.address);
+      this.isRefused = true;
+      return;
+    }
+    // The phone has another token if two of its first requests were open at once.
+    for (const each of ended) if (each.id !== binding.id) registrations.end(each);
+    registrations.save(binding);
   }
 
   #askedSeconds(): number {
@@ -206,7 +231,13 @@ export class RegisterTranslation implements Translation {
     if (response.length > MAX_RESPONSE) return undefined;
     const { request } = this.#server;
     const registrarUntilMs = this.#runtime.wallMs() + granted * 1000;
-    return { proof: proofOf(request), cseq: request.cseq, response, seconds, registrarUntilMs };
+    return {
+      proof: proofOf(request),
+      cseq: request.cseq,
+      response: flat(response),
+      seconds,
+      registrarUntilMs,
+    };
   }
 
   #newBinding(contact: string, seconds: number): Omit<NewBinding, 'accepted'> {
@@ -214,7 +245,8 @@ export class RegisterTranslation implements Translation {
     return {
       id: this.#id,
       shard: this.#shard,
-      aor: this.#aor,
+      aor: this.#account.toLowerCase(),
+      account: this.#account,
       phone: phoneOf(contact),
       callId: flat(this.#server.request.callId),
       login: loginOf(this.#server.request),

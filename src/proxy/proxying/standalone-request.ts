@@ -26,6 +26,8 @@ export interface StandaloneRequestParts {
 export interface Translation {
   request(edit: MessageEdit, hop: Hop): void;
   response(edit: MessageEdit, response: SipMessage): void;
+  /** Set by `response` if the pod has no room for what was accepted, so that the sender gets 503. */
+  readonly isRefused?: boolean;
 }
 
 /** An address that gets the request, and the credentials for it. */
@@ -141,7 +143,8 @@ export class StandaloneRequest {
     edit.set(H.To, withTag(request.to, response.toTag));
     edit.remove(H.RecordRoute);
     this.#translation.response(edit, response);
-    this.#parts.transactions.respond(this.#server, response.status, edit.toString());
+    if (this.#translation.isRefused) this.#parts.responder.respond(this.#server, 503);
+    else this.#parts.transactions.respond(this.#server, response.status, edit.toString());
   }
 }
 

@@ -1717,7 +1717,7 @@ spec:
                       maximum: 1000000000000
                       type: integer
                     registrations:
-                      description: "Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. From 1 to 10000000. Default: 200000."
+                      description: "Maximum number of phones whose registrations a pod keeps; further ones are rejected with 503. So are those that do not fit into its memory. From 1 to 10000000. Default: 200000."
                       minimum: 1
                       maximum: 10000000
                       default: 200000

@@ -12,6 +12,7 @@ export const CONTACT = 'sip:alice@192.168.1.5:5062';
 
 /** What a phone says in a REGISTER. */
 export interface Registration {
+  account?: string;
   callId?: string;
   contact?: string;
   expires?: number;
@@ -29,7 +30,7 @@ export class PhonePod extends TestPod {
     const text = requestText('REGISTER', 'sip:example.com', { branch: `r${cseq}` })
       .replace('CSeq: 1 ', `CSeq: ${cseq} `)
       .replace('Call-ID: x', `Call-ID: ${callId}`)
-      .replace('To: <sip:c@d>', 'To: <sip:Alice@Example.com>')
+      .replace('To: <sip:c@d>', `To: <sip:${registration.account ?? 'Alice@Example.com'}>`)
       .replace(
         'Contact: <sip:a@192.0.2.1>\r\n',
         `${contact && `Contact: ${contact}\r\n`}Expires: ${String(expires)}\r\n${headers}`,

@@ -72,7 +72,7 @@ describe('a REGISTER', () => {
 
   test('ends one binding, or all with the Contact *', () => {
     pod.registered();
-    pod.registered(OTHER, { contact: '<sip:alice@192.168.1.9>' });
+    pod.registered(OTHER, { callId: 'y', contact: '<sip:alice@192.168.1.9>' });
     expect(pod.bindings()).toHaveLength(2);
     pod.registered(PHONE, { expires: 0 });
     expect(pod.bindings()).toMatchObject([{ flow: OTHER }]);
@@ -108,15 +108,8 @@ describe('a REGISTER', () => {
     pod = new PhonePod({ ...pod.config, limits: { ...pod.config.limits, registrations: 1 } });
     pod.registered();
     pod.registered(OTHER);
-    pod.register(OTHER, { contact: '<sip:alice@192.168.1.9>' });
+    pod.register(OTHER, { callId: 'y', contact: '<sip:alice@192.168.1.9>' });
     expect(pod.sentTo(OTHER.address, 'SIP/2.0 ').map(({ status }) => status)).toEqual([200, 503]);
-  });
-
-  test('gets 503 if its address of record has 50 phones', () => {
-    for (let phone = 0; phone < 50; phone++)
-      pod.registered(PHONE, { contact: `<sip:alice@192.168.1.${String(phone)}>` });
-    pod.register(OTHER, { contact: '<sip:alice@192.168.1.50>' });
-    expect(pod.sentTo(OTHER.address, 'SIP/2.0 ').map(({ status }) => status)).toEqual([503]);
   });
 
   test('replaces the binding of another first REGISTER that was open at the same time', () => {
