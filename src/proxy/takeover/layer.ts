@@ -23,6 +23,7 @@ import type { OwnedShards } from './owned-shard.ts';
 import { OwnerChanges } from './owner-changes.ts';
 import { PendingLegs } from './pending-legs.ts';
 import { RequestedMoves } from './requested-moves.ts';
+import { RestoredRinging } from './restored-ringing.ts';
 import { RingingTakeover } from './ringing-takeover.ts';
 import { TakeoverHistory } from './takeover-progress.ts';
 
@@ -109,11 +110,8 @@ export function newTakeoverLayer(below: Below): TakeoverLayer {
   };
 }
 
-function buildOwnerChanges(
-  { base, cluster, transactions, routes, media, calls, rehoming, inbound }: Below,
-  moved: MovedCalls,
-  history: TakeoverHistory,
-): OwnerChanges {
+function buildOwnerChanges(below: Below, moved: MovedCalls, history: TakeoverHistory): OwnerChanges {
+  const { base, cluster, transactions, routes, media, calls, rehoming, inbound } = below;
   const { runtime } = base;
   const { addresses, mesh, records } = cluster;
   const { cdrs, former: formerCalls, replicator, requests, ringing, table } = calls;
@@ -161,6 +159,24 @@ function buildOwnerChanges(
     mesh,
     owned,
     records,
+    restoredRinging: buildRestoredRinging(below),
+  });
+}
+
+function buildRestoredRinging({
+  base,
+  transactions,
+  media,
+  calls,
+  rehoming,
+  proxying,
+}: Below): RestoredRinging {
+  return new RestoredRinging(base.runtime, {
+    cdrs: calls.cdrs,
+    media: media.sessions,
+    rehoming: rehoming.jobs,
+    responder: proxying.responder,
+    transactions: transactions.table,
   });
 }
 

@@ -9,6 +9,7 @@ import type { RecordKinds } from '../cluster/record-kinds.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
+import type { RestoredRinging } from './restored-ringing.ts';
 import { TakeoverProgress, type TakeoverHistory } from './takeover-progress.ts';
 import { UnmergedRecords } from './unmerged-records.ts';
 
@@ -22,6 +23,7 @@ export interface OwnerChangeParts {
   readonly mesh: MeshView;
   readonly owned: OwnedShards;
   readonly records: RecordKinds;
+  readonly restoredRinging: RestoredRinging;
 }
 
 /** Follows the shards that this pod gets and loses, and gives each of their records to its kind, in the order that the protocol needs. */
@@ -60,6 +62,7 @@ export class OwnerChanges {
     this.#unmerged.get(shard)?.mergeInto(owned.waiting);
     this.#unmerged.delete(shard);
     this.#parts.callTakeover.takeBack(shard, owned.waiting);
+    this.#parts.restoredRinging.takenOver(event);
     this.#slices.add(this.#takeOverAll(shard, owned, ready));
   }
 

@@ -1,0 +1,68 @@
+import type { TakenOver } from '../../mesh/protocol/index.ts';
+import { parseMessage, SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
+import { decodeRingingCall, type RingingCall } from '../calls/ringing-call.ts';
+import { RINGING_KEY_PREFIX } from '../calls/ringing-copies.ts';
+import type { MediaSessions } from '../media/media-sessions.ts';
+import type { Responder } from '../proxying/responder.ts';
+import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import { flowTo } from '../transport/flow.ts';
+
+/** Dependencies of `RestoredRinging`. */
+export interface RestoredRingingParts {
+  readonly cdrs: CdrWriter;
+  readonly media: MediaSessions;
+  readonly rehoming: Rehoming;
+  readonly responder: Responder;
+  readonly transactions: Transactions;
+}
+
+/**
+ * Ends the calls that rang when all pods died (protocol §6). The disk may have missed their answer, so the callee is not called again.
+ * A CANCEL and a 503 do nothing to a call that was answered.
+ */
+export class RestoredRinging {
+  readonly #runtime: Runtime;
+  readonly #parts: RestoredRingingParts;
+  /** When the last call that waits for its turn is due, in ms. */
+  #lastDueMs = 0;
+
+  constructor(runtime: Runtime, parts: RestoredRingingParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Ends the ringing calls among records from disk, at the pace of re-homing for one address. */
+  takenOver({ records, restored }: TakenOver): void {
+    if (restored !== true) return;
+    const keys = new Set(records.map(({ key }) => key));
+    const nowMs = this.#runtime.monotonicMs();
+    const gapMs = 1000 / this.#parts.rehoming.pace.perPeer.legsPerSecond;
+    for (const { bytes, doubtful, key } of records) {
+      const call = doubtful && key.startsWith(RINGING_KEY_PREFIX) ? decodeRingingCall(bytes) : undefined;
+      if (call === undefined || keys.has(call.record.id)) continue;
+      this.#lastDueMs = Math.max(nowMs, this.#lastDueMs + gapMs);
+      this.#runtime.wheel.set(this.#lastDueMs - nowMs, () => {
+        this.#end(call);
+      });
+    }
+  }
+
+  #end(call: RingingCall): void {
+    const { cdrs, media, responder, transactions } = this.#parts;
+    const { caller, record } = call;
+    const [cancel, invite] = [parseMessage(call.cancel), parseMessage(call.invite)];
+    if (!(cancel instanceof SipMessage && invite instanceof SipMessage)) return;
+    const { branch = '', text } = cancel;
+    const ignore = (): void => undefined;
+    const request = { text, method: 'CANCEL', branch, flow: flowTo(record.legs[1]) };
+    transactions.openClient(request, { response: ignore, failed: ignore });
+    const server = transactions.openServer(invite, caller);
+    if (server) responder.respond(server, 503);
+    media.end(record);
+    this.#runtime.metrics.callsLost.inc({ reason: 'ringing' });
+    cdrs.unanswered(record, { status: 503, cause: 'lost' });
+  }
+}
