@@ -39,9 +39,11 @@ export function openHttpServer(
   };
   const connections = new Connections(bounds, displaced);
   const serve: RequestListener = (request, response) => {
-    connections.markBusy(request.socket);
+    // A request that was destroyed has no socket any more.
+    const { socket } = request;
+    connections.markBusy(socket);
     response.on('close', () => {
-      connections.markIdle(request.socket);
+      connections.markIdle(socket);
     });
     listener(request, response);
   };

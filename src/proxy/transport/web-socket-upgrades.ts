@@ -21,6 +21,7 @@ export const FRAME_OPTIONS = {
 };
 
 const MAX_HEADER_BYTES = 8 * 1024;
+const END_OF_HEAD = '\r\n\r\n';
 
 /** The results of the upgrade of an HTTP connection. */
 export interface UpgradeEvents extends Pick<HandshakeEvents, 'refused'> {
@@ -30,9 +31,11 @@ export interface UpgradeEvents extends Pick<HandshakeEvents, 'refused'> {
 /** Turns HTTP connections into WebSockets (RFC 6455 §4.2). */
 export class WebSocketUpgrades {
   readonly #http = createHttpServer({ maxHeaderSize: MAX_HEADER_BYTES });
+  readonly #events: UpgradeEvents;
 
   /** `origins`: whose pages may connect; undefined for any. */
   constructor(origins: readonly string[] | undefined, events: UpgradeEvents) {
+    this.#events = events;
     const upgrades = new WebSocketServer({
       ...FRAME_OPTIONS,
       noServer: true,
@@ -56,35 +59,48 @@ export class WebSocketUpgrades {
         events.open(socket, webSocket);
       });
     });
-    const malformed = (error: NodeJS.ErrnoException, socket: Socket): void => {
-      // The parser reports each further read again.
-      if (!socket.writable || error.code === 'ECONNRESET') {
-        socket.destroy();
-        return;
-      }
-      events.refused('ws_request', socket.remoteAddress ?? '', error);
-      reject(
-        socket,
-        error.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request',
-      );
-    };
-    upgrades.on('wsClientError', malformed);
-    this.#http.on('clientError', malformed);
+    upgrades.on('wsClientError', this.#refuse);
+    this.#http.on('clientError', this.#refuse);
     // Health checks of load balancers, and people who try the address in a browser.
-    this.#http.on('request', (request, response) => {
-      // Requests that were sent ahead would each wait in memory.
-      if (!response.socket) request.socket.destroy();
+    this.#http.on('request', (_request, response) => {
       response
         .writeHead(426, { Upgrade: 'websocket', Connection: 'close' })
         .end('SIP over WebSocket (RFC 7118)\n');
     });
   }
 
-  /** Reads the request of a connection whose bytes have not been read. */
+  /** Reads the request of a connection whose bytes have not been read. The parser gets only one: thousands in a read would stall the pod. */
   accept(socket: Socket): void {
+    let head = '';
+    const read = (bytes: Buffer): void => {
+      head += bytes.toString('latin1');
+      const end = head.indexOf(END_OF_HEAD);
+      if (end === -1 && head.length <= MAX_HEADER_BYTES) return;
+      socket.off('data', read);
+      if (end === -1 || end > MAX_HEADER_BYTES) this.#refuse(new Error('the headers are too long'), socket);
+      // RFC 6455 §4.1: a client waits for the response.
+      else if (end + END_OF_HEAD.length < head.length)
+        this.#refuse(new Error('data follows the request'), socket);
+      else this.#parse(socket, head);
+      head = '';
+    };
+    socket.on('data', read).resume();
+  }
+
+  #parse(socket: Socket, head: string): void {
+    socket.pause().unshift(Buffer.from(head, 'latin1'));
     this.#http.emit('connection', socket);
     socket.resume();
   }
+
+  readonly #refuse = (error: NodeJS.ErrnoException, socket: Socket): void => {
+    if (!socket.writable || error.code === 'ECONNRESET') {
+      socket.destroy();
+      return;
+    }
+    this.#events.refused('ws_request', socket.remoteAddress ?? '', error);
+    reject(socket, '400 Bad Request');
+  };
 }
 
 function reject(socket: Socket, status: string): void {

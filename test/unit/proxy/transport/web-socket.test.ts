@@ -237,10 +237,15 @@ describe('a WebSocket listener', () => {
     expect(pod.drops).toEqual(['tcp_buffer_limit 127.0.0.1']);
   });
 
-  it('answers a malformed request for a WebSocket with 400, and counts it', async () => {
+  it.each([
+    ['is malformed', 'GET / NOTHING\r\n\r\n'],
+    ['has no end', `GET / HTTP/1.1\r\nX: ${'x'.repeat(9000)}`],
+    ['has no key', UPGRADE.replace('Key', 'Lock')],
+    ['is followed by others', 'GET / HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(100)],
+  ])('answers a request that %s with 400, and counts it', async (_, text) => {
     const pod = await startPod();
     const stream = connect({ host: POD, port: pod.port });
-    stream.write('GET / NOTHING\r\n\r\n');
+    stream.write(text);
     expect(String(await new Promise((resolve) => stream.once('data', resolve)))).toMatch(/^HTTP\/1.1 400/);
     await until(() => stream.destroyed, 'the end');
     expect(pod.drops).toEqual(['ws_request']);
