@@ -337,14 +337,12 @@ spec:
                       sources:
                         description: "Networks and addresses that may send requests outside calls, such as an INVITE; others get 403. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS."
                         minItems: 1
-                        maxItems: 64
+                        maxItems: 10000
                         type: array
                         items:
-                          x-kubernetes-validations:
-                            - rule: self.matches(r"^([Aa][Nn][Yy]|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$")
-                              message: must be an address, a network such as 10.0.0.0/8, or any (to accept a host by its name, make it an address of a target and leave sources out)
                           maxLength: 49
                           type: string
+                          pattern: ^([Aa][Nn][Yy]|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$
                       trusted:
                         description: "Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: true."
                         default: true
@@ -522,14 +520,12 @@ spec:
                           source:
                             description: Networks, one of which contains the source address.
                             minItems: 1
-                            maxItems: 64
+                            maxItems: 10000
                             type: array
                             items:
-                              x-kubernetes-validations:
-                                - rule: self.matches(r"^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$")
-                                  message: must be an address or a network such as 10.0.0.0/8
                               maxLength: 49
                               type: string
+                              pattern: ^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$
                       to:
                         description: Name of the target that the request is sent to.
                         x-kubernetes-validations:
@@ -578,30 +574,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -619,30 +609,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -660,30 +644,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -701,30 +679,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -742,30 +714,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -954,30 +920,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -995,30 +955,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1036,30 +990,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1077,30 +1025,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1118,30 +1060,24 @@ spec:
                             properties:
                               prefixes:
                                 description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
-                                maxItems: 64
+                                maxItems: 10000
                                 default: []
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove. Without it, all numbers match.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                                     add:
-                                      description: Prefix to add instead.
-                                      x-kubernetes-validations:
-                                        - rule: type(self) in [string]
-                                          message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
-                                      pattern: ^[+*0-9]*$
+                                      description: Prefix to add instead, in quotes.
                                       maxLength: 32
-                                      x-kubernetes-int-or-string: true
                                       default: ""
+                                      type: string
+                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:

@@ -1,4 +1,5 @@
 import { bracketed } from '../common/host-port.ts';
+import { PrefixIndex } from '../common/prefix-index.ts';
 import {
   isTelephoneNumber,
   parseNameAddr,
@@ -15,6 +16,8 @@ import {
 export interface AddressRewrite {
   /** The first entry whose `strip` is the beginning of a telephone number applies. */
   readonly prefixes: readonly { readonly strip: string; readonly add: string }[];
+  /** Set in the copy of a record that has left out a long list. */
+  readonly lacksPrefixes?: boolean | undefined;
   readonly user?: string | undefined;
   /** Host name or address, an IPv6 address without brackets. */
   readonly domain?: string | undefined;
@@ -27,6 +30,13 @@ export type Rewritten = 'assertedIdentity' | 'diversion' | 'from' | 'requestUri'
 const ANONYMOUS_HOST = 'anonymous.invalid';
 /** The URI of a caller who withholds its identity. */
 export const ANONYMOUS_URI = `sip:anonymous@${ANONYMOUS_HOST}`;
+
+/** Longer lists of prefixes get an index, and are not copied with each call. */
+export const MAX_SHORT_PREFIXES = 64;
+
+type Prefixes = AddressRewrite['prefixes'];
+
+const indexes = new WeakMap<Prefixes, PrefixIndex>();
 
 const TEL = 'tel:';
 /** What emergency calls and other services are dialled by (RFC 5031). */
@@ -81,9 +91,16 @@ function sipUriAfter(uri: UriParts, rule: AddressRewrite, which: Rewritten): str
 function withUserOf({ scheme, text, user: given }: UriParts, { prefixes, user }: AddressRewrite): string {
   // The parameters of a tel URI belong to its number, and would become part of the user in a SIP URI.
   if (user !== undefined) return scheme === 'tel' ? TEL + user : withUser(text, user);
-  const prefix = isTelephoneNumber(given) ? prefixes.find(({ strip }) => given.startsWith(strip)) : undefined;
+  const prefix = isTelephoneNumber(given) ? prefixOf(given, prefixes) : undefined;
   if (prefix === undefined || prefix.strip === prefix.add) return text;
   return withUser(text, prefix.add + given.slice(prefix.strip.length));
+}
+
+function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefined {
+  if (prefixes.length <= MAX_SHORT_PREFIXES) return prefixes.find(({ strip }) => number.startsWith(strip));
+  const index = indexes.get(prefixes) ?? new PrefixIndex(prefixes.map(({ strip }) => strip));
+  indexes.set(prefixes, index);
+  return prefixes[index.firstOf(number)];
 }
 
 /** A URI of another scheme has neither user nor domain: it can only be replaced as a whole. */

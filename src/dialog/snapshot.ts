@@ -24,6 +24,7 @@ import {
   emptyRecord,
   emptyRehomeResult,
 } from './empty-record.ts';
+import { withoutLongPrefixes } from './long-prefixes.ts';
 import type {
   AddedCredentials,
   DialogRecord,
@@ -47,6 +48,7 @@ const addressRewrite: FieldType<AddressRewrite> = struct<AddressRewrite>({
   prefixes: [1, readonlyList(struct<{ strip: string; add: string }>({ strip: [1, text], add: [2, text] }))],
   user: [2, optional(text)],
   domain: [3, optional(text)],
+  lacksPrefixes: [4, optional(flag)],
 });
 
 const rewrite: FieldType<Rewrite> = struct<Rewrite>({
@@ -191,7 +193,8 @@ function readonlyList<T>(item: FieldType<T>): FieldType<readonly T[]> {
 
 /** Encodes a record for standbys. */
 export function encodeRecord(value: DialogRecord): Uint8Array {
-  return encode(dialogRecord, value);
+  const rewrites = withoutLongPrefixes(value.rewrites);
+  return encode(dialogRecord, rewrites === value.rewrites ? value : { ...value, rewrites });
 }
 
 /** Decodes a record; undefined if the bytes are malformed or of another version. */

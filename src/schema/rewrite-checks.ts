@@ -1,3 +1,4 @@
+import { PrefixIndex } from '../common/prefix-index.ts';
 import type { DocumentPosition } from './document-position.ts';
 import type { AddressRewriteConfig, RewriteConfig } from './rewrite-settings.ts';
 import type { Draft } from './schema.ts';
@@ -54,10 +55,11 @@ function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: Docu
   const { prefixes = [], user } = address ?? {};
   if (user !== undefined && prefixes.length > 0)
     at.key('prefixes').problem('CONFIG_CONFLICT', 'has no effect, because user replaces the number');
+  const index = new PrefixIndex(prefixes.map((each) => each?.strip));
   for (const [position, prefix] of prefixes.entries()) {
     const { strip } = prefix ?? {};
     if (strip === undefined) continue;
-    const earlier = prefixes.findIndex((each) => each?.strip !== undefined && strip.startsWith(each.strip));
+    const earlier = index.firstOf(strip);
     if (earlier < position)
       at.key('prefixes')
         .index(position)

@@ -1,4 +1,4 @@
-import { list, MAX_ENTRIES, object, type ValueOf } from './schema.ts';
+import { list, MAX_TABLE_ENTRIES, object, type ValueOf } from './schema.ts';
 import { headerPattern, host, line, matching, numberLike } from './schema-value.ts';
 
 /** Low enough for the API server to check every header in every route and target. */
@@ -13,12 +13,12 @@ const address = object({
       object({
         strip: {
           schema: digits,
-          doc: 'Prefix to remove. Without it, all numbers match.',
+          doc: 'Prefix to remove, in quotes. Without it, all numbers match.',
           default: '',
         },
-        add: { schema: digits, doc: 'Prefix to add instead.', default: '' },
+        add: { schema: digits, doc: 'Prefix to add instead, in quotes.', default: '' },
       }),
-      { maxItems: MAX_ENTRIES },
+      { maxItems: MAX_TABLE_ENTRIES },
     ),
     doc: 'Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay.',
     default: [],

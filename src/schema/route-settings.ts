@@ -1,6 +1,6 @@
 import { callLimits } from './limit-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
-import { list, MAX_ENTRIES, object } from './schema.ts';
+import { list, MAX_ENTRIES, MAX_TABLE_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
 import { choice, line, listenerName, name, network, numberLike, targetName } from './schema-value.ts';
 
@@ -23,7 +23,7 @@ export const route = object({
         optional: true,
       },
       source: {
-        schema: list(network, { minItems: 1, maxItems: MAX_ENTRIES }),
+        schema: list(network, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
         doc: 'Networks, one of which contains the source address.',
         optional: true,
       },

@@ -6,6 +6,8 @@ import type { ProblemCode } from './problem.ts';
 
 /** Longest list or map in a spec. The API server needs a bound to estimate the cost of CEL rules. */
 export const MAX_ENTRIES = 64;
+/** The same for lists that have an entry for each customer or destination. No rule in CEL may walk over these. */
+export const MAX_TABLE_ENTRIES = 10_000;
 
 /** A `T` read from a document that may have problems: what could not be read is undefined. */
 export type Draft<T> = T extends readonly (infer Item)[]

@@ -6,7 +6,7 @@ import { bans, limits, targetLimits } from './limit-settings.ts';
 import { register } from './register-settings.ts';
 import { registrations } from './registration-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
-import { list, MAX_ENTRIES, object } from './schema.ts';
+import { list, MAX_ENTRIES, MAX_TABLE_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
 import { choice, flag, headerPattern, integer, line, name, origin, source } from './schema-value.ts';
 
@@ -45,7 +45,7 @@ export const endpoints = {
 
 /** Who may begin calls at a listener. */
 export const sources = {
-  schema: list(source, { minItems: 1, maxItems: MAX_ENTRIES }),
+  schema: list(source, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
   doc: 'Networks and addresses that may send requests outside calls, such as an INVITE; others get 403. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS.',
   optional: true,
 } as const;

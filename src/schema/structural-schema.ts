@@ -1,6 +1,7 @@
 import { inAnyCase, wordsOf } from './any-case.ts';
 import { DURATION, formatDuration } from './duration.ts';
 import type { JsonSchema } from './json-schema.ts';
+import { MAX_TABLE_ENTRIES } from './schema.ts';
 
 type Changed = 'oneOf' | 'items' | 'properties' | 'additionalProperties';
 
@@ -25,11 +26,24 @@ export function structural(json: JsonSchema): StructuralSchema {
     // An IntOrString has no type.
     ...(plain['x-kubernetes-int-or-string'] !== true && { type: type ?? 'string' }),
     ...(additionalProperties === true && { 'x-kubernetes-preserve-unknown-fields': true }),
-    ...(items !== undefined && { items: structural(items) }),
+    ...(items !== undefined && {
+      items: plain.maxItems === MAX_TABLE_ENTRIES ? withoutRules(items) : structural(items),
+    }),
     ...(properties !== undefined && { properties: mapValues(properties, structural) }),
     ...(typeof additionalProperties === 'object' && {
       additionalProperties: structural(additionalProperties),
     }),
+  };
+}
+
+/** An entry of a very long list, which is a text or an object of texts. A rule for each would exceed the cost limit, so patterns stay. */
+function withoutRules({ properties, ...json }: JsonSchema): StructuralSchema {
+  delete json['x-kubernetes-validations'];
+  delete json['x-kubernetes-int-or-string'];
+  return {
+    ...structural(json),
+    ...(json.pattern !== undefined && { pattern: json.pattern }),
+    ...(properties !== undefined && { properties: mapValues(properties, withoutRules) }),
   };
 }
 

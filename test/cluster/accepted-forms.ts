@@ -1,8 +1,19 @@
 import { INTERNAL, internal, MEDIA, PUBLIC, ROUTE, toleration } from './form-parts.ts';
 
+const NUMBERS = Array.from({ length: 3000 }, (_, index) => index);
+const NETWORKS = NUMBERS.map((index) => `10.${String(index >> 8)}.${String(index & 0xff)}.0/24`);
+const PREFIXES = NUMBERS.map((index) => ({ strip: String(10_000 + index), add: '+' }));
+
 /** Changes that both accept. */
 export const ACCEPTED: readonly { what: string; change: Record<string, unknown> }[] = [
   { what: 'every field', change: {} },
+  {
+    what: 'thousands of networks and prefixes',
+    change: {
+      ...internal({ sources: NETWORKS }),
+      routes: [{ ...ROUTE, match: { source: NETWORKS }, rewrite: { to: { prefixes: PREFIXES } } }],
+    },
+  },
   {
     what: 'a single pod with any replication.factor',
     change: { replicas: 1, replication: { factor: 16 } },

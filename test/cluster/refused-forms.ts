@@ -257,9 +257,15 @@ export const REFUSED: readonly RefusedForm[] = [
     at: 'spec.deletionWait',
   },
   {
+    what: 'a user that YAML has read as a number',
+    change: { routes: [{ ...ROUTE, rewrite: { to: { user: 49 } } }] },
+    says: 'must be in quotes',
+    at: 'spec.routes[0].rewrite.to.user',
+  },
+  {
     what: 'a prefix that YAML has read as a number',
     change: { routes: [{ ...ROUTE, rewrite: { to: { prefixes: [{ add: 49 }] } } }] },
-    says: 'must be in quotes',
+    says: 'must be of type string',
     at: 'spec.routes[0].rewrite.to.prefixes[0].add',
   },
   {

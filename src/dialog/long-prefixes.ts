@@ -1,0 +1,49 @@
+import { MAX_SHORT_PREFIXES, type AddressRewrite } from './address-rewrite.ts';
+import type { Rewrite } from './rewrite.ts';
+
+// A record carries the rules of its call to other pods. Thousands of prefixes would make it a hundred times as large, so it leaves long
+// lists out, and the pod that takes the call over has them from its own config.
+
+const ADDRESSES = ['requestUri', 'from', 'to', 'assertedIdentity', 'diversion'] as const;
+
+/** The rules as the copy of a record has them. */
+export function withoutLongPrefixes(rewrites: readonly Rewrite[]): readonly Rewrite[] {
+  if (!rewrites.some((rewrite) => ADDRESSES.some((which) => isLong(rewrite[which])))) return rewrites;
+  return rewrites.map((rewrite) =>
+    withAddresses(rewrite, (rule) => (isLong(rule) ? { ...rule, prefixes: [], lacksPrefixes: true } : rule)),
+  );
+}
+
+/** Whether these rules come from a copy that has left out a list. */
+export function lackPrefixes(rewrites: readonly Rewrite[]): boolean {
+  return rewrites.some((rewrite) => ADDRESSES.some((which) => rewrite[which]?.lacksPrefixes === true));
+}
+
+/** The rules of a copy with the lists that its route and its target have now. A list whose route or target is gone stays empty. */
+export function withLongPrefixes(
+  rewrites: readonly Rewrite[],
+  [ofRoute, ofTarget]: readonly [Rewrite | undefined, Rewrite | undefined],
+): readonly Rewrite[] {
+  const current = rewrites.length > 1 ? [ofRoute, ofTarget] : [ofTarget ?? ofRoute];
+  return rewrites.map((rewrite, position) =>
+    withAddresses(rewrite, (rule, which) =>
+      rule.lacksPrefixes === true ? (current[position]?.[which] ?? rule) : rule,
+    ),
+  );
+}
+
+function isLong(rule: AddressRewrite | undefined): boolean {
+  return rule !== undefined && rule.prefixes.length > MAX_SHORT_PREFIXES;
+}
+
+function withAddresses(
+  rewrite: Rewrite,
+  change: (rule: AddressRewrite, which: (typeof ADDRESSES)[number]) => AddressRewrite,
+): Rewrite {
+  const changed = { ...rewrite };
+  for (const which of ADDRESSES) {
+    const rule = rewrite[which];
+    if (rule) changed[which] = change(rule, which);
+  }
+  return changed;
+}
