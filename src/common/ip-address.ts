@@ -34,6 +34,22 @@ export function isLocalAddress(text: string): boolean {
   return LOCAL.test(text) && (isIPv4(text) || text.includes(':'));
 }
 
+/** Besides private addresses: protocol assignments, benchmarks, multicast and reserved ones (RFC 6890), which clusters use, too. */
+const SPECIAL_IPV4 = /^(?:192\.0\.0|198\.1[89]|2(?:2[4-9]|[3-5]\d))\./;
+/** 2000::/3 (RFC 4291 §2.4). */
+const GLOBAL_IPV6 = /^[23][0-9a-f]{3}:/;
+/** The prefix of NAT64 (RFC 6052 §2.1), as `expandedIPv6` writes it. */
+const NAT64_PREFIX = '64:ff9b:0:0:0:0:';
+
+/** From where an address can be reached, however it is written: from its own machine or link, from its own network, or from anywhere. */
+export function scopeOf(address: string): 'local' | 'private' | 'public' {
+  const plain = plainAddress(address);
+  if (plain.startsWith(NAT64_PREFIX)) return scopeOf(`::ffff:${plain.slice(NAT64_PREFIX.length)}`);
+  if (isLocalAddress(plain) || plain.startsWith('0:0:0:0:0:0:')) return 'local';
+  if (plain.includes(':')) return GLOBAL_IPV6.test(plain) ? 'public' : 'private';
+  return isPrivateAddress(plain) || SPECIAL_IPV4.test(plain) ? 'private' : 'public';
+}
+
 /** Groups of 16 bits in an IPv6 address. */
 const GROUPS = 8;
 

@@ -90,6 +90,15 @@ export class LimitReports {
     });
   }
 
+  /** An endpoint has named a next hop to which it may not direct the pod. */
+  refuseNextHop(source: string, nextHop: string): void {
+    this.drop('private_next_hop');
+    this.#logRarely('private_next_hop', (count) => {
+      const event = 'endpoint names a private next hop; not sending there';
+      this.#runtime.log.warn(event, { code: 'NEXT_HOP_REFUSED', source, nextHop, count });
+    });
+  }
+
   /** An accepted connection was closed before it could carry messages. */
   refuse(reason: string, source: string, error?: Error): void {
     this.drop(reason);

@@ -32,15 +32,17 @@ export function newRoutesLayer(
   { base, transport, cluster, transactions }: Below,
   chooser: TargetChooser = CONFIGURED_TARGETS,
 ): RoutesLayer {
-  const { config, runtime, touchReport } = base;
-  const { connections, listeners, names, targetHosts } = transport;
+  const { config, limitReports, runtime, touchReport } = base;
+  const { connections, listeners, named, names, targetHosts } = transport;
   const { addresses, mesh, reconnections, shards } = cluster;
   const credentials = new Credentials(runtime, config.targets, targetHosts);
   const nextHops = new NextHops({
     addresses,
     connections,
+    limitReports,
     listeners,
     mesh,
+    named,
     names,
     reconnections,
     targetHosts,

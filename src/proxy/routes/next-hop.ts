@@ -1,10 +1,11 @@
 import { isIP, isIPv6 } from 'node:net';
-import { isLocalAddress, isPrivateAddress } from '../../common/ip-address.ts';
+import { isPrivateAddress, scopeOf } from '../../common/ip-address.ts';
 import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
 import type { LegStart, TargetStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriTransport } from '../../sip/index.ts';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Reconnections } from '../cluster/reconnections.ts';
@@ -12,6 +13,7 @@ import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import type { NamedSources } from '../transport/named-sources.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 
 /** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
@@ -38,8 +40,10 @@ export interface Destination extends TargetStart {
 export interface NextHopParts {
   readonly addresses: ClusterAddresses;
   readonly connections: SipConnections;
+  readonly limitReports: LimitReports;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
+  readonly named: NamedSources;
   readonly names: EndpointNames;
   readonly reconnections: Reconnections;
   readonly targetHosts: TargetHosts;
@@ -103,24 +107,51 @@ export class NextHops {
     // The name of a target may be in /etc/hosts only.
     if (isAddress || this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
       const server = { address: isAddress ? host : peer.address, port: named ?? defaultPort(transport) };
-      const isUsable = mayDirect(peer, server);
+      const isUsable = this.#admits(leg, server);
       use(isUsable ? this.#flow(listener, transport, server, serverName) : sourceFlow(leg, named));
       return;
     }
     const lookup = { callId: leg.callId, family: familyOf(leg), port: named, transport };
     this.#parts.names.find(host, lookup, (found) => {
-      const [first, ...others] = this.#usable(found, peer);
+      const [first, ...others] = this.#usable(found, leg);
       const flow = first && this.#flow(listener, transport, first, serverName);
       use(flow && others.length > 0 ? { ...flow, others } : (flow ?? sourceFlow(leg, named)));
     });
   }
 
   /** Only the first address may be a pod. */
-  #usable(found: readonly PeerAddress[], peer: PeerAddress): PeerAddress[] {
+  #usable(found: readonly PeerAddress[], leg: Leg): PeerAddress[] {
     const { addresses } = this.#parts;
     return found
-      .filter((server) => mayDirect(peer, server))
+      .filter((server) => this.#admits(leg, server))
       .filter(({ address, port }, at) => at === 0 || !addresses.has(address, port));
+  }
+
+  /** Whether the endpoint of a leg may direct requests to this server. A refusal is reported. */
+  #admits(leg: Leg, server: PeerAddress): boolean {
+    if (this.#mayDirect(leg, server)) return true;
+    this.#parts.limitReports.refuseNextHop(leg.peer.address, server.address);
+    return false;
+  }
+
+  /** An endpoint must not reach services through the pod that it cannot reach itself: those of this machine, or of a private network. */
+  #mayDirect(leg: Leg, server: PeerAddress): boolean {
+    const { address } = leg.peer;
+    const scope = server.address === address ? 'public' : scopeOf(server.address);
+    if (scope === 'public') return true;
+    // A target may be known by its name only.
+    const ownScope = isIP(address) === 0 ? 'private' : scopeOf(address);
+    if (ownScope === 'local' || ownScope === scope) return true;
+    return scope === 'private' && this.#isConfigured(leg, server);
+  }
+
+  /** Whether the config allows an endpoint with a public address this private next hop. It allows a stranger none. */
+  #isConfigured({ listener, peer, routeSet }: Leg, { address, port }: PeerAddress): boolean {
+    const { addresses, listeners, named, targetHosts } = this.#parts;
+    if (!named.has({ listener, address: peer.address })) return false;
+    if (named.lists(listener, address)) return true;
+    if (routeSet.length === 0 && listeners.reachOf(listener) === 'Contact') return true;
+    return targetHosts.has(peer.address) && (targetHosts.has(address) || addresses.has(address, port));
   }
 
   /** The transport that the URI names, if the listener has it. */
@@ -174,9 +205,4 @@ function sourceFlow({ listener, peer: { address, port }, transport }: Leg, named
     address,
     port: isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport)),
   };
-}
-
-/** An endpoint elsewhere must not direct requests to services of this machine. */
-function mayDirect(endpoint: PeerAddress, { address }: PeerAddress): boolean {
-  return address === endpoint.address || !isLocalAddress(address) || isLocalAddress(endpoint.address);
 }

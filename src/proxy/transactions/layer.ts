@@ -2,6 +2,7 @@ import type { BaseLayer } from '../base/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Send } from '../transport/flow.ts';
 import type { TransportLayer } from '../transport/layer.ts';
+import { ConfirmedSources } from './confirmed-sources.ts';
 import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
 
@@ -21,6 +22,7 @@ export function newTransactionsLayer({ base, transport, cluster }: Below): Trans
   const { t1Ms: t1, t2Ms: t2, t4Ms: t4 } = base.config.sip;
   const send = newSend({ mesh: cluster.mesh, peers: cluster.peers, wire: transport.wire });
   const table = new Transactions(base.runtime, {
+    confirmed: new ConfirmedSources(transport.named, base.runtime.monotonicMs),
     noteFailure: transport.names.noteFailure,
     send,
     timers: { t1, t2, t4 },

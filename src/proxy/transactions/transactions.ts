@@ -19,6 +19,7 @@ import {
 } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
+import type { ConfirmedSources } from './confirmed-sources.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import { acceptsInvite, isValidResponse } from './responses.ts';
@@ -50,6 +51,7 @@ const REPEATS: ReadonlySet<TimerName> = new Set<TimerName>(['A', 'E', 'G', 'Tryi
 
 /** Dependencies of `Transactions`. */
 export interface TransactionParts {
+  readonly confirmed: ConfirmedSources;
   /** Called with the destination of each request that got no answer, or a 503. */
   readonly noteFailure: (flow: Flow) => void;
   readonly send: Send;
@@ -67,16 +69,20 @@ export class Transactions {
   /** Shared by all transactions, of which there are many. */
   readonly #overDatagrams: TransactionOptions;
   readonly #overStreams: TransactionOptions;
+  readonly #fromStrangers: TransactionOptions;
+  readonly #confirmed: ConfirmedSources;
   readonly #send: Send;
   readonly #noteFailure: (flow: Flow) => void;
   readonly #nowMs: () => number;
   #bytes = 0;
 
-  constructor({ monotonicMs, wheel }: Runtime, { noteFailure, send, timers }: TransactionParts) {
+  constructor({ monotonicMs, wheel }: Runtime, { confirmed, noteFailure, send, timers }: TransactionParts) {
     this.#wheel = wheel;
     this.timers = timers;
     this.#overDatagrams = { reliable: false, timers };
     this.#overStreams = { reliable: true, timers };
+    this.#fromStrangers = { reliable: false, timers, mayBeForged: true };
+    this.#confirmed = confirmed;
     this.#send = send;
     this.#noteFailure = noteFailure;
     this.#nowMs = monotonicMs;
@@ -101,6 +107,7 @@ export class Transactions {
   /** Gives a request to the transaction that {@link find} named. */
   receiveAgain(server: ServerEntry, request: SipMessage): void {
     const running = this.#runningOf(server);
+    if (request.method === 'ACK') this.#confirmed.noteAck(server.flow, request, server.tx.response);
     if (running) this.#apply(running, { type: 'request', message: request });
   }
 
@@ -113,7 +120,8 @@ export class Transactions {
   openServer(request: SipMessage, flow: Flow, account?: TransactionAccount): ServerHandle | undefined {
     const key = serverKey(request);
     if (key === undefined) return undefined;
-    const options = this.#optionsFor(flow);
+    const mayBeForged = request.method === 'INVITE' && account === undefined && !this.#confirmed.has(flow);
+    const options = mayBeForged ? this.#fromStrangers : this.#optionsFor(flow);
     const tx =
       request.method === 'INVITE' ? createInviteServer(options) : createNonInviteServer(request, options);
     const handle: ServerHandle = { tx, key, request, flow };
@@ -184,6 +192,7 @@ export class Transactions {
     const key = clientKey(response);
     const running = key === undefined ? undefined : this.#clients.get(key);
     if (!running) return false;
+    this.#confirmed.noteAnswer(running.handle.flow);
     this.#apply(running, { type: 'response', status: response.status, message: response });
     return true;
   }

@@ -4,6 +4,7 @@ import { newDns } from './dns/domain-servers.ts';
 import { EndpointNames } from './dns/endpoint-names.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import { Listeners } from './listeners.ts';
+import { NamedSources } from './named-sources.ts';
 import type { SipConnections, Sockets } from './sockets.ts';
 import { Wire } from './wire.ts';
 
@@ -12,6 +13,7 @@ export interface TransportLayer {
   readonly backlog: Backlog;
   readonly connections: SipConnections;
   readonly listeners: Listeners;
+  readonly named: NamedSources;
   readonly names: EndpointNames;
   readonly targetHosts: TargetHosts;
   readonly wire: Wire;
@@ -31,6 +33,7 @@ export function newTransportLayer(
     backlog: new Backlog(runtime),
     connections: sockets,
     listeners: new Listeners(config.listeners, runtime.random),
+    named: new NamedSources(config.listeners, targetHosts),
     names: new EndpointNames(newDns(), runtime.monotonicMs),
     targetHosts,
     wire: new Wire(runtime, sockets),

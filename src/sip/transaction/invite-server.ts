@@ -22,11 +22,24 @@ export interface InviteServer {
   response: string;
   /** Current interval of Timer G in milliseconds. */
   intervalMs: number;
+  /** How often Timer G has fired; undefined if it repeats the response each time. */
+  firings?: number | undefined;
 }
+
+/** The firings of Timer G that repeat a rejection to a source that may be forged: after T1, and after 7 T1, when a burst of loss is over. */
+const FEW_REPEATS: readonly number[] = [1, 3];
 
 /** A server transaction for an INVITE that its user already has. */
 export function createInviteServer(options: TransactionOptions): InviteServer {
-  return { kind: 'invite-server', options, state: 'proceeding', response: '', intervalMs: options.timers.t1 };
+  const firings = options.mayBeForged === true ? 0 : undefined;
+  return {
+    kind: 'invite-server',
+    options,
+    state: 'proceeding',
+    response: '',
+    intervalMs: options.timers.t1,
+    firings,
+  };
 }
 
 /**
@@ -36,7 +49,7 @@ export function createInviteServer(options: TransactionOptions): InviteServer {
 export const INVITE_SERVER: StateTable<InviteServer> = {
   proceeding: {
     request: to('proceeding', repeatResponse),
-    'respond 1xx': to('proceeding', keepResponse, sendResponse),
+    'respond 1xx': to('proceeding', noteRinging, keepResponse, sendResponse),
     'respond 2xx': to('accepted', dropResponse, startTimer('L'), sendResponse),
     'respond 3xx-6xx': to('completed', keepResponse, startTimer('G'), startTimer('H'), sendResponse),
     transportError: to('proceeding', reportTransportError),
@@ -44,7 +57,7 @@ export const INVITE_SERVER: StateTable<InviteServer> = {
   completed: {
     request: to('completed', repeatResponse),
     ACK: to('confirmed', stopTimer('G'), stopTimer('H'), dropResponse, startTimer('I'), finishIfZero('I')),
-    G: to('completed', restartTimerG, repeatResponse),
+    G: to('completed', restartTimerG, repeatOnTimer),
     H: to('terminated', stopTimer('G'), reportTimeout, finish),
     transportError: to('completed', reportTransportError),
   },
@@ -63,6 +76,15 @@ export const INVITE_SERVER: StateTable<InviteServer> = {
 
 function repeatResponse(tx: InviteServer, effects: Effect[]): void {
   if (tx.response !== '') effects.push(send(tx.response));
+}
+
+function repeatOnTimer(tx: InviteServer, effects: Effect[]): void {
+  if (tx.firings === undefined || FEW_REPEATS.includes(++tx.firings)) repeatResponse(tx, effects);
+}
+
+/** A callee that rings has accepted the caller, who must learn how the call ends. */
+function noteRinging(tx: InviteServer, _effects: Effect[], input: Input): void {
+  if (input.type === 'respond' && input.status > 100) tx.firings = undefined;
 }
 
 function keepResponse(tx: InviteServer, _effects: Effect[], input: Input): void {

@@ -16,6 +16,8 @@ export interface TransactionOptions {
   /** Whether the transport is reliable (TCP), so that nothing is retransmitted. */
   readonly reliable: boolean;
   readonly timers: TimerConfig;
+  /** Whether the source of a received INVITE may be forged, so that its rejection is repeated only twice. */
+  readonly mayBeForged?: boolean;
 }
 
 /** RFC 3261 Table 4. */

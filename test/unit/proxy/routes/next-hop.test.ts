@@ -42,8 +42,10 @@ function newHops(live = false, reach: Reach = 'Auto'): NextHops {
   return new NextHops({
     addresses: PODS,
     connections: { hasConnection: () => live },
+    limitReports: { refuseNextHop: () => undefined },
     listeners: { has: () => true, reachOf: () => reach },
     mesh: MESH,
+    named: { has: () => false },
     names: NAMES,
     reconnections,
     targetHosts: { hostsAt: (address) => [address] },

@@ -24,7 +24,8 @@ function newTransactions(): Transactions {
     failures.push(address);
   };
   const runtime = { wheel: new TimingWheel(clock), monotonicMs: () => clock.nowMs() };
-  return new Transactions(runtime, { noteFailure, send, timers });
+  const confirmed = { has: () => true, noteAck: () => undefined, noteAnswer: () => undefined };
+  return new Transactions(runtime, { confirmed, noteFailure, send, timers });
 }
 
 function text(start: string, method: string): string {
