@@ -1,15 +1,13 @@
 import { memberId } from '../schema/member-id.ts';
 import type { ObjectMeta } from '../schema/object-type.ts';
-import { CONTROL_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
 import type { MeshKey } from '../schema/proxy-config.ts';
 import { specDeprecations } from '../compat/stored/warnings.ts';
 import { KubeError } from '../kube/api.ts';
-import { containerPort, type Pod } from '../kube/objects.ts';
 import { KEY_RINGS, KEY_SECRET } from '../reconcile/key-secret.ts';
 import type { KeyRingName, Observed, ObservedOperator } from '../reconcile/observed.ts';
 import { eventStep, type EventSubject, type Plan, type Step } from '../reconcile/step.ts';
 import { ContestedObjects } from './contested-objects.ts';
-import type { LinkedPod, PodLinks } from './links/pod-links.ts';
+import { linkedPods, type PodLinks } from './links/pod-links.ts';
 import { Namesakes } from './namesakes.ts';
 import { observe, type ClusterObjects } from './observe.ts';
 import { OwnWrites, type HasSeen } from './own-writes.ts';
@@ -222,16 +220,6 @@ function isNamespaceTerminating(error: unknown): boolean {
   return (
     error instanceof KubeError && error.reason === 'Forbidden' && NAMESPACE_TERMINATING.test(error.message)
   );
-}
-
-function linkedPods(pods: readonly Pod[]): LinkedPod[] {
-  return pods.flatMap((pod) => {
-    const { metadata, status } = pod;
-    const address = status?.podIP ?? '';
-    if (address === '' || status?.phase !== 'Running') return [];
-    const port = containerPort(pod, PORT_NAMES.control, CONTROL_PORT);
-    return [{ uid: metadata.uid ?? '', name: metadata.name, control: { address, port } }];
-  });
 }
 
 function aboutOf(step: Plan['steps'][number]): { name?: string } {

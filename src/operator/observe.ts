@@ -38,6 +38,7 @@ import {
   type ObservedService,
   type ObservedShard,
 } from '../reconcile/observed.ts';
+import { TAKEN_OUT } from '../reconcile/service-endpoints.ts';
 import type { LinkView } from './links/pod-link.ts';
 import { podTrouble, whyUnschedulable } from './pod-trouble.ts';
 import type { Watched } from './selected-watches.ts';
@@ -163,6 +164,7 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
     phase: (status?.phase ?? 'Pending') as ObservedPod['phase'],
     ready: isTrue(ready),
     readySinceMs: timeOf(ready?.lastTransitionTime),
+    ...(ready?.reason === TAKEN_OUT && { takenOut: true }),
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     ended: hasEnded(metadata, status),
     ...observeStart(pod),

@@ -9,6 +9,7 @@ import type { Observed } from '../reconcile/observed.ts';
 import { plan as makePlan } from '../reconcile/plan.ts';
 import type { Plan } from '../reconcile/step.ts';
 import { Caches } from './caches.ts';
+import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import { SigningKeys } from './links/signing-keys.ts';
 import type { OperatorRuntime } from './runtime.ts';
@@ -42,6 +43,7 @@ export class Operator {
   readonly #election: LeaderElection;
   readonly #signing: SigningKeys;
   #leader: Leader | undefined;
+  #follower: Follower | undefined;
   /** Starts and ends leaderships one after the other. */
   #transitions: Promise<void> = Promise.resolve();
   #stopped = false;
@@ -99,7 +101,9 @@ export class Operator {
   async start(): Promise<void> {
     this.#caches.start();
     while (this.#caches.missing.length > 0 && !this.#isStopped()) await setTimeout(SYNC_PAUSE_MS);
-    if (!this.#isStopped()) this.#election.start();
+    if (this.#isStopped()) return;
+    this.#follow();
+    this.#election.start();
   }
 
   /** Finishes the work in progress and releases the Lease, so that another operator can take over at once. */
@@ -129,6 +133,7 @@ export class Operator {
         await setTimeout(RETRY_MS);
       }
     }
+    await this.#stopFollowing();
     if (!leads()) return;
     const plan = this.#parts.plan ?? makePlan;
     this.#leader = new Leader({
@@ -146,6 +151,23 @@ export class Operator {
     const leader = this.#leader;
     this.#leader = undefined;
     await leader?.stop();
+    if (this.#stopped) await this.#stopFollowing();
+    else this.#follow();
+  }
+
+  #follow(): void {
+    if (this.#follower !== undefined) return;
+    const { api, leaseNamespace: namespace, wallMs } = this.#parts;
+    // With keys of its own, a late response cannot replace those that a leader has just rotated.
+    const signing = new SigningKeys({ api, namespace, wallMs });
+    this.#follower = new Follower({ ...this.#parts, caches: this.#caches, signing });
+    this.#follower.start();
+  }
+
+  async #stopFollowing(): Promise<void> {
+    const follower = this.#follower;
+    this.#follower = undefined;
+    await follower?.stop();
   }
 
   /**

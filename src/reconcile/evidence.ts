@@ -48,8 +48,13 @@ function isUnknownToMesh({ member, report }: PodView, world: World): boolean {
 }
 
 /** Whether a pod has been ready for long enough to know the others. */
-export function isEstablished({ ready, dead, object }: PodView, { nowMs }: World): boolean {
-  return ready && !dead && nowMs - object.readySinceMs >= ESTABLISHED_MS;
+export function isEstablished(pod: PodView, { nowMs }: World): boolean {
+  return pod.ready && !pod.dead && nowMs >= establishedAtMs(pod);
+}
+
+/** When a ready pod counts as established. */
+export function establishedAtMs({ object }: PodView): number {
+  return object.readySinceMs + ESTABLISHED_MS;
 }
 
 /** What Kubernetes, the mesh and the pod itself report differently about a pod; undefined if they agree. */
@@ -62,7 +67,7 @@ export function isDisagreement(text: string): boolean {
   return DISAGREEMENTS.some(({ message }) => message === text);
 }
 
-/** In order of precedence. While one of them holds, the operator only waits; the exception is `isUnreadyForKubelet`. */
+/** In order of precedence. While one of them holds, the operator leaves the pod its shards; the exception is `isUnreadyForKubelet`. */
 const DISAGREEMENTS: readonly { holds: (pod: PodView, world: World) => boolean; message: string }[] = [
   {
     holds: (pod, world) => isEstablished(pod, world) && isDeadForMesh(pod, world),
@@ -106,8 +111,8 @@ export function disagreementDueAtMs({ pods, nowMs }: World): number {
 
 function isReadyOnlyForItself(pod: PodView, { nowMs }: World): boolean {
   if (pod.ready || !pod.reachable || pod.terminating || pod.report?.status.ready !== true) return false;
-  const { readySinceMs } = pod.object;
-  return readySinceMs > 0 && nowMs - readySinceMs >= READINESS_LAG_MS;
+  const { readySinceMs, takenOut = false } = pod.object;
+  return !takenOut && readySinceMs > 0 && nowMs - readySinceMs >= READINESS_LAG_MS;
 }
 
 /** By the health of the node, its Lease, or a deletion that is overdue. The operator may have no permission to read the first two. */

@@ -69,9 +69,11 @@ export interface ObservedPod {
   /** User in its security context, if it names one. */
   runAsUser?: number;
   phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
-  /** Condition Ready, as the kubelet reports it, and since when. */
+  /** Condition Ready, and since when. */
   ready: boolean;
   readySinceMs: number;
+  /** Set while that condition is False because an operator has written it, not the kubelet. */
+  takenOut?: boolean;
   restarts: number;
   /** Whether all of its containers have terminated. */
   ended: boolean;

@@ -26,6 +26,7 @@ import { rejectionPlan } from './ignored-shards.ts';
 import { planRelocation, relocationDueAtMs, relocationSteps } from './relocation.ts';
 import { rolloutDueAtMs } from './rollout-condition.ts';
 import { planRoster, storeSteps } from './rosters.ts';
+import { planEndpoints } from './service-endpoints.ts';
 import { shardEvents } from './shard-events.ts';
 import { shardStatus, decideShardWrite } from './shard-status.ts';
 import { placeStandbys } from './standbys.ts';
@@ -73,10 +74,13 @@ function act(world: World, inForce: SpecInForce, rejected: string): Plan {
     inForce,
     assignments,
   );
+  const endpoints = planEndpoints(world);
   const { name, uid = '' } = observed.cluster.metadata;
   return {
     steps: withoutForeign(
       [
+        // New calls fail until these steps are done.
+        ...endpoints.steps,
         ...keySteps(world),
         ...objectSteps(world),
         ...storeSteps(rosterPlan, world),
@@ -92,6 +96,7 @@ function act(world: World, inForce: SpecInForce, rejected: string): Plan {
       world,
     ),
     againAtMs: earliest(world.nowMs, [
+      endpoints.againAtMs,
       rosterPlan.againAtMs,
       status.againAtMs,
       settledAtMs(world),

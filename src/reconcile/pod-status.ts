@@ -40,6 +40,11 @@ function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): 
     return { phase: 'Dead', reason: pod.object.trouble ?? 'its containers have exited, or its node is gone' };
   const doubt = disagreement(pod, world);
   if (doubt !== undefined) return { phase: 'Unready', reason: doubt };
+  if (pod.object.takenOut === true)
+    return {
+      phase: 'Unready',
+      reason: 'it was taken out of its Services, because other pods considered it dead',
+    };
   if (pod.ready) return { phase: 'Ready', reason: `it accepts calls${waitingText(pod, world)}` };
   const trouble = troubleOf(pod);
   if (pod.report === undefined) return { phase: 'Starting', reason: trouble ?? startingReason(pod) };

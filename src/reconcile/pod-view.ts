@@ -35,7 +35,7 @@ export interface PodView {
   reachable: boolean;
   /** It has reported a voter id. */
   joined: boolean;
-  /** As the kubelet reports it. */
+  /** Its condition Ready, which its Services follow. */
   ready: boolean;
   report: ControlReport | undefined;
   object: ObservedPod;

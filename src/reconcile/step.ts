@@ -22,6 +22,8 @@ export type Step = { reason: string } & (
   | { type: 'createPod'; name: string; object: KubeObject }
   /** With the grace period of the pod. */
   | { type: 'deletePod'; name: string; uid: string }
+  /** Writes the condition Ready, and with it an Event. */
+  | { type: 'setPodReady'; name: string; uid: string; ready: boolean }
   | { type: 'applyObject'; object: KubeObject }
   /** Ids of the current and the desired keys of the cluster, the one in use first. Missing keys are created. */
   | { type: 'writeKeys'; ring: KeyRingName; from: readonly string[]; to: readonly string[] }

@@ -35,6 +35,17 @@ export const EVENT_REASONS = {
     meaning: 'A running pod was unready for too long. Its shards are moved.',
     action: 'Find out why it is not ready.',
   },
+  PodTakenOut: {
+    type: 'Warning',
+    meaning:
+      'Other pods consider a pod dead. The operator marked it as not ready, so that Services send it no new calls.',
+    action: 'Check its node. If `PodPutBack` follows, the pod has stalled: check its CPU limit.',
+  },
+  PodPutBack: {
+    type: 'Normal',
+    meaning: 'Other pods hear a pod again that was taken out of its Services. It gets new calls again.',
+    action: 'Nothing.',
+  },
   PodCordoned: { type: 'Normal', meaning: 'A pod was cordoned. Its shards are moved.', action: 'Nothing.' },
   PodUncordoned: { type: 'Normal', meaning: 'A pod was uncordoned.', action: 'Nothing.' },
   NodeCordoned: {
@@ -155,7 +166,8 @@ export const EVENT_REASONS = {
   },
   EvidenceDisagrees: {
     type: 'Warning',
-    meaning: 'Kubernetes and the mesh disagree on whether a pod is alive. The operator waits.',
+    meaning:
+      'Kubernetes and the mesh disagree on whether a pod is alive. The operator does not replace it yet.',
     action: 'Check the node, and the network between the pods.',
   },
 } as const;

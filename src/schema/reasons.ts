@@ -150,7 +150,7 @@ export const CONDITION_REASONS = {
   },
   EvidenceDisagrees: {
     meaning:
-      'Kubernetes, the mesh and the pod itself disagree on whether a pod is alive. The operator waits.',
+      'Kubernetes, the mesh and the pod itself disagree on whether a pod is alive. The operator does not replace it yet.',
     action: 'Check the node, and the network between the pods.',
   },
   RollingOut: { meaning: 'Pods are being replaced, one at a time.', action: 'Wait.' },

@@ -119,6 +119,25 @@ describe('the API server with the policy of the chart', () => {
       expect((await createAsOperator(object)).stderr).toContain(reason);
   });
 
+  test('lets the token of the operator change the readiness of its own pods, and nothing that diverts traffic', async () => {
+    const user = `system:serviceaccount:${NAMESPACE}:operator-rehome-operator`;
+    const patch = async (name: string, change: object): Promise<string> => {
+      const args = ['patch', 'pod', name, '-n', NAMESPACE, '--subresource=status', '--as', user];
+      return (await api.kubectl([...args, '-p', JSON.stringify(change)])).stderr;
+    };
+    for (const [name, label] of [
+      ['own', 'sip.rehome.dev/cluster=edge'],
+      ['other', 'app=web'],
+    ] as const)
+      await outputOf(api.kubectl(['run', name, '-n', NAMESPACE, '--image=a', `--labels=${label}`]));
+    const unready = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
+    const refusal = 'only of pods of SipClusters';
+    expect(await patch('own', unready)).toBe('');
+    expect(await patch('other', unready)).toContain(refusal);
+    expect(await patch('own', { metadata: { labels: { app: 'web' } } })).toContain(refusal);
+    expect(await patch('own', { status: { podIP: '192.0.2.1' } })).toContain(refusal);
+  });
+
   test('accepts everything that the policy allows', async () => {
     const all = { capabilities: ['*'], priorityClasses: ['*'], serviceAccounts: ['*'] };
     await install({

@@ -28,6 +28,26 @@ describe('no call is lost during', () => {
   );
 
   test(
+    'the return of a pod that was taken out of the Service, although it lives',
+    async () => {
+      const { name, uid } = (await scene.anyPod()).metadata;
+      const lastTransitionTime = new Date(Date.now() - 60_000).toISOString();
+      const conditions = [{ type: 'Ready', status: 'False', reason: 'DeadForMesh', lastTransitionTime }];
+      const patch = JSON.stringify({ status: { conditions } });
+      const selector = `--field-selector=reason=PodPutBack,involvedObject.uid=${uid}`;
+      const isBack = async (): Promise<boolean> =>
+        (await scene.fleet.kubectl('get', 'events', selector, '-o', 'name')) !== '';
+      const faults = await scene.fleet.faultsWhile(scene.calls, async () => {
+        await scene.fleet.kubectl('patch', 'pod', name, '--subresource=status', '-p', patch);
+        await until(isBack, TIMEOUT_MS, 'the operator to put the pod back');
+        await scene.fleet.kubectl('wait', `pod/${name}`, '--for=condition=Ready');
+      });
+      expect(faults).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
     'kubectl drain of a node, whose pod is replaced on another node',
     async () => {
       const pod = await scene.anyPod();

@@ -17,12 +17,16 @@ spec:
         apiVersions: [v1]
         operations: [CREATE]
         resources: [pods, secrets]
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [pods/status]
   matchConditions:
     - name: by-the-operator
       expression: request.userInfo.username == '{{ $user }}'
   variables:
     - name: pods
-      expression: "request.resource.resource == 'pods' ? [object.spec] : []"
+      expression: "request.resource.resource == 'pods' && request.operation == 'CREATE' ? [object.spec] : []"
     - name: accounts
       expression: variables.pods.filter(each, has(each.serviceAccountName) && each.serviceAccountName != 'default').map(each, each.serviceAccountName)
   validations:
@@ -30,6 +34,13 @@ spec:
         request.resource.resource != 'secrets' ||
         (object.type == 'Opaque' && object.metadata.name in ['rehome-keys', 'rehome-operator'])
       message: the operator creates only the Secrets rehome-keys and rehome-operator, of type Opaque
+    # A write of the status can also change labels and addresses, and so divert the traffic of any Service.
+    - expression: >-
+        request.operation != 'UPDATE' ||
+        (has(oldObject.metadata.labels) && 'sip.rehome.dev/cluster' in oldObject.metadata.labels &&
+        has(object.metadata.labels) && object.metadata.labels == oldObject.metadata.labels &&
+        object.status.?podIPs == oldObject.status.?podIPs)
+      message: the operator writes the status only of pods of SipClusters, and changes neither their labels nor their addresses
     - expression: variables.pods.all(each, has(each.automountServiceAccountToken) && !each.automountServiceAccountToken)
       message: the operator creates only pods without a token
     - expression: >-

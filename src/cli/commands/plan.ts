@@ -127,6 +127,8 @@ function actOf(step: Step): [string, string] {
       return ['create', `Pod ${step.name}`];
     case 'deletePod':
       return ['delete', `Pod ${step.name}`];
+    case 'setPodReady':
+      return ['write', `condition Ready of Pod ${step.name}`];
     case 'applyObject':
       return ['apply', `${step.object.kind} ${step.object.metadata.name}`];
     case 'createShard':

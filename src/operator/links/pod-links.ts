@@ -1,6 +1,8 @@
 import type { AddressAndPort } from '../../schema/address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { memberId } from '../../schema/member-id.ts';
+import { CONTROL_PORT, PORT_NAMES } from '../../schema/pod-ports.ts';
+import { containerPort, type Pod } from '../../kube/objects.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { MeshKey } from '../../schema/proxy-config.ts';
 import { ControlClient, type ControlIdentity } from './control-client.ts';
@@ -11,6 +13,17 @@ export interface LinkedPod {
   uid: string;
   name: string;
   control: AddressAndPort;
+}
+
+/** The pods that run and have an address. */
+export function linkedPods(pods: readonly Pod[]): LinkedPod[] {
+  return pods.flatMap((pod) => {
+    const { metadata, status } = pod;
+    const address = status?.podIP ?? '';
+    if (address === '' || status?.phase !== 'Running') return [];
+    const port = containerPort(pod, PORT_NAMES.control, CONTROL_PORT);
+    return [{ uid: metadata.uid ?? '', name: metadata.name, control: { address, port } }];
+  });
 }
 
 /** What all links of a cluster share. */

@@ -46,7 +46,16 @@ export class SigningKeys {
 
   /** Reads the keys, and creates or rotates them if that is due. Resolves to whether they have changed; rejects with KubeError. */
   async load(): Promise<boolean> {
-    const secret = await this.#read();
+    return this.#adopt(await this.#readOrRenew());
+  }
+
+  /** Only reads the keys, as an operator does that is not the leader. Rejects with KubeError. */
+  async read(): Promise<void> {
+    const { api, namespace } = this.#parts;
+    this.#adopt(await api.get(SECRETS, { namespace, name: SECRET_NAME }));
+  }
+
+  #adopt(secret: Secret): boolean {
     const text = textIn(secret);
     if (text === this.#text) return false;
     this.#text = text;
@@ -54,7 +63,7 @@ export class SigningKeys {
     return true;
   }
 
-  async #read(): Promise<Secret> {
+  async #readOrRenew(): Promise<Secret> {
     const { api, namespace } = this.#parts;
     const ref = { namespace, name: SECRET_NAME };
     try {

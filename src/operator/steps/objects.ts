@@ -92,7 +92,7 @@ export function pointerToken(key: string): string {
 }
 
 /** Ignores an error with this reason: it means that the desired state is reached already. */
-async function unless(reason: KubeErrorReason, act: () => Promise<void>): Promise<void> {
+export async function unless(reason: KubeErrorReason, act: () => Promise<void>): Promise<void> {
   try {
     await act();
   } catch (error) {

@@ -10,6 +10,7 @@ import {
   kindNamed,
   removeAnnotation,
 } from './objects.ts';
+import { setPodReady } from './pod-ready.ts';
 import { storeRoster } from './roster.ts';
 import { writeClusterStatus, writeShardStatus } from './status.ts';
 import type { StepContext } from './step-context.ts';
@@ -19,6 +20,7 @@ const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>)
   createShard: (context, { object }) => createObject(context, object),
   applyObject: (context, { object }) => applyObject(context, object),
   deletePod,
+  setPodReady,
   deleteObject: (context, step) => deleteObject(context, kindNamed(step.kind), step),
   deleteShard: (context, step) => deleteObject(context, DIALOG_SHARDS, step),
   removeAnnotation,

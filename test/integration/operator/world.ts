@@ -66,10 +66,22 @@ export class World {
     return rival;
   }
 
+  /** A second operator of the same installation, which waits for the Lease. */
+  async startFollower(): Promise<void> {
+    const place = { leaseNamespace: 'rehome-system', host: 251, identity: 'follower' };
+    const follower = this.#newOperator(this.api, place, new OperatorMetrics());
+    cleanUp.push(() => follower.stop());
+    await follower.start();
+  }
+
   /** `host`: the last byte of its address. */
   #newOperator(
     api: KubeApi,
-    { leaseNamespace, host }: { leaseNamespace: string; host: number },
+    {
+      leaseNamespace,
+      host,
+      identity = 'operator',
+    }: { leaseNamespace: string; host: number; identity?: string },
     metrics: OperatorMetrics = this.metrics,
   ): Operator {
     return new Operator({
@@ -78,7 +90,7 @@ export class World {
       namespace: '',
       policy: NO_POLICY,
       leaseNamespace,
-      identity: 'operator',
+      identity,
       mesh: { address: `${OWN_NETWORK}.${networks}.${host}`, port: 7946 },
       event: (step) => this.events.push(step),
       clock: systemClock,

@@ -78,6 +78,9 @@ export class SimCluster {
       case 'deletePod':
         this.pod(step.name, step.uid)?.delete();
         return true;
+      case 'setPodReady':
+        this.pod(step.name, step.uid)?.setReady(step.ready);
+        return true;
       case 'applyObject':
         this.objects.apply(step);
         return true;

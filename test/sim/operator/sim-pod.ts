@@ -12,6 +12,8 @@ import { EPOCH_MS, rfc3339 } from './objects.ts';
 const WORK_INTERVAL_MS = 100;
 /** How long a deleted pod keeps relaying and voting. */
 const GRACE_MS = 10_000;
+/** A kubelet overwrites a condition Ready that someone else has written after this time at the latest. */
+const RECONCILE_MS = 10_000;
 
 /** A simulated pod with its API object, its mesh process and its control API. */
 export class SimPod {
@@ -26,6 +28,10 @@ export class SimPod {
   #ready = false;
   #readySinceMs: number;
   #downSinceMs: number;
+  /** The condition Ready while it is as the operator has written it. */
+  #written: Pick<ObservedPod, 'ready' | 'readySinceMs' | 'takenOut'> | undefined;
+  /** What kubelet and operator last saw of a pod whose node stands still. */
+  #frozen: ObservedPod | undefined;
   /** The newest state that the operator has sent to this process. */
   #desired: { term: number; revision: number; state: ControlState } | undefined;
   #handOver: ControlState['handOver'] = [];
@@ -128,8 +134,31 @@ export class SimPod {
     if (this.process.process === 0) this.vanish();
   }
 
+  /** Stops the process together with its kubelet, so that neither Kubernetes nor the link of the operator notices it. */
+  freeze(): void {
+    this.#frozen = this.#current('');
+    this.process.pause();
+  }
+
+  thaw(): void {
+    this.#frozen = undefined;
+    this.process.resume();
+  }
+
+  /** Writes the condition Ready as the operator does. */
+  setReady(ready: boolean): void {
+    const written = { ready, readySinceMs: EPOCH_MS + this.#world.nowMs, takenOut: !ready };
+    const before = this.observed('');
+    if (ready ? before.takenOut === true : before.ready) this.#written = written;
+  }
+
   /** The pod as the operator observes it. */
   observed(sentState: string): ObservedPod {
+    if (this.#frozen !== undefined) return { ...this.#frozen, ...this.#written, sentState };
+    return { ...this.#current(sentState), ...(this.process.running && this.#written) };
+  }
+
+  #current(sentState: string): ObservedPod {
     const up = this.process.running;
     return {
       metadata: this.metadata,
@@ -195,6 +224,8 @@ export class SimPod {
     const { voter, majorityAlive } = this.#mesh();
     const cordoned = this.#desired?.state.cordoned === true || this.#deletedAtMs < Infinity;
     const ready = voter && majorityAlive && !cordoned;
+    const writtenForMs = EPOCH_MS + this.#world.nowMs - (this.#written?.readySinceMs ?? 0);
+    if (ready !== this.#ready || writtenForMs >= RECONCILE_MS) this.#written = undefined;
     if (ready !== this.#ready) this.#readySinceMs = this.#world.nowMs;
     this.#ready = ready;
   }
@@ -207,7 +238,7 @@ export class SimPod {
   }
 
   #report(): ControlReport {
-    const { boot, granted, roster, shards, voterId } = this.#mesh();
+    const { boot, granted, members, roster, shards, voterId } = this.#mesh();
     return {
       version: '',
       term: this.#desired?.term ?? 0,
@@ -222,7 +253,7 @@ export class SimPod {
         reason: '',
         draining: false,
         roster,
-        members: [],
+        members: members.map(({ pod, role, alive, linked, voter }) => ({ pod, role, alive, linked, voter })),
         shards: shards.map(shardStatus),
         dialogs: { early: 0, confirmed: 0 },
         legs: { home: 0, away: 0 },

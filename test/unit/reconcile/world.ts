@@ -250,6 +250,10 @@ export class SimulatedCluster extends SimObjects {
       case 'deletePod':
         this.delete(step.name);
         break;
+      case 'setPodReady':
+        this.pod(step.name).ready = step.ready;
+        this.pod(step.name).readySinceMs = this.nowMs;
+        break;
       case 'applyObject':
         this.apply(step.object);
         break;

@@ -19,6 +19,8 @@ export const LOG_FILE = 'log';
 const VOLUME_RETRY_MS = 2_000;
 /** How often a running pod's ConfigMaps and Secrets are read again. */
 const VOLUME_REFRESH_MS = 5_000;
+/** A kubelet restores a condition Ready that someone else has changed within this time. */
+const RECONCILE_MS = 10_000;
 
 interface Run {
   process: RunningProcess;
@@ -71,6 +73,7 @@ export class PodWorker {
   /** Applies a new version of the object. */
   update(pod: Pod): void {
     this.#pod = pod;
+    if (this.#isOverruled()) this.#reconcileLater();
     const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
     if (deletionTimestamp === undefined) return;
     const grace = deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds;
@@ -315,6 +318,19 @@ export class PodWorker {
     const { podIP } = this.#state;
     if (podIP !== undefined && podIP !== this.#world.hostIP) this.#world.addresses.release(podIP);
     this.#world.finished(this.#pod);
+  }
+
+  #isOverruled(): boolean {
+    const conditions = this.#pod.status?.conditions ?? [];
+    return this.#state.ready && conditions.some(({ type, status }) => type === 'Ready' && status !== 'True');
+  }
+
+  #reconcileLater(): void {
+    this.#world.clock.after(RECONCILE_MS, () => {
+      if (!this.#isOverruled()) return;
+      this.#writer.forget();
+      this.#publish();
+    });
   }
 
   #publish(): void {

@@ -29,6 +29,11 @@ export class StatusWriter {
     return this.#writing;
   }
 
+  /** Someone else has changed the status, so the next one is written even if it equals the last. */
+  forget(): void {
+    this.#written = undefined;
+  }
+
   async #run(pod: Pod): Promise<void> {
     // The caller must store the promise before this function can clear it.
     await Promise.resolve();

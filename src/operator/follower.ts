@@ -1,0 +1,142 @@
+import { setImmediate } from 'node:timers/promises';
+import { WorkQueue } from '../kube/work-queue.ts';
+import type { ObservedOperator } from '../reconcile/observed.ts';
+import { planAsFollower } from '../reconcile/service-endpoints.ts';
+import type { StepOf } from '../reconcile/step.ts';
+import type { Caches } from './caches.ts';
+import { linkedPods, PodLinks } from './links/pod-links.ts';
+import type { SigningKeys } from './links/signing-keys.ts';
+import { observe } from './observe.ts';
+import type { OperatorRuntime } from './runtime.ts';
+import { keysIn } from './steps/key-secret.ts';
+import { setPodReady } from './steps/pod-ready.ts';
+
+/** Number of clusters that are examined in parallel; a node may have had pods of many. */
+const WORKERS = 8;
+/** Pauses before the signing keys are read: until the leader has created them, and afterwards. */
+const KEYS_PAUSE_MS = { missing: 1000, known: 60_000 } as const;
+
+/** The plan of a follower does not depend on the operator. */
+const NO_LEADER: ObservedOperator = {
+  namespace: '',
+  controlKeys: [],
+  member: '',
+  mesh: '',
+  term: 0,
+  leadingSinceMs: 0,
+  vote: undefined,
+};
+
+/** Dependencies of `Follower`. */
+export interface FollowerParts extends OperatorRuntime {
+  readonly caches: Caches;
+  readonly signing: SigningKeys;
+}
+
+/**
+ * The work of an operator while it is not the leader: it reads the reports of all pods, and keeps dead pods out of their Services. So new
+ * calls need not wait for the Lease of a leader that died with the same node. It sends nothing to pods.
+ */
+export class Follower {
+  readonly #parts: FollowerParts;
+  readonly #queue: WorkQueue;
+  readonly #links = new Map<string, PodLinks>();
+  #isStopped = false;
+
+  constructor(parts: FollowerParts) {
+    this.#parts = parts;
+    this.#queue = new WorkQueue({
+      clock: parts.clock,
+      workers: WORKERS,
+      work: (key) => this.#examine(key),
+      onFailure: (cluster, error) => {
+        parts.log.warn('updating the endpoints of a cluster failed; retrying', {
+          code: 'STEP_FAILED',
+          cluster,
+          error: String(error),
+        });
+      },
+    });
+  }
+
+  start(): void {
+    this.#readKeysAfter(KEYS_PAUSE_MS.missing);
+  }
+
+  /** Resolves when all work in progress has ended. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#parts.caches.onChange = undefined;
+    await this.#queue.stop();
+    for (const links of this.#links.values()) links.stop();
+  }
+
+  #readKeysAfter(pauseMs: number): void {
+    this.#parts.clock.after(pauseMs, () => {
+      if (!this.#isStopped) void this.#readKeys();
+    });
+  }
+
+  async #readKeys(): Promise<void> {
+    const { caches, log, signing } = this.#parts;
+    await signing.read().catch((error: unknown) => {
+      log.debug('reading the signing keys failed; retrying', { error: String(error) });
+    });
+    if (this.#isStopped) return;
+    const areKnown = signing.publicKeys.length > 0;
+    this.#readKeysAfter(areKnown ? KEYS_PAUSE_MS.known : KEYS_PAUSE_MS.missing);
+    if (!areKnown || caches.onChange !== undefined) return;
+    caches.onChange = (key) => {
+      this.#queue.add(key);
+    };
+    for (const key of caches.keys()) this.#queue.add(key);
+  }
+
+  /** Resolves to the number of milliseconds after which the cluster must be examined again even without a change. */
+  async #examine(key: string): Promise<number | undefined> {
+    // The caches are consistent only between turns of the event loop.
+    await setImmediate();
+    const { caches, wallMs } = this.#parts;
+    const objects = caches.objectsOf(key);
+    if (objects === undefined) {
+      this.#links.get(key)?.stop();
+      this.#links.delete(key);
+      return undefined;
+    }
+    const { name, namespace = '' } = objects.cluster.metadata;
+    const links = this.#links.get(key) ?? this.#newLinks(key);
+    links.setPods(linkedPods(objects.pods), keysIn(objects.keySecret, name, 'mesh') ?? []);
+    const observed = observe(objects, (uid) => links.view(uid), NO_LEADER);
+    const { steps, againAtMs } = planAsFollower(observed, wallMs());
+    for (const step of steps) if (step.type === 'setPodReady') await this.#perform(step, key, namespace);
+    return againAtMs === Infinity ? undefined : Math.max(0, againAtMs - wallMs());
+  }
+
+  async #perform(step: StepOf<'setPodReady'>, cluster: string, namespace: string): Promise<void> {
+    const { api, event, log, metrics, wallMs } = this.#parts;
+    const onWritten = (written: StepOf<'event'>): void => {
+      event(written, namespace);
+      metrics.steps.inc({ type: step.type, outcome: 'done' });
+      log.info(step.reason, { cluster, step: step.type, name: step.name });
+    };
+    // The step reads the pod first, so it may be repeated while the cache lags behind.
+    const writes = { record: (): void => undefined };
+    await setPodReady({ api, namespace, wallMs, writes, event: onWritten }, step);
+  }
+
+  #newLinks(key: string): PodLinks {
+    const { log, random, signing, wallMs } = this.#parts;
+    const links = new PodLinks({
+      term: () => NO_LEADER.term,
+      signing,
+      onChange: () => {
+        this.#queue.add(key);
+      },
+      wallMs,
+      random,
+      log: log.child({ cluster: key }),
+    });
+    this.#links.set(key, links);
+    return links;
+  }
+}
