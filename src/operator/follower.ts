@@ -13,6 +13,8 @@ import { setPodReady } from './steps/pod-ready.ts';
 
 /** Number of clusters that are examined in parallel; a node may have had pods of many. */
 const WORKERS = 8;
+/** A pod answers a poll at once when another one dies or returns, so the polls can be long. */
+const POLL_SECONDS = 30;
 /** Pauses before the signing keys are read: until the leader has created them, and afterwards. */
 const KEYS_PAUSE_MS = { missing: 1000, known: 60_000 } as const;
 
@@ -129,6 +131,7 @@ export class Follower {
     const links = new PodLinks({
       term: () => NO_LEADER.term,
       signing,
+      pollSeconds: POLL_SECONDS,
       onChange: () => {
         this.#queue.add(key);
       },

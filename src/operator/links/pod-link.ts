@@ -6,8 +6,10 @@ import { stateDigest } from '../../reconcile/digest.ts';
 import { ControlRefusal } from './control-client.ts';
 
 const LONGEST_PAUSE_MS = 1_000;
-/** How long a pod may delay a response if only counts have changed. It is shorter while they change. */
-const POLL_SECONDS = { busy: 10, idle: 30 } as const;
+/** How long a pod may delay a response if only counts have changed. If all pods are lost, their last counts say how many calls they had. */
+const POLL_SECONDS = 2;
+/** A change of counts alone asks for a new plan at most this often. */
+const COUNTS_INTERVAL_MS = 10_000;
 /** Pause before a state that the pod rejected is sent again. */
 const REFUSED_PAUSE_MS = 2_000;
 /**
@@ -41,6 +43,8 @@ export interface PodLinkParts {
   };
   /** Number of the leadership. */
   readonly term: () => number;
+  /** Replaces `POLL_SECONDS` for a reader that needs no counts. */
+  readonly pollSeconds?: number;
   /** Called when the view has changed. */
   readonly onChange: () => void;
   /** Milliseconds since 1970. */
@@ -54,8 +58,8 @@ export class PodLink {
   readonly #parts: PodLinkParts;
   readonly #backOff: BackOff;
   #view: LinkView;
-  /** The last report as JSON, to detect changes. */
-  #lastReport = '';
+  /** The report as JSON with which `onChange` was last called, and when. */
+  #announced = { text: '', atMs: -Infinity };
   #desired: { state: StateForPod; digest: string } | undefined;
   #sending = false;
   #revision = 0;
@@ -66,7 +70,6 @@ export class PodLink {
   /** Number of consecutive higher terms, and the time of the last one. */
   #outranked = { times: 0, atMs: -Infinity };
   #isTried = false;
-  #isBusy = true;
 
   constructor(parts: PodLinkParts) {
     this.#parts = parts;
@@ -104,8 +107,8 @@ export class PodLink {
   async #poll(): Promise<void> {
     while (!this.#isStopped()) {
       try {
-        const waitSeconds = this.#isBusy ? POLL_SECONDS.busy : POLL_SECONDS.idle;
-        this.#receive(await this.#parts.client.report(this.#view.report?.version ?? '', waitSeconds));
+        const { client, pollSeconds = POLL_SECONDS } = this.#parts;
+        this.#receive(await client.report(this.#view.report?.version ?? '', pollSeconds));
         this.#backOff.reset();
         void this.#send();
       } catch (error) {
@@ -167,14 +170,19 @@ export class PodLink {
   #receive(report: ControlReport): void {
     if (this.#isStopped() || this.#isOutdated(report)) return;
     const text = JSON.stringify(report);
-    this.#isBusy = text !== this.#lastReport;
+    const nowMs = this.#parts.wallMs();
+    const isDue =
+      report.version !== this.#view.report?.version ||
+      Math.abs(nowMs - this.#announced.atMs) >= COUNTS_INTERVAL_MS;
+    const isNews = isDue && text !== this.#announced.text;
     const sentState = this.#hasAcknowledged(report) ? this.#acknowledged.digest : '';
     const wasAway = this.#view.unreachableSinceMs !== undefined;
-    const changed = !this.#isTried || wasAway || this.#isBusy || sentState !== this.#view.sentState;
-    this.#view = { report, reportedAtMs: this.#parts.wallMs(), unreachableSinceMs: undefined, sentState };
-    this.#lastReport = text;
+    const changed = !this.#isTried || wasAway || isNews || sentState !== this.#view.sentState;
+    this.#view = { report, reportedAtMs: nowMs, unreachableSinceMs: undefined, sentState };
     this.#isTried = true;
-    if (changed) this.#parts.onChange();
+    if (!changed) return;
+    this.#announced = { text, atMs: nowMs };
+    this.#parts.onChange();
   }
 
   /** Whether a response to a poll was sent before an acknowledgement that has already arrived. */
