@@ -1,5 +1,5 @@
 import type { RosterStatus } from '../schema/sip-cluster.ts';
-import { disagreement, orphanedVoters, orphanStatus, isLost } from './evidence.ts';
+import { disagreement, orphanedVoters, orphanStatus, isLost, isReadyButDead } from './evidence.ts';
 import type { AssignablePods } from './assignment.ts';
 import { isActing } from './lease-gap.ts';
 import { unsettled, type Move } from './moves.ts';
@@ -62,7 +62,7 @@ export function acceptedFinding({ rejected }: Pick<ConditionView, 'rejected'>): 
 function readyFinding({ world }: ConditionView): Finding {
   const { spec, pods, shards } = world;
   const living = pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world));
-  const ready = living.filter((pod) => pod.ready).length;
+  const ready = living.filter((pod) => pod.ready && !isReadyButDead(pod, world)).length;
   const unowned = shards.filter((shard) => !isActing(shard, world)).map((shard) => shard.name);
   const counted = `${ready} of ${spec.replicas} pods are ready`;
   const not = (reason: Finding['reason'], message: string): Finding => ({

@@ -37,6 +37,11 @@ export function isDeadForMesh(pod: PodView, world: World): boolean {
   return dead > 0 && dead * 2 > words.length;
 }
 
+/** Whether a pod is dead for the mesh, although its condition Ready has been true for long enough for the others to know it. */
+export function isReadyButDead(pod: PodView, world: World): boolean {
+  return isEstablished(pod, world) && isDeadForMesh(pod, world);
+}
+
 /** Whether no established pod has ever seen this pod. */
 function isUnknownToMesh({ member, report }: PodView, world: World): boolean {
   if (report !== undefined) return false;
@@ -70,7 +75,7 @@ export function isDisagreement(text: string): boolean {
 /** In order of precedence. While one of them holds, the operator leaves the pod its shards; the exception is `isUnreadyForKubelet`. */
 const DISAGREEMENTS: readonly { holds: (pod: PodView, world: World) => boolean; message: string }[] = [
   {
-    holds: (pod, world) => isEstablished(pod, world) && isDeadForMesh(pod, world),
+    holds: isReadyButDead,
     message: 'its kubelet reports it as ready, but other pods consider it dead',
   },
   {

@@ -111,10 +111,11 @@ describe('no pod is taken out', () => {
     expect(new Scene(2).accuse([1], [0]).change(1, { ready: false }).changes).toEqual([]);
   });
 
-  it('while the operator is paused', () => {
+  it('while the operator is paused, but the phase shows the death', () => {
     const scene = new Scene().accuse([1, 2], [0]);
     scene.observed.cluster.metadata.annotations = { [ANNOTATIONS.paused.key]: '' };
     expect(scene.changes).toEqual([]);
+    expect(scene.plan.steps.find((step) => step.type === 'clusterStatus')?.status.phase).toBe('Degraded');
   });
 });
 
