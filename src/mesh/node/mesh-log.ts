@@ -1,4 +1,5 @@
 import type { MeshEffect, NoteCode } from '../protocol/index.ts';
+import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { MeshInstruments } from './instruments.ts';
 import type { LinkEnd } from './link.ts';
@@ -11,7 +12,6 @@ const WARNINGS: ReadonlySet<NoteCode> = new Set<NoteCode>([
   'not-a-voter',
   'roster-conflict',
   'standby-overrun',
-  'copies-discarded',
   'record-missing',
 ]);
 /** Notes that count as drops. */
@@ -20,6 +20,8 @@ const DROPS: ReadonlySet<NoteCode> = new Set<NoteCode>(['probe-broken', 'probe-s
 /** An equal warning is logged only once in this time, so that a stranger's traffic cannot fill the disk. */
 const REPEAT_AFTER_MS = 10_000;
 const MAX_REMEMBERED = 1000;
+/** For this long after a new roster, a lease may lapse because other voters have not adopted it yet (protocol §4). */
+const ADOPTION_MS = 2000;
 
 /** Logs what happens in the mesh, and counts drops. */
 export class MeshLog {
@@ -28,6 +30,9 @@ export class MeshLog {
   readonly #nowMs: () => number;
   /** When each warning was last logged. */
   readonly #warnedAtMs = new Map<string, number>();
+  /** Peers whose death has been logged. */
+  readonly #dead = new Set<string>();
+  #adoptedAtMs = -Infinity;
 
   constructor(log: Logger, metrics: MeshInstruments, nowMs: () => number) {
     this.#log = log;
@@ -39,10 +44,7 @@ export class MeshLog {
   effect(effect: MeshEffect): void {
     switch (effect.kind) {
       case 'member':
-        this.#log.info(effect.alive ? 'peer is alive' : 'peer is dead', {
-          peer: effect.pod,
-          why: effect.reason,
-        });
+        this.#member(effect);
         return;
       case 'owner':
         this.#log.info('shard has a new owner', {
@@ -66,13 +68,7 @@ export class MeshLog {
         });
         return;
       case 'lease':
-        this.#log[effect.held ? 'info' : 'warn'](
-          effect.held ? 'gained lease of shard' : 'lost lease of shard',
-          {
-            shard: effect.shard,
-            epoch: effect.epoch,
-          },
-        );
+        this.#lease(effect);
         return;
       case 'note':
         this.#note(effect);
@@ -85,7 +81,9 @@ export class MeshLog {
   rejected(from: string, how: LinkEnd, detail: string): void {
     if (how === 'remote') return;
     this.#metrics.drops.inc({ reason: `mesh_${how}` });
-    this.#warn(`rejected ${from} ${how}`, 'mesh connection failed', { peer: from, how, detail });
+    const fields = { peer: from, how, detail };
+    if (this.#isExpected(from, how, detail)) this.#log.debug('mesh connection failed', fields);
+    else this.#warn(`rejected ${from} ${how}`, 'mesh connection failed', fields);
   }
 
   /** A datagram was not a valid probe. */
@@ -118,11 +116,30 @@ export class MeshLog {
     });
   }
 
+  /** Whether one end gave the attempt up, as when two pods dial each other, or it went to a pod that is known to be gone. */
+  #isExpected(from: string, how: LinkEnd, detail: string): boolean {
+    if (how === 'given-up' || CLOSED_BY_PEER.has(detail)) return true;
+    return (how === 'timeout' || how === 'path') && this.#dead.has(from);
+  }
+
+  #member({ pod, alive, reason }: Extract<MeshEffect, { kind: 'member' }>): void {
+    if (this.#dead.size >= MAX_REMEMBERED) this.#dead.clear();
+    if (alive) this.#dead.delete(pod);
+    else this.#dead.add(pod);
+    this.#log.info(alive ? 'peer is alive' : 'peer is dead', { peer: pod, why: reason });
+  }
+
+  #lease({ shard, epoch, held }: Extract<MeshEffect, { kind: 'lease' }>): void {
+    const level = held || this.#nowMs() - this.#adoptedAtMs < ADOPTION_MS ? 'info' : 'warn';
+    this.#log[level](held ? 'gained lease of shard' : 'lost lease of shard', { shard, epoch });
+  }
+
   #note({ code, shard, pod, text }: Extract<MeshEffect, { kind: 'note' }>): void {
+    if (code === 'roster-adopted') this.#adoptedAtMs = this.#nowMs();
     if (DROPS.has(code)) this.#metrics.drops.inc({ reason: code.replace('-', '_') });
     const fields = { note: code, ...(shard !== '' && { shard }), ...(pod !== '' && { peer: pod }) };
     if (WARNINGS.has(code)) this.#warn(`${code} ${shard} ${pod}`, text, fields);
-    else this.#log.debug(text, fields);
+    else this.#log[code === 'copies-discarded' ? 'info' : 'debug'](text, fields);
   }
 
   #warn(subject: string, text: string, fields: object): void {

@@ -35,6 +35,30 @@ describe('MeshLog', () => {
     expect(lines).toHaveLength(3);
   });
 
+  const warnings = (): string[] => lines.filter((line) => line.includes('"level":"warn"'));
+
+  it('warns of nothing that every planned drain causes', () => {
+    log.rejected('', 'handshake', 'ECONNRESET');
+    log.effect({ kind: 'note', code: 'copies-discarded', shard: 'T', pod: 'B', text: 'deleted copies' });
+    log.effect({ kind: 'note', code: 'roster-adopted', shard: '', pod: '', text: 'adopted roster 2' });
+    log.effect({ kind: 'lease', shard: 'T', epoch: 1, held: false });
+    log.effect({ kind: 'member', pod: 'B', alive: false, reason: 'B is silent' });
+    log.rejected('B', 'timeout', '');
+    log.rejected('B', 'given-up', '');
+    expect(warnings()).toEqual([]);
+  });
+
+  it('warns of a lease that is lost otherwise, of a living peer that cannot be reached, and of wrong keys', () => {
+    log.effect({ kind: 'note', code: 'roster-adopted', shard: '', pod: '', text: 'adopted roster 2' });
+    nowMs = 2000;
+    log.effect({ kind: 'lease', shard: 'T', epoch: 1, held: false });
+    for (const alive of [false, true]) log.effect({ kind: 'member', pod: 'B', alive, reason: '' });
+    log.rejected('B', 'timeout', '');
+    log.effect({ kind: 'member', pod: 'C', alive: false, reason: '' });
+    log.rejected('C', 'handshake', 'ERR_SSL_TLSV1_ALERT_UNKNOWN_PSK_IDENTITY');
+    expect(warnings()).toHaveLength(3);
+  });
+
   it('logs each of 5,000 different warnings', () => {
     for (let port = 0; port < 5_000; port++) log.dropped('mac', `192.0.2.1:${String(port)}`);
     expect(lines).toHaveLength(5_000);
