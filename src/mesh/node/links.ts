@@ -1,5 +1,7 @@
+import type { Socket } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type Server } from 'node:tls';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
+import { Connections } from '../../runtime/connections.ts';
 import { Dialler } from './dialler.ts';
 import type { MeshIdentity, Introduction } from './introduction.ts';
 import type { KeyRing } from './key-ring.ts';
@@ -47,6 +49,10 @@ export class Links {
   readonly #parts: LinksParts;
   readonly #events: LinksEvents;
   readonly #server: Server;
+  /** Over the limit, a connection that has shown no key gives way to a new one, so that strangers cannot keep a peer out. */
+  readonly #accepted = new Connections({ perSource: Infinity, total: SPARE_CONNECTIONS }, (address) => {
+    this.#events.rejected(address, 'handshake', 'too many connections');
+  });
   readonly #client: ConnectionOptions;
   readonly #diallers = new Map<string, Dialler>();
   readonly #open = new Map<string, Link>();
@@ -76,7 +82,8 @@ export class Links {
   /** Dials new peers, and closes the streams with removed ones. */
   peersChanged(): void {
     const { peers } = this.#parts;
-    this.#server.maxConnections = SPARE_CONNECTIONS + peers.size * CONNECTIONS_PER_PEER;
+    const total = SPARE_CONNECTIONS + peers.size * CONNECTIONS_PER_PEER;
+    this.#accepted.bounds = { perSource: Infinity, total };
     for (const [pod, dialler] of this.#diallers)
       if (!peers.has(pod)) {
         this.#diallers.delete(pod);
@@ -95,11 +102,17 @@ export class Links {
 
   /** Listens, then dials the peers. Rejects if the address cannot be bound. */
   async start(): Promise<void> {
+    this.#server.on('connection', (socket: Socket) => {
+      this.#accepted.add(socket);
+    });
     this.#server.on('secureConnection', (socket) => {
+      this.#accepted.markBusy(socket);
       this.#all.add(new Link(this.#parts.self, { socket, dialled: undefined }, this.#linkEvents));
     });
     this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
       this.#events.rejected(socket.remoteAddress ?? '', 'handshake', error.code ?? error.message);
+      // Node leaves a socket open when its handshake has timed out.
+      socket.destroy();
     });
     const { address, port } = this.#parts.bind;
     await new Promise<void>((resolve, reject) => {

@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { writeFileSync } from 'node:fs';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeIntroduction } from '../../../src/mesh/node/introduction.ts';
@@ -54,6 +55,19 @@ describe('MeshNode with hostile or faulty peers', () => {
       await until('the end of the stream', () => closed);
       expect(await pod.drops('frame_broken')).toBe(round);
     }
+  });
+
+  it('accepts a peer among more silent connections than it keeps, and closes all of them', async () => {
+    const { address, port } = cluster.place('edge-0');
+    const silent: Socket[] = Array.from({ length: 100 }, () =>
+      connectTcp({ host: address, port })
+        .on('error', () => undefined)
+        .resume(),
+    );
+    sockets.push(...silent);
+    await until('a displaced connection', async () => (await pod.drops('mesh_handshake')) > 0);
+    expect((await connectAsPeer()).destroyed).toBe(false);
+    await until('the end of the silent connections', () => silent.every(({ destroyed }) => destroyed));
   });
 
   it('counts an authenticated datagram that contains no probe', async () => {
