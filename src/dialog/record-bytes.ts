@@ -14,6 +14,13 @@ export function recordBytes({ legs, open, requestUri, subscription }: DialogReco
   return subscription ? bytes + subscription.event.length + subscription.accept.length : bytes;
 }
 
+/** By how much an encoded record is smaller than `recordBytes`: it has no objects, and a session description of both legs only once. */
+export function uncopiedBytes({ legs: [caller, callee] }: DialogRecord): number {
+  const offer = caller.sdpReceived === callee.sdpSent ? callee.sdpSent.length : 0;
+  const answer = callee.sdpReceived === caller.sdpSent ? caller.sdpSent.length : 0;
+  return RECORD_BYTES + offer + answer;
+}
+
 /** Estimated memory of an early dialog that the record does not describe at the moment. */
 export function earlyDialogBytes({ remoteTarget, routeSet, sdpOriginal, sdpReceived }: EarlyDialog): number {
   // What one endpoint has sent, the other one has received: the same text.

@@ -16,10 +16,10 @@ const MIB_OF_512 = {
   registrations: 80,
   /** Open SIP connections, without what they buffer. */
   connections: 96,
-  /** Requests that wait for an owner, for another pod or for an absent endpoint. */
-  held: 48,
+  /** Requests that wait for an owner, or for the response of another pod. */
+  held: 32,
   /** The copies of one pod's calls, on all its standbys together. They are outside the heap. */
-  copies: 64,
+  copies: 96,
   /** Accepted connections that have not finished their TLS or WebSocket handshake. */
   handshakes: 24,
   /** Unfinished messages and unread data of all SIP connections. */

@@ -42,7 +42,7 @@ export const limits = {
     },
     callBytes: {
       schema: integer(1_000_000, 1_000_000_000_000),
-      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, 23 % of the memory limit of the pod: some 35,000 calls with a memory limit of 512 MiB.',
+      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 19 %: some 35,000 calls with a memory limit of 512 MiB.',
       optional: true,
     },
     registrations: {
@@ -62,7 +62,7 @@ export const limits = {
     },
     transactionBytes: {
       schema: integer(1_000_000, 1_000_000_000_000),
-      doc: 'Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, 12 % of the memory limit of the pod.',
+      doc: 'Maximum memory for open SIP transactions, with the same effect; the requests of one call may take a fiftieth. Without it, up to 12 % of the memory limit of the pod.',
       optional: true,
     },
     messageBytes: {

@@ -46,7 +46,7 @@ export function newAdmissionLayer({ base, transport, cluster, transactions, call
     callLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
     floodGuard: new FloodGuard({ addresses, config, limitReports, sources }, runtime.monotonicMs),
     limitedCalls,
-    room: new CallRoom(config.limits, calls.table, memory),
+    room: new CallRoom(config, calls.table, memory),
     sources,
     subscriptionLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
     transactionLimits: new TransactionLimits(config.limits, transactions.table, memory),

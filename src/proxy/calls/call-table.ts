@@ -16,8 +16,9 @@ export class CallTable {
   /** Numbers of calls by route and target. */
   readonly #counts = new Tally();
   readonly #events: CallEvents;
-  readonly #listeners: (() => void)[] = [];
+  readonly #listeners: ((record: DialogRecord) => void)[] = [];
   #bytes = 0;
+  #copyBytes = 0;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -27,8 +28,10 @@ export class CallTable {
         const change = Number(isCounted(call.phase.name)) - Number(isCounted(from));
         if (change !== 0 && this.#byId.get(call.record.id) === call) this.#count(call.record, change);
       },
-      resized: (call, bytes) => {
-        if (this.#byId.get(call.record.id) === call) this.#bytes += bytes;
+      resized: (call, bytes, copyBytes) => {
+        if (this.#byId.get(call.record.id) !== call) return;
+        this.#bytes += bytes;
+        this.#copyBytes += copyBytes;
       },
     };
   }
@@ -36,6 +39,11 @@ export class CallTable {
   /** Estimated memory of all calls. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** Estimated memory of one copy of each call. */
+  get copyBytes(): number {
+    return this.#copyBytes;
   }
 
   get size(): number {
@@ -62,7 +70,7 @@ export class CallTable {
   }
 
   /** Calls `listener` whenever a call is added, or changes its target. */
-  onAdded(listener: () => void): void {
+  onAdded(listener: (record: DialogRecord) => void): void {
     this.#listeners.push(listener);
   }
 
@@ -77,7 +85,7 @@ export class CallTable {
     call.measure();
     this.#index(legs[0].callId, call);
     if (legs[1].callId !== legs[0].callId) this.#index(legs[1].callId, call);
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#listeners) listener(record);
     return call;
   }
 
@@ -87,7 +95,7 @@ export class CallTable {
     this.#count(record, -change);
     record.target = target;
     this.#count(record, change);
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#listeners) listener(record);
   }
 
   /** Removes a call that continues on another pod; false if it was not in the table. */
@@ -159,6 +167,7 @@ export class CallTable {
     call.left = undefined;
     if (isCounted(call.phase.name)) this.#count(call.record, -1);
     this.#bytes -= call.bytes;
+    this.#copyBytes -= call.copyBytes;
   }
 
   #count({ route, subscription, target }: DialogRecord, change: number): void {

@@ -1,5 +1,5 @@
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { earlyDialogBytes, recordBytes } from '../../dialog/record-bytes.ts';
+import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
 import type { SkippedCSeqs } from '../../dialog/skipped-cseqs.ts';
 import type { CallGate } from '../media/delivery-queue.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
@@ -42,8 +42,8 @@ export interface CallEvents {
   rejected(call: Call, phase: PhaseName): void;
   /** The call has left the phase `from` for its current one. */
   entered(call: Call, from: PhaseName): void;
-  /** The estimated memory of the call has grown by this many bytes. */
-  resized(call: Call, bytes: number): void;
+  /** The estimated memory of the call, and that of a copy, have grown by this many bytes. */
+  resized(call: Call, bytes: number, copyBytes: number): void;
 }
 
 /** A call on this pod: the record that other pods have copies of, and what only this pod knows. */
@@ -67,6 +67,7 @@ export class Call implements MediaCall {
   #phase: CallPhase;
   readonly #events: CallEvents;
   #bytes = 0;
+  #copyBytes = 0;
 
   constructor(record: DialogRecord, phase: CallPhase, events: CallEvents) {
     this.record = record;
@@ -79,13 +80,20 @@ export class Call implements MediaCall {
     return this.#bytes;
   }
 
+  /** The same for a copy on a standby. */
+  get copyBytes(): number {
+    return this.#copyBytes;
+  }
+
   /** To be called when the record or the early dialogs have changed. */
   measure(): void {
     const before = this.#bytes;
+    const copyBefore = this.#copyBytes;
     this.#bytes = recordBytes(this.record);
+    this.#copyBytes = this.#bytes - uncopiedBytes(this.record);
     if (this.#phase.name === 'ringing')
       for (const dialog of this.#phase.setup.early) this.#bytes += earlyDialogBytes(dialog);
-    this.#events.resized(this, this.#bytes - before);
+    this.#events.resized(this, this.#bytes - before, this.#copyBytes - copyBefore);
   }
 
   get phase(): CallPhase {

@@ -1,3 +1,4 @@
+import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { MediaLayer } from '../media/layer.ts';
@@ -46,6 +47,10 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
   const { mesh, peers, reconnections } = cluster;
   const { credentials, nextHops } = routes;
   const table = new CallTable(runtime);
+  table.onAdded((record) => {
+    if (!lackPrefixes(record.rewrites)) return;
+    record.rewrites = withLongPrefixes(record.rewrites, routes.table.rewritesOf(record.route, record.target));
+  });
   const former = new FormerCalls();
   const absent = new AbsentEndpoints(runtime, { connections, mesh, nextHops, reconnections });
   const cdrs = new CdrWriter(runtime, { config, mesh, peers });

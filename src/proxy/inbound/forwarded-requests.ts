@@ -1,6 +1,8 @@
+import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import { clientKey, type SipMessage } from '../../sip/index.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
-import { MAX_PENDING_BYTES, type PendingRequest } from './pending-request.ts';
+import { pendingLimit } from './pending-limit.ts';
+import type { PendingRequest } from './pending-request.ts';
 
 interface ForwardedRequest extends PendingRequest {
   pod: string;
@@ -20,13 +22,15 @@ export class ForwardedRequests {
   readonly #byKey = new Map<string, ForwardedRequest>();
   readonly #returnedBy = new WeakMap<SipMessage, string>();
   readonly #limit: number;
+  readonly #maxBytes: () => number;
   #bytes = 0;
   /** Until this time, a request that is not in the table may have been forgotten for lack of room, rather than answered. */
   #incompleteUntilMs = -Infinity;
 
   /** If there are more than `limit`, or they are too long, the oldest are forgotten. */
-  constructor(limit: number) {
+  constructor(limit: number, memory: MemoryBudget = new MemoryBudget()) {
     this.#limit = limit;
+    this.#maxBytes = pendingLimit(memory, () => this.#bytes);
   }
 
   get size(): number {
@@ -112,7 +116,7 @@ export class ForwardedRequests {
   /** The oldest come first. */
   #dropOld(nowMs: number): void {
     for (const [key, { untilMs }] of this.#byKey) {
-      if (untilMs > nowMs && this.#byKey.size <= this.#limit && this.#bytes <= MAX_PENDING_BYTES) return;
+      if (untilMs > nowMs && this.#byKey.size <= this.#limit && this.#bytes <= this.#maxBytes()) return;
       this.#incompleteUntilMs = untilMs;
       this.#forget(key);
     }

@@ -1,7 +1,9 @@
 import { tokenOfUri } from '../../dialog/token.ts';
+import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
-import { MAX_PENDING_BYTES, type PendingRequest } from './pending-request.ts';
+import { pendingLimit } from './pending-limit.ts';
+import type { PendingRequest } from './pending-request.ts';
 
 /** A request that has to wait. */
 export interface HeldRequest extends PendingRequest {
@@ -43,14 +45,20 @@ export class HeldRequests {
   /** A request that is held again keeps its first deadline. */
   readonly #deadlines = new WeakMap<SipMessage, number>();
   readonly #limit: number;
+  readonly #maxBytes: () => number;
   readonly #dropped: (reason: DropReason) => void;
   #count = 0;
   #bytes = 0;
   #unknownBytes = 0;
 
   /** `dropped` is called for each request that is given up. */
-  constructor(limit: number, dropped: (reason: DropReason) => void) {
+  constructor(
+    limit: number,
+    dropped: (reason: DropReason) => void,
+    memory: MemoryBudget = new MemoryBudget(),
+  ) {
     this.#limit = limit;
+    this.#maxBytes = pendingLimit(memory, () => this.#bytes);
     this.#dropped = dropped;
   }
 
@@ -104,12 +112,12 @@ export class HeldRequests {
   }
 
   get #isFull(): boolean {
-    return this.#count >= this.#limit || this.#bytes >= MAX_PENDING_BYTES;
+    return this.#count >= this.#limit || this.#bytes >= this.#maxBytes();
   }
 
   get #hasRoomForUnknown(): boolean {
     const { size } = this.#byPriority[PRIORITY.unknown];
-    return size < UNKNOWN_SHARE * this.#limit && this.#unknownBytes < UNKNOWN_SHARE * MAX_PENDING_BYTES;
+    return size < UNKNOWN_SHARE * this.#limit && this.#unknownBytes < UNKNOWN_SHARE * this.#maxBytes();
   }
 
   /** Returns whether there is room for a request. For one of the highest priority, others are dropped if necessary. */

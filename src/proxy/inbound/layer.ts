@@ -40,11 +40,15 @@ interface Below {
 type Waiting = Omit<InboundLayer, 'dispatcher'>;
 
 export function newInboundLayer(below: Below): InboundLayer {
-  const { config, runtime } = below.base;
-  const forwarded = new ForwardedRequests(config.limits.heldMessages);
-  const held = new HeldRequests(config.limits.heldMessages, (reason) => {
-    runtime.metrics.drops.inc({ reason });
-  });
+  const { config, memory, runtime } = below.base;
+  const forwarded = new ForwardedRequests(config.limits.heldMessages, memory);
+  const held = new HeldRequests(
+    config.limits.heldMessages,
+    (reason) => {
+      runtime.metrics.drops.inc({ reason });
+    },
+    memory,
+  );
   const layer: InboundLayer = { dispatcher: buildDispatcher(below, { forwarded, held }), forwarded, held };
   handlePodMessages(layer, below);
   return layer;

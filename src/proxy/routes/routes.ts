@@ -93,6 +93,12 @@ export class RouteTable {
     return this.#routes.find(({ route }) => route.key === key)?.route.media ?? '';
   }
 
+  /** The rules of a route, by its key, and of a target, as the config has them now. */
+  rewritesOf(key: string, target: string): [ofRoute: Rewrite | undefined, ofTarget: Rewrite | undefined] {
+    const route = this.#routes.find((each) => each.route.key === key)?.route;
+    return [route?.origin.config.rewrite, this.#targets.get(target)?.config.rewrite];
+  }
+
   /** Undefined if no route matches. */
   find(request: SipMessage, flow: Flow): Route | undefined {
     let called: Called | undefined;
