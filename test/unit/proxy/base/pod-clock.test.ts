@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';
 import { shiftTimes } from '../../../../src/dialog/shift-times.ts';
 import { PodClock } from '../../../../src/proxy/base/pod-clock.ts';
-import { decodePodMessage, encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { encodeBinding } from '../../../../src/proxy/phones/binding.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { copyOfRecord, EPOCH, POD, SHARD, takenOver } from '../fakes.ts';
@@ -43,8 +43,8 @@ class Node {
   hear(other: Node): void {
     other.pod.mesh.setAlive('b');
     other.pod.pod.cluster.addresses.announce();
-    const { message } = other.pod.mesh.sent.at(-1)!;
-    this.pod.pod.cluster.inbox.deliver('b', decodePodMessage(encodePodMessage(message))!);
+    for (const { message } of other.pod.mesh.sent)
+      this.pod.pod.cluster.inbox.receive('b', encodePodMessage(message));
   }
 
   takeOver(record: DialogRecord): void {
@@ -54,7 +54,8 @@ class Node {
   /** Ends the call, and returns the CDRs of the pod. */
   end({ id }: DialogRecord): unknown[] {
     const { closer, table } = this.pod.pod.calls;
-    closer.close(table.get(id)!, 'bye');
+    const call = table.get(id);
+    if (call) closer.close(call, 'bye');
     return this.pod.cdrs;
   }
 }
