@@ -48,9 +48,9 @@ describe('docs/reference/errors.md', () => {
   });
 
   test('lists all codes in log lines of the proxy', () => {
-    expect(firstCells(page, 'Codes in log lines')).toEqual(
-      inProxy(/(?:\bcode: |\breportFailure\([\w.#]+, )'([A-Z_]+)'[,) ]/g),
-    );
+    const pattern = /(?:\bcode: |\breportFailure\([\w.#]+, )'([A-Z_]+)'[,) ]/g;
+    const ofLogger = [...readFile('src/runtime/logger.ts').matchAll(pattern)].map(([, code = '']) => code);
+    expect(firstCells(page, 'Codes in log lines')).toEqual([...inProxy(pattern), ...ofLogger].sort());
   });
 
   test('lists all codes in log lines of the operator', () => {
@@ -70,7 +70,11 @@ describe('docs/reference/errors.md', () => {
       ...wordsOf('src/proxy/admission/call-limits.ts', 'LimitReason'),
     ];
     const ofHeld = wordsOf('src/proxy/inbound/held-requests.ts', 'DropReason');
-    const all = new Set([...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld]);
+    const ofRoom = [
+      ...inProxy(/\b(?:beyond\(|limitReached\.bind\(source, )'(\w+)'/g),
+      ...wordsOf('src/proxy/phones/registration-room.ts', 'RegistrationLimit'),
+    ];
+    const all = new Set([...ofRoom, ...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());
   });
 });
