@@ -154,7 +154,6 @@ export function observeShard({ metadata, spec, status }: DialogShard): ObservedS
 
 function observePod(pod: Pod, link: LinkView): ObservedPod {
   const { metadata, spec, status } = pod;
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   const containers = status?.containerStatuses ?? [];
   return {
     metadata,
@@ -162,13 +161,20 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
     podIP: status?.podIP ?? '',
     meshPort: containerPort(pod, PORT_NAMES.mesh, MESH_PORT),
     phase: (status?.phase ?? 'Pending') as ObservedPod['phase'],
-    ready: isTrue(ready),
-    readySinceMs: timeOf(ready?.lastTransitionTime),
-    ...(ready?.reason === TAKEN_OUT && { takenOut: true }),
+    ...observeReadiness(pod),
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     ended: hasEnded(metadata, status),
     ...observeStart(pod),
     ...link,
+  };
+}
+
+function observeReadiness({ status }: Pod): Pick<ObservedPod, 'ready' | 'readySinceMs' | 'takenOut'> {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  return {
+    ready: isTrue(ready),
+    readySinceMs: timeOf(ready?.lastTransitionTime),
+    ...(ready?.reason === TAKEN_OUT && { takenOut: true }),
   };
 }
 

@@ -99,20 +99,27 @@ function act(world: World, inForce: SpecInForce, rejected: string): Plan {
       endpoints.againAtMs,
       rosterPlan.againAtMs,
       status.againAtMs,
-      settledAtMs(world),
-      rotationDueAtMs(world),
       deletionDueAtMs(deletion),
-      unreadyDueAtMs(world),
-      disagreementDueAtMs(world),
-      lostDueAtMs(world),
-      newPodDueAtMs(world),
-      gapDueAtMs(world),
-      failedDueAtMs(world),
-      rolloutDueAtMs(world),
-      relocationDueAtMs(world),
-      orphanedVoters(world).length > 0 ? orphansDueAtMs(world) : Infinity,
+      ...dueTimes(world),
     ]),
   };
+}
+
+/** When the passing of time alone changes what is concluded from the observed state. */
+function dueTimes(world: World): number[] {
+  return [
+    settledAtMs(world),
+    rotationDueAtMs(world),
+    unreadyDueAtMs(world),
+    disagreementDueAtMs(world),
+    lostDueAtMs(world),
+    newPodDueAtMs(world),
+    gapDueAtMs(world),
+    failedDueAtMs(world),
+    rolloutDueAtMs(world),
+    relocationDueAtMs(world),
+    orphanedVoters(world).length > 0 ? orphansDueAtMs(world) : Infinity,
+  ];
 }
 
 /** While the operator is paused: only statuses. */

@@ -38,13 +38,8 @@ function drainingPhase({ cause, reason }: MoveReason, isGone: boolean): PhaseRea
 function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): PhaseReason {
   if (pod.dead)
     return { phase: 'Dead', reason: pod.object.trouble ?? 'its containers have exited, or its node is gone' };
-  const doubt = disagreement(pod, world);
+  const doubt = disagreement(pod, world) ?? takenOutText(pod);
   if (doubt !== undefined) return { phase: 'Unready', reason: doubt };
-  if (pod.object.takenOut === true)
-    return {
-      phase: 'Unready',
-      reason: 'it was taken out of its Services, because other pods considered it dead',
-    };
   if (pod.ready) return { phase: 'Ready', reason: `it accepts calls${waitingText(pod, world)}` };
   const trouble = troubleOf(pod);
   if (pod.report === undefined) return { phase: 'Starting', reason: trouble ?? startingReason(pod) };
@@ -52,6 +47,11 @@ function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): 
   if (!isVoter) return { phase: 'Joining', reason: trouble ?? 'it is not in the roster yet' };
   const reason = pod.report.status.reason || 'its kubelet does not report it as ready';
   return { phase: 'Unready', reason: trouble ?? reason };
+}
+
+function takenOutText({ object }: PodView): string | undefined {
+  if (object.takenOut !== true) return undefined;
+  return 'it was taken out of its Services, because other pods considered it dead';
 }
 
 /** Why a pod that accepts calls is not being drained yet, although its node is. */

@@ -52,34 +52,34 @@ class Scene {
   get plan(): Plan {
     return plan(this.observed, this.nowMs);
   }
+}
 
-  /** The changes of endpoints, on which leader and follower must agree. */
-  get changes(): string[] {
-    const steps = this.plan.steps.filter((step) => step.type === 'setPodReady');
-    expect(planAsFollower(this.observed, this.nowMs).steps).toEqual(steps);
-    return steps.map(({ name, ready }) => `${name} ${ready ? 'in' : 'out'}`);
-  }
+/** The changes of endpoints, on which leader and follower must agree. */
+function changes({ observed, nowMs }: Scene): string[] {
+  const steps = plan(observed, nowMs).steps.filter((step) => step.type === 'setPodReady');
+  expect(planAsFollower(observed, nowMs).steps).toEqual(steps);
+  return steps.map(({ name, ready }) => `${name} ${ready ? 'in' : 'out'}`);
 }
 
 describe('a pod is taken out of its Services', () => {
   it('in the first step of the plan, when the other pods consider it dead', () => {
     const scene = new Scene().accuse([1, 2], [0]);
-    expect(scene.changes).toEqual(['edge-0 out']);
+    expect(changes(scene)).toEqual(['edge-0 out']);
     expect(scene.plan.steps[0]?.type).toBe('setPodReady');
   });
 
   it('on the word of the other one of two pods, if that hears the operator', () => {
-    expect(new Scene(2).accuse([1], [0]).changes).toEqual(['edge-0 out']);
+    expect(changes(new Scene(2).accuse([1], [0]))).toEqual(['edge-0 out']);
   });
 
   it('together with a second pod of its node, whose last report has it as alive', () => {
-    expect(new Scene(5).accuse([2, 3, 4], [0, 1]).changes).toEqual(['edge-0 out', 'edge-1 out']);
+    expect(changes(new Scene(5).accuse([2, 3, 4], [0, 1]))).toEqual(['edge-0 out', 'edge-1 out']);
   });
 
   it('only after it has been ready for three seconds, which limits flapping', () => {
     const scene = new Scene().accuse([1, 2], [0]);
     scene.change(0, { readySinceMs: scene.nowMs - 1000 });
-    expect(scene.changes).toEqual([]);
+    expect(changes(scene)).toEqual([]);
     expect(scene.plan.againAtMs).toBe(scene.nowMs + 2000);
   });
 
@@ -94,55 +94,55 @@ describe('a pod is taken out of its Services', () => {
 
 describe('no pod is taken out', () => {
   it('while as many pods hear it as consider it dead', () => {
-    expect(new Scene().accuse([1], [0]).changes).toEqual([]);
+    expect(changes(new Scene().accuse([1], [0]))).toEqual([]);
   });
 
   it('on the word of a minority, even if the operator reaches nobody else', () => {
     const scene = new Scene(5).accuse([0, 1], [2, 3, 4]);
     for (const ordinal of [2, 3, 4]) scene.change(ordinal, { unreachableSinceMs: scene.nowMs });
-    expect(scene.changes).toEqual([]);
+    expect(changes(scene)).toEqual([]);
   });
 
   it('if two pods consider each other dead', () => {
-    expect(new Scene(2).accuse([0], [1]).accuse([1], [0]).changes).toEqual([]);
+    expect(changes(new Scene(2).accuse([0], [1]).accuse([1], [0]))).toEqual([]);
   });
 
   it('if it is the last ready one', () => {
-    expect(new Scene(2).accuse([1], [0]).change(1, { ready: false }).changes).toEqual([]);
+    expect(changes(new Scene(2).accuse([1], [0]).change(1, { ready: false }))).toEqual([]);
   });
 
   it('while the operator is paused, but the phase shows the death', () => {
     const scene = new Scene().accuse([1, 2], [0]);
     scene.observed.cluster.metadata.annotations = { [ANNOTATIONS.paused.key]: '' };
-    expect(scene.changes).toEqual([]);
+    expect(changes(scene)).toEqual([]);
     expect(scene.plan.steps.find((step) => step.type === 'clusterStatus')?.status.phase).toBe('Degraded');
   });
 });
 
 describe('a pod that was taken out', () => {
   it('is put back when the other pods hear it again', () => {
-    expect(new Scene().takeOut(0).changes).toEqual(['edge-0 in']);
+    expect(changes(new Scene().takeOut(0))).toEqual(['edge-0 in']);
   });
 
   it('stays out for a moment, because another operator may have newer reports', () => {
     const scene = new Scene().takeOut(0, 500);
-    expect(scene.changes).toEqual([]);
+    expect(changes(scene)).toEqual([]);
     expect(scene.plan.againAtMs).toBe(scene.nowMs + 1500);
   });
 
   it('is not put back because of reports from before', () => {
     const scene = new Scene().takeOut(0);
     for (const ordinal of [1, 2]) scene.change(ordinal, { reportedAtMs: scene.nowMs - 5000 });
-    expect(scene.changes).toEqual([]);
+    expect(changes(scene)).toEqual([]);
   });
 
   it('is not put back while its node is not ready', () => {
     const scene = new Scene().takeOut(0);
     for (const node of scene.observed.nodes) node.ready = false;
-    expect(scene.changes).toEqual([]);
+    expect(changes(scene)).toEqual([]);
   });
 
   it('is left to its kubelet once that has written the condition', () => {
-    expect(new Scene().takeOut(0).change(0, { takenOut: false }).changes).toEqual([]);
+    expect(changes(new Scene().takeOut(0).change(0, { takenOut: false }))).toEqual([]);
   });
 });

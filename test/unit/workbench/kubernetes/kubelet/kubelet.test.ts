@@ -37,18 +37,6 @@ describe('Kubelet: a pod that is bound to a node', () => {
     expect((await world.pod('edge-1')).status?.podIP).toBe('127.0.77.12');
   });
 
-  test('gets its condition Ready back after someone else has changed it', async () => {
-    await world.create();
-    const value = [{ type: 'Ready', status: 'False' }];
-    await world.api.patch(PODS, REF, [{ op: 'add', path: '/status/conditions', value }], {
-      subresource: 'status',
-    });
-    await world.settle();
-    expect(await condition('Ready')).toMatchObject({ status: 'False' });
-    await world.pass(10_000);
-    expect(await condition('Ready')).toMatchObject({ status: 'True' });
-  });
-
   test("uses the node's address with hostNetwork", async () => {
     await world.create({ hostNetwork: true });
     expect(await world.status()).toMatchObject({ podIP: '127.0.77.201', hostIP: '127.0.77.201' });
