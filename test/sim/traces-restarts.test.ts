@@ -28,15 +28,16 @@ function missChanges(world: SavingWorld, pod: string, downMs: number): void {
   world.run(SECOND_MS);
 }
 
-/** Starts the pods in this order, and expects that the records are all that any program gets. */
-function expectRestored(world: SavingWorld, order: string[], gapMs: number, keys: string[]): void {
+/** Starts the pods in this order, and returns the keys of all records that any program gets. They must all be live. */
+function restart(world: SavingWorld, order: string[], gapMs: number): string[] {
   const sinceMs = world.nowMs;
   for (const pod of order) {
     world.start(pod);
     world.run(gapMs);
   }
   expectSettled(world, 30_000);
-  expect({ live: world.live(), given: world.given(sinceMs) }).toEqual({ live: keys, given: keys });
+  expect(world.live()).toEqual(world.given(sinceMs));
+  return world.given(sinceMs);
 }
 
 describe('Trace 31: all pods die and start again with their disks', () => {
@@ -57,7 +58,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
         world.run(SECOND_MS);
         world.crash();
         const order = [...world.nodes.keys()].sort(() => world.random() - 0.5);
-        expectRestored(world, order, gapMs, ['kept']);
+        expect(restart(world, order, gapMs)).toEqual(['kept']);
         expect(
           world
             .node(world.actor() ?? '')
@@ -71,7 +72,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
   test('the new owner is in a higher epoch, doubts the records, and does not count as in sync', () => {
     const world = withRecords();
     world.crash();
-    expectRestored(world, THREE, 0, ['gone', 'kept']);
+    expect(restart(world, THREE, 0)).toEqual(['gone', 'kept']);
     expect(world.effects('A', 'takenOver')).toMatchObject([
       { epoch: 1, restored: false },
       { epoch: 2, restored: true, inSync: false, records: [{ doubtful: true }, { doubtful: true }] },
@@ -82,7 +83,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
     const world = withRecords();
     world.crash();
     world.files.clear();
-    expectRestored(world, THREE, 0, []);
+    expect(restart(world, THREE, 0)).toEqual([]);
     expect(world.effects('A', 'takenOver').at(-1)).toMatchObject({ restored: false });
   });
 
@@ -103,7 +104,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
       world.start(...THREE);
       world.run(afterMs);
       world.crash();
-      expectRestored(world, ['C', 'B', 'A'], 6000, ['kept', 'new']);
+      expect(restart(world, ['C', 'B', 'A'], 6000)).toEqual(['kept', 'new']);
     },
   );
 
@@ -112,7 +113,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
     missChanges(world, 'A', MINUTE_MS);
     world.crash();
     world.run(600 * MINUTE_MS);
-    expectRestored(world, THREE, 6000, ['kept', 'new']);
+    expect(restart(world, THREE, 6000)).toEqual(['kept', 'new']);
   });
 
   test('the only pods with a copy may start minutes after the others', () => {
@@ -121,7 +122,7 @@ describe('Trace 31: all pods die and start again with their disks', () => {
     world.crash();
     world.start(...FIVE.filter((pod) => !holders.includes(pod)));
     world.run(3 * MINUTE_MS);
-    expectRestored(world, holders, 0, ['gone', 'kept']);
+    expect(restart(world, holders, 0)).toEqual(['gone', 'kept']);
   });
 });
 
@@ -146,7 +147,10 @@ describe.each([1, 12])(
         const world = withRecords();
         missChanges(world, pod, minutes * MINUTE_MS);
         world.crash();
-        expectRestored(world, [pod, ...THREE.filter((other) => other !== pod)], 6000, ['kept', 'new']);
+        expect(restart(world, [pod, ...THREE.filter((other) => other !== pod)], 6000)).toEqual([
+          'kept',
+          'new',
+        ]);
       },
     );
 
@@ -154,7 +158,7 @@ describe.each([1, 12])(
       const world = withRecords(TWO);
       missChanges(world, 'A', minutes * MINUTE_MS);
       world.crash();
-      expectRestored(world, ['W', 'A', 'B'], 12_000, ['kept', 'new']);
+      expect(restart(world, ['W', 'A', 'B'], 12_000)).toEqual(['kept', 'new']);
     });
   },
 );
@@ -176,5 +180,5 @@ test('Trace 31: a pod that got its copy later knows, too, that an old file is ou
   world.start(standby);
   world.run(10_000);
   world.crash();
-  expectRestored(world, ['A', standby], 0, ['kept', 'new']);
+  expect(restart(world, ['A', standby], 0)).toEqual(['kept', 'new']);
 });

@@ -5,13 +5,20 @@ import type { Cdr } from '../../src/schema/cdr.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
-import { nightlyTest } from '../nightly.ts';
+import { IS_NIGHTLY, nightlyTest } from '../nightly.ts';
 import { ENDS, Fleet, hangUp, holdAndResume, rehomeFaults, type HeldCall } from './fleet.ts';
 
 const TIMEOUT_MS = 300_000;
 const WITHIN_MS = 60_000;
 /** A crash may lose the changes of the last second; a busy machine gets more. */
 const SAVED_MS = 2000;
+/** The number of pods, and of crashes. */
+const CRASHES: [number, number][] = IS_NIGHTLY
+  ? [
+      [1, 2],
+      [3, 2],
+    ]
+  : [[3, 1]];
 
 let fleet: Fleet;
 
@@ -80,33 +87,29 @@ async function expectCdrs(expected: string[]): Promise<void> {
   expect(cdrs()).toEqual(expected.sort());
 }
 
-async function crash(pods: number, times: number): Promise<void> {
-  fleet = await Fleet.start({ pods });
-  const calls = (await Promise.all(fleet.pods.map((pod) => fleet.hold(6, pod)))).flat();
-  const [ended, live] = [calls.filter((_, at) => at % 3 === 0), calls.filter((_, at) => at % 3 > 0)];
-  await pause(SAVED_MS / 2);
-  for (const call of ended) await hangUp(call, 'caller');
-  await pause(SAVED_MS);
-  const heard = ended.map(({ caller }) => caller.ledger.entries.length);
-  // The disks do not have the CSeqs of these requests.
-  await Promise.all(live.flatMap((call) => ENDS.map((end) => call[end].request('INFO'))));
-  for (let time = 0; time < times; time++) {
-    await killAll();
-    await restart(live, 500);
-  }
-  await finish(live);
-  await expectCdrs(cdrsFor(calls, 'bye'));
-  expect(ended.map(({ caller }) => caller.ledger.entries.length)).toEqual(heard);
-  expect(fleet.pods.map((pod) => statSync(callFileOf(pod)).mode & 0o777)).toEqual(
-    fleet.pods.map(() => 0o600),
-  );
-}
-
-test('calls go on when three pods are killed and started again', () => crash(3, 1), TIMEOUT_MS);
-
-nightlyTest.each([1, 3])(
-  'calls go on when %i pods are killed again right after their restart',
-  (pods) => crash(pods, 2),
+test.each(CRASHES)(
+  'calls go on when %i pods are killed and started again, %i times in a row',
+  async (pods, times) => {
+    fleet = await Fleet.start({ pods });
+    const calls = (await Promise.all(fleet.pods.map((pod) => fleet.hold(6, pod)))).flat();
+    const [ended, live] = [calls.filter((_, at) => at % 3 === 0), calls.filter((_, at) => at % 3 > 0)];
+    await pause(SAVED_MS / 2);
+    for (const call of ended) await hangUp(call, 'caller');
+    await pause(SAVED_MS);
+    const heard = ended.map(({ caller }) => caller.ledger.entries.length);
+    // The disks do not have the CSeqs of these requests.
+    await Promise.all(live.flatMap((call) => ENDS.map((end) => call[end].request('INFO'))));
+    for (let time = 0; time < times; time++) {
+      await killAll();
+      await restart(live, 500);
+    }
+    await finish(live);
+    await expectCdrs(cdrsFor(calls, 'bye'));
+    expect(ended.map(({ caller }) => caller.ledger.entries.length)).toEqual(heard);
+    expect(fleet.pods.map((pod) => statSync(callFileOf(pod)).mode & 0o777)).toEqual(
+      fleet.pods.map(() => 0o600),
+    );
+  },
   TIMEOUT_MS,
 );
 

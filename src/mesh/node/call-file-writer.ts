@@ -68,13 +68,11 @@ export class CallFileWriter {
 
   /** Appends bytes to the file or the draft, if that is in use. */
   async append(name: CallFileName, bytes: Uint8Array): Promise<void> {
-    const { maxBytes, store } = this.#parts;
     const size = this.#sizes.get(name);
     if (size === undefined) return;
-    if (size + bytes.length > maxBytes) throw new NoRoomError(`the limit is ${String(maxBytes)} bytes`);
-    await this.#findRoom(bytes.length);
+    await this.#findRoom(size, bytes.length);
     this.#room.bytes -= bytes.length;
-    await store.append(name, bytes);
+    await this.#parts.store.append(name, bytes);
     this.#sizes.set(name, size + bytes.length);
   }
 
@@ -83,7 +81,7 @@ export class CallFileWriter {
     const { journal, store } = this.#parts;
     if (this.#snapshot === undefined) {
       await store.begin();
-      await this.#findRoom(this.#liveBytes());
+      await this.#findRoom(0, this.#liveBytes());
       this.#sizes.set('draft', 0);
       await this.append('draft', HEADER);
       this.#snapshot = journal.snapshot();
@@ -98,7 +96,10 @@ export class CallFileWriter {
   giveUp(name: CallFileName): void {
     this.#sizes.delete(name);
     this.#room.atMs = -Infinity;
-    if (name === 'draft') this.#snapshot = undefined;
+    if (name === 'file' || this.#snapshot === undefined) return;
+    this.#snapshot = undefined;
+    // The next attempt needs at least as much room, and need not write all that to find out.
+    this.#rewritten = { bytes: Math.max(this.#snapshotBytes, this.#liveBytes()), weight: this.#weight() };
   }
 
   #appendSnapshot(block: Uint8Array): Promise<void> {
@@ -116,8 +117,10 @@ export class CallFileWriter {
     this.#rewritten = { bytes: this.#snapshotBytes, weight: this.#weight() };
   }
 
-  async #findRoom(bytes: number): Promise<void> {
-    const { nowMs, store } = this.#parts;
+  /** Rejects unless a file of that size may grow by these bytes. */
+  async #findRoom(size: number, bytes: number): Promise<void> {
+    const { maxBytes, nowMs, store } = this.#parts;
+    if (size + bytes > maxBytes) throw new NoRoomError(`the limit is ${String(maxBytes)} bytes`);
     if (bytes <= this.#room.bytes && nowMs() - this.#room.atMs < ROOM_CHECK_MS) return;
     const room = await store.room();
     if (room < bytes) throw new NoRoomError('the rest of the disk is left to the voter file');

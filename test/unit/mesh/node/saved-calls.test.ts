@@ -166,6 +166,10 @@ describe('a bad disk', () => {
       expect(disk.size('file') + disk.size('draft')).toBeLessThanOrEqual(500_000);
     }
     expect([pod.errors[0], pod.isFailing]).toEqual(['full', true]);
+    await pod.run(5 * SECOND_MS);
+    const { length } = disk.writes;
+    await pod.run(20 * SECOND_MS);
+    expect(disk.writes).toHaveLength(length);
     for (const key of [...pod.records.keys()].slice(10)) pod.end(key);
     await pod.run(5 * SECOND_MS);
     await expectAllSaved();
