@@ -12,9 +12,16 @@ interface Outcome {
   healedMs: number;
 }
 
+/** A cluster of a given size. Without records, its pods rest. */
+export interface ChaosSize {
+  pods: string[];
+  shards: string[];
+  hasRecords: boolean;
+}
+
 /** Runs a random cluster with random faults, then lets it recover. Throws at the first violation of a guarantee. */
-export function runChaos(seed: number): Outcome {
-  return new Chaos(seed).run();
+export function runChaos(seed: number, size?: ChaosSize): Outcome {
+  return new Chaos(seed, size).run();
 }
 
 class Chaos {
@@ -23,19 +30,21 @@ class Chaos {
   /** A voter file may be lost, but only one: the protocol cannot survive more. */
   readonly #mayLoseFile: boolean;
   #hasLostFile = false;
+  readonly #hasRecords: boolean;
   #serial = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, size: ChaosSize | undefined) {
     const five = seed % 5 === 0;
     const witness = seed % 7 === 3;
-    const pods = five ? ['A', 'B', 'C', 'D', 'E'] : ['A', 'B', 'C'].slice(0, witness ? 2 : 3);
+    const pods = size?.pods ?? (five ? ['A', 'B', 'C', 'D', 'E'] : ['A', 'B', 'C'].slice(0, witness ? 2 : 3));
     const witnesses = witness && !five ? ['W'] : [];
     this.#pods = [...pods, ...witnesses];
+    this.#hasRecords = size?.hasRecords ?? true;
     this.#mayLoseFile = seed % 3 === 0;
     this.#world = new World(seed, {
       pods,
       witnesses,
-      shards: seed % 2 === 0 ? ['T', 'U'] : ['T'],
+      shards: size?.shards ?? (seed % 2 === 0 ? ['T', 'U'] : ['T']),
       conditions: conditionsOf(seed),
     });
   }
@@ -46,7 +55,7 @@ class Chaos {
     world.run(this.#between(1500, 4000));
     const endMs = world.nowMs + FAULTS_MS;
     while (world.nowMs < endMs) {
-      this.#changeRecords();
+      if (this.#hasRecords) this.#changeRecords();
       if (world.random() < 0.04) this.#fault();
       world.run(this.#between(5, 60));
     }

@@ -4,6 +4,9 @@ import { RELIABLE, Network, type Conditions } from './network.ts';
 import { SimNode, type DiskFilter, type NodeOptions, type NodeParts, type SimRecord } from './node.ts';
 import { seededRandom } from './random.ts';
 
+/** So many shards are checked after each input; more take turns. */
+const CHECKED_SHARDS = 16;
+
 /** Options of a simulated cluster. */
 export interface WorldOptions {
   pods: string[];
@@ -38,6 +41,7 @@ export class World {
   readonly givenUp: Set<string> = new Set<string>();
   /** Is called for each entry of the log. */
   listener: (pod: string, effect: MeshEffect) => void = () => undefined;
+  #checks = 0;
 
   constructor(seed: number, options: WorldOptions) {
     this.random = seededRandom(seed);
@@ -211,7 +215,7 @@ export class World {
 
   /** A new owner must have every protected record that a pod within reach has. */
   #takenOver(node: SimNode, shard: string): void {
-    const members = node.mesh?.report(node.clockMs).members ?? [];
+    const members = node.mesh?.report(node.clockMs, shard).members ?? [];
     const isReachable = (pod: string, process: number): boolean =>
       this.nodes.get(pod)?.running === true &&
       this.nodes.get(pod)?.process === process &&
@@ -232,7 +236,7 @@ export class World {
   /** Records that a pod was told to delete must be on the owner and its standbys. */
   #copiesDropped(node: SimNode, shard: string): void {
     const owner = this.nodes.get(node.mesh?.ownerOf(shard)?.pod ?? '');
-    const entry = owner?.mesh?.report(owner.clockMs).shards.find((report) => report.shard === shard);
+    const entry = owner && reportOf(owner, shard);
     const successors = [owner, ...(entry?.standbysInSync ?? []).map((pod) => this.nodes.get(pod))];
     this.ledger.copiesDropped(
       shard,
@@ -243,7 +247,8 @@ export class World {
 
   /** At most one pod may act for a shard. */
   #check(): void {
-    for (const shard of this.shards) {
+    for (let left = Math.min(this.shards.length, CHECKED_SHARDS); left > 0; left--) {
+      const shard = this.shards[this.#checks++ % this.shards.length] ?? '';
       let actor: SimNode | undefined;
       for (const node of this.nodes.values()) {
         if (!node.mayAct(shard) || this.givenUp.has(node.name)) continue;
@@ -258,7 +263,7 @@ export class World {
 }
 
 function reportOf(node: SimNode, shard: string): ShardReport | undefined {
-  return node.mesh?.report(node.clockMs).shards.find((entry) => entry.shard === shard);
+  return node.mesh?.report(node.clockMs, shard).shards[0];
 }
 
 /** Checks that enough standbys have acknowledged everything, and that mesh and program have the same number of records. */

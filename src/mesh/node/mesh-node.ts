@@ -214,9 +214,9 @@ export class MeshNode {
     return this.#mesh.silentMembers(this.#nowMs);
   }
 
-  /** Describes the current state. */
-  report(): MeshReport {
-    return this.#mesh.report(this.#nowMs);
+  /** Describes the current state, with all shards or only with this one. */
+  report(shard?: string): MeshReport {
+    return this.#mesh.report(this.#nowMs, shard);
   }
 
   get #nowMs(): number {

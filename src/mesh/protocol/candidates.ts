@@ -27,6 +27,16 @@ const STALE_COPY_RANK = 100;
 /** Best rank of a pod without a copy. */
 const NO_COPY_RANK = 200;
 
+/** What follows from the shards and the peers; it is asked for often while a shard has no owner. */
+interface Places {
+  placementVersion: number;
+  proxies: readonly string[];
+  /** The first owner of each shard. */
+  preferred: ReadonlyMap<string, string>;
+  /** The place of this pod in the ring of each shard, filled when needed. */
+  ringIndexes: Map<string, number>;
+}
+
 /** Whether this pod's copy of the shard was in sync at that time (protocol §1). */
 export function inSyncAt(core: MeshCore, state: ShardState, atMs: number): boolean {
   const { copy, owner, standbys, heartbeatAtMs, heartbeatSequence } = state;
@@ -43,9 +53,7 @@ export function inSyncAt(core: MeshCore, state: ShardState, atMs: number): boole
 export class Candidates {
   readonly #core: MeshCore;
   readonly #evidence: Evidence;
-  /** Cached result of `placeShards`, valid for `#placementKey`. */
-  readonly #placement = new Map<string, string>();
-  #placementKey = '';
+  #places: Places | undefined;
 
   constructor(core: MeshCore, evidence: Evidence) {
     this.#core = core;
@@ -92,7 +100,7 @@ export class Candidates {
 
   /** For first placement, and when no copy is left: the preferred pod claims first, the others 2 s later. */
   #vacancy(state: ShardState, why: string): Candidacy {
-    const isPreferred = this.#preferredPod(state.shard) === this.#core.pod;
+    const isPreferred = this.#currentPlaces().preferred.get(state.shard) === this.#core.pod;
     const order = this.#ringIndex(state.shard);
     // Nobody grants anything before that, so the preferred pod's head start begins there.
     const settledAtMs = this.#core.startedAtMs + this.#core.settings.suspectAfterMs;
@@ -103,25 +111,20 @@ export class Candidates {
   }
 
   #ringIndex(shard: string): number {
-    return ringOrder(shard, this.#proxies()).indexOf(this.#core.pod);
+    const { proxies, ringIndexes } = this.#currentPlaces();
+    const index = ringIndexes.get(shard) ?? ringOrder(shard, proxies).indexOf(this.#core.pod);
+    ringIndexes.set(shard, index);
+    return index;
   }
 
-  #preferredPod(shard: string): string | undefined {
-    const proxies = this.#proxies();
-    const key = [String(this.#core.placementVersion), ...proxies].join('\n');
-    if (key !== this.#placementKey) {
-      this.#placementKey = key;
-      this.#placement.clear();
-      const placed = [...this.#core.shards.values()].filter(({ placement }) => placement !== undefined);
-      for (const [name, pod] of placeShards(placed, proxies)) this.#placement.set(name, pod);
-    }
-    return this.#placement.get(shard);
-  }
-
-  #proxies(): string[] {
-    const peers = [...this.#core.peers.values()]
-      .filter((peer) => peer.role === 'proxy')
-      .map((peer) => peer.pod);
-    return [...peers, this.#core.pod].sort();
+  #currentPlaces(): Places {
+    const { peers, placementVersion, pod, shards } = this.#core;
+    if (this.#places?.placementVersion === placementVersion) return this.#places;
+    const others = [...peers.values()].filter(({ role }) => role === 'proxy').map((peer) => peer.pod);
+    const proxies = [...others, pod].sort();
+    const placed = [...shards.values()].filter(({ placement }) => placement !== undefined);
+    const preferred = placeShards(placed, proxies);
+    this.#places = { placementVersion, proxies, preferred, ringIndexes: new Map() };
+    return this.#places;
   }
 }

@@ -1,5 +1,6 @@
 import { EPOCHS_PER_RESET } from '../../common/epoch.ts';
 import type { Candidacy, Candidates } from './candidates.ts';
+import { ClaimQueue } from './claim-queue.ts';
 import type { MeshCore } from './core.ts';
 import type { Claim, Vote, VoteAnswer, VoteRequest, VoteResponse } from './message.ts';
 import type { Ownership } from './ownership.ts';
@@ -14,6 +15,8 @@ const ATTEMPT_BASE_MS = 300;
 const ATTEMPT_RTTS = 3;
 /** A request is repeated after one round trip plus this. A voter that lacked the evidence is asked again after this. */
 const REPEAT_MS = 20;
+/** If the claims in progress take more datagrams than this, each further one delays repeats: voters that are silent may be overloaded. */
+const MANY_DATAGRAMS = { above: 4, afterAnswerMs: 2, afterSilenceMs: 25 };
 /** Delay before the next request to a voter that cannot grant anything at the moment. */
 const SLOW_REPEAT_MS = 200;
 /** Delay before this pod claims again after it yielded to a better candidate. */
@@ -38,46 +41,51 @@ export class Claims {
   readonly #core: MeshCore;
   readonly #parts: ClaimsParts;
   #attempts = 0;
-  /** Shards with an attempt in progress. */
-  readonly #pending = new Set<ShardState>();
+  readonly #queue = new ClaimQueue();
+  /** Shards whose attempt may have a request to send now. */
+  readonly #due = new Set<ShardState>();
 
   constructor(parts: ClaimsParts) {
     this.#core = parts.core;
     this.#parts = parts;
   }
 
-  /** Ends an attempt that has expired, and starts one that is due. */
+  /** Ends an attempt that has expired, and starts or repeats one that is due. */
   tick(state: ShardState): void {
+    if (this.#queue.isWaiting(state)) return;
     const { attempt } = state;
-    if (attempt !== undefined && this.#hasExpired(attempt)) this.#fail(state, attempt);
-    if (attempt !== undefined || this.#parts.roster.isFenced) return;
-    if (!this.#core.settled) {
-      this.#core.wakeAt(this.#core.startedAtMs + this.#core.settings.suspectAfterMs);
-      return;
-    }
-    const candidacy = this.#parts.candidates.of(state);
-    if (candidacy === undefined) return;
-    const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs);
-    if (atMs > this.#core.nowMs) this.#core.wakeAt(atMs);
-    else if (this.#parts.voter.hasRecentGrant(state, this.#core)) this.#yield(state);
-    else this.#startPreVote(state, candidacy);
+    if (attempt === undefined) this.#queue.ended(state);
+    else if (this.#hasExpired(attempt)) this.#fail(state, attempt);
+    else this.#due.add(state);
+    const candidacy = attempt === undefined ? this.#dueCandidacy(state) : undefined;
+    if (candidacy !== undefined && this.#queue.admits(state)) this.#start(state, candidacy);
   }
 
-  /** Sends the requests that are due, several claims in each. */
+  /** The shard has been removed. */
+  dropped(state: ShardState): void {
+    state.attempt = undefined;
+    this.#queue.ended(state);
+  }
+
+  /** Starts the attempts that have waited for room, and sends the requests that are due, several claims in each. */
   sendDue(): void {
-    if (this.#pending.size === 0) return;
+    for (let state = this.#queue.next(); state !== undefined; state = this.#queue.next()) {
+      const candidacy = this.#core.shards.get(state.shard) === state ? this.#dueCandidacy(state) : undefined;
+      if (candidacy !== undefined) this.#start(state, candidacy);
+    }
+    if (this.#due.size === 0) return;
     const due = new Map<string, Claim[]>();
-    for (const state of this.#pending) {
-      if (state.attempt === undefined) {
-        this.#pending.delete(state);
-        continue;
-      }
-      for (const pod of this.#votersToAsk(state.attempt)) {
+    const repeatMs = REPEAT_MS + this.#excessDatagrams * MANY_DATAGRAMS.afterSilenceMs;
+    for (const state of this.#due) {
+      if (state.attempt === undefined) continue;
+      this.#core.wakeAt(state.attempt.deadlineMs);
+      for (const pod of this.#votersToAsk(state.attempt, repeatMs)) {
         const claims = due.get(pod) ?? [];
         claims.push(claimOf(state, state.attempt));
         due.set(pod, claims);
       }
     }
+    this.#due.clear();
     for (const [pod, claims] of due) {
       const peer = this.#core.peers.get(pod);
       while (peer !== undefined && claims.length > 0)
@@ -120,6 +128,26 @@ export class Claims {
     }
   }
 
+  /** This pod's candidacy, if its time has come. */
+  #dueCandidacy(state: ShardState): Candidacy | undefined {
+    if (this.#parts.roster.isFenced) return undefined;
+    if (!this.#core.settled) {
+      this.#core.wakeAt(this.#core.startedAtMs + this.#core.settings.suspectAfterMs);
+      return undefined;
+    }
+    const candidacy = this.#parts.candidates.of(state);
+    if (candidacy === undefined) return undefined;
+    const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs);
+    if (atMs <= this.#core.nowMs) return candidacy;
+    this.#core.wakeAt(atMs);
+    return undefined;
+  }
+
+  #start(state: ShardState, candidacy: Candidacy): void {
+    if (this.#parts.voter.hasRecentGrant(state, this.#core)) this.#yield(state);
+    else this.#startPreVote(state, candidacy);
+  }
+
   #startPreVote(state: ShardState, { reason, rank, why, inSync }: Candidacy): void {
     const attempt: Attempt = {
       number: ++this.#attempts,
@@ -136,8 +164,8 @@ export class Claims {
       rejections: new Map(),
     };
     state.attempt = attempt;
-    this.#pending.add(state);
-    this.#askAll(attempt);
+    this.#queue.started(state);
+    this.#askAll(state, attempt);
     if (this.#isGrantedHere(state, attempt)) attempt.grantedBy.add(this.#core.pod);
     this.#countVotes(state, attempt);
   }
@@ -163,7 +191,7 @@ export class Claims {
     attempt.deadlineMs = this.#deadline();
     attempt.grantedBy.clear();
     attempt.rejections.clear();
-    this.#askAll(attempt);
+    this.#askAll(state, attempt);
     if (!this.#isGrantedHere(state, attempt)) return;
     const { memory } = this.#parts;
     memory.grant(state, { epoch: attempt.epoch, pod: this.#core.pod, boot: this.#core.boot });
@@ -182,6 +210,7 @@ export class Claims {
       return;
     }
     state.attempt = undefined;
+    this.#queue.won(state);
     this.#parts.ownership.becomeOwner(state, attempt);
   }
 
@@ -212,8 +241,9 @@ export class Claims {
   }
 
   #askAgain(attempt: Attempt, pod: string, afterMs: number): void {
-    attempt.askAtMs.set(pod, this.#core.nowMs + afterMs);
-    this.#core.wakeAt(this.#core.nowMs + afterMs);
+    const atMs = this.#core.nowMs + afterMs + this.#excessDatagrams * MANY_DATAGRAMS.afterAnswerMs;
+    attempt.askAtMs.set(pod, atMs);
+    this.#core.wakeAt(atMs);
   }
 
   /** Repeats the pre-vote at once for the next free epoch. */
@@ -223,7 +253,7 @@ export class Claims {
     attempt.epoch = epoch;
     attempt.number = ++this.#attempts;
     attempt.grantedBy.clear();
-    this.#askAll(attempt);
+    this.#askAll(state, attempt);
     if (this.#isGrantedHere(state, attempt)) attempt.grantedBy.add(this.#core.pod);
   }
 
@@ -233,6 +263,7 @@ export class Claims {
 
   #fail(state: ShardState, attempt: Attempt): void {
     this.#endAttempt(state, 0);
+    this.#queue.expired();
     const answers = [...attempt.rejections].map(([pod, answer]) => `${pod}: ${answer}`).sort();
     const details = answers.length > 0 ? ` (${answers.join(', ')})` : '';
     const failure = `no majority granted epoch ${String(attempt.epoch)}${details}`;
@@ -243,6 +274,7 @@ export class Claims {
 
   #endAttempt(state: ShardState, backOffMs: number): void {
     state.attempt = undefined;
+    this.#queue.ended(state);
     state.nextAttemptMs = this.#core.nowMs + backOffMs + RETRY_SPREAD_MS * this.#core.random();
     this.#core.wakeAt(state.nextAttemptMs);
   }
@@ -263,21 +295,21 @@ export class Claims {
     return this.#parts.voter.judge(state, claimOf(state, attempt), self) === 'yes';
   }
 
-  #askAll(attempt: Attempt): void {
+  #askAll(state: ShardState, attempt: Attempt): void {
     attempt.askAtMs.clear();
     for (const { pod } of this.#parts.roster.members)
       if (pod !== this.#core.pod) attempt.askAtMs.set(pod, this.#core.nowMs);
-    this.#core.wakeAt(attempt.deadlineMs);
+    this.#due.add(state);
   }
 
   /** Returns the voters to ask now, and schedules the next request to each. */
-  #votersToAsk(attempt: Attempt): string[] {
+  #votersToAsk(attempt: Attempt, repeatMs: number): string[] {
     const due: string[] = [];
     for (const [pod, atMs] of attempt.askAtMs) {
       if (atMs <= this.#core.nowMs) {
         due.push(pod);
         const rttMs = this.#core.peers.get(pod)?.rttMs ?? 0;
-        attempt.askAtMs.set(pod, this.#core.nowMs + rttMs + REPEAT_MS);
+        attempt.askAtMs.set(pod, this.#core.nowMs + rttMs + repeatMs);
       }
       this.#core.wakeAt(attempt.askAtMs.get(pod) ?? Infinity);
     }
@@ -296,11 +328,17 @@ export class Claims {
     };
   }
 
+  get #excessDatagrams(): number {
+    const voters = this.#parts.roster.members.length - 1;
+    return Math.max(0, Math.ceil(this.#queue.running / CLAIMS_PER_REQUEST) * voters - MANY_DATAGRAMS.above);
+  }
+
   /** The end of an attempt that starts now: long enough for the slowest living peer to answer. */
   #deadline(): number {
     let rttMs = 0;
     for (const peer of this.#core.peers.values()) if (peer.reportedAlive) rttMs = Math.max(rttMs, peer.rttMs);
-    return this.#core.nowMs + (1 + this.#core.random()) * (ATTEMPT_BASE_MS + ATTEMPT_RTTS * rttMs);
+    const queuedMs = this.#excessDatagrams * MANY_DATAGRAMS.afterSilenceMs;
+    return this.#core.nowMs + (1 + this.#core.random()) * (ATTEMPT_BASE_MS + ATTEMPT_RTTS * rttMs + queuedMs);
   }
 }
 

@@ -9,6 +9,8 @@ import { newPeer, type Peer } from './peer.ts';
 import { newShard, type ShardState } from './shard-state.ts';
 
 const MAX_GUESTS = 16;
+/** A run visits all shards. With more than a few, the next one waits, so that it serves many events at once (protocol §3). */
+const RUN_PAUSE = { freeShards: 64, shardsPerMs: 8, mostIntervals: 0.5 };
 
 /** State that all parts of the mesh share: time, effects, peers and shards. */
 export class MeshCore {
@@ -21,13 +23,15 @@ export class MeshCore {
   /** Processes with a stream that are neither members nor configured peers (protocol §7). */
   readonly guests: Map<string, Peer> = new Map<string, Peer>();
   readonly shards: Map<string, ShardState> = new Map<string, ShardState>();
-  /** Incremented whenever the shards or their placement change. */
+  /** Incremented whenever the shards, their placement or the peers change. */
   placementVersion = 0;
   nowMs: number;
   /** Time for which this process was awake. A pause barely counts, so that peers do not seem silent after it. */
   awakeMs = 0;
   /** When `tick` is due next. */
   wakeAtMs: number;
+  /** The earliest time for the next run over all shards. */
+  restsUntilMs = -Infinity;
   /** When this process last woke from a pause. */
   wokeAtMs = -Infinity;
   /** Awake time at which recent peers were removed. */
@@ -64,13 +68,26 @@ export class MeshCore {
     this.awakeMs += Math.min(stepMs, this.settings.probeIntervalMs * 2);
     this.nowMs = nowMs;
     // A busy process is late, too, but not by that much.
-    if (nowMs - this.wakeAtMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
+    if (nowMs - this.runAtMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
     return stepMs;
   }
 
   /** Makes sure that `tick` is called at that time at the latest. */
   wakeAt(atMs: number): void {
     if (atMs < this.wakeAtMs) this.wakeAtMs = atMs;
+  }
+
+  /** When the next run over all shards is due. */
+  get runAtMs(): number {
+    return Math.max(this.wakeAtMs, this.restsUntilMs);
+  }
+
+  /** Begins a run over all shards, whose parts ask for the next one. */
+  beginRun(): void {
+    const { freeShards, mostIntervals, shardsPerMs } = RUN_PAUSE;
+    const pauseMs = Math.max(0, this.shards.size - freeShards) / shardsPerMs;
+    this.restsUntilMs = this.nowMs + Math.min(pauseMs, mostIntervals * this.settings.probeIntervalMs);
+    this.wakeAtMs = Infinity;
   }
 
   /** Whether this process has run for `suspectAfter`; before, it neither claims nor grants (protocol §1). */
@@ -162,6 +179,7 @@ export class MeshCore {
   addPeer(pod: string, role: Role): void {
     const known = this.peers.get(pod);
     this.guests.delete(pod);
+    this.placementVersion++;
     if (known !== undefined) known.role = role;
     else if (pod !== this.pod) this.peers.set(pod, newPeer(pod, role, this.awakeMs));
   }
@@ -178,6 +196,7 @@ export class MeshCore {
   /** Stops talking to a pod. */
   removePeer(pod: string): void {
     if (!this.peers.delete(pod)) return;
+    this.placementVersion++;
     const oldMs = this.awakeMs - this.settings.suspectAfterMs;
     for (const [other, atMs] of this.#removedAtAwakeMs)
       if (atMs <= oldMs) this.#removedAtAwakeMs.delete(other);

@@ -20,18 +20,21 @@ export class DesiredStandbys {
   readonly #chosen = new Map<Tenure, readonly string[]>();
   /** What these choices were based on. */
   #inputs: readonly unknown[] = [];
+  #successors: Successors;
 
   constructor(parts: DesiredStandbysParts) {
     this.#core = parts.core;
     this.#evidence = parts.evidence;
     this.#directory = parts.directory;
+    this.#successors = new Successors(parts.core);
   }
 
   /**
-   * Forgets the choices if peers, placement or standbys have changed; to be called before `of` whenever they may have. Which pods have
+   * Forgets the choices if peers, placement or standbys have changed; to be called before each run over the shards. Which pods have
    * copies does not count, because that never displaces a current standby.
    */
   refresh(): void {
+    this.#successors = new Successors(this.#core);
     const inputs: unknown[] = [this.#core.placementVersion, this.#directory.version];
     for (const { link, pod } of this.#core.peers.values())
       inputs.push(link?.greeted, this.#evidence.alive(pod));
@@ -42,7 +45,12 @@ export class DesiredStandbys {
     this.#chosen.clear();
   }
 
-  /** The standbys of a shard, in the order of succession. */
+  /** The standbys of a shard have changed, which may change the choice for the others. */
+  changed(): void {
+    this.#chosen.clear();
+  }
+
+  /** The standbys of a shard, in the order of succession. A run asks for the shards in their order. */
   of(state: ShardState, tenure: Tenure): readonly string[] {
     const chosen = this.#chosen.get(tenure) ?? this.#choose(state, tenure);
     this.#chosen.set(tenure, chosen);
@@ -63,7 +71,7 @@ export class DesiredStandbys {
     const available = new Set([...before, ...connected]);
     const ring = ringOrder(state.shard, [...available]);
     const holders = ring.filter((pod) => this.#holds(pod, state.shard));
-    const shares = this.#successorsBefore(state);
+    const shares = this.#successors.before(state);
     const byShare = (a: string, b: string): number => (shares.get(a) ?? 0) - (shares.get(b) ?? 0);
     const order = new Set([
       ...placement,
@@ -80,18 +88,29 @@ export class DesiredStandbys {
     return chooseStandbys(own, candidates, this.#core.settings.replicationFactor).map(({ pod }) => pod);
   }
 
-  /** How many of the shards that precede this one each pod would take over from this pod. */
-  #successorsBefore(state: ShardState): Map<string, number> {
-    const shares = new Map<string, number>();
-    for (const other of this.#core.shards.values()) {
-      if (other === state) break;
-      const pod = other.tenure?.standbys[0];
-      if (pod !== undefined) shares.set(pod, (shares.get(pod) ?? 0) + 1);
-    }
-    return shares;
-  }
-
   #holds(pod: string, shard: string): boolean {
     return this.#core.peers.get(pod)?.heldShards.has(shard) ?? false;
+  }
+}
+
+/** Counts the first standbys of this pod's shards, as a run passes them. */
+class Successors {
+  readonly #shards: Iterator<ShardState, undefined>;
+  readonly #shares = new Map<string, number>();
+  #next: ShardState | undefined;
+
+  constructor({ shards }: MeshCore) {
+    this.#shards = shards.values();
+    this.#next = this.#shards.next().value;
+  }
+
+  /** How many of the shards that precede this one each pod would take over from this pod. */
+  before(state: ShardState): ReadonlyMap<string, number> {
+    while (this.#next !== undefined && this.#next !== state) {
+      const pod = this.#next.tenure?.standbys[0];
+      if (pod !== undefined) this.#shares.set(pod, (this.#shares.get(pod) ?? 0) + 1);
+      this.#next = this.#shards.next().value;
+    }
+    return this.#shares;
   }
 }

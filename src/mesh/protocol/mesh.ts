@@ -20,6 +20,7 @@ import {
 import type { Owner } from './owner.ts';
 import { Ownership } from './ownership.ts';
 import { newLink, type Peer } from './peer.ts';
+import { Prober } from './prober.ts';
 import { logChange, Repairs } from './repair.ts';
 import { ReplicationStreams } from './replication-stream.ts';
 import { reportMesh, type MeshReport } from './report.ts';
@@ -69,6 +70,7 @@ export class Mesh {
   readonly #directory: Directory;
   readonly #roster: Roster;
   readonly #ownership: Ownership;
+  readonly #prober: Prober;
   readonly #membership: Membership;
   readonly #claims: Claims;
   readonly #desired: DesiredStandbys;
@@ -112,7 +114,8 @@ export class Mesh {
     this.#directory = directory;
     this.#roster = roster;
     this.#ownership = ownership;
-    this.#membership = new Membership({ core, evidence, roster, memory, ownership });
+    this.#prober = new Prober({ core, evidence, roster, memory, ownership });
+    this.#membership = new Membership({ core, evidence, roster, ownership, prober: this.#prober });
     this.#claims = new Claims({ core, roster, memory, ownership, voter, candidates });
     this.#desired = new DesiredStandbys({ core, evidence, directory });
     this.#streams = new ReplicationStreams({ core, evidence, repairs, desired: this.#desired });
@@ -151,7 +154,7 @@ export class Mesh {
 
   /** When `tick` must be called at the latest. */
   get nextTickAt(): number {
-    return Math.min(this.#core.wakeAtMs, this.#membership.repeatAtMs, this.#flushAtMs, this.#standby.ackAtMs);
+    return Math.min(this.#core.runAtMs, this.#prober.dueAtMs, this.#flushAtMs, this.#standby.ackAtMs);
   }
 
   /** Takes a datagram from a member. The caller has authenticated the sender. */
@@ -314,15 +317,16 @@ export class Mesh {
     this.#core.wakeAt(nowMs);
   }
 
-  /** Describes the current state. */
-  report(nowMs: number): MeshReport {
+  /** Describes the current state, with all shards or only with this one. */
+  report(nowMs: number, shard?: string): MeshReport {
     this.#advance(nowMs);
     const { number, conflict, majority, selfVotes, adoptedAtMs } = this.#roster;
     return reportMesh(this.#core, {
+      shard,
       roster: { number, conflict, majority, members: this.#roster.members.length, adoptedAtMs },
       voterId: this.#memory.voterId,
       voter: selfVotes,
-      granted: this.#memory.highest(),
+      granted: this.#memory.highest(shard),
       alive: (pod) => this.#evidence.alive(pod),
       votes: (peer) => this.#roster.isVoter(peer.pod, peer.voterId),
       mayAct: (state) => this.#ownership.mayAct(state),
@@ -333,7 +337,15 @@ export class Mesh {
 
   /** Returns what the caller must do now, in this order. */
   takeEffects(): MeshEffect[] {
-    if (Math.min(this.#core.wakeAtMs, this.#membership.repeatAtMs) <= this.#core.nowMs) this.#run();
+    // Leases must not outlive their roster, so this cannot wait for the next run.
+    if (this.#roster.number !== this.#rosterNumber) {
+      this.#rosterNumber = this.#roster.number;
+      this.#ownership.rosterChanged();
+    }
+    const { nowMs, restsUntilMs, wakeAtMs } = this.#core;
+    const isProbeDue = this.#prober.dueAtMs <= nowMs;
+    if (restsUntilMs <= nowMs && (isProbeDue || wakeAtMs <= nowMs)) this.#run();
+    else if (isProbeDue) this.#prober.tick();
     this.#flushAtMs = this.#streams.flushDue(this.#dirty);
     this.#standby.acknowledgeDue();
     this.#claims.sendDue();
@@ -358,14 +370,13 @@ export class Mesh {
   }
 
   #run(): void {
-    this.#core.wakeAtMs = Infinity;
-    if (this.#roster.number !== this.#rosterNumber) {
-      this.#rosterNumber = this.#roster.number;
-      this.#ownership.rosterChanged();
-    }
+    this.#core.beginRun();
     this.#desired.refresh();
     for (const state of this.#core.shards.values()) {
-      if (this.#ownership.dropIfIdle(state)) continue;
+      if (this.#ownership.dropIfIdle(state)) {
+        this.#claims.dropped(state);
+        continue;
+      }
       this.journal.watch(state);
       this.#ownership.tick(state);
       this.#handover.tick(state);
@@ -373,7 +384,9 @@ export class Mesh {
       this.#streams.maintain(state);
       if (state.tenure?.flushed !== state.tenure?.log.sequence) this.#dirty.add(state);
     }
-    const isRound = this.#membership.tick();
+    this.#ownership.greetNewOwners();
+    const isRound = this.#prober.tick();
+    this.#membership.tick();
     this.#roster.reportConflict();
     this.#streams.heartbeats(isRound);
   }

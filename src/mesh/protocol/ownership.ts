@@ -43,6 +43,8 @@ export class Ownership {
   /** Whether this process has found copies or ends on its disk. */
   #hasRestored = false;
   #probedAtMs = -Infinity;
+  /** Pods that have taken shards from this one, and have not been told yet which copies it has. */
+  readonly #newOwners = new Set<string>();
 
   constructor(parts: OwnershipParts) {
     this.#core = parts.core;
@@ -222,6 +224,15 @@ export class Ownership {
     this.probeNow = true;
   }
 
+  /** Sends one hello to each pod that has taken shards from this one, however many these are. */
+  greetNewOwners(): void {
+    for (const pod of this.#newOwners) {
+      const peer = this.#core.peers.get(pod);
+      if (peer !== undefined) this.#core.sendHello(peer, this.#parts.memory.voterId);
+    }
+    this.#newOwners.clear();
+  }
+
   /** Probes more often than usual until the first lease is there. */
   #probeForLease(): void {
     const dueMs = this.#probedAtMs + FIRST_LEASE_PROBE_MS;
@@ -313,8 +324,8 @@ export class Ownership {
     state.copy = { epoch: 0, sequence: tenure.log.sequence, synced: false };
     state.store.loadMissingBytes((key) => this.#core.settings.source.read(state.shard, key));
     this.#core.emit({ kind: 'lost', shard: state.shard, epoch: tenure.epoch, owner });
-    const peer = this.#core.peers.get(owner.pod);
-    if (peer !== undefined) this.#core.sendHello(peer, this.#parts.memory.voterId);
+    this.#newOwners.add(owner.pod);
+    this.#core.wakeAt(this.#core.nowMs);
   }
 }
 

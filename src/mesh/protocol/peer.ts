@@ -1,5 +1,5 @@
 import { FrameDecoder } from './frame.ts';
-import type { Inventory, Records } from './message.ts';
+import type { Inventory, OwnedShard, Records } from './message.ts';
 import type { Role } from './options.ts';
 
 const FIRST_RTT_MS = 5;
@@ -33,6 +33,12 @@ export function newLink(): PeerLink {
   };
 }
 
+/** A probe that waits for its answer. */
+export interface SentProbe {
+  atMs: number;
+  owned: readonly OwnedShard[];
+}
+
 /** What this process knows about a peer. */
 export interface Peer {
   pod: string;
@@ -57,8 +63,10 @@ export interface Peer {
   reportedAlive: boolean;
   reportedAtMs: number;
   rttMs: number;
-  /** Send times of the probes that are not answered yet, by nonce. */
-  probes: Map<number, number>;
+  /** The probes that are not answered yet, by nonce. */
+  probes: Map<number, SentProbe>;
+  /** The shards for which the latest probes are not answered yet. */
+  unansweredShards: Set<string>;
   probedAtMs: number;
   /** When to probe again if there is no response; Infinity if there is one, or if the peer is dead. */
   repeatAtMs: number;
@@ -87,10 +95,16 @@ export function newPeer(pod: string, role: Role, awakeMs: number): Peer {
     reportedAtMs: -Infinity,
     rttMs: FIRST_RTT_MS,
     probes: new Map(),
+    unansweredShards: new Set(),
     probedAtMs: -Infinity,
     repeatAtMs: Infinity,
     tableSentAtMs: -Infinity,
     link: undefined,
     heldShards: new Set(),
   };
+}
+
+/** Whether the latest probes to a peer still wait for an answer. */
+export function isUnanswered(peer: Peer): boolean {
+  return peer.probedAtMs > peer.confirmedAtMs || peer.unansweredShards.size > 0;
 }

@@ -15,6 +15,8 @@ const KEYS_PER_FETCH = 256;
 /** The owner's side of a comparison: fetches what a peer has in a newer version, and sends what it lacks (protocol §3, §6). */
 export class Repairs {
   readonly #core: MeshCore;
+  /** For each peer, the shards whose comparison waits for room on the stream. */
+  readonly #waiting = new WeakMap<Peer, Set<ShardState>>();
 
   constructor(core: MeshCore) {
     this.#core = core;
@@ -67,7 +69,10 @@ export class Repairs {
 
   /** Goes on with the comparisons that wait for room on the stream to this peer. */
   resume(peer: Peer): void {
-    for (const state of this.#core.shards.values()) {
+    const waiting = this.#waiting.get(peer);
+    for (const state of waiting ?? []) {
+      if (!hasRoomForBulk(peer)) return;
+      waiting?.delete(state);
       const repair = state.tenure?.repairs.get(peer.pod);
       if (repair !== undefined) this.#continue(state, peer, repair);
     }
@@ -181,8 +186,9 @@ export class Repairs {
       const ended = repair.sendEnds.pop() ?? NO_BYTES;
       sendBulk(this.#core, peer, { kind: 'records', ...base, items, ended, done: false });
     }
-    if (!repair.fetching && repair.sendKeys.length + repair.sendEnds.length === 0)
-      this.#finish(state, tenure, peer, repair);
+    if (repair.sendKeys.length + repair.sendEnds.length > 0)
+      this.#waiting.set(peer, (this.#waiting.get(peer) ?? new Set<ShardState>()).add(state));
+    else if (!repair.fetching) this.#finish(state, tenure, peer, repair);
   }
 
   #finish(state: ShardState, tenure: Tenure, peer: Peer, repair: Repair): void {

@@ -19,6 +19,8 @@ const PAUSE_PER_CHANGE_MS = 2;
 export const HEARTBEAT_MS = 500;
 /** The longest interval for a shard without records, so that pods at rest wake up less often. */
 const MAX_EMPTY_HEARTBEAT_MS = 1500;
+/** Other pods only have to know the standbys, so they get a heartbeat when these change, and at this interval. */
+const ANNOUNCE_MS = 30_000;
 /** Interval at which copies in sync are compared by digest. */
 const CHECK_MS = 30_000;
 /** A standby with more unacknowledged bytes gets no changes until it has caught up and has been compared. */
@@ -114,6 +116,8 @@ export class ReplicationStreams {
   /** A standby has connected. It continues from its position if it has missed little; otherwise it is compared. */
   resume(state: ShardState, peer: Peer, position: Position | undefined): void {
     const { tenure } = state;
+    // Any pod may have missed a change of the standbys.
+    if (tenure !== undefined) tenure.announcedAtMs = -Infinity;
     if (tenure?.phase !== 'active' || !tenure.standbys.includes(peer.pod)) return;
     if (tenure.streams.has(peer.pod) || tenure.repairs.has(peer.pod)) return;
     this.flush(state, tenure);
@@ -204,6 +208,7 @@ export class ReplicationStreams {
   /** Announces positions and standbys of the owned shards, when due. `isRound`: peers are probed now, and wake up for it. */
   heartbeats(isRound: boolean): void {
     const due: ShardHeartbeat[] = [];
+    let isForAll = false;
     for (const state of this.#core.shards.values()) {
       const { tenure } = state;
       // During a handover the copies stay in sync, in case the owner dies.
@@ -212,6 +217,7 @@ export class ReplicationStreams {
       const earlyMs = isRound ? Math.min(intervalMs / 2, HEARTBEAT_MS) : 0;
       if (this.#core.nowMs - tenure.heartbeatAtMs >= intervalMs - earlyMs) {
         tenure.heartbeatAtMs = this.#core.nowMs;
+        if (this.#beginsAnnouncement(tenure)) isForAll = true;
         due.push({
           shard: state.shard,
           epoch: tenure.epoch,
@@ -221,7 +227,17 @@ export class ReplicationStreams {
       }
       this.#core.wakeAt(tenure.heartbeatAtMs + intervalMs);
     }
-    if (due.length > 0) this.#core.broadcast(this.#core.greetedPeers(), { kind: 'heartbeat', shards: due });
+    if (due.length === 0) return;
+    const standbys = new Set(due.flatMap((beat) => beat.standbys));
+    const peers = this.#core.greetedPeers().filter(({ pod }) => isForAll || standbys.has(pod));
+    this.#core.broadcast(peers, { kind: 'heartbeat', shards: due });
+  }
+
+  /** Whether the heartbeat that is sent now goes to all pods. */
+  #beginsAnnouncement(tenure: Tenure): boolean {
+    if (this.#core.nowMs - tenure.announcedAtMs < ANNOUNCE_MS) return false;
+    tenure.announcedAtMs = this.#core.nowMs;
+    return true;
   }
 
   #sendChanges(
@@ -296,7 +312,8 @@ export class ReplicationStreams {
       this.#core.peers.get(pod)?.heldShards.add(state.shard);
     }
     tenure.standbys = list;
-    this.#desired.refresh();
+    this.#desired.changed();
+    tenure.announcedAtMs = -Infinity;
     tenure.heartbeatAtMs = -Infinity;
     this.#reportProgress(state, tenure);
   }

@@ -64,6 +64,8 @@ export interface MeshReport {
 
 /** What the report needs besides the core. */
 export interface ReportParts {
+  /** The only shard to describe; all if left out. */
+  shard?: string | undefined;
   roster: MeshReport['roster'];
   voterId: string;
   voter: boolean;
@@ -78,6 +80,7 @@ export interface ReportParts {
 /** Describes the current state of the mesh. */
 export function reportMesh(core: MeshCore, parts: ReportParts): MeshReport {
   const alive = parts.memberPods.filter((pod) => parts.alive(pod)).length;
+  const states = parts.shard === undefined ? [...core.shards.values()] : [core.shards.get(parts.shard)];
   return {
     pod: core.pod,
     boot: core.boot,
@@ -94,7 +97,7 @@ export function reportMesh(core: MeshCore, parts: ReportParts): MeshReport {
       rttMs: peer.rttMs,
       voter: parts.votes(peer),
     })),
-    shards: [...core.shards.values()].map((state) => reportShard(core, state, parts)),
+    shards: states.filter((state) => state !== undefined).map((state) => reportShard(core, state, parts)),
     granted: parts.granted,
   };
 }

@@ -27,6 +27,8 @@ export class Roster {
   #next: StoredRoster | undefined;
   /** Members whose binding to a voter id is on disk. */
   #savedBindings = new Set<string>();
+  /** Bindings that are being written. They are announced together, since each announcement lists all members for all peers. */
+  #unsavedBindings = 0;
   /** The latest roster frame of each peer. */
   readonly #frames = new Map<string, RosterFrame>();
   #digest = 0;
@@ -278,11 +280,12 @@ export class Roster {
   #countBindings(): Map<string, string> {
     const lists = this.#memberFrames().map((frame) => frame.members);
     if (this.isMember(this.#core.pod)) lists.push(this.frame().members);
+    const bindings = lists.map((list) => new Map(list.map(({ pod, voterId }) => [pod, voterId])));
     const voterIds = new Map<string, string>();
     for (const { pod } of this.#stored.members) {
       const counts = new Map<string, number>();
-      for (const list of lists) {
-        const id = list.find((member) => member.pod === pod)?.voterId ?? '';
+      for (const binding of bindings) {
+        const id = binding.get(pod) ?? '';
         counts.set(id, (counts.get(id) ?? 0) + 1);
       }
       for (const [id, count] of counts) if (count >= this.majority) voterIds.set(pod, flat(id));
@@ -307,11 +310,11 @@ export class Roster {
     member.voterId = voterId;
     member.replaced = member.formerId !== '' && member.formerId !== voterId;
     this.#memory.touch();
+    this.#unsavedBindings++;
     this.#memory.whenSaved(() => {
-      if (this.#member(pod) !== member) return;
-      this.#savedBindings.add(pod);
+      if (this.#member(pod) === member) this.#savedBindings.add(pod);
       this.#voterIds = undefined;
-      this.announce();
+      if (--this.#unsavedBindings === 0) this.announce();
     });
   }
 

@@ -105,6 +105,8 @@ export interface Tenure {
   acknowledged: number;
   inSyncReported: number;
   heartbeatAtMs: number;
+  /** When a heartbeat last went to all pods, and not only to the standbys. */
+  announcedAtMs: number;
 }
 
 /** Everything that this pod knows about a shard. */
@@ -131,8 +133,6 @@ export interface ShardState {
   /** The owner's permission to take the shard over (protocol §5). */
   release: { epoch: number; to: string; sequence: number } | undefined;
   copy: StandbyCopy;
-  /** Whether changes are waiting to be acknowledged. */
-  ackDue: boolean;
   /** When this voter last granted the shard, or repeated that grant. */
   grantedAtMs: number;
   /** Highest epoch that a voter has reported as granted to another process. */
@@ -162,7 +162,6 @@ export function newShard(shard: string, removed: boolean, nowMs: number): ShardS
     orphanSinceMs: nowMs,
     release: undefined,
     copy: { epoch: 0, sequence: 0, synced: false },
-    ackDue: false,
     grantedAtMs: -Infinity,
     highestGrantSeen: 0,
     attempt: undefined,
@@ -205,5 +204,6 @@ export function newTenure(state: ShardState, attempt: Attempt, gather: Set<strin
     acknowledged: former?.acknowledged ?? 0,
     inSyncReported: 0,
     heartbeatAtMs: -Infinity,
+    announcedAtMs: -Infinity,
   };
 }

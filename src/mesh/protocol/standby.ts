@@ -34,6 +34,8 @@ export class Standby {
   readonly #memory: VoterMemory;
   /** The boot ids of peers that say which ends they have forgotten. Pods of the release 35dc2ae6 do not. */
   readonly #telling = new WeakMap<Peer, string>();
+  /** Shards whose changes wait to be acknowledged. */
+  readonly #unacknowledged = new Set<string>();
   #ackAtMs = Infinity;
 
   constructor(core: MeshCore, ownership: Ownership, memory: VoterMemory) {
@@ -114,7 +116,7 @@ export class Standby {
     for (const item of message.items) store.merge(item, this.#core.nowMs);
     copy.sequence = Math.max(copy.sequence, message.to);
     store.currentAtMs = this.#core.nowMs;
-    state.ackDue = true;
+    this.#unacknowledged.add(state.shard);
     this.#ackAtMs = Math.min(this.#ackAtMs, this.#core.nowMs + (message.prompt ? 0 : ACK_DELAY_MS));
   }
 
@@ -172,12 +174,14 @@ export class Standby {
     if (this.#core.nowMs < this.#ackAtMs) return;
     this.#ackAtMs = Infinity;
     const due = new Map<string, Position[]>();
-    for (const state of this.#core.shards.values()) {
-      if (!state.ackDue) continue;
+    for (const shard of this.#unacknowledged) {
+      const state = this.#core.shards.get(shard);
+      if (state === undefined) continue;
       const positions = due.get(state.owner?.pod ?? '') ?? [];
       positions.push(position(state));
       due.set(state.owner?.pod ?? '', positions);
     }
+    this.#unacknowledged.clear();
     for (const [pod, positions] of due) {
       const peer = this.#core.peers.get(pod);
       if (peer !== undefined) this.#acknowledge(peer, positions);
@@ -203,10 +207,7 @@ export class Standby {
   }
 
   #acknowledge(peer: Peer, positions: Position[]): void {
-    for (const { shard } of positions) {
-      const state = this.#core.shards.get(shard);
-      if (state !== undefined) state.ackDue = false;
-    }
+    for (const { shard } of positions) this.#unacknowledged.delete(shard);
     this.#core.sendFrame(peer, { kind: 'ack', positions });
   }
 }

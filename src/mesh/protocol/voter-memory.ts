@@ -54,11 +54,11 @@ export class VoterMemory {
     return this.#floor.get(shard) ?? 0;
   }
 
-  /** For each shard, the highest epoch that was granted or is ruled out by the floor. */
-  highest(): Map<string, number> {
-    const highest = new Map(this.#floor);
-    for (const [shard, grant] of this.#grants)
-      highest.set(shard, Math.max(grant.epoch, highest.get(shard) ?? 0));
+  /** For each shard, or only for this one, the highest epoch that was granted or is ruled out by the floor. */
+  highest(only?: string): Map<string, number> {
+    const highest = new Map<string, number>();
+    for (const shard of only === undefined ? [...this.#floor.keys(), ...this.#grants.keys()] : [only])
+      highest.set(shard, Math.max(this.granted(shard)?.epoch ?? 0, this.floor(shard)));
     return highest;
   }
 
@@ -93,9 +93,9 @@ export class VoterMemory {
     else callback();
   }
 
-  /** Emits a `save` effect if something has changed. */
+  /** Emits a `save` effect if something has changed. The file has all shards, so it is not encoded while an older one is being written. */
   flush(roster: StoredRoster): void {
-    if (!this.#dirty) return;
+    if (!this.#dirty || this.#savedToken < this.#token) return;
     this.#dirty = false;
     this.#token++;
     this.#writing.push({ token: this.#token, callbacks: this.#waiting });

@@ -160,7 +160,7 @@ export class MeshView {
 
   /** A live standby of the shard that is in sync and accepted by `accepts`. */
   successor(shard: string, accepts: (pod: string) => boolean): string | undefined {
-    const report = this.#mesh.report().shards.find((each) => each.shard === shard);
+    const report = this.#mesh.report(shard).shards.find((each) => each.shard === shard);
     return report?.standbysInSync.find((pod) => this.#alive.has(pod) && accepts(pod));
   }
 

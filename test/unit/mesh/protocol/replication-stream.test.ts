@@ -73,7 +73,7 @@ describe('Replication', () => {
       .call((mesh, nowMs) => mesh.put({ shard: 'U', key: 'other', version: 1, prompt: false }, nowMs));
     world.put('A', 'call', 'T');
     world.run(2);
-    expect(world.effects('A', 'acknowledged')).toMatchObject([{ shard: 'T' }, { shard: 'U' }]);
+    expect(world.effects('A', 'acknowledged')).toMatchObject([{ shard: 'U' }, { shard: 'T' }]);
   });
 
   it.each([

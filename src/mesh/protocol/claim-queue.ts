@@ -1,0 +1,57 @@
+import type { ShardState } from './shard-state.ts';
+
+/** Claims that may be in progress at first. Each one that wins makes room for one more, up to the most. */
+const FIRST_WINDOW = 32;
+const MOST_WINDOW = 128;
+
+/** Bounds the claims in progress, so that a pod with many shards asks only as fast as the voters grant (protocol §3). */
+export class ClaimQueue {
+  readonly #running = new Set<ShardState>();
+  /** In the order in which they became due. */
+  readonly #waiting = new Set<ShardState>();
+  #window = FIRST_WINDOW;
+
+  /** Number of claims in progress. */
+  get running(): number {
+    return this.#running.size;
+  }
+
+  /** Whether a claim that is due may start now. If not, `next` returns it later. */
+  admits(state: ShardState): boolean {
+    if (this.#waiting.size === 0 && this.#running.size < this.#window) return true;
+    this.#waiting.add(state);
+    return false;
+  }
+
+  isWaiting(state: ShardState): boolean {
+    return this.#waiting.has(state);
+  }
+
+  /** Takes the shard that has waited longest, if there is room for its claim. */
+  next(): ShardState | undefined {
+    if (this.#waiting.size === 0 || this.#running.size >= this.#window) return undefined;
+    const [state] = this.#waiting;
+    if (state !== undefined) this.#waiting.delete(state);
+    return state;
+  }
+
+  started(state: ShardState): void {
+    this.#running.add(state);
+  }
+
+  won(state: ShardState): void {
+    this.#window = Math.min(MOST_WINDOW, this.#window + 1);
+    this.ended(state);
+  }
+
+  /** No majority has answered in time, perhaps because there were too many claims. */
+  expired(): void {
+    this.#window = FIRST_WINDOW;
+  }
+
+  /** The shard has no claim in progress any more, if it had one. */
+  ended(state: ShardState): void {
+    this.#running.delete(state);
+    if (this.#running.size + this.#waiting.size === 0) this.#window = FIRST_WINDOW;
+  }
+}

@@ -1,0 +1,71 @@
+import type { MeshCore } from './core.ts';
+import type { Evidence } from './evidence.ts';
+import type { Ownership } from './ownership.ts';
+import { isUnanswered, type Peer } from './peer.ts';
+import type { Roster } from './roster.ts';
+
+/** Every peer is probed at least this often: a voter drops a removed shard if nobody has asked for its lease for 10 s. */
+const MAX_SPARED_MS = 8000;
+
+/** Dependencies of the ring. */
+export interface ProbeRingParts {
+  core: MeshCore;
+  evidence: Evidence;
+  ownership: Ownership;
+  roster: Roster;
+}
+
+/**
+ * Halves the probes of a large cluster at rest (protocol §2). The members form a ring in the order of their names. Each probes those that
+ * follow it until it has a majority, and the others probe it. A probe and its answer show both pods that the other is alive.
+ */
+export class ProbeRing {
+  readonly #core: MeshCore;
+  readonly #parts: ProbeRingParts;
+  /** Only peers that have answered a later probe may be spared. */
+  #changedAtMs = -Infinity;
+  #tableDigest = 0;
+
+  constructor(parts: ProbeRingParts) {
+    this.#core = parts.core;
+    this.#parts = parts;
+  }
+
+  /** Has all peers probed until each has answered, since they must learn that a trouble of this pod is over. */
+  includeAll(): void {
+    this.#changedAtMs = this.#core.nowMs;
+  }
+
+  /** The peers that a round can leave out. */
+  spared(): Set<Peer> {
+    const { ownership, roster } = this.#parts;
+    // Only the answer to a later probe proves that a new owner is a former process of its pod.
+    if (ownership.tableDigest !== this.#tableDigest) this.includeAll();
+    this.#tableDigest = ownership.tableDigest;
+    if (!roster.selfVotes) return new Set();
+    const sinceMs = Math.max(this.#changedAtMs, this.#core.nowMs - MAX_SPARED_MS);
+    const beyondMajority = this.#following()
+      .filter((peer) => this.#renewsLeases(peer))
+      .slice(roster.majority - 1);
+    return new Set(beyondMajority.filter((peer) => peer.confirmedAtMs > sinceMs));
+  }
+
+  /** The other members, beginning with the one after this pod. */
+  #following(): Peer[] {
+    const names = this.#parts.roster.members.map(({ pod }) => pod).sort();
+    const own = names.indexOf(this.#core.pod);
+    return [...names.slice(own + 1), ...names.slice(0, own)].flatMap(
+      (pod) => this.#core.peers.get(pod) ?? [],
+    );
+  }
+
+  #renewsLeases(peer: Peer): boolean {
+    const { evidence, roster } = this.#parts;
+    return (
+      evidence.alive(peer.pod) &&
+      !isUnanswered(peer) &&
+      peer.roster === roster.number &&
+      roster.isVoter(peer.pod, peer.voterId)
+    );
+  }
+}

@@ -1,0 +1,303 @@
+import type { MeshCore } from './core.ts';
+import type { Evidence } from './evidence.ts';
+import type { OwnedShard, Probe } from './message.ts';
+import type { Ownership } from './ownership.ts';
+import { isUnanswered, type Peer, type SentProbe } from './peer.ts';
+import { ProbeRing } from './probe-ring.ts';
+import type { Roster } from './roster.ts';
+import type { VoterMemory } from './voter-memory.ts';
+
+/** An unanswered probe is repeated after this share of the interval between probes (protocol §2). */
+const REPEAT_SHARE = 0.2;
+/** Without records to protect, pods probe each other at this many times the usual interval (protocol §2). */
+const REST_FACTOR = 2;
+/** They do not while a probe was left unanswered less than this ago, since a machine may be short of CPU time. */
+const REST_AFTER_MS = 30_000;
+/** With this many peers, a cluster is large: its pods probe more sparingly (protocol §2). */
+const LARGE_PEERS = 8;
+/** In a large cluster, a probe is repeated after this share of the interval at the earliest. */
+const LARGE_REPEAT_SHARE = 0.5;
+/** It counts as short of CPU time if no majority has answered a probe of the last so many intervals. A lease lasts 3.3. */
+const LATE_MAJORITY_INTERVALS = 2.75;
+/** With many peers or shards, a pod joins the round of a peer only after this share of its own interval. */
+const HEAVY_JOIN_SHARE = 0.75;
+/** A peer that was left out of a round is probed when it has been silent for this many intervals. */
+const WATCH_INTERVALS = 3;
+/** Unanswered probes that are remembered for each peer, besides those of the last rounds. */
+const MAX_OUTSTANDING = 32;
+const REMEMBERED_ROUNDS = 4;
+/** Room for the shards in a response that fits into one packet, and what each takes besides its name. */
+const LEASE_BYTES = { all: 1000, each: 16 };
+/** An extra round delays the next extra one: by this for each peer and each dozen shards, except for the first few. */
+const EXTRA_ROUND_PAUSE = { eachMs: 8, shards: 12, free: 8 };
+/** Lost members are probed this often, for this long after the last change of the roster. */
+const LOST_PROBE_MS = 1000;
+const LOST_PROBED_FOR_MS = 86_400_000;
+
+/** Dependencies of the prober. */
+export interface ProberParts {
+  core: MeshCore;
+  evidence: Evidence;
+  roster: Roster;
+  memory: VoterMemory;
+  ownership: Ownership;
+}
+
+/** Decides which peers are probed when, and sends the probes (protocol §2). */
+export class Prober {
+  readonly #core: MeshCore;
+  readonly #parts: ProberParts;
+  readonly #ring: ProbeRing;
+  /** When the first unanswered probe is repeated; Infinity if there is none. */
+  #repeatAtMs = Infinity;
+  #roundAtMs = -Infinity;
+  /** Whether the shards of this pod did not fit into one probe in the last round. */
+  #hasManyShards = false;
+  /** The earliest time for a round before the interval is over. */
+  #extraRoundAtMs = -Infinity;
+  /** Whether a peer has begun a round that this pod joins. */
+  #joins = false;
+  /** The peers that the current round has left out. */
+  #spared = new Set<Peer>();
+  #hasRecords = false;
+  /** When a probe to a living peer was last found unanswered. */
+  #doubtedAtMs = -Infinity;
+  #lostProbeAtMs = 0;
+
+  constructor(parts: ProberParts) {
+    this.#core = parts.core;
+    this.#parts = parts;
+    this.#ring = new ProbeRing(parts);
+  }
+
+  /** When `tick` has something to send. */
+  get dueAtMs(): number {
+    if (this.#joins) return -Infinity;
+    const extraAtMs = this.#parts.ownership.probeNow ? this.#extraRoundAtMs : Infinity;
+    return Math.min(this.#repeatAtMs, extraAtMs, this.#roundAtMs + this.#intervalMs());
+  }
+
+  /** Sends the probes that are due. Returns whether a round has begun. */
+  tick(): boolean {
+    const { ownership } = this.#parts;
+    const { nowMs } = this.#core;
+    this.#hasRecords = holdsRecords(this.#core);
+    const isExtra = ownership.probeNow && nowMs >= this.#extraRoundAtMs;
+    const isRound = isExtra || this.#joins || nowMs >= this.#roundAtMs + this.#intervalMs();
+    if (isRound) this.#round();
+    else if (nowMs >= this.#repeatAtMs) this.#repeat();
+    this.#core.wakeAt(this.#roundAtMs + this.#intervalMs());
+    this.#scheduleRepeat();
+    return isRound;
+  }
+
+  /** A peer has sent a probe. Pods probe at the same time, so that each wakes up once for all probes and responses. */
+  probedBy(peer: Peer): void {
+    const { nowMs, settings } = this.#core;
+    if (this.#spared.has(peer)) this.#repeatAt(peer, Infinity);
+    // A large round takes long on a busy machine, and its last probes must not begin the next one.
+    const fromMs = this.#isHeavy ? this.#intervalMs() * HEAVY_JOIN_SHARE : settings.probeIntervalMs / 2;
+    if (nowMs - this.#roundAtMs >= fromMs) this.#joins = true;
+  }
+
+  /** A peer has answered a probe. That calls off the repetition, so that a pod at rest need not wake up for it. */
+  answered(peer: Peer, { owned }: SentProbe): void {
+    for (const { shard } of owned) peer.unansweredShards.delete(shard);
+    if (peer.unansweredShards.size === 0) this.#repeatAt(peer, Infinity);
+  }
+
+  /** Probes a peer at once. */
+  probeSoon(peer: Peer): void {
+    this.#spared.delete(peer);
+    this.#repeatAt(peer, this.#core.nowMs);
+  }
+
+  /** What probes and responses say about this process. */
+  introduce(nonce: number): Omit<Probe, 'kind' | 'owned'> {
+    const { roster, memory, ownership } = this.#parts;
+    return {
+      boot: this.#core.boot,
+      voterId: memory.voterId,
+      nonce,
+      roster: roster.number,
+      rosterDigest: roster.digest,
+      resets: roster.resetsSeen,
+      tableDigest: ownership.tableDigest >>> 0,
+    };
+  }
+
+  get #isLarge(): boolean {
+    return this.#core.peers.size >= LARGE_PEERS;
+  }
+
+  get #isHeavy(): boolean {
+    return this.#isLarge || this.#hasManyShards;
+  }
+
+  get #isAtRest(): boolean {
+    return !this.#hasRecords && this.#core.nowMs - this.#doubtedAtMs >= REST_AFTER_MS;
+  }
+
+  /** Interval between two rounds of probes. */
+  #intervalMs(): number {
+    return this.#core.settings.probeIntervalMs * (this.#isAtRest ? REST_FACTOR : 1);
+  }
+
+  #round(): void {
+    const { ownership } = this.#parts;
+    const { nowMs, peers, settings } = this.#core;
+    const owned = this.#owned();
+    const parts = partsOf(owned);
+    const maySpare = this.#isLarge && !this.#hasRecords && !ownership.probeNow;
+    if (ownership.probeNow) this.#extraRoundAtMs = nowMs + this.#extraRoundPauseMs(owned);
+    ownership.probeNow = false;
+    this.#joins = false;
+    this.#hasManyShards = parts.length > 1;
+    this.#roundAtMs = nowMs;
+    this.#spared = maySpare ? this.#ring.spared() : new Set();
+    this.#probeLost();
+    this.#noteDoubts([...peers.values()]);
+    for (const peer of peers.values()) {
+      const silentMs = this.#core.awakeMs - peer.heardAtAwakeMs;
+      if (!this.#spared.has(peer)) this.#probe(peer, parts);
+      else peer.repeatAtMs = nowMs + Math.max(1, WATCH_INTERVALS * settings.probeIntervalMs - silentMs);
+      forgetOldProbes(peer, MAX_OUTSTANDING + REMEMBERED_ROUNDS * parts.length);
+    }
+  }
+
+  #extraRoundPauseMs(owned: readonly OwnedShard[]): number {
+    const { eachMs, free, shards } = EXTRA_ROUND_PAUSE;
+    return Math.max(0, this.#core.peers.size * Math.ceil(owned.length / shards) - free) * eachMs;
+  }
+
+  #repeat(): void {
+    const due = [...this.#core.peers.values()].filter((peer) => this.#core.nowMs >= peer.repeatAtMs);
+    const owned = this.#owned();
+    // The round has asked a bare majority, so the lease needs one of the others for each answer that is missing.
+    const others = due.some(isUnanswered) ? [...this.#spared].filter((peer) => !due.includes(peer)) : [];
+    this.#noteDoubts(due);
+    for (const peer of due) {
+      const open = owned.filter(({ shard }) => peer.unansweredShards.has(shard));
+      // More than one probe would add to the backlog of a peer that is only slow.
+      this.#probe(peer, partsOf(open.length > 0 ? open : owned), 1);
+    }
+    for (const peer of others) this.#probe(peer, partsOf(owned));
+  }
+
+  /** Ends the rest if answers are missing. Among many peers, one is often late, so only the majority counts there. */
+  #noteDoubts(peers: readonly Peer[]): void {
+    const { nowMs } = this.#core;
+    if (!peers.some((peer) => this.#isDoubted(peer))) return;
+    if (!this.#isLarge || this.#isMajorityLate()) this.#doubtedAtMs = nowMs;
+  }
+
+  #isMajorityLate(): boolean {
+    const { nowMs, peers, settings } = this.#core;
+    const sinceMs = nowMs - LATE_MAJORITY_INTERVALS * settings.probeIntervalMs;
+    const prompt = [...peers.values()].filter((peer) => peer.confirmedAtMs > sinceMs);
+    return prompt.length + 1 < this.#parts.roster.majority;
+  }
+
+  #isDoubted(peer: Peer): boolean {
+    return isUnanswered(peer) && this.#parts.evidence.peerDeath(peer) === undefined;
+  }
+
+  /** Sends a peer a probe for each part. Those beyond `most` are left to the repetitions. */
+  #probe(peer: Peer, parts: readonly OwnedShard[][], most = parts.length): void {
+    const { nowMs } = this.#core;
+    const isAlive = this.#parts.evidence.peerDeath(peer) === undefined;
+    peer.repeatAtMs = isAlive ? nowMs + this.#repeatAfterMs(peer) : Infinity;
+    peer.probedAtMs = nowMs;
+    peer.unansweredShards.clear();
+    for (const part of parts) for (const { shard } of part) peer.unansweredShards.add(shard);
+    this.#spared.delete(peer);
+    for (const part of parts.slice(0, most)) this.#send(peer, part);
+  }
+
+  /** With many peers or shards, pods that repeat their probes faster than they are answered would never catch up. */
+  #repeatAfterMs(peer: Peer): number {
+    const { probeIntervalMs } = this.#core.settings;
+    const isCalm = !this.#isDoubted(peer) && (this.#isLarge ? this.#hasRecords : !this.#isAtRest);
+    if (isCalm) return probeIntervalMs;
+    const leastMs = probeIntervalMs * (this.#isLarge ? LARGE_REPEAT_SHARE : REPEAT_SHARE);
+    return this.#isHeavy ? Math.min(probeIntervalMs, Math.max(leastMs, 2 * peer.rttMs)) : leastMs;
+  }
+
+  #send(peer: Peer, owned: OwnedShard[]): void {
+    const nonce = this.#core.nextNonce();
+    peer.probes.set(nonce, { atMs: this.#core.nowMs, owned });
+    this.#core.sendDatagram(peer, { kind: 'probe', ...this.introduce(nonce), owned });
+  }
+
+  /** The shards for which this pod needs a lease. */
+  #owned(): OwnedShard[] {
+    const hears = this.#hearsMajority();
+    const owned: OwnedShard[] = [];
+    for (const state of this.#core.shards.values()) {
+      const { shard, tenure } = state;
+      if (tenure === undefined) continue;
+      const deaf = !hears && this.#parts.ownership.leaseUntil(state, tenure) <= this.#core.nowMs;
+      if (deaf || !tenure.leaseReported) this.#ring.includeAll();
+      owned.push({ shard, epoch: tenure.epoch, deaf });
+    }
+    return owned;
+  }
+
+  /** Whether anything has come from enough voters lately. Answers that come too late for a lease count, too. */
+  #hearsMajority(): boolean {
+    const { evidence, roster } = this.#parts;
+    return roster.members.filter(({ pod }) => evidence.alive(pod)).length >= roster.majority;
+  }
+
+  /** Probes the members that a reset left out. They may know no pod of the new roster, so they cannot ask. */
+  #probeLost(): void {
+    const { roster } = this.#parts;
+    const { nowMs } = this.#core;
+    if (nowMs < this.#lostProbeAtMs || !roster.isMember(this.#core.pod)) return;
+    if (nowMs - roster.adoptedAtMs > LOST_PROBED_FOR_MS) return;
+    this.#lostProbeAtMs = nowMs + LOST_PROBE_MS;
+    for (const member of roster.lost)
+      this.#core.sendDatagram(member, { kind: 'probe', ...this.introduce(0), owned: [] });
+  }
+
+  #repeatAt(peer: Peer, atMs: number): void {
+    peer.repeatAtMs = atMs;
+    this.#scheduleRepeat();
+  }
+
+  #scheduleRepeat(): void {
+    this.#repeatAtMs = Infinity;
+    for (const peer of this.#core.peers.values())
+      this.#repeatAtMs = Math.min(this.#repeatAtMs, peer.repeatAtMs);
+  }
+}
+
+function holdsRecords({ shards }: MeshCore): boolean {
+  for (const { store } of shards.values()) if (store.size > 0) return true;
+  return false;
+}
+
+/** Splits the shards for several probes; there is at least one. */
+function partsOf(owned: readonly OwnedShard[]): OwnedShard[][] {
+  let part: OwnedShard[] = [];
+  const parts = [part];
+  let bytes = 0;
+  for (const each of owned) {
+    const size = each.shard.length + LEASE_BYTES.each;
+    if (bytes + size > LEASE_BYTES.all) {
+      part = [];
+      parts.push(part);
+      bytes = 0;
+    }
+    part.push(each);
+    bytes += size;
+  }
+  return parts;
+}
+
+function forgetOldProbes({ probes }: Peer, keep: number): void {
+  for (const nonce of probes.keys()) {
+    if (probes.size <= keep) return;
+    probes.delete(nonce);
+  }
+}
