@@ -4,6 +4,7 @@ import { benchCallCost } from './call-cost.ts';
 import { benchDrain } from './drain-time.ts';
 import { benchFailover } from './failover-time.ts';
 import type { Figure } from './figure.ts';
+import { benchLoading, benchManyPods, benchManyShards } from './growth.ts';
 import { benchHeldMemory } from './held-memory.ts';
 import { kamailioThere } from './kamailio.ts';
 import { benchIdlePods, benchManagedIdlePods } from './idle-pods.ts';
@@ -83,6 +84,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
     run: async (short) =>
       short ? benchIdlePods(5, 3) : [...(await benchIdlePods(60, 20)), await benchManagedIdlePods(60, 20)],
   },
+  { name: 'growth', run: (short) => (short ? shortGrowth() : fullGrowth()) },
   {
     name: 'media',
     isPossible: () => relaysThere() && sippThere(),
@@ -108,6 +110,26 @@ export const BENCHMARKS: readonly Benchmark[] = [
     ],
   },
 ];
+
+/** A config file names an odd number of pods, so 31 stand for ten times the usual three. */
+async function fullGrowth(): Promise<Figure[]> {
+  const times = { settleSeconds: 60, seconds: 20 };
+  const sizes = [12, 124].map((shards) => ({ pods: 31, shards }));
+  return [
+    benchLoading(1000),
+    ...(await benchManyShards(1024, times)),
+    ...(await benchManyPods(sizes, times)),
+  ];
+}
+
+async function shortGrowth(): Promise<Figure[]> {
+  const times = { settleSeconds: 0, seconds: 1 };
+  return [
+    benchLoading(50),
+    ...(await benchManyShards(128, times)),
+    ...(await benchManyPods([{ pods: 5, shards: 12 }], times)),
+  ];
+}
 
 /** Even a short run needs a warm-up, since its ratios have bars. */
 function ratioLoad(short: boolean): PeerOptions {

@@ -23,14 +23,27 @@ const MANAGED_PODS = 3;
 const SETTLES_WITHIN_MS = 120_000;
 
 /** What a pod of the image costs without calls, and how long one that joins the others takes to be ready. */
-export async function benchIdlePods(settleSeconds: number, seconds: number): Promise<Figure[]> {
-  const network = await freeNetwork(FIRST_NETWORK);
+export function benchIdlePods(settleSeconds: number, seconds: number): Promise<Figure[]> {
+  return withBundle((program) => measureIdlePods(program, settleSeconds, seconds));
+}
+
+/** Builds the program of the image for the time of a measurement. */
+export async function withBundle<Result>(measure: (program: string) => Promise<Result>): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'rehome-bundle-'));
-  execFileSync(process.execPath, [BUNDLE, folder]);
+  try {
+    execFileSync(process.execPath, [BUNDLE, folder]);
+    return await measure(join(folder, 'bin/rehome'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function measureIdlePods(program: string, settleSeconds: number, seconds: number): Promise<Figure[]> {
+  const network = await freeNetwork(FIRST_NETWORK);
   const cluster = await StaticCluster.start({
     callees: [`127.0.${String(network)}.2:5060`],
     network,
-    program: join(folder, 'bin/rehome'),
+    program,
   });
   try {
     await pause(settleSeconds * 1000);
@@ -57,7 +70,6 @@ export async function benchIdlePods(settleSeconds: number, seconds: number): Pro
     ];
   } finally {
     await cluster.stop();
-    rmSync(folder, { recursive: true });
   }
 }
 
@@ -87,7 +99,7 @@ export async function benchManagedIdlePods(settleSeconds: number, seconds: numbe
 }
 
 /** The mean load of these processes during the next seconds. */
-async function percentOfCore(pids: readonly number[], seconds: number): Promise<number> {
+export async function percentOfCore(pids: readonly number[], seconds: number): Promise<number> {
   const { perProcessMs } = await new CpuMeter(pids).measure(() => pause(seconds * 1000));
   return sum(perProcessMs) / pids.length / (seconds * 10);
 }

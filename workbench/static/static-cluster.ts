@@ -88,9 +88,9 @@ export class StaticCluster {
   }
 
   async #allReady(): Promise<boolean> {
-    const running = this.pods.filter((pod) => pod.running);
-    const answers = await Promise.all(running.map((pod) => pod.ready()));
-    return answers.every(Boolean);
+    // One after the other, since asking many pods at each poll would slow down their start.
+    for (const pod of this.pods) if (pod.running && !(await pod.ready())) return false;
+    return true;
   }
 
   async #firstReady(): Promise<boolean> {
