@@ -25,7 +25,8 @@ export function readProxyConfig(file: string, environment: Environment): Parsed<
     return { ok: true, value: withKeys(parsed.value, mesh.value, tokens.value, control.value) };
   const others = [parsed, mesh, tokens, control].flatMap((each) => (each.ok ? [] : each.problems));
   // Further problems of a string with an unknown variable follow from that one.
-  const elsewhere = others.filter(({ path }) => !unknown.some((each) => each.path === path));
+  const unknownPaths = new Set(unknown.map(({ path }) => path));
+  const elsewhere = others.filter(({ path }) => !unknownPaths.has(path));
   return { ok: false, problems: [...unknown, ...elsewhere] };
 }
 

@@ -106,7 +106,8 @@ interface Fleet {
 function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
   // The operator sends the addresses of the other targets later.
   const targets = spec.targets.filter(({ addresses }) => addresses.length > 0);
-  const isKnown = (target: string): boolean => targets.some(({ name }) => name === target);
+  const names = new Set(targets.map(({ name }) => name));
+  const isKnown = (target: string): boolean => names.has(target);
   const document: Draft<ProxyDocument> = {
     ...spec,
     cluster,

@@ -22,6 +22,9 @@ const REHOMING_TIMEOUT_MS = 60_000;
 /** After this time, a takeover that the new owner has not reported does not delay a rebalance any more. */
 const TRANSIT_TIMEOUT_MS = 30_000;
 
+/** The results of `unsettled`, which the status of each shard asks for. */
+const UNSETTLED = new WeakMap<World, readonly ShardView[]>();
+
 /**
  * The moves in progress, at most one per shard: all necessary ones, and as many of a rebalance as are allowed at the same time. A move that
  * has started continues.
@@ -32,10 +35,11 @@ export function planMoves(
   assignments: readonly Assignment[],
 ): Move[] {
   const desired = assignments.flatMap((assignment) => moveOf(assignment, candidates) ?? []);
-  const needed = desired.filter((move) => move.cause !== 'Rebalance' || hasStarted(move));
+  const isNeeded = (move: Move): boolean => move.cause !== 'Rebalance' || hasStarted(move);
+  const needed = desired.filter(isNeeded);
   if (!mayRebalance(world, candidates)) return needed;
   const begun = needed.filter((move) => move.cause === 'Rebalance').length + unsettled(world).length;
-  const others = desired.filter((move) => !needed.includes(move)).sort(byProgress);
+  const others = desired.filter((move) => !isNeeded(move)).sort(byProgress);
   return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];
 }
 
@@ -50,8 +54,12 @@ export function settledAtMs(world: World): number {
 }
 
 /** Shards whose last takeover is still re-homing calls, or has not been reported yet. */
-export function unsettled({ shards, nowMs }: World): ShardView[] {
-  return shards.filter((shard) => isRehoming(shard, nowMs) || isInTransit(shard, nowMs));
+export function unsettled(world: World): readonly ShardView[] {
+  const { shards, nowMs } = world;
+  const found =
+    UNSETTLED.get(world) ?? shards.filter((shard) => isRehoming(shard, nowMs) || isInTransit(shard, nowMs));
+  UNSETTLED.set(world, found);
+  return found;
 }
 
 /** Whether a shard has left its old owner, and the new one has not reported the takeover yet. */

@@ -29,7 +29,8 @@ export function findCandidates(
 /** The desired owner of every shard: first those that a user requested, then an even distribution of each group with as few moves as possible. */
 export function planOwners(world: World, candidates: AssignablePods): Assignment[] {
   const requested = world.shards.flatMap((shard) => requestedAssignment(shard, world, candidates) ?? []);
-  const others = world.shards.filter((shard) => !requested.some((assignment) => assignment.shard === shard));
+  const decided = new Set(requested.map(({ shard }) => shard));
+  const others = world.shards.filter((shard) => !decided.has(shard));
   const spread = new Spread(world, candidates);
   for (const { shard, owner } of requested) if (owner !== undefined) spread.count(shard, owner);
   const groups = [...new Set(others.map((shard) => shard.group))].sort();

@@ -28,6 +28,9 @@ export interface ShardView {
   arrival: TakeoverReport | undefined;
 }
 
+/** The lists in reports by shard, since each shard is looked up in the reports of all pods. */
+const BY_SHARD = new WeakMap<readonly object[], ReadonlyMap<string, readonly object[]>>();
+
 /** All valid shards, sorted by name. */
 export function viewShards(shards: readonly ObservedShard[], pods: readonly PodView[]): ShardView[] {
   const living = pods.filter((pod) => !pod.dead);
@@ -75,11 +78,27 @@ function newestOwnership(shard: string, living: readonly PodView[]): { owner: st
 }
 
 function reportOf(pod: PodView, shard: string): ShardStatus | undefined {
-  return pod.report?.status.shards.find((each) => each.shard === shard);
+  return entriesOf(pod.report?.status.shards, shard)[0];
 }
 
-function takeoversOf(pod: PodView, shard: string): TakeoverReport[] {
-  return pod.report?.takeovers.filter((each) => each.shard === shard) ?? [];
+function takeoversOf(pod: PodView, shard: string): readonly TakeoverReport[] {
+  return entriesOf(pod.report?.takeovers, shard);
+}
+
+function entriesOf<Entry extends { shard: string }>(
+  list: readonly Entry[] | undefined,
+  shard: string,
+): readonly Entry[] {
+  if (list === undefined) return [];
+  const byShard = BY_SHARD.get(list) ?? groupedByShard(list);
+  BY_SHARD.set(list, byShard);
+  return (byShard.get(shard) ?? []) as readonly Entry[];
+}
+
+function groupedByShard(list: readonly { shard: string }[]): Map<string, object[]> {
+  const groups = new Map<string, object[]>();
+  for (const entry of list) groups.set(entry.shard, [...(groups.get(entry.shard) ?? []), entry]);
+  return groups;
 }
 
 /** After a renewal, the latest takeover of the owner that was not one. */

@@ -34,9 +34,9 @@ export class Spread {
     const unassigned = shards.filter((shard) => shard.owner === undefined || !kept.has(shard.owner));
     for (const [pod, own] of kept) {
       const surplus = this.#world.spec.rebalance.enabled ? own.length - (quota.get(pod) ?? 0) : 0;
-      const released = releaseOrder(own).slice(0, Math.max(0, surplus));
+      const released = new Set(releaseOrder(own).slice(0, Math.max(0, surplus)));
       unassigned.push(...released);
-      for (const shard of own.filter((each) => !released.includes(each)))
+      for (const shard of own.filter((each) => !released.has(each)))
         assignments.push(this.#assign(shard, pod, undefined));
     }
     const room = new Map(eligible.map((pod) => [pod, (quota.get(pod) ?? 0) - ownedIn(assignments, pod)]));

@@ -26,19 +26,20 @@ export function placeStandbys(
 ): OwnerAndStandbys[] {
   const holders = world.pods.filter((pod) => mayHold(pod, candidates));
   const held = new Map<PodView, number>();
-  const successorsOf = new Map<PodView, PodView[]>();
+  const successorsOf = new Map<PodView, Map<PodView, number>>();
   return assignments.map((assignment) => {
     const { shard } = assignment;
     const owner = shard.owner ?? assignment.owner;
     if (owner === undefined) return { shard, owner, standbys: [] };
-    const successors = successorsOf.get(owner) ?? [];
+    const successors = successorsOf.get(owner) ?? new Map<PodView, number>();
     const standbys = chooseFor(
       { world, candidates, holders, held, successors },
       shard,
       owner,
       receiverOf(shard),
     );
-    successorsOf.set(owner, [...successors, ...standbys.slice(0, 1)]);
+    const [first] = standbys;
+    if (first !== undefined) successorsOf.set(owner, successors.set(first, (successors.get(first) ?? 0) + 1));
     for (const pod of standbys) held.set(pod, (held.get(pod) ?? 0) + 1);
     return { shard, owner, standbys };
   });
@@ -56,8 +57,8 @@ interface Choice {
   holders: readonly PodView[];
   /** Number of copies that each pod has got so far. */
   held: ReadonlyMap<PodView, number>;
-  /** The first standby of each of the owner's shards so far. */
-  successors: readonly PodView[];
+  /** Of how many of the owner's shards each pod is the first standby so far. */
+  successors: ReadonlyMap<PodView, number>;
 }
 
 /** A cordoned pod comes back, so it can have copies if no other pod can. */
@@ -98,7 +99,7 @@ function costs(
     copies.filter((copy) => isSame(pod.node, copy.node)).length,
     copies.filter((copy) => isSame(pod.zone, copy.zone)).length === copies.length ? 1 : 0,
     index < 0 ? 1 : 0,
-    copies.length === 1 ? successors.filter((successor) => successor === pod).length : 0,
+    copies.length === 1 ? (successors.get(pod) ?? 0) : 0,
     index,
     held.get(pod) ?? 0,
   ];

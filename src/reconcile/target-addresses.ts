@@ -49,6 +49,9 @@ export function areTargetsPending(world: World): boolean {
 
 /** Why targets have no addresses. */
 export function targetProblems(world: World): string[] {
+  const senders = new Map<string, Set<string>>();
+  for (const { to, via } of world.spec.routes)
+    senders.set(to, (senders.get(to) ?? new Set<string>()).add(via));
   return world.spec.targets.flatMap((target) => {
     const { service, name } = target;
     const observed = serviceOf(target, world);
@@ -56,18 +59,23 @@ export function targetProblems(world: World): string[] {
     const key = serviceKey(service, world.observed.cluster.metadata.namespace);
     const what = `Service ${key} of target ${name}`;
     if (observed?.problem !== undefined) return [`${what}: ${observed.problem}`];
-    if (endpointsOf(target, world).some(({ ready }) => ready)) return transportProblems(target, what, world);
+    if (endpointsOf(target, world).some(({ ready }) => ready))
+      return transportProblems(target, what, world, senders.get(name));
     return [`${what} has no ready endpoint with port ${service.port}`];
   });
 }
 
 /** Listeners that cannot send to the endpoints, because they lack the transport. */
-function transportProblems(target: ClusterTarget, what: string, world: World): string[] {
-  const { routes, listeners } = world.spec;
+function transportProblems(
+  target: ClusterTarget,
+  what: string,
+  world: World,
+  senders?: ReadonlySet<string>,
+): string[] {
+  const { listeners } = world.spec;
   const [{ transport } = { transport: 'UDP' as const }] = addressesOf(target, world);
-  const names = routes.filter(({ to }) => to === target.name).map(({ via }) => via);
   return listeners
-    .filter(({ name, transports }) => names.includes(name) && !transports.includes(transport))
+    .filter(({ name, transports }) => senders?.has(name) === true && !transports.includes(transport))
     .map(({ name }) => `${what} needs ${transport}, which listener ${name} does not have`);
 }
 

@@ -10,16 +10,18 @@ const NAMED_FAILURES = 3;
 /** Whether the targets with TLS are reached by it; nothing if the spec has no target with TLS. */
 export function tlsFindings(world: World): Finding[] {
   const { targets } = world.spec;
+  const names = new Set(targets.map(({ name }) => name));
   const failures = world.pods
     .filter((pod) => !pod.dead && !isLost(pod, world))
     .flatMap(({ report }) => report?.status.tlsFailures ?? [])
-    .filter(({ target }) => targets.some(({ name }) => name === target))
+    .filter(({ target }) => names.has(target))
     .map(({ address, target, why }) => `${target}: TLS to ${address} fails: ${why}`);
   const type = 'TlsReady';
   if (failures.length > 0)
     return [{ type, status: 'False', reason: 'TlsHandshakeFailed', message: listed(failures) }];
+  const causesOf = plainTextCauses(world.spec);
   const plain = targets.flatMap((target) =>
-    plainTextCauses(target, world.spec).map((cause) => `${target.name}: tls has no effect, because ${cause}`),
+    causesOf(target).map((cause) => `${target.name}: tls has no effect, because ${cause}`),
   );
   if (plain.length > 0) return [{ type, status: 'False', reason: 'TlsUnused', message: listed(plain) }];
   if (!targets.some(({ addresses }) => addresses.some(({ transport }) => isSecure(transport)))) return [];

@@ -5,7 +5,10 @@ import {
   visit,
   type Document,
   type ErrorCode,
+  type Scalar,
   type Tags,
+  type YAMLMap,
+  type YAMLSeq,
 } from 'yaml';
 import { offsetOf } from './yaml-lines.ts';
 
@@ -26,6 +29,9 @@ export interface YamlError {
 
 /** Kubernetes reads YAML 1.1, in which `no` is false and `010` is 8. JSON is a subset of both versions. */
 export type YamlVersion = '1.1' | '1.2';
+
+/** Aliases of aliases could expand a small file to more data than a process can hold. */
+const MAX_ALIAS_USES = 100;
 
 /** For mistakes that the parser describes in the terms of the YAML specification. */
 const ADVICE: Partial<Record<ErrorCode, string>> = {
@@ -86,25 +92,29 @@ function withoutTimes(tags: Tags): Tags {
   );
 }
 
-/** The first error of each line: the others follow from it. */
+/** The first error of each line: the others follow from it. Ties each alias to its anchor. */
 function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number): YamlError[] {
   const errors = document.errors.map(({ code, message, pos: [offset] }) => ({
     line: lineAt(offset),
     message: [message, ADVICE[code]].filter((each) => each !== undefined).join(': '),
   }));
-  const anchors = new Map<string, unknown>();
+  const anchors = new Map<string, Scalar | YAMLMap | YAMLSeq>();
   visit(document, {
     Value(_key, node) {
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
     },
-    Alias(_key, { source, range }, parents) {
+    Alias(_key, alias, parents) {
+      const { source, range } = alias;
+      const anchor = anchors.get(source);
+      // The parser would search the document for it at each use.
+      alias.resolve = () => anchor;
       const line = lineAt(range?.[0] ?? 0);
-      if (!anchors.has(source))
+      if (anchor === undefined)
         errors.push({
           line,
           message: `*${source} is an alias without an anchor: if it is text, put it in quotes`,
         });
-      else if (parents.some((each) => each === anchors.get(source)))
+      else if (parents.some((each) => each === anchor))
         errors.push({ line, message: `the alias *${source} is part of its own anchor` });
     },
   });
@@ -118,5 +128,5 @@ function valueOf(document: Document.Parsed, asTyped: readonly ('key' | 'value')[
     if (!isScalar(node) || !asTyped.includes(role === 'key' ? 'key' : 'value')) return;
     if (typeof node.value === 'number' || typeof node.value === 'boolean') node.value = node.source;
   });
-  return document.toJS();
+  return document.toJS({ maxAliasCount: MAX_ALIAS_USES });
 }

@@ -17,6 +17,9 @@ interface Target {
 export const OVERFLOW_METHODS =
   'a route with overflow takes either INVITE or REGISTER, so that no carrier gets the registrations of phones';
 
+/** Only the first problems of a document suggest a name, since that compares it with all others. */
+const MAX_SUGGESTIONS = 20;
+
 /** A document with routes, and the listeners and targets that they refer to. */
 export interface Routed {
   readonly listeners?: readonly Named[] | undefined;
@@ -28,13 +31,15 @@ export interface Routed {
 export function checkRouting({ listeners, routes, targets }: Routed, document: DocumentPosition): void {
   checkRewrites(routes, document.key('routes'));
   checkRewrites(targets, document.key('targets'));
+  const listenerNames = listeners && namesOf(listeners);
+  const targetNames = targets && targetNamesOf(targets);
   for (const [index, route] of (routes ?? []).entries()) {
     const at = document.key('routes').index(index);
     checkMethodsOf(route, at);
-    if (listeners) checkListenersOf(route, namesOf(listeners), at);
-    if (targets) checkTargetsOf(route, targets, at);
+    if (listenerNames) checkListenersOf(route, listenerNames, at);
+    if (targetNames) checkTargetsOf(route, targetNames, at);
   }
-  if (listeners) checkRegistering(targets, namesOf(listeners), document.key('targets'));
+  if (listenerNames) checkRegistering(targets, listenerNames, document.key('targets'));
 }
 
 /** Reports a `body` for requests that have none, or one of their own. */
@@ -56,7 +61,20 @@ function checkMethodsOf(route: Draft<RouteConfig> | undefined, at: DocumentPosit
     at.key('match').key('methods').problem('CONFIG_CONFLICT', OVERFLOW_METHODS);
 }
 
-type Names = readonly (string | undefined)[];
+type Names = ReadonlySet<string | undefined>;
+
+interface TargetNames {
+  ofCalls: Names;
+  relays: Names;
+}
+
+function targetNamesOf(targets: readonly (Target | undefined)[]): TargetNames {
+  const isRelays = (target: Target | undefined): boolean => target?.mediaRelays !== undefined;
+  return {
+    ofCalls: namesOf(targets.filter((target) => !isRelays(target))),
+    relays: namesOf(targets.filter(isRelays)),
+  };
+}
 
 function checkListenersOf(
   route: Draft<RouteConfig> | undefined,
@@ -69,21 +87,18 @@ function checkListenersOf(
 
 function checkTargetsOf(
   route: Draft<RouteConfig> | undefined,
-  targets: readonly (Target | undefined)[],
+  { ofCalls, relays }: TargetNames,
   at: DocumentPosition,
 ): void {
-  const isRelays = (target: Target | undefined): boolean => target?.mediaRelays !== undefined;
-  const ofCalls = namesOf(targets.filter((target) => !isRelays(target)));
-  const relays = namesOf(targets.filter(isRelays));
   const others = (route?.overflow ?? []).map(
     (name, index) => [name, at.key('overflow').index(index)] as const,
   );
   for (const [name, place] of [[route?.to, at.key('to')] as const, ...others]) {
-    if (name !== undefined && relays.includes(name))
+    if (name !== undefined && relays.has(name))
       place.problem('CONFIG_REFERENCE', `target ${name} has media relays, which only media can name`);
     else checkReference(name, ofCalls, 'target', place);
   }
-  if (route?.media !== undefined && ofCalls.includes(route.media))
+  if (route?.media !== undefined && ofCalls.has(route.media))
     at.key('media').problem('CONFIG_REFERENCE', `target ${route.media} has no mediaRelays`);
   else checkReference(route?.media, relays, 'target with mediaRelays', at.key('media'));
 }
@@ -94,8 +109,8 @@ function checkRegistering(targets: Routed['targets'], listeners: Names, at: Docu
 }
 
 /** The names in a list; undefined for entries that could not be read. */
-export function namesOf(named: readonly Named[]): (string | undefined)[] {
-  return named.map((each) => each?.name);
+export function namesOf(named: readonly Named[]): Names {
+  return new Set(named.map((each) => each?.name));
 }
 
 /** Reports a name that is not among the defined ones; `what` says what it should name. */
@@ -105,8 +120,9 @@ export function checkReference(
   what: string,
   at: DocumentPosition,
 ): void {
-  if (name === undefined || defined.includes(name)) return;
-  const candidates = defined.filter((each) => each !== undefined);
+  if (name === undefined || defined.has(name)) return;
+  const candidates =
+    at.problems.length < MAX_SUGGESTIONS ? [...defined].filter((each) => each !== undefined) : [];
   const near = didYouMean(name, candidates);
   const advice = near === undefined ? '' : `; did you mean ${near}?`;
   at.problem('CONFIG_REFERENCE', `there is no ${what} ${name}${advice}`);
@@ -118,8 +134,11 @@ export function checkUnique(
   list: DocumentPosition,
   key?: string,
 ): void {
+  const seen = new Set<string | undefined>();
   for (const [index, value] of values.entries()) {
-    if (value === undefined || values.indexOf(value) === index) continue;
+    const isRepeated = seen.has(value);
+    seen.add(value);
+    if (value === undefined || !isRepeated) continue;
     const at = key === undefined ? list.index(index) : list.index(index).key(key);
     at.problem('CONFIG_DUPLICATE', `${value} is listed twice`);
   }

@@ -1,5 +1,8 @@
 import type { Problem, ProblemCode } from './problem.ts';
 
+/** The paths of a list of problems and of the values around them, as far as the list has been read. */
+const TROUBLED = new WeakMap<readonly Problem[], { read: number; paths: Set<string> }>();
+
 /** A position in a document, and the problems found in the document so far. */
 export class DocumentPosition {
   readonly path: string;
@@ -27,10 +30,12 @@ export class DocumentPosition {
 
   /** Whether this value or one inside it has a problem. */
   hasProblem(): boolean {
-    return this.problems.some(
-      ({ path }) =>
-        path === this.path || path.startsWith(`${this.path}.`) || path.startsWith(`${this.path}[`),
-    );
+    const troubled = TROUBLED.get(this.problems) ?? { read: 0, paths: new Set<string>() };
+    TROUBLED.set(this.problems, troubled);
+    for (const { path } of this.problems.slice(troubled.read))
+      for (const { index } of path.matchAll(/[.[]|$/g)) troubled.paths.add(path.slice(0, index));
+    troubled.read = this.problems.length;
+    return troubled.paths.has(this.path);
   }
 
   problem(code: ProblemCode, message: string): void {

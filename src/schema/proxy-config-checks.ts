@@ -1,3 +1,4 @@
+import { byName } from '../common/by-name.ts';
 import { MAX_PORT } from '../common/host-port.ts';
 import { MAX_LEASE_SHARE } from '../common/mesh-limits.ts';
 import { ipFamily, isWildcard, parseAdvertised } from './address.ts';
@@ -53,7 +54,7 @@ function checkStaticRoster(
       `has an even number of voters, ${members.length}: add a pod, or a member with role: witness`,
     );
   if (pod === undefined) return;
-  const pods = members.map((member) => member?.pod);
+  const pods = new Set(members.map((member) => member?.pod));
   const self = members.find((member) => member?.pod === pod);
   if (self === undefined) checkReference(pod, pods, 'roster member', root.key('pod'));
   else if (role !== undefined && self.role !== undefined && self.role !== role)
@@ -97,16 +98,16 @@ function checkShards(document: DraftDocument, root: DocumentPosition): void {
 }
 
 /** Names of the shards; undefined if they could not be read. */
-function shardsOf({ shards, cluster }: DraftDocument): readonly (string | undefined)[] | undefined {
-  if (typeof shards !== 'number') return shards;
-  return cluster === undefined ? undefined : numberedShards(cluster, shards);
+function shardsOf({ shards, cluster }: DraftDocument): ReadonlySet<string | undefined> | undefined {
+  if (typeof shards !== 'number') return shards && new Set(shards);
+  return cluster === undefined ? undefined : new Set(numberedShards(cluster, shards));
 }
 
 function checkPlacement(document: DraftDocument, root: DocumentPosition): void {
   const shards = shardsOf(document);
-  const proxies = document.roster?.members?.map((member) =>
-    member?.role === 'witness' ? undefined : member?.pod,
-  );
+  const members = document.roster?.members;
+  const proxies =
+    members && new Set(members.map((each) => (each?.role === 'witness' ? undefined : each?.pod)));
   for (const [shard, pod] of Object.entries(document.placement ?? {})) {
     const at = root.key('placement').key(shard);
     if (shards !== undefined) checkReference(shard, shards, 'shard', at);
@@ -120,9 +121,10 @@ function checkGroups(document: DraftDocument, root: DocumentPosition): void {
   if (shards !== undefined)
     for (const shard of Object.keys(groups))
       checkReference(shard, shards, 'shard', root.key('shardGroups').key(shard));
+  const names = new Set(Object.values(groups));
   for (const [index, route] of (document.routes ?? []).entries()) {
     const at = root.key('routes').index(index).key('shardGroup');
-    checkReference(route?.shardGroup, Object.values(groups), 'group in shardGroups', at);
+    checkReference(route?.shardGroup, names, 'group in shardGroups', at);
   }
 }
 
@@ -189,7 +191,7 @@ function checkOffset(
   at: DocumentPosition,
 ): void {
   const ports = [mesh?.bind?.port, control?.bind?.port, http?.bind?.port, ...(listeners ?? []).map(portOf)];
-  const highest = Math.max(0, ...ports.map((each) => each ?? 0));
+  const highest = ports.reduce<number>((most, each = 0) => Math.max(most, each), 0);
   if (portOffset > 0 && highest + portOffset > MAX_PORT)
     at.problem('CONFIG_CONFLICT', `moves port ${highest} to ${highest + portOffset}, above ${MAX_PORT}`);
 }
@@ -201,27 +203,24 @@ function portOf(listener: Draft<ListenerDocument> | undefined): number | undefin
 function checkFamilies({ managed, listeners, routes, targets }: DraftDocument, root: DocumentPosition): void {
   // The author of a SipCluster cannot know the IP family of the pods, and one useless route must not stop them.
   if (managed === true) return;
-  for (const [index, route] of (routes ?? []).entries())
-    for (const name of [route?.to, ...(route?.overflow ?? [])])
-      checkFamily(
-        listeners?.find((listener) => listener?.name === route?.via),
-        targets?.find((target) => target?.name === name),
-        root.key('routes').index(index).key('via'),
-      );
+  const listenersByName = byName(listeners);
+  const families = new Map([...byName(targets)].map(([name, target]) => [name, familiesOf(target)]));
+  for (const [index, route] of (routes ?? []).entries()) {
+    const family = ipFamily(listenersByName.get(route?.via)?.bind ?? '');
+    for (const name of [route?.to, ...(route?.overflow ?? [])]) {
+      if (reaches(family, families.get(name))) continue;
+      const message = `sends by IPv${family}, but target ${name ?? ''} has no such address`;
+      root.key('routes').index(index).key('via').problem('CONFIG_CONFLICT', message);
+    }
+  }
+}
+
+/** The IP families of the addresses of a target; 0 for a name. */
+function familiesOf({ addresses = [] }: Draft<TargetConfig>): Set<number> {
+  return new Set(addresses.map((each) => ipFamily(each?.address ?? '')));
 }
 
 /** A socket can send only to addresses of its own IP family; one such address is enough. */
-function checkFamily(
-  listener: Draft<ListenerDocument> | undefined,
-  target: Draft<TargetConfig> | undefined,
-  at: DocumentPosition,
-): void {
-  const family = ipFamily(listener?.bind ?? '');
-  const families = target?.addresses?.map((each) => ipFamily(each?.address ?? '')) ?? [];
-  if (family === 0 || families.length === 0) return;
-  if (families.some((each) => each === 0 || each === family)) return;
-  at.problem(
-    'CONFIG_CONFLICT',
-    `sends by IPv${family}, but target ${target?.name ?? ''} has no such address`,
-  );
+function reaches(family: number, families: ReadonlySet<number> = new Set()): boolean {
+  return family === 0 || families.size === 0 || families.has(0) || families.has(family);
 }

@@ -1,7 +1,8 @@
+import { byName } from '../common/by-name.ts';
 import { defaultPort, isSecure } from '../common/transport.ts';
 import type { DocumentPosition } from './document-position.ts';
 import type { TargetAddress } from './target-address.ts';
-import { isChosenByDns, sendersTo, type Target, type Transported } from './transport-checks.ts';
+import { isChosenByDns, sendersIn, type Target, type Transported } from './transport-checks.ts';
 
 /** A target with `tls` is reached only by TLS, also where DNS would choose the transport. Other targets stay as they are. */
 export function securedTarget<Given extends { addresses: readonly TargetAddress[]; tls?: object }>(
@@ -24,11 +25,14 @@ export function checkSecuredTargets(
   root: DocumentPosition,
   former: Transported = {},
 ): void {
+  const causesOf = plainTextCauses(document);
+  const formerCausesOf = plainTextCauses(former);
+  const formerTargets = byName(former.targets);
   for (const [index, target] of (document.targets ?? []).entries()) {
-    const before = former.targets?.find((each) => each?.name === target?.name);
-    const tolerated = before === undefined ? [] : plainTextCauses(before, former);
-    for (const cause of target === undefined ? [] : plainTextCauses(target, document))
-      if (!tolerated.includes(cause))
+    const before = formerTargets.get(target?.name);
+    const tolerated = new Set(before === undefined ? [] : formerCausesOf(before));
+    for (const cause of target === undefined ? [] : causesOf(target))
+      if (!tolerated.has(cause))
         root
           .key('targets')
           .index(index)
@@ -37,12 +41,17 @@ export function checkSecuredTargets(
   }
 }
 
-/** Why a target gets requests in plain text in spite of its `tls`, each with the remedy. */
-export function plainTextCauses(target: Target, document: Transported): string[] {
+/** Returns a function that says why a target of the document gets requests in plain text in spite of its `tls`, each with the remedy. */
+export function plainTextCauses(document: Transported): (target: Target) => string[] {
+  const sendersTo = sendersIn(document);
+  return (target) => causesFor(target, sendersTo(target).length > 0);
+}
+
+function causesFor(target: Target, getsRequests: boolean): string[] {
   if (target.tls === undefined) return [];
   if (target.mediaRelays !== undefined) return ['media relays are reached in plain text: remove tls'];
   // A trunk that only calls in has `tls` for the connections back to its Contact.
-  if (sendersTo(target, document).length === 0) return [];
+  if (!getsRequests) return [];
   if (target.service !== undefined)
     return [
       'a Service is reached in plain text: put its DNS name with ;transport=tls into addresses instead, or remove tls',

@@ -205,8 +205,9 @@ function checkService({ listeners, service }: DraftSpec, at: DocumentPosition): 
       at.key('loadBalancerSourceRanges').problem('CONFIG_CONFLICT', message);
   }
   if (listeners === undefined) return;
+  const names = namesOf(listeners);
   for (const [index, name] of (service.listeners ?? []).entries())
-    checkReference(name, namesOf(listeners), 'listener', at.key('listeners').index(index));
+    checkReference(name, names, 'listener', at.key('listeners').index(index));
 }
 
 /** Checks what Kubernetes would reject when the pod is created. */

@@ -1,3 +1,4 @@
+import { byName } from '../common/by-name.ts';
 import { isSecure, socketProtocol, type Transport } from '../common/transport.ts';
 import type { DocumentPosition } from './document-position.ts';
 
@@ -38,17 +39,20 @@ export interface Transported {
 /** Checks the transports of listeners against those of the targets that they send to. */
 export function checkTransports(document: Transported, root: DocumentPosition): void {
   checkRoutes(document, root.key('routes'));
+  const connecting = tlsSenders(document);
   for (const [index, listener] of (document.listeners ?? []).entries())
-    if (listener) checkCertificate(listener, document, root.key('listeners').index(index).key('tls'));
+    if (listener) checkCertificate(listener, connecting, root.key('listeners').index(index).key('tls'));
 }
 
 /** Reports routes whose listener lacks a transport that an address of the target needs: calls to it would be rejected. */
 function checkRoutes({ listeners, routes, targets }: Transported, list: DocumentPosition): void {
+  const listenersByName = byName(listeners);
+  const needs = new Map([...byName(targets)].map(([name, target]) => [name, transportsTo(target)]));
   for (const [index, { to, overflow = [], via } = {}] of (routes ?? []).entries()) {
-    const transports = listeners?.find((each) => each?.name === via)?.transports;
+    const transports = listenersByName.get(via)?.transports;
     if (via === undefined || transports === undefined) continue;
     for (const name of [to, ...overflow]) {
-      const needed = transportsTo(targets, name);
+      const needed = needs.get(name) ?? [];
       // Every listener can open TLS connections.
       const missing = needed.find((transport) => transport !== 'TLS' && !transports.includes(transport));
       if (missing === undefined || name === undefined) continue;
@@ -59,11 +63,11 @@ function checkRoutes({ listeners, routes, targets }: Transported, list: Document
 }
 
 /** The transports that a target needs, except where DNS chooses them. */
-function transportsTo(targets: Transported['targets'], name: string | undefined): Transport[] {
-  const target = targets?.find((each) => each?.name === name);
-  return (target?.addresses ?? []).flatMap((address) =>
+function transportsTo({ addresses = [] }: Target): Transport[] {
+  const transports = addresses.flatMap((address) =>
     isChosenByDns(address) ? [] : (address?.transport ?? []),
   );
+  return [...new Set(transports)];
 }
 
 /** Whether DNS chooses the transport to an address. */
@@ -71,25 +75,38 @@ export function isChosenByDns(address: Address | undefined): boolean {
   return (address?.byDns?.length ?? 0) > 1;
 }
 
-/** Names of the listeners that send requests to a target. */
-export function sendersTo({ name, register }: Target, { routes = [] }: Transported): (string | undefined)[] {
-  const leading = routes.filter((route) => [route?.to, ...(route?.overflow ?? [])].includes(name));
-  return [...leading.map((route) => route?.via), ...(register ? [register.via] : [])];
+/** Returns a function that names the listeners that send requests to a target. */
+export function sendersIn({ routes = [] }: Transported): (target: Target) => (string | undefined)[] {
+  const byTarget = new Map<string | undefined, Set<string | undefined>>();
+  for (const { to, overflow = [], via } of routes.filter((route) => route !== undefined))
+    for (const name of [to, ...overflow])
+      byTarget.set(name, (byTarget.get(name) ?? new Set<string>()).add(via));
+  return ({ name, register }) => [...(byTarget.get(name) ?? []), ...(register ? [register.via] : [])];
+}
+
+/** Names of the listeners that connect to a target by TLS, and of those that may if DNS says so. */
+interface TlsSenders {
+  always: Set<string | undefined>;
+  byDns: Set<string | undefined>;
+}
+
+function tlsSenders(document: Transported): TlsSenders {
+  const sendersTo = sendersIn(document);
+  const targets = (document.targets ?? []).filter((target) => target !== undefined);
+  const always = targets.filter((target) => target.tls !== undefined || transportsTo(target).includes('TLS'));
+  const byDns = targets.filter(({ addresses = [] }) => addresses.some(isChosenByDns));
+  return { always: new Set(always.flatMap(sendersTo)), byDns: new Set(byDns.flatMap(sendersTo)) };
 }
 
 /** TLS without a certificate only connects out, which is a mistake unless there is a target to connect to. */
 function checkCertificate(
   { name, tls, transports = [] }: Listener,
-  document: Transported,
+  { always, byDns }: TlsSenders,
   at: DocumentPosition,
 ): void {
   if (tls !== undefined || at.hasProblem() || !transports.includes('TLS')) return;
   const hasOnlyTls = !transports.includes('UDP') && !transports.includes('TCP');
-  const usesTls = (target: Target): boolean =>
-    target.tls !== undefined ||
-    (target.addresses ?? []).some((each) => (isChosenByDns(each) ? hasOnlyTls : each?.transport === 'TLS'));
-  if (document.targets?.some((each) => each && usesTls(each) && sendersTo(each, document).includes(name)))
-    return;
+  if (always.has(name) || (hasOnlyTls && byDns.has(name))) return;
   at.problem(
     'CONFIG_REQUIRED',
     'is missing: TLS needs a certificate, unless the listener only connects to targets',

@@ -157,7 +157,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
         'The file is removed until the calls fit again. The same happens if it would exceed half of the memory limit.',
     },
   ],
-  'HTTP and the operator': [
+  'Files, HTTP and the operator': [
+    {
+      what: 'uses of a YAML anchor, counting the anchor itself and uses through other aliases',
+      constant: ['runtime/yaml-documents.ts', 'MAX_ALIAS_USES'],
+      beyond: 'The file is rejected.',
+    },
     {
       what: 'pipelined HTTP requests on a connection',
       constant: ['runtime/open-http-server.ts', 'MAX_PIPELINED'],

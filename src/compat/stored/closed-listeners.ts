@@ -16,12 +16,15 @@ interface Route {
  * expects them if it names their networks, or if no target but its own is reached through its listener.
  */
 export function closedListeners({ listeners, routes }: ListenersAndRoutes): string[] {
+  const reached = new Map<string, Set<string>>();
+  for (const { to, via } of routes) reached.set(via, (reached.get(via) ?? new Set<string>()).add(to));
+  const expectsOthers = ({ from, match, to }: Route): boolean => {
+    const targets = reached.get(from) ?? new Set();
+    return match?.source !== undefined || targets.size === (targets.has(to) ? 1 : 0);
+  };
+  const expecting = new Set(routes.filter(expectsOthers).map(({ from }) => from));
   return listeners.flatMap(({ name, sources }) => {
-    if (sources !== undefined) return [];
-    const targets = new Set(routes.filter(({ via }) => via === name).map(({ to }) => to));
-    const expectsOthers = ({ from, match, to }: Route): boolean =>
-      from === name && (match?.source !== undefined || targets.size === (targets.has(to) ? 1 : 0));
-    if (!routes.some(expectsOthers)) return [];
+    if (sources !== undefined || !expecting.has(name)) return [];
     return `listener ${name} has no sources, so callers that are not targets get 403: list their networks in sources, or write sources: [any]`;
   });
 }

@@ -44,7 +44,8 @@ export class TargetRegistrations {
 
   /** The shards of this pod may have changed. */
   update(): void {
-    const wanted = new Map(this.#isStarted ? this.#targets.flatMap((target) => this.#owned(target)) : []);
+    const shards = this.#isStarted && this.#targets.length > 0 ? this.#parts.shards.all.sort() : [];
+    const wanted = new Map(this.#targets.flatMap((target) => this.#owned(target, shards)));
     for (const [key, { registration }] of this.#active) {
       if (wanted.has(key)) continue;
       this.#active.delete(key);
@@ -75,8 +76,10 @@ export class TargetRegistrations {
   }
 
   /** The target with its shard, if this pod owns that. */
-  #owned(target: RegisteringTarget): [string, { shard: string; target: RegisteringTarget }][] {
-    const shards = this.#parts.shards.all.sort();
+  #owned(
+    target: RegisteringTarget,
+    shards: readonly string[],
+  ): [string, { shard: string; target: RegisteringTarget }][] {
     const shard = shards[parseInt(shardHash(target.name), 16) % shards.length];
     if (shard === undefined || !this.#parts.mesh.isReady(shard)) return [];
     return [[JSON.stringify([shard, target]), { shard, target }]];

@@ -19,6 +19,8 @@ import type { Listeners } from '../transport/listeners.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;
+/** The probes follow changes in DNS at most this often, in ms. */
+const NAMES_PAUSE_MS = 250;
 /** The address asks not to be used (RFC 3261 §21.5.4), or a proxy in front of it got no answer (§21.4.9). */
 const UNAVAILABLE: ReadonlySet<number> = new Set([408, 503]);
 
@@ -52,12 +54,28 @@ export class Targets {
   /** Names of the targets that are balanced by Call-ID. */
   #balanced: ReadonlySet<string> = new Set();
   #routed: Routed | undefined;
+  #names: 'quiet' | 'changed' | 'changed again' = 'quiet';
 
   constructor(runtime: Runtime, parts: TargetParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.targetHosts.follow(() => {
-      if (this.#routed) this.replace(this.#routed);
+      this.#namesChanged();
+    });
+  }
+
+  /** Each name that is resolved counts as a change, and a change visits all targets. So those that follow it wait for each other. */
+  #namesChanged(): void {
+    if (this.#names !== 'quiet') {
+      this.#names = 'changed again';
+      return;
+    }
+    if (this.#routed) this.replace(this.#routed);
+    this.#names = 'changed';
+    this.#runtime.wheel.set(NAMES_PAUSE_MS, () => {
+      const isDue = this.#names === 'changed again';
+      this.#names = 'quiet';
+      if (isDue) this.#namesChanged();
     });
   }
 
@@ -120,11 +138,13 @@ export class Targets {
   /** Addresses that a route reaches from a listener of this pod. The first such route names the listener that probes. */
   #addressesIn({ routes, targets }: Routed): ProbedAddress[] {
     const { listeners } = this.#parts;
+    const senders = new Map<string, Set<string>>();
+    for (const { overflow = [], to, via } of routes)
+      for (const name of [to, ...overflow])
+        senders.set(name, (senders.get(name) ?? new Set<string>()).add(via));
     return targets.flatMap(({ addresses, name: target, probe }) => {
       if (probe === undefined) return [];
-      const vias = routes
-        .filter(({ overflow = [], to }) => [to, ...overflow].includes(target))
-        .map(({ via }) => via);
+      const vias = [...(senders.get(target) ?? [])];
       return addresses.flatMap((address) => {
         const { byDns = [address.transport] } = address;
         const via = vias.find((each) => byDns.some((transport) => listeners.hop(each, transport)));

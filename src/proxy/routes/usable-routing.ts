@@ -8,18 +8,18 @@ type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
  */
 export function usableRouting(desired: Routing, former: Routing, listeners: readonly string[]): Routing {
   const { routes, targets } = desired;
-  const useless = routes.filter(({ from, via }) => !listeners.includes(from) || !listeners.includes(via));
+  const known = new Set(listeners);
+  const useless = routes.filter(({ from, via }) => !known.has(from) || !known.has(via));
   if (useless.length === 0) return desired;
-  const isKept = (listener: string): boolean =>
-    useless.some(({ from }) => from === listener) || routes.every(({ from }) => from !== listener);
+  const lacking = new Set(useless.map(({ from }) => from));
+  const named = new Set(routes.map(({ from }) => from));
+  const isKept = (listener: string): boolean => lacking.has(listener) || !named.has(listener);
+  const targetNames = new Set(targets.map(({ name }) => name));
   return {
     routes: [
       ...routes.filter(({ from }) => !isKept(from)),
       ...former.routes.filter(({ from }) => isKept(from)),
     ],
-    targets: [
-      ...targets,
-      ...former.targets.filter(({ name }) => targets.every((each) => each.name !== name)),
-    ],
+    targets: [...targets, ...former.targets.filter(({ name }) => !targetNames.has(name))],
   };
 }

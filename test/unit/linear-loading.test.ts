@@ -1,0 +1,143 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { stringify } from 'yaml';
+import { problemsText, readProxyConfig } from '../../src/cli/proxy-config-file.ts';
+import { closedListeners } from '../../src/compat/stored/closed-listeners.ts';
+import { RouteTable } from '../../src/proxy/routes/routes.ts';
+import { Targets, type TargetParts } from '../../src/proxy/routes/targets.ts';
+import { usableRouting } from '../../src/proxy/routes/usable-routing.ts';
+import { TargetHosts } from '../../src/proxy/transport/dns/target-hosts.ts';
+import { Listeners } from '../../src/proxy/transport/listeners.ts';
+import { plan } from '../../src/reconcile/plan.ts';
+import type { ProxyConfig } from '../../src/schema/proxy-config.ts';
+import { VirtualClock } from './kube/virtual-clock.ts';
+import { fakeRuntime } from './proxy/fakes.ts';
+import { readSpec } from './reconcile/read-spec.ts';
+import { settled } from './reconcile/settled.ts';
+import { sampleDocument } from './schema/sample-document.ts';
+import { visitsOf } from './visits.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'rehome-linear-'));
+const file = join(folder, 'config.yaml');
+
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+type Document = Record<string, unknown>;
+
+function many<T>(count: number, make: (index: number) => T): T[] {
+  return Array.from({ length: count }, (_, index) => make(index));
+}
+
+/** Linear work grows by as much from 2n to 3n as from n to 2n. Even a small quadratic part makes the second step larger. */
+function expectLinear(visitsAt: (count: number) => number, step = 60): void {
+  const [one = 0, two = 0, three = 0] = [1, 2, 3].map((factor) => visitsAt(factor * step));
+  expect(two).toBeGreaterThan(one);
+  expect((three - two) / (two - one)).toBeLessThan(1.02);
+}
+
+const address = (index: number): string => `10.1.0.${String(index + 1)}`;
+
+function routesTo(count: number, to: (index: number) => string): Document[] {
+  return many(count, (index) => ({
+    from: 'public',
+    via: 'public',
+    to: to(index),
+    match: { requestUri: `+49${String(index)}*` },
+  }));
+}
+
+function ownTargets(count: number, target: (index: number) => Document = () => ({})): Document {
+  const name = (index: number): string => `t${String(index)}`;
+  return {
+    routes: routesTo(count, name),
+    targets: many(count, (index) => ({ name: name(index), addresses: [address(index)], ...target(index) })),
+  };
+}
+
+const securedTargets = (count: number): Document =>
+  ownTargets(count, (index) => ({ addresses: [`${address(index)};transport=tls`], tls: {} }));
+
+const VALID: Record<string, (count: number) => Document> = {
+  'routes with their own probed targets': (count) => ownTargets(count, () => ({ probe: {} })),
+  'targets with TLS': securedTargets,
+  'routes to one target with as many addresses': (count) => ({
+    routes: routesTo(count, () => 'media'),
+    targets: [{ name: 'media', addresses: many(count, address), probe: {} }],
+  }),
+  'listeners with their own routes': (count) => ({
+    listeners: many(count, (index) => ({ name: `l${String(index)}`, bind: address(index) })),
+    routes: many(count, (index) => ({ from: `l${String(index)}`, to: 'media', via: `l${String(index)}` })),
+  }),
+  // An object that occurs twice is written as an anchor and an alias.
+  'anchors and aliases': (count) => {
+    const lists = many(count, (index) => [address(index)]);
+    return ownTargets(count, (index) => ({ addresses: lists[index - (index % 2)] }));
+  },
+};
+
+const INVALID: Record<string, (count: number) => Document> = {
+  'routes to missing targets': (count) => ({
+    ...ownTargets(count),
+    routes: routesTo(count, (index) => `x${String(index)}`),
+  }),
+  'listeners without a certificate': (count) => ({
+    ...ownTargets(count),
+    listeners: many(count, (index) => ({ name: 'public', bind: address(index), transports: ['WSS', 'TLS'] })),
+  }),
+  'unknown variables': (count) => ownTargets(count, () => ({ addresses: ['$(NOWHERE)'] })),
+};
+
+function build(config: ProxyConfig): void {
+  const runtime = fakeRuntime(new VirtualClock());
+  const parts = { listeners: new Listeners(config.listeners), targetHosts: new TargetHosts(runtime) };
+  new Targets(runtime, parts as TargetParts).replace(config);
+  new RouteTable(config).replace(usableRouting(config, config, ['other']));
+  closedListeners(config);
+}
+
+describe('Loading a config file is linear', () => {
+  test.each(Object.entries(VALID))('in %s', (_, changes) => {
+    expectLinear((count) => {
+      writeFileSync(file, stringify(sampleDocument(changes(count))));
+      return visitsOf(() => {
+        const config = readProxyConfig(file, {});
+        if (!config.ok) throw new Error(JSON.stringify(config.problems[0]));
+        build(config.value);
+      });
+    });
+  });
+
+  test.each(Object.entries(INVALID))('in %s, with the line of each problem', (_, changes) => {
+    expectLinear((count) => {
+      writeFileSync(file, stringify(sampleDocument(changes(count))));
+      return visitsOf(() => {
+        const config = readProxyConfig(file, {});
+        if (config.ok || config.problems.length < count) throw new Error('problems are missing');
+        problemsText(file, config.problems);
+      });
+    });
+  });
+});
+
+describe("The operator's plan is linear", () => {
+  function visitsToPlan(written: Document): number {
+    const cluster = settled(written);
+    const observed = cluster.observed();
+    return visitsOf(() => {
+      readSpec(cluster.written);
+      plan(observed, cluster.nowMs);
+    });
+  }
+
+  test('in routes and targets', () => {
+    expectLinear((count) => visitsToPlan(securedTargets(count)), 20);
+  });
+
+  test('in shards', () => {
+    expectLinear((count) => visitsToPlan({ shards: count }), 24);
+  });
+});
