@@ -38,7 +38,7 @@ function drainingPhase({ cause, reason }: MoveReason, isGone: boolean): PhaseRea
 function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): PhaseReason {
   if (pod.dead)
     return { phase: 'Dead', reason: pod.object.trouble ?? 'its containers have exited, or its node is gone' };
-  const doubt = disagreement(pod, world) ?? takenOutText(pod);
+  const doubt = doubtText(pod, world);
   if (doubt !== undefined) return { phase: 'Unready', reason: doubt };
   if (pod.ready) return { phase: 'Ready', reason: `it accepts calls${waitingText(pod, world)}` };
   const trouble = troubleOf(pod);
@@ -49,8 +49,9 @@ function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): 
   return { phase: 'Unready', reason: trouble ?? reason };
 }
 
-function takenOutText({ object }: PodView): string | undefined {
-  if (object.takenOut !== true) return undefined;
+/** Why a pod may not be alive; undefined if nothing suggests that. */
+function doubtText(pod: PodView, world: World): string | undefined {
+  if (pod.object.takenOut !== true) return disagreement(pod, world);
   return 'it was taken out of its Services, because other pods considered it dead';
 }
 

@@ -130,6 +130,13 @@ describe('the API server with the policy of the chart', () => {
       ['other', 'app=web'],
     ] as const)
       await outputOf(api.kubectl(['run', name, '-n', NAMESPACE, '--image=a', `--labels=${label}`]));
+    // kubectl reads the status before it writes it, which the operator does not.
+    for (const args of [
+      ['role', 'reader', '--verb=get', '--resource=pods/status'],
+      ['rolebinding', 'reader', '--role=reader', `--user=${user}`],
+    ])
+      await outputOf(api.kubectl(['create', ...args, '-n', NAMESPACE]));
+    await until(async () => (await patch('own', {})) === '', ENFORCED_WITHIN_MS, 'the role to be in force');
     const unready = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
     const refusal = 'only of pods of SipClusters';
     expect(await patch('own', unready)).toBe('');
