@@ -89,7 +89,7 @@ export class MeshLog {
   /** A datagram was not a valid probe. */
   dropped(reason: SealFailure, address: string): void {
     this.#metrics.drops.inc({ reason: `probe_${reason}` });
-    this.#warn(`dropped ${address} ${reason}`, 'dropped invalid mesh datagram', { peer: address, reason });
+    this.#warn(`dropped ${reason}`, 'dropped invalid mesh datagram', { peer: address, reason });
   }
 
   /** A probe could not be sent. */

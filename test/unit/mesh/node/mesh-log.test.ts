@@ -22,10 +22,10 @@ describe('MeshLog', () => {
     log = new MeshLog(logger, new ProxyMetrics(), () => nowMs);
   });
 
-  it('logs the same warning at most once in 10 s', () => {
-    log.dropped('mac', '192.0.2.1');
+  it('logs the same warning at most once in 10 s, from whichever address the datagrams come', () => {
     log.dropped('mac', '192.0.2.1');
     log.dropped('mac', '192.0.2.2');
+    log.dropped('replay', '192.0.2.1');
     expect(lines).toHaveLength(2);
     nowMs = 9_999;
     log.dropped('mac', '192.0.2.1');
@@ -60,7 +60,7 @@ describe('MeshLog', () => {
   });
 
   it('logs each of 5,000 different warnings', () => {
-    for (let port = 0; port < 5_000; port++) log.dropped('mac', `192.0.2.1:${String(port)}`);
+    for (let pod = 0; pod < 5_000; pod++) log.unsent(`pod-${String(pod)}`, 'ENETUNREACH');
     expect(lines).toHaveLength(5_000);
   });
 });
