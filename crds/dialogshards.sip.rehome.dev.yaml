@@ -176,6 +176,19 @@ spec:
                       format: int64
                       minimum: 0
                       type: integer
+                lastLoss:
+                  description: The last time that no copy of the calls was left; absent if that never happened.
+                  type: object
+                  properties:
+                    dialogs:
+                      description: Number of dialogs (calls) that were lost.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    at:
+                      description: When the operator learned of the loss.
+                      format: date-time
+                      type: string
                 pendingMove:
                   description: The requested move that has not taken place yet; absent if there is none.
                   type: object

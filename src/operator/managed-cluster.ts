@@ -11,6 +11,7 @@ import { linkedPods, type PodLinks } from './links/pod-links.ts';
 import { Namesakes } from './namesakes.ts';
 import { observe, type ClusterObjects } from './observe.ts';
 import { OwnWrites, type HasSeen } from './own-writes.ts';
+import { OwnerCounts } from './owner-counts.ts';
 import { isRejection, RejectedPods } from './rejected-pods.ts';
 import type { OperatorRuntime } from './runtime.ts';
 import { keysIn } from './steps/key-secret.ts';
@@ -44,6 +45,7 @@ export class ManagedCluster {
   readonly #writes = new OwnWrites();
   readonly #rejected = new RejectedPods();
   readonly #contested = new ContestedObjects();
+  readonly #ownerCounts = new OwnerCounts();
   readonly #namesakes: Namesakes;
   #rejectedObjects: NonNullable<Observed['rejectedObjects']> = [];
   #hasPlanned = false;
@@ -66,6 +68,7 @@ export class ManagedCluster {
   async reconcile(cached: ClusterObjects, hasSeen: HasSeen): Promise<number> {
     const objects = this.#namesakes.addTo(cached);
     const keys = this.#readKeys(objects);
+    this.#ownerCounts.update(objects, (uid) => this.#parts.links.view(uid));
     this.#parts.links.setPods(linkedPods(objects.pods), keys);
     if (this.#isEnding) return Infinity;
     if (!this.#isUpToDate(hasSeen)) return this.#parts.wallMs() + CACHE_PAUSE_MS;
@@ -127,6 +130,7 @@ export class ManagedCluster {
     const observed = observe(objects, (uid) => links.view(uid), operator);
     return {
       ...observed,
+      shards: this.#ownerCounts.shardsOf(observed),
       rejectedPods: this.#rejected.rejected,
       rejectedObjects: this.#rejectedObjects,
       contestedObjects: this.#contested.names(this.#parts.wallMs()),

@@ -3,6 +3,10 @@ import { MetricSet } from '../runtime/metric-set.ts';
 
 const PLAN_BUCKETS_S = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5];
 
+/** The labels that name a SipCluster. Prometheus sets `namespace` to that of the operator. */
+const OF_CLUSTER = ['sipcluster_namespace', 'sipcluster'] as const;
+type ClusterLabel = (typeof OF_CLUSTER)[number];
+
 /** The metrics of an operator. */
 export class OperatorMetrics extends MetricSet {
   readonly leading: Gauge = this.gauge(
@@ -14,6 +18,31 @@ export class OperatorMetrics extends MetricSet {
     'rehome_operator_pods',
     'Number of pods by state of their control API: reached (it answers), silent.',
     ['state'],
+  );
+  readonly conditions: Gauge<ClusterLabel | 'condition' | 'status' | 'reason'> = this.gauge(
+    'rehome_operator_cluster_condition',
+    'Always 1, for each condition of a SipCluster. All operators report the same series of a SipCluster, so aggregate them with max.',
+    [...OF_CLUSTER, 'condition', 'status', 'reason'],
+  );
+  readonly clusterPods: Gauge<ClusterLabel | 'state'> = this.gauge(
+    'rehome_operator_cluster_pods',
+    'Number of pods of a SipCluster by state: desired, ready.',
+    [...OF_CLUSTER, 'state'],
+  );
+  readonly callsLost: Counter<ClusterLabel> = this.counter(
+    'rehome_operator_cluster_calls_lost_total',
+    'Calls lost since a SipCluster was created, because no copy of them was left.',
+    OF_CLUSTER,
+  );
+  readonly lastLossCalls: Gauge<ClusterLabel> = this.gauge(
+    'rehome_operator_cluster_last_loss_calls',
+    'Number of calls in the last such loss; 0 if there was none.',
+    [...OF_CLUSTER],
+  );
+  readonly lastLossTime: Gauge<ClusterLabel> = this.gauge(
+    'rehome_operator_cluster_last_loss_timestamp_seconds',
+    'Time of the last such loss, in seconds since 1970; 0 if there was none.',
+    [...OF_CLUSTER],
   );
   readonly votes: Gauge = this.gauge(
     'rehome_operator_votes',

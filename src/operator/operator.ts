@@ -9,6 +9,7 @@ import type { Observed } from '../reconcile/observed.ts';
 import { plan as makePlan } from '../reconcile/plan.ts';
 import type { Plan } from '../reconcile/step.ts';
 import { Caches } from './caches.ts';
+import { sampleClusters } from './cluster-metrics.ts';
 import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import { SigningKeys } from './links/signing-keys.ts';
@@ -200,5 +201,6 @@ export class Operator {
     metrics.pods.set({ state: 'reached' }, counts.reached);
     metrics.pods.set({ state: 'silent' }, counts.silent);
     metrics.votes.set(counts.votes);
+    sampleClusters(metrics, this.#caches.clusters());
   }
 }

@@ -1,7 +1,7 @@
 import type { RosterStatus } from '../schema/sip-cluster.ts';
 import { disagreement, orphanedVoters, orphanStatus, isLost, isReadyButDead } from './evidence.ts';
 import type { AssignablePods } from './assignment.ts';
-import { isActing } from './lease-gap.ts';
+import { isServed } from './lease-gap.ts';
 import { unsettled, type Move } from './moves.ts';
 import { rejectionText } from './pod-status.ts';
 import { troubleOf, type PodView } from './pod-view.ts';
@@ -63,7 +63,7 @@ function readyFinding({ world }: ConditionView): Finding {
   const { spec, pods, shards } = world;
   const living = pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world));
   const ready = living.filter((pod) => pod.ready && !isReadyButDead(pod, world)).length;
-  const unowned = shards.filter((shard) => !isActing(shard, world)).map((shard) => shard.name);
+  const unowned = shards.filter((shard) => !isServed(shard, world)).map((shard) => shard.name);
   const counted = `${ready} of ${spec.replicas} pods are ready`;
   const not = (reason: Finding['reason'], message: string): Finding => ({
     type: 'Ready',

@@ -24,6 +24,7 @@ export function clusterEvents(observed: Observed, after: ClusterStatus): Step[] 
     ...scaleEvents(about, observed, after),
     ...rolloutEvents(about, before, after),
     ...quorumEvents(about, before, after),
+    ...lossEvents(about, before, after),
     ...pauseEvents(about, before, after),
     ...problemEvents(about, before, after),
     ...orphanedVoterEvents(about, before, after),
@@ -85,6 +86,16 @@ function quorumEvents(
   const isLost = is?.reason === 'MajorityLost';
   if (is === undefined || wasLost === isLost) return [];
   return [eventStep(about, isLost ? 'QuorumLost' : 'QuorumRegained', is.message)];
+}
+
+function lossEvents(
+  about: EventSubject,
+  before: SipClusterStatus | undefined,
+  { callsLost }: ClusterStatus,
+): Step[] {
+  if (callsLost === undefined || callsLost.at === before?.callsLost?.at) return [];
+  const calls = callsLost.last === 1 ? '1 call was' : `${callsLost.last} calls were`;
+  return [eventStep(about, 'CallsLost', `${calls} lost: no copy was left, so the endpoints get no BYE`)];
 }
 
 /** Events with the messages of conditions that are False. */

@@ -2,6 +2,7 @@ import { LABELS } from '../schema/annotations.ts';
 import type { SipClusterStatus } from '../schema/sip-cluster.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from './evidence.ts';
+import { clusterLosses } from './lost-calls.ts';
 import type { Observed } from './observed.ts';
 import { callMoveStatus } from './call-move.ts';
 import { podStatuses } from './pod-status.ts';
@@ -24,6 +25,7 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
   const relocation = relocationStatus(world, view.relocation);
   const registrations = targetRegistrations(world);
   const callMove = view.paused === undefined ? callMoveStatus(world) : before?.callMove;
+  const callsLost = clusterLosses(world);
   const specInForce =
     before?.specInForce?.generation === inForce.generation
       ? before.specInForce
@@ -41,6 +43,7 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
     specInForce,
     ...(registrations.length > 0 && { targetRegistrations: registrations }),
     ...(callMove !== undefined && { callMove }),
+    ...(callsLost !== undefined && { callsLost }),
     ...(relocation !== undefined && { relocation }),
     conditions,
     countedAt: new Date(nowMs).toISOString(),
@@ -53,6 +56,7 @@ export function rejectedClusterStatus({ cluster }: Observed, rejected: string, n
   const { generation = 0 } = metadata;
   return {
     ...emptyStatus(metadata.name),
+    ...(status?.callsLost !== undefined && { callsLost: status.callsLost }),
     observedGeneration: generation,
     phase: 'Failed',
     message: rejected,

@@ -1,3 +1,4 @@
+import { isBeingHandedOver, transitEndsAtMs } from './moves.ts';
 import { timeOf } from './pod-view.ts';
 import type { ShardView } from './shard-view.ts';
 import { conditionIn } from './status.ts';
@@ -18,12 +19,18 @@ export function isActing(shard: ShardView, world: World): boolean {
   return shard.ownerReport !== undefined && wasActing(shard) && world.nowMs < gapEndsAtMs(world);
 }
 
-/** When the grace period after a new roster ends; Infinity if no shard depends on it. */
+/** Whether a shard is served: its owner acts for it, or it is between the two owners of a planned move, while its requests are held. */
+export function isServed(shard: ShardView, world: World): boolean {
+  return isActing(shard, world) || isBeingHandedOver(shard, world);
+}
+
+/** When the next grace period after a new roster or during a planned move ends; Infinity if no shard depends on one. */
 export function gapDueAtMs(world: World): number {
   const isInGracePeriod = world.shards.some(
     (shard) => shard.ownerReport?.acting === false && isActing(shard, world),
   );
-  return isInGracePeriod ? gapEndsAtMs(world) : Infinity;
+  const moving = world.shards.filter((shard) => isBeingHandedOver(shard, world));
+  return Math.min(isInGracePeriod ? gapEndsAtMs(world) : Infinity, ...moving.map(transitEndsAtMs));
 }
 
 function wasActing({ resource }: ShardView): boolean {

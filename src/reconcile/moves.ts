@@ -46,9 +46,7 @@ export function planMoves(
 /** When the next unfinished move stops delaying a rebalance; Infinity if there is none. */
 export function settledAtMs(world: World): number {
   const dues = unsettled(world).map(({ takeover, resource }) =>
-    takeover === undefined
-      ? timeOf(resource.status?.pendingMove?.requestedAt) + TRANSIT_TIMEOUT_MS
-      : takeover.startedAtMs + REHOMING_TIMEOUT_MS,
+    takeover === undefined ? transitEndsAtMs({ resource }) : takeover.startedAtMs + REHOMING_TIMEOUT_MS,
   );
   return Math.min(Infinity, ...dues);
 }
@@ -69,6 +67,20 @@ export function isInTransit({ owner, takeover, resource }: ShardView, nowMs: num
   const hasArrived = owner?.name === pending.to && owner.name !== pending.from;
   const hasLeft = owner === undefined || (hasArrived && takeover === undefined);
   return hasLeft && nowMs - timeOf(pending.requestedAt) < TRANSIT_TIMEOUT_MS;
+}
+
+/** Whether a move was requested a moment ago, and both of its pods answer. */
+export function isBeingHandedOver(shard: ShardView, { pods, nowMs }: World): boolean {
+  const pending = shard.resource.status?.pendingMove;
+  if (pending === undefined || pending.refused !== undefined || nowMs >= transitEndsAtMs(shard)) return false;
+  return [pending.from, pending.to].every((name) =>
+    pods.some((pod) => pod.name === name && pod.reachable && !pod.dead),
+  );
+}
+
+/** When the requested move of a shard should have taken place. */
+export function transitEndsAtMs({ resource }: Pick<ShardView, 'resource'>): number {
+  return timeOf(resource.status?.pendingMove?.requestedAt) + TRANSIT_TIMEOUT_MS;
 }
 
 function isRehoming({ takeover }: ShardView, nowMs: number): boolean {

@@ -58,6 +58,8 @@ export interface ObservedShard {
   spec: DialogShardSpec | undefined;
   problems: Problem[];
   status: DialogShardStatus | undefined;
+  /** The last count of the owner in the status, if that pod is gone. */
+  formerOwnerDialogs?: number;
 }
 
 export interface ObservedPod {

@@ -15,6 +15,7 @@ import { withoutForeign } from './foreign-objects.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
 import { keySteps, rotationDueAtMs } from './key-rotation.ts';
 import { gapDueAtMs } from './lease-gap.ts';
+import { lossesDueAtMs } from './lost-calls.ts';
 import { podsToDrain } from './pods-to-drain.ts';
 import { planMoves, settledAtMs, type Move } from './moves.ts';
 import type { Observed } from './observed.ts';
@@ -115,6 +116,7 @@ function dueTimes(world: World): number[] {
     lostDueAtMs(world),
     newPodDueAtMs(world),
     gapDueAtMs(world),
+    lossesDueAtMs(world),
     failedDueAtMs(world),
     rolloutDueAtMs(world),
     relocationDueAtMs(world),

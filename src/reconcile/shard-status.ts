@@ -3,6 +3,7 @@ import { podNameOf } from '../schema/member-id.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
 import { lastMove } from './last-move.ts';
 import { isActing } from './lease-gap.ts';
+import { countedDialogs, shardLoss } from './lost-calls.ts';
 import { isInTransit, pendingMove, unsettled, type Move } from './moves.ts';
 import type { ShardView } from './shard-view.ts';
 import { possibleStandbys } from './standbys.ts';
@@ -27,6 +28,7 @@ export function shardStatus(
     pendingMove(world, assignment, move) ??
     (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
   const record = lastMove(shard, world, candidates.draining);
+  const loss = shardLoss(shard, world);
   const findings = [ownedFinding(shard, world), protectedFinding(shard, possibleStandbys(world, candidates))];
   return {
     observedGeneration: generation,
@@ -35,23 +37,23 @@ export function shardStatus(
     standbys: shard.standbys.map(podNameOf),
     standbysInSync: shard.standbysInSync.map(podNameOf),
     ...(record === undefined ? {} : { lastMove: record }),
+    ...(loss === undefined ? {} : { lastLoss: loss }),
     ...(pending === undefined ? {} : { pendingMove: pending }),
     conditions: conditionsOf(findings, status?.conditions, generation, world.nowMs),
     countedAt: new Date(world.nowMs).toISOString(),
   };
 }
 
-/** Without an owner, a shard keeps its last number of dialogs, so that lost calls can be counted. */
-function ownership({
-  owner,
-  resource,
-  epoch,
-  dialogs,
-}: ShardView): Pick<ShardStatusWithoutVote, 'owner' | 'ownerUid' | 'epoch' | 'dialogs'> {
-  const before = { epoch: 0, dialogs: 0, ...resource.status };
-  const newest = Math.max(epoch, before.epoch);
-  if (owner === undefined) return { owner: '', ownerUid: '', epoch: newest, dialogs: before.dialogs };
-  return { owner: owner.name, ownerUid: owner.uid, epoch: newest, dialogs };
+function ownership(
+  shard: ShardView,
+): Pick<ShardStatusWithoutVote, 'owner' | 'ownerUid' | 'epoch' | 'dialogs'> {
+  const { owner, resource, epoch } = shard;
+  return {
+    owner: owner?.name ?? '',
+    ownerUid: owner?.uid ?? '',
+    epoch: Math.max(epoch, resource.status?.epoch ?? 0),
+    dialogs: countedDialogs(shard),
+  };
 }
 
 /** The status of an ignored shard. */

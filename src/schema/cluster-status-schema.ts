@@ -130,6 +130,12 @@ const callMove = object({
   finishedAt: { schema: time, doc: 'When the move ended; absent until then.', optional: true },
 });
 
+const callsLost = object({
+  total: { schema: count, doc: 'Number of calls in all losses.', default: 0 },
+  last: { schema: count, doc: 'Number of calls in the last loss.', default: 0 },
+  at: { schema: time, doc: 'When the operator learned of the last loss.', default: '' },
+});
+
 /** The schema of `status` of a SipCluster. */
 export const sipClusterStatusSchema = object({
   observedGeneration,
@@ -168,6 +174,11 @@ export const sipClusterStatusSchema = object({
     doc: 'The last move of calls to a pod or media relay that a user has requested (annotation sip.rehome.dev/move-calls).',
     optional: true,
   },
+  callsLost: {
+    schema: callsLost,
+    doc: 'Calls that were lost because no copy of them was left; absent if there were none.',
+    optional: true,
+  },
   relocation: {
     schema: relocation,
     doc: 'The last attempt to move a pod off a node with a majority of the voters. It is repeated after 10 minutes; absent while the pods are spread.',
@@ -202,5 +213,7 @@ export type RosterStatus = ValueOf<typeof roster>;
 export type CallMoveStatus = ValueOf<typeof callMove>;
 /** A pod that is moved off a node with a majority of the voters. */
 export type RelocationStatus = ValueOf<typeof relocation>;
+/** Calls of a cluster of which no copy was left. */
+export type CallsLostStatus = ValueOf<typeof callsLost>;
 /** A voter in a roster. */
 export type RosterMember = ValueOf<typeof rosterMember>;

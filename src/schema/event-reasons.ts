@@ -81,7 +81,8 @@ export const EVENT_REASONS = {
   },
   CallsLost: {
     type: 'Warning',
-    meaning: 'A shard lost calls: all pods with a copy of them died.',
+    meaning:
+      'Calls were lost: all pods with a copy of them died. The Event of the SipCluster has the sum of its shards.',
     action: 'Run the pods on more nodes, or increase `replication.factor`.',
   },
   RebalanceStarted: {

@@ -38,6 +38,11 @@ const pendingMove = object({
   requestedAt: { schema: time, doc: 'When the operator requested the move.', default: '' },
 });
 
+const loss = object({
+  dialogs: { schema: count, doc: 'Number of dialogs (calls) that were lost.', default: 0 },
+  at: { schema: time, doc: 'When the operator learned of the loss.', default: '' },
+});
+
 const vote = object({
   epoch: { schema: epoch, doc: 'Highest epoch that the operator voted for.', default: 0 },
   pod: { schema: anyText, doc: 'Member id of the candidate that got the vote.', default: '' },
@@ -75,6 +80,11 @@ export const dialogShardStatusSchema = object({
   },
   dialogs: { schema: count, doc: 'Number of dialogs (calls) in the shard.', default: 0 },
   lastMove: { schema: lastMove, doc: 'The last change of owner, planned or not.', optional: true },
+  lastLoss: {
+    schema: loss,
+    doc: 'The last time that no copy of the calls was left; absent if that never happened.',
+    optional: true,
+  },
   pendingMove: {
     schema: pendingMove,
     doc: 'The requested move that has not taken place yet; absent if there is none.',
@@ -99,5 +109,7 @@ export type DialogShardStatus = ValueOf<typeof dialogShardStatusSchema>;
 export type MoveRecord = ValueOf<typeof lastMove>;
 /** A requested move that has not taken place yet. */
 export type PendingMove = ValueOf<typeof pendingMove>;
+/** Calls of a shard of which no copy was left. */
+export type ShardLoss = ValueOf<typeof loss>;
 /** The vote of the operator for one shard. */
 export type ShardVote = ValueOf<typeof vote>;

@@ -9,8 +9,9 @@ import { outputOf, runTool } from './chart-tools.ts';
 const PROMTOOL = process.env['REHOME_PROMTOOL'] ?? 'promtool';
 const ALERTS = 'helm/rehome-operator/files/monitoring/alerts.yaml';
 const SAMPLES_PER_MINUTE = 4;
-const MINUTES = 20;
+const MINUTES = 25;
 const OF_CLUSTER = { namespace: 'telephony', job: 'telephony/calls' };
+const OF_SIP_CLUSTER = { namespace: 'rehome-system', sipcluster_namespace: 'telephony', sipcluster: 'calls' };
 
 // The command-line tools are slow on a busy machine.
 jest.setTimeout(120_000);
@@ -63,6 +64,19 @@ const operator = (course: Course): Series => ({
   course,
 });
 
+/** The metrics of the SipCluster as two operators report them. The second one replaces the first one between the minutes 7 and 8. */
+function clusterSeries(metric: string, labels: Record<string, string>, course: Course): Series[] {
+  const lives: [string, (minute: number) => boolean][] = [
+    ['operator-a', (minute) => minute < 8],
+    ['operator-b', (minute) => minute >= 7],
+  ];
+  return lives.map(([pod, isAlive]) => ({
+    metric: `rehome_operator_cluster_${metric}`,
+    labels: { ...OF_SIP_CLUSTER, ...labels, pod },
+    course: (minute) => (isAlive(minute) ? course(minute) : undefined),
+  }));
+}
+
 /** Plays metrics, and compares all alerts at some minutes. Resolves to those that are missing or not expected. */
 async function differences(
   series: Series[],
@@ -75,12 +89,17 @@ async function differences(
   }));
   writeFileSync(join(folder, 'alerts.json'), JSON.stringify({ groups }));
   const all = groups.flatMap((group) => group.rules);
+  const names = [...new Set(all.map(({ alert }) => alert))];
   const checks = Object.entries(expected).flatMap(([minute, alerts]) =>
-    all.map(({ alert, labels }) => ({
-      eval_time: `${minute}m`,
-      alertname: alert,
-      exp_alerts: Object.hasOwn(alerts, alert) ? [{ exp_labels: { ...labels, ...alerts[alert] } }] : [],
-    })),
+    names.map((name) => {
+      // Where rules share a name, the expectation has the labels in which the later ones differ.
+      const labels = all.find(({ alert }) => alert === name)?.labels;
+      return {
+        eval_time: `${minute}m`,
+        alertname: name,
+        exp_alerts: Object.hasOwn(alerts, name) ? [{ exp_labels: { ...labels, ...alerts[name] } }] : [],
+      };
+    }),
   );
   const interval = `${60 / SAMPLES_PER_MINUTE}s`;
   const scene = { interval, input_series: series.map(textOf), alert_rule_test: checks };
@@ -200,3 +219,63 @@ test('a certificate that is not renewed in time raises an alert', async () => {
   const late = { RehomeCertificateExpiring: { ...OF_CLUSTER, directory } };
   expect(await differences(series, { 8: late, 12: {} })).toBe('');
 });
+
+test.each([0, 5])(
+  'lost calls raise one alert for 15 minutes, if the first scrape is in minute %i',
+  async (first) => {
+    const atLoss =
+      (value: number): Course =>
+      (minute) =>
+        minute < first ? undefined : from(4, 0, value)(minute);
+    const series = [
+      operator(always(1)),
+      ...clusterSeries('last_loss_calls', {}, atLoss(30)),
+      ...clusterSeries('last_loss_timestamp_seconds', {}, atLoss(4 * 60)),
+    ];
+    const lost = { RehomeCallsLost: { ...OF_SIP_CLUSTER, severity: 'critical', reason: 'no_copy' } };
+    expect(await differences(series, { 3: {}, 5: lost, 7: lost, 18: lost, 20: {} })).toBe('');
+  },
+);
+
+test('a cluster without ready pods raises an alert until it is deleted', async () => {
+  const series = [
+    operator(always(1)),
+    ...clusterSeries('pods', { state: 'desired' }, from(12, 3, undefined)),
+    ...clusterSeries('pods', { state: 'ready' }, (minute) =>
+      minute < 12 ? from(5, 3, 0)(minute) : undefined,
+    ),
+  ];
+  const none = { RehomeNoPodsReady: OF_SIP_CLUSTER };
+  expect(await differences(series, { 6: {}, 7: none, 9: none, 13: {} })).toBe('');
+});
+
+test('a cluster that never had a valid spec raises only the alert for that', async () => {
+  const series = [
+    operator(always(1)),
+    ...['desired', 'ready'].flatMap((state) => clusterSeries('pods', { state }, always(0))),
+    ...clusterSeries(
+      'condition',
+      { condition: 'Accepted', status: 'False', reason: 'SpecInvalid' },
+      always(1),
+    ),
+  ];
+  expect(await differences(series, { 10: { RehomeSpecRejected: OF_SIP_CLUSTER } })).toBe('');
+});
+
+test.each([
+  ['UpToDate', 'RolloutStuck', 5, { RehomeRolloutStuck: OF_SIP_CLUSTER }],
+  ['UpToDate', 'RollingOut', 15, {}],
+  ['Spread', 'NodeHasMajority', 10, { RehomeNodeHasMajority: OF_SIP_CLUSTER }],
+  ['Ready', 'PodsMissing', 15, { RehomeClusterDegraded: { ...OF_SIP_CLUSTER, condition: 'Ready' } }],
+  ['Moving', 'NothingMoves', 15, {}],
+])(
+  'the condition %s with the reason %s for %i minutes raises the right alert',
+  async (condition, reason, minutes, alerts) => {
+    const course: Course = (minute) => (minute >= 4 && minute < 21 ? 1 : undefined);
+    const series = [
+      operator(always(1)),
+      ...clusterSeries('condition', { condition, status: 'False', reason }, course),
+    ];
+    expect(await differences(series, { [3 + minutes]: {}, [4 + minutes]: alerts, 22: {} })).toBe('');
+  },
+);

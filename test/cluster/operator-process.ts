@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { HTTP_PORT } from '../../src/schema/pod-ports.ts';
 import { until } from '../../workbench/until.ts';
 import { ROOT } from '../repo/repository.ts';
 
@@ -24,9 +25,11 @@ export interface OperatorStart {
 export class OperatorProcess {
   readonly #child: ChildProcess;
   readonly #logFile: string;
+  readonly #address: string;
 
   constructor({ url, tokenFile, namespace, watched, address, logFile }: OperatorStart) {
     this.#logFile = logFile;
+    this.#address = address;
     const log = openSync(logFile, 'a');
     const args = ['operator', '--api-server', url, '--token-file', tokenFile];
     this.#child = spawn(join(ROOT, 'bin/rehome'), args, {
@@ -44,6 +47,10 @@ export class OperatorProcess {
     process.once('exit', () => this.#child.kill('SIGKILL'));
   }
 
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
   get hasEnded(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
@@ -51,6 +58,12 @@ export class OperatorProcess {
   /** Its log. */
   log(): string {
     return readFileSync(this.#logFile, 'utf8');
+  }
+
+  /** Its metrics; empty until it answers. */
+  async metrics(): Promise<string> {
+    const response = await fetch(`http://${this.#address}:${HTTP_PORT}/metrics`).catch(() => undefined);
+    return response?.text() ?? '';
   }
 
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {

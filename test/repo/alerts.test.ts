@@ -21,9 +21,9 @@ function metricsIn(text: string): string[] {
 
 describe('the alerts', () => {
   test('have a section in docs/troubleshooting.md, which their runbook_url leads to', () => {
-    expect(headingsUnder(readFile('docs/troubleshooting.md'), 'Alerts')).toEqual(
-      rules.map(({ alert }) => alert),
-    );
+    expect(headingsUnder(readFile('docs/troubleshooting.md'), 'Alerts')).toEqual([
+      ...new Set(rules.map(({ alert }) => alert)),
+    ]);
     for (const { alert, annotations } of rules) {
       expect(annotations.runbook_url).toMatch(new RegExp(`/docs/troubleshooting.md#${alert.toLowerCase()}$`));
     }

@@ -37,7 +37,7 @@ async function serve(boot = 'b1', port = 0): Promise<{ server: FakeControlServer
   return { server, port: taken };
 }
 
-function linkTo(port: number, ring = testRing()): { link: PodLink; changes: number[] } {
+function linkTo(port: number, ring = testRing(), wallMs = Date.now): { link: PodLink; changes: number[] } {
   const changes: number[] = [];
   const link = new PodLink({
     pod: 'edge-0',
@@ -48,7 +48,7 @@ function linkTo(port: number, ring = testRing()): { link: PodLink; changes: numb
     ),
     term: () => 3,
     onChange: () => changes.push(1),
-    wallMs: () => Date.now(),
+    wallMs,
     random: () => 0.5,
     log: silentLog,
   });
@@ -69,6 +69,15 @@ describe('the link to a pod', () => {
     server.change({ ringing: 7 });
     await until(() => link.view.report?.ringing === 7);
     expect(changes.length).toBeGreaterThan(before);
+  });
+
+  test('gets new counts without asking for a plan each time', async () => {
+    const { server, port } = await serve();
+    const { link, changes } = linkTo(port, testRing(), () => 0);
+    await until(() => link.view.report !== undefined);
+    server.report = { ...server.report, dialogs: { 'edge-00': 7 } };
+    await until(() => link.view.report?.dialogs['edge-00'] === 7);
+    expect(changes).toHaveLength(1);
   });
 
   test('sends a state once, with the term and an increasing revision', async () => {

@@ -33,3 +33,32 @@ describe('after a change of the roster, owners without a lease', () => {
     expect(status?.phase).toBe('Degraded');
   });
 });
+
+describe('a shard without an acting owner in a planned move', () => {
+  /** The reason of the condition Ready while the first owner has released the shard. */
+  function readyReason(afterMs: number, isReceiverSilent = false): string | undefined {
+    const cluster = settled();
+    const { status } = cluster.shard('edge-00');
+    const from = status?.owner ?? '';
+    const to = from === 'edge-0' ? 'edge-1' : 'edge-0';
+    const requestedAt = new Date(cluster.nowMs).toISOString();
+    Object.assign(status ?? {}, { pendingMove: { cause: 'ByHand', from, to, reason: '', requestedAt } });
+    const observed = cluster.observed();
+    for (const pod of observed.pods) {
+      Object.assign(pod.report?.status.shards[0] ?? {}, { role: 'standby', acting: false });
+      if (isReceiverSilent && pod.metadata.name === to) pod.unreachableSinceMs = cluster.nowMs;
+    }
+    const [written = cluster.status] = plan(observed, cluster.nowMs + afterMs).steps.flatMap((step) =>
+      step.type === 'clusterStatus' ? [step.status] : [],
+    );
+    return written?.conditions.find(({ type }) => type === 'Ready')?.reason;
+  }
+
+  it('leaves the cluster ready', () => {
+    expect(readyReason(100)).toBe('AsDesired');
+  });
+
+  it('makes it unready if the move takes too long, or if the receiver does not answer', () => {
+    expect([readyReason(30_000), readyReason(100, true)]).toEqual(['ShardsUnowned', 'ShardsUnowned']);
+  });
+});

@@ -55,7 +55,7 @@ describe('the death of all pods', () => {
 
   it('loses calls, which is reported', () => {
     expect(eventCounts(cluster)).toMatchObject({
-      CallsLost: 12,
+      CallsLost: 13,
       RosterReset: 1,
       QuorumLost: 1,
       QuorumRegained: 1,

@@ -57,7 +57,7 @@ describe('the deletion of all pods', () => {
     cluster.settle(400);
     expect(cluster.pods).toHaveLength(3);
     expect(cluster.status).toMatchObject({ phase: 'Ready', roster: { resets: 1 } });
-    expect(eventCounts(cluster)).toMatchObject({ RosterReset: 1, CallsLost: 12 });
+    expect(eventCounts(cluster)).toMatchObject({ RosterReset: 1, CallsLost: 13 });
   });
 });
 

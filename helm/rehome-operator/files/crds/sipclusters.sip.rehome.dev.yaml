@@ -2080,6 +2080,24 @@ spec:
                       description: When the move ended; absent until then.
                       format: date-time
                       type: string
+                callsLost:
+                  description: Calls that were lost because no copy of them was left; absent if there were none.
+                  type: object
+                  properties:
+                    total:
+                      description: Number of calls in all losses.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    last:
+                      description: Number of calls in the last loss.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    at:
+                      description: When the operator learned of the last loss.
+                      format: date-time
+                      type: string
                 relocation:
                   description: The last attempt to move a pod off a node with a majority of the voters. It is repeated after 10 minutes; absent while the pods are spread.
                   required:

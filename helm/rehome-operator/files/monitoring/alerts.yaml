@@ -9,6 +9,26 @@ groups:
           summary: '{{ $labels.job }} lost calls ({{ $labels.reason }})'
           description: '{{ $value | printf "%.0f" }} calls were lost in the last five minutes.'
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecallslost
+      # The time of the loss is used, because increase() misses a loss if Prometheus has no sample from before it.
+      - alert: RehomeCallsLost
+        expr: >-
+          max by (namespace, sipcluster_namespace, sipcluster) (rehome_operator_cluster_last_loss_calls
+          and time() - rehome_operator_cluster_last_loss_timestamp_seconds < 900) > 0
+        labels: { severity: critical, reason: no_copy }
+        annotations:
+          summary: '{{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} lost {{ $value | printf "%.0f" }} calls'
+          description: No copy of them was left, so their endpoints get no BYE.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecallslost
+      - alert: RehomeNoPodsReady
+        expr: >-
+          max by (namespace, sipcluster_namespace, sipcluster) (rehome_operator_cluster_pods{state="ready"}) == 0
+          and max by (namespace, sipcluster_namespace, sipcluster) (rehome_operator_cluster_pods{state="desired"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'no pod of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is ready'
+          description: The cluster accepts no new calls.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomenopodsready
       - alert: RehomeMajorityLost
         expr: >-
           max by (namespace, job) (rehome_mesh_members{state="alive"})
@@ -89,6 +109,46 @@ groups:
           summary: 'a certificate of {{ $labels.job }} expires in less than two days'
           description: 'The pods read it from {{ $labels.directory }}. New TLS connections will fail.'
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecertificateexpiring
+      - alert: RehomeSpecRejected
+        expr: >-
+          max by (namespace, sipcluster_namespace, sipcluster)
+          (rehome_operator_cluster_condition{condition="Accepted", status="False"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the spec of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is rejected'
+          description: The last valid spec stays in force, if there is one.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomespecrejected
+      - alert: RehomeRolloutStuck
+        expr: >-
+          max by (namespace, sipcluster_namespace, sipcluster)
+          (rehome_operator_cluster_condition{condition="UpToDate", reason="RolloutStuck"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the rollout of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is stuck'
+          description: Pods with an older template keep running.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomerolloutstuck
+      - alert: RehomeNodeHasMajority
+        expr: >-
+          max by (namespace, sipcluster_namespace, sipcluster)
+          (rehome_operator_cluster_condition{condition="Spread", reason="NodeHasMajority"})
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'a majority of the voters of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} runs on one node'
+          description: If that node dies, its calls are not taken over.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomenodehasmajority
+      - alert: RehomeClusterDegraded
+        expr: >-
+          max by (namespace, sipcluster_namespace, sipcluster, condition) (rehome_operator_cluster_condition
+          {condition=~"Ready|ReferencesFound|EvidenceAgrees|TlsReady", status="False"})
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the condition {{ $labels.condition }} of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is False'
+          description: The message of the condition says why.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomeclusterdegraded
       - alert: RehomeOperatorMissing
         expr: absent(rehome_operator_leading == 1)
         for: 5m

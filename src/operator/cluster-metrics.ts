@@ -1,0 +1,37 @@
+import { sipClusterStatusSchema } from '../schema/cluster-status-schema.ts';
+import { lastValidSpec, type SipCluster } from '../schema/sip-cluster.ts';
+import { isPlainObject } from '../common/plain-object.ts';
+import { timeOf } from '../reconcile/pod-view.ts';
+import type { OperatorMetrics } from './metrics.ts';
+
+/**
+ * Sets the metrics of each SipCluster from its status. Every operator does that, leader or not, so that the values stay the same through
+ * restarts and changes of the leader.
+ */
+export function sampleClusters(metrics: OperatorMetrics, clusters: readonly SipCluster[]): void {
+  const { conditions, clusterPods, callsLost, lastLossCalls, lastLossTime } = metrics;
+  // Removes the series of deleted clusters and of former reasons.
+  for (const metric of [conditions, clusterPods, callsLost, lastLossCalls, lastLossTime]) metric.reset();
+  for (const cluster of clusters)
+    if (cluster.metadata.deletionTimestamp === undefined) sampleCluster(metrics, cluster);
+}
+
+function sampleCluster(metrics: OperatorMetrics, { metadata, status: written }: SipCluster): void {
+  const status = sipClusterStatusSchema.sanitise(written);
+  if (status === undefined) return;
+  const cluster = { sipcluster_namespace: metadata.namespace ?? '', sipcluster: metadata.name };
+  for (const { type, status: value, reason } of status.conditions)
+    metrics.conditions.set({ ...cluster, condition: type, status: value, reason }, 1);
+  metrics.clusterPods.set({ ...cluster, state: 'desired' }, replicasIn(lastValidSpec(status)));
+  metrics.clusterPods.set({ ...cluster, state: 'ready' }, status.readyReplicas);
+  const { total = 0, last = 0, at } = status.callsLost ?? {};
+  metrics.callsLost.inc(cluster, total);
+  metrics.lastLossCalls.set(cluster, last);
+  metrics.lastLossTime.set(cluster, timeOf(at) / 1000);
+}
+
+/** The API server has filled in the default. A cluster that never had a valid spec gets no pods. */
+function replicasIn(spec: unknown): number {
+  const replicas = isPlainObject(spec) ? spec['replicas'] : undefined;
+  return typeof replicas === 'number' ? replicas : 0;
+}

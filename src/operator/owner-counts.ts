@@ -1,0 +1,42 @@
+import { controlReportSchema, type ControlReport } from '../schema/control.ts';
+import type { Observed } from '../reconcile/observed.ts';
+import type { LinkView } from './links/pod-link.ts';
+import type { ClusterObjects } from './observe.ts';
+
+/**
+ * The last counts of dialogs that the owners of shards have reported. They are newer than those in the statuses, and outlive a pod that is
+ * deleted by force, so that its lost calls can be counted.
+ */
+export class OwnerCounts {
+  /** By the uid of the pod. */
+  #reports = new Map<string, ControlReport>();
+
+  /** Must be called before the links of pods that are gone are closed. */
+  update({ shards }: ClusterObjects, linkOf: (podUid: string) => LinkView | undefined): void {
+    const before = this.#reports;
+    this.#reports = new Map();
+    for (const uid of new Set(shards.map(({ status }) => status?.ownerUid ?? ''))) {
+      const report = linkOf(uid)?.report ?? before.get(uid);
+      if (report !== undefined) this.#reports.set(uid, report);
+    }
+  }
+
+  /** The shards, with the last count of each whose owner has no report any more. */
+  shardsOf({ shards, pods }: Observed): Observed['shards'] {
+    const reporting = new Set(
+      pods.filter(({ report }) => report !== undefined).map(({ metadata }) => metadata.uid),
+    );
+    const gone = [...this.#reports].filter(([uid]) => !reporting.has(uid));
+    const reports = new Map(gone.map(([uid, report]) => [uid, controlReportSchema.sanitise(report)]));
+    return shards.map((shard) => {
+      const count = countIn(reports.get(shard.status?.ownerUid ?? ''), shard.metadata.name);
+      return count === undefined ? shard : { ...shard, formerOwnerDialogs: count };
+    });
+  }
+}
+
+/** Undefined if the pod did not own the shard. */
+function countIn(report: ControlReport | undefined, shard: string): number | undefined {
+  const isOwner = report?.status.shards.some((each) => each.shard === shard && each.role === 'owner');
+  return isOwner === true ? (report?.dialogs[shard] ?? 0) : undefined;
+}

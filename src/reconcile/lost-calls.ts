@@ -1,0 +1,72 @@
+import type { CallsLostStatus } from '../schema/cluster-status-schema.ts';
+import type { ShardLoss } from '../schema/shard-status-schema.ts';
+import { callsLost } from './last-move.ts';
+import { timeOf } from './pod-view.ts';
+import type { ShardView } from './shard-view.ts';
+import type { World } from './world.ts';
+
+// A loss is first written to the status of its shard, together with the move that revealed it. The status of the cluster then adds up the
+// losses that are newer than its own time, so that no failed write and no change of the leader drops one or counts it twice.
+
+/** How long a loss waits for other shards that have no owner yet, so that one Event can name the sum. */
+const GATHER_MS = 30_000;
+
+/** The last loss of a shard: a new one if its new owner has found no copy, otherwise the previous one. */
+export function shardLoss({ arrival, resource: { status } }: ShardView, world: World): ShardLoss | undefined {
+  const before = status?.lastLoss;
+  if (arrival === undefined || arrival.epoch <= (status?.lastMove?.epoch ?? 0)) return before;
+  const lost = callsLost(arrival, status);
+  if (lost === 0) return before;
+  const carried = before !== undefined && isUncounted(before, world) ? before.dialogs : 0;
+  // The clock of the previous leader may have been ahead.
+  const atMs = Math.max(world.nowMs, countedUntilMs(world) + 1);
+  return { dialogs: carried + lost, at: new Date(atMs).toISOString() };
+}
+
+/** The lost calls of the cluster; undefined if it has never lost any. */
+export function clusterLosses(world: World): CallsLostStatus | undefined {
+  const before = world.observed.cluster.status?.callsLost;
+  const losses = uncountedLosses(world);
+  if (losses.length === 0 || isGathering(world)) return before;
+  const last = losses.reduce((sum, { dialogs }) => sum + dialogs, 0);
+  const at = new Date(Math.max(...losses.map((loss) => timeOf(loss.at)))).toISOString();
+  return { total: (before?.total ?? 0) + last, last, at };
+}
+
+/** When losses are counted even if shards still have no owner; Infinity if there are none. */
+export function lossesDueAtMs(world: World): number {
+  return Math.min(Infinity, ...uncountedLosses(world).map(({ at }) => timeOf(at) + GATHER_MS));
+}
+
+/** The number of dialogs for the status. Between two owners it stays that of the former one, so that lost calls can be counted. */
+export function countedDialogs(shard: ShardView): number {
+  const { owner, ownerReport, takeover, epoch, dialogs } = shard;
+  const { status, formerOwnerDialogs } = shard.resource;
+  const isRecorded = ownerReport !== undefined && epoch === status?.lastMove?.epoch;
+  const isCounted = owner !== undefined && (dialogs > 0 || takeover !== undefined || isRecorded);
+  return isCounted ? dialogs : (formerOwnerDialogs ?? status?.dialogs ?? 0);
+}
+
+function isGathering(world: World): boolean {
+  return world.nowMs < lossesDueAtMs(world) && world.shards.some(mayHaveLost);
+}
+
+/** Whether a shard had calls, and its status does not say yet what became of them. */
+function mayHaveLost({ ownerReport, arrival, epoch, resource: { status } }: ShardView): boolean {
+  if (status === undefined || status.dialogs === 0) return false;
+  return ownerReport === undefined || (arrival?.epoch ?? epoch) !== status.lastMove?.epoch;
+}
+
+function uncountedLosses(world: World): ShardLoss[] {
+  return world.shards
+    .flatMap(({ resource }) => resource.status?.lastLoss ?? [])
+    .filter((loss) => isUncounted(loss, world));
+}
+
+function isUncounted({ at }: ShardLoss, world: World): boolean {
+  return timeOf(at) > countedUntilMs(world);
+}
+
+function countedUntilMs({ observed }: World): number {
+  return timeOf(observed.cluster.status?.callsLost?.at);
+}
