@@ -1,8 +1,8 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { SipCluster } from '../../src/schema/sip-cluster.ts';
 import { EVENTS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import { pause, until } from '../../workbench/until.ts';
-import { nightlyTest } from '../nightly.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { NAMESPACE } from './cluster-fleet.ts';
 import { CALLS, openScene } from './fleet-scene.ts';
 
@@ -12,7 +12,7 @@ const COUNTED_MS = 4000;
 const EDGE = { namespace: NAMESPACE, name: 'edge' };
 const LABELS = `{sipcluster_namespace="${NAMESPACE}",sipcluster="edge"}`;
 
-describe('the operator', () => {
+nightlyDescribe('the operator', () => {
   const scene = openScene();
 
   async function lossEvents(): Promise<string[]> {
@@ -22,7 +22,7 @@ describe('the operator', () => {
       .map(({ note }) => note);
   }
 
-  nightlyTest(
+  test(
     'keeps the condition Ready during planned moves',
     async () => {
       const { api } = scene.fleet;

@@ -55,7 +55,7 @@ nightlyDescribe('the peak memory of an operator', () => {
     const env = { KUBECONFIG: server.address.kubeconfig };
     await outputOf(runTool(KUBECTL, ['create', '-f', 'crds'], { env }));
     await outputOf(runTool(KUBECTL, ['wait', '--for=condition=Established', 'crds', '--all'], { env }));
-    const input = manifestOf({}, { address: '127.0.0.2', port: 5060 });
+    const input = manifestOf({}, '127.0.0.2:5060');
     await outputOf(runTool(KUBECTL, ['create', '-f', '-'], { env, input }));
     aloneMib = await peakMib('alone');
   }, TIMEOUT_MS);
