@@ -279,3 +279,36 @@ test.each([
     expect(await differences(series, { [3 + minutes]: {}, [4 + minutes]: alerts, 22: {} })).toBe('');
   },
 );
+
+test('a pod that cannot vote, cannot save its calls or has a capped buffer raises an alert for each', async () => {
+  const series = [
+    operator(always(1)),
+    ...['calls-1', 'calls-2'].flatMap((pod) => survivor(pod, { rehome_voter_file_writable: always(1) })),
+    ...survivor('calls-0', {
+      rehome_voter_file_writable: from(5, 1, 0, 12),
+      rehome_call_file_failing: from(5, 0, 1, 12),
+      'rehome_udp_receive_buffer_bytes socket=sip': always(212_992),
+      'rehome_udp_receive_buffer_wanted_bytes socket=sip': always(4_194_304),
+      'rehome_udp_receive_buffer_bytes socket=mesh': always(1024),
+      'rehome_udp_receive_buffer_wanted_bytes socket=mesh': always(1024),
+    }),
+  ];
+  const ofPod = { ...OF_CLUSTER, pod: 'calls-0' };
+  const broken = { RehomeVoteNotWritable: ofPod, RehomeCallsNotSaved: ofPod };
+  const capped = { RehomeReceiveBufferCapped: { ...OF_CLUSTER, socket: 'sip' } };
+  expect(await differences(series, { 5: {}, 11: broken, 16: capped })).toBe('');
+});
+
+test.each([
+  ['after', from(5, 0, 3), -3600],
+  ['before', always(3), 0],
+])('CDRs that are lost %s the first scrape of a pod raise an alert', async (_, lost, startS) => {
+  const series = [
+    operator(always(1)),
+    ...podSeries('calls-0', {
+      'rehome_output_lost_lines_total kind=cdr': lost,
+      process_start_time_seconds: always(startS),
+    }),
+  ];
+  expect(await differences(series, { 6: { RehomeCdrsLost: OF_CLUSTER }, 16: {} })).toBe('');
+});

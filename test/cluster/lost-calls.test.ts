@@ -52,6 +52,29 @@ nightlyDescribe('the operator', () => {
   );
 
   test(
+    'reports no loss when all processes are killed and restore their calls from disk',
+    async () => {
+      const { fleet } = scene;
+      await pause(COUNTED_MS);
+      const before = new Map(
+        (await fleet.look()).shards.map(({ metadata, status }) => [metadata.name, status?.epoch ?? 0]),
+      );
+      for (const { metadata } of await fleet.pods()) fleet.kill(metadata.uid ?? '');
+      const areBack = async (): Promise<boolean> =>
+        (await fleet.look()).shards.every(
+          ({ metadata, status }) => (status?.lastMove?.epoch ?? 0) > (before.get(metadata.name) ?? 0),
+        );
+      await until(areBack, TIMEOUT_MS, 'all shards to have new owners');
+      const { shards } = await fleet.settled(3);
+      expect(shards.flatMap(({ status }) => status?.lastLoss ?? [])).toEqual([]);
+      const areCounted = async (): Promise<boolean> =>
+        (await fleet.api.get(SIP_CLUSTERS, EDGE)).status?.dialogs === CALLS;
+      await until(areCounted, TIMEOUT_MS, 'all calls to be counted again');
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
     'reports the calls that were lost with all pods in one Event and in metrics, which the next operator has, too',
     async () => {
       const { fleet } = scene;

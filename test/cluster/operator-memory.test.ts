@@ -57,6 +57,8 @@ nightlyDescribe('the peak memory of an operator', () => {
     await outputOf(runTool(KUBECTL, ['wait', '--for=condition=Established', 'crds', '--all'], { env }));
     const input = manifestOf({}, '127.0.0.2:5060');
     await outputOf(runTool(KUBECTL, ['create', '-f', '-'], { env, input }));
+    // The first start compiles the sources, which takes memory.
+    await peakMib('first start');
     aloneMib = await peakMib('alone');
   }, TIMEOUT_MS);
 

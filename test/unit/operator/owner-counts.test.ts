@@ -10,7 +10,8 @@ test('the last count of an owner is used only once its pod is gone', () => {
   for (const shard of cluster.ownership.values()) shard.dialogs = 7;
   const counts = new OwnerCounts();
   const update = (observed: Observed): (number | undefined)[] => {
-    const linkOf = (uid: string): LinkView | undefined => observed.pods.find(({ metadata }) => metadata.uid === uid);
+    const linkOf = (uid: string): LinkView | undefined =>
+      observed.pods.find(({ metadata }) => metadata.uid === uid);
     counts.update(observed as unknown as ClusterObjects, linkOf);
     return counts.shardsOf(observed).map(({ formerOwnerDialogs }) => formerOwnerDialogs);
   };

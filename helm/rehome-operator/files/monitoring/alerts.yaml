@@ -77,6 +77,42 @@ groups:
           summary: 'standbys of {{ $labels.job }} lag'
           description: More than 1 % of the answers were relayed before a standby had a copy of the call.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomeanswersunprotected
+      - alert: RehomeVoteNotWritable
+        expr: min by (namespace, job, pod) (rehome_voter_file_writable) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.pod }} of {{ $labels.job }} cannot write its vote'
+          description: Shards change their owner only while a majority of the pods can vote.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomevotenotwritable
+      - alert: RehomeCallsNotSaved
+        expr: max by (namespace, job, pod) (rehome_call_file_failing) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.pod }} of {{ $labels.job }} cannot save its calls to disk'
+          description: They may not survive a restart of all pods.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecallsnotsaved
+      # The second part counts the lines that a new pod has lost before its first scrape.
+      - alert: RehomeCdrsLost
+        expr: >-
+          sum by (namespace, job) (increase(rehome_output_lost_lines_total{kind="cdr"}[10m]) > 0
+          or (rehome_output_lost_lines_total{kind="cdr"} > 0
+          and ignoring (kind) (time() - process_start_time_seconds < 600)))
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.job }} lost call detail records'
+          description: The standard output of a pod was blocked, full or closed.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecdrslost
+      - alert: RehomeReceiveBufferCapped
+        expr: >-
+          count by (namespace, job, socket) (rehome_udp_receive_buffer_bytes < rehome_udp_receive_buffer_wanted_bytes)
+        for: 15m
+        labels: { severity: info }
+        annotations:
+          summary: 'the kernel has capped the receive buffers of {{ $labels.job }} ({{ $labels.socket }})'
+          description: A pod that stalls for a moment can lose UDP packets.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomereceivebuffercapped
       - alert: RehomeTargetDown
         expr: max by (namespace, job, target, address) (rehome_target_up) == 0
         for: 2m
