@@ -1648,7 +1648,7 @@ spec:
                       default: 200000
                       type: integer
                     callBytes:
-                      description: "Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 19 %: some 35,000 calls with a memory limit of 512 MiB. From 1000000 to 1000000000000."
+                      description: "Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %: up to some 35,000 calls with a memory limit of 512 MiB. From 1000000 to 1000000000000."
                       minimum: 1000000
                       maximum: 1000000000000
                       type: integer

@@ -7,7 +7,7 @@ import { VoterFile } from '../mesh/node/voter-file.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
-import { MEMORY_SHARES } from '../runtime/memory-shares.ts';
+import { MEMORY_BYTES, MEMORY_SHARES, PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
@@ -35,7 +35,7 @@ const VOTER_FILE = 'voter';
 const STATE_FILE = 'state';
 const CALL_FILE = 'calls';
 /** Half of the memory: room for the records of this pod, its copies of others, and their outdated versions. */
-const MAX_CALL_FILE_BYTES = 4 * MEMORY_SHARES.copies;
+const MAX_CALL_FILE_BYTES = MEMORY_BYTES / 2;
 
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -117,7 +117,7 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
   const targetHosts = new TargetHosts(runtime);
   const targetTls = new TargetTls(runtime, targetHosts);
   await targetTls.replace(config.targets);
-  const memory = new MemoryBudget();
+  const memory = new MemoryBudget(MEMORY_SHARES, PROCESS_MEMORY);
   const transports = newTransports(config, runtime, { memory, targetHosts, targetTls });
   const pod: Pod = new Pod({
     config,

@@ -1,7 +1,10 @@
 import { MEMORY_SHARES, type MemoryShares } from './memory-shares.ts';
+import { ResidentMemory, type MemoryGauge } from './resident-memory.ts';
 
 /** This much of its share is left to each kind, whatever the others take, so that a flood of one kind does not stop all others. */
 const GUARANTEED = 1 / 4;
+/** The same when the process is close to its limit. */
+const GUARANTEED_IF_CRITICAL = 1 / 16;
 
 /** The kinds whose shares add up to more than there is. */
 export type PooledKind = 'calls' | 'connections' | 'held' | 'registrations' | 'transactions';
@@ -12,14 +15,19 @@ export interface MemoryAccount {
   limit(): number;
   /** Whether the kind takes less than its limit, multiplied by `factor`. */
   hasRoom(factor?: number): boolean;
+  /** The same with its whole share, whatever the others take. */
+  isWithinShare(factor: number): boolean;
 }
 
 /** The memory of one pod. Each kind may take its share, as long as all kinds together stay within the pool. */
 export class MemoryBudget {
   readonly shares: MemoryShares;
   readonly #users: { kind: PooledKind; usedBytes: () => number }[] = [];
+  readonly #resident: ResidentMemory | undefined;
 
-  constructor(shares: MemoryShares = MEMORY_SHARES) {
+  /** Only a pod that is alone in its process has a `gauge`. */
+  constructor(shares: MemoryShares = MEMORY_SHARES, gauge?: MemoryGauge) {
+    this.#resident = gauge && new ResidentMemory(gauge);
     this.shares = shares;
   }
 
@@ -28,12 +36,15 @@ export class MemoryBudget {
    * replaces the share, and keeps the user out of the pool.
    */
   open(kind: PooledKind, usedBytes: () => number, fixedBytes?: number): MemoryAccount {
-    if (fixedBytes !== undefined)
-      return { limit: () => fixedBytes, hasRoom: (factor = 1) => usedBytes() < factor * fixedBytes };
+    if (fixedBytes !== undefined) {
+      const hasRoom = (factor = 1): boolean => usedBytes() < factor * fixedBytes;
+      return { limit: () => fixedBytes, hasRoom, isWithinShare: hasRoom };
+    }
     this.#users.push({ kind, usedBytes });
     return {
       limit: () => this.#limitOf(kind),
       hasRoom: (factor = 1) => this.#usedBy(kind) < factor * this.#limitOf(kind),
+      isWithinShare: (factor) => this.#usedBy(kind) < factor * this.shares[kind],
     };
   }
 
@@ -44,9 +55,11 @@ export class MemoryBudget {
   }
 
   #limitOf(kind: PooledKind): number {
-    let left = this.shares.pool;
-    for (const user of this.#users) if (user.kind !== kind) left -= user.usedBytes();
+    let used = 0;
+    for (const user of this.#users) used += user.usedBytes();
+    const pool = Math.min(this.shares.pool, this.#resident?.poolBytes(used) ?? Infinity);
     const share = this.shares[kind];
-    return Math.max(GUARANTEED * share, Math.min(share, left));
+    const guaranteed = this.#resident?.isCritical === true ? GUARANTEED_IF_CRITICAL : GUARANTEED;
+    return Math.max(guaranteed * share, Math.min(share, pool - used + this.#usedBy(kind)));
   }
 }

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import type { MemoryGauge } from './resident-memory.ts';
 
 const MIB = 1024 * 1024;
 /** The part of V8's heap limit that is for new objects, with the options of `bin/rehome`. Nothing lasting fits there. */
@@ -19,7 +20,7 @@ const MIB_OF_512 = {
   /** Requests that wait for an owner, or for the response of another pod. */
   held: 32,
   /** The copies of one pod's calls, on all its standbys together. They are outside the heap. */
-  copies: 96,
+  copies: 72,
   /** Accepted connections that have not finished their TLS or WebSocket handshake. */
   handshakes: 24,
   /** Unfinished messages and unread data of all SIP connections. */
@@ -28,8 +29,6 @@ const MIB_OF_512 = {
   sourceTable: 4,
   /** Log lines and CDRs that nobody has read yet. */
   output: 8,
-  /** Records that wait to be written to `dataDir`. */
-  disk: 8,
 } as const;
 
 /** How much memory each thing that peers can fill may take, in bytes. */
@@ -54,7 +53,23 @@ export function usableMemory(heapLimitBytes: number, machineBytes: number, conta
   return Math.max(MIN_MEMORY_BYTES, Math.min(ofHeap, machineBytes, ofContainer));
 }
 
-/** The shares of this process. */
-export const MEMORY_SHARES: MemoryShares = sharesOf(
-  usableMemory(getHeapStatistics().heap_size_limit, totalmem(), process.constrainedMemory()),
+/** The memory that this process can use. */
+export const MEMORY_BYTES: number = usableMemory(
+  getHeapStatistics().heap_size_limit,
+  totalmem(),
+  process.constrainedMemory(),
 );
+
+/** The shares of this process. */
+export const MEMORY_SHARES: MemoryShares = sharesOf(MEMORY_BYTES);
+
+/** The memory of this process. A heap that is set smaller than for 512 MiB says nothing about when the process is killed. */
+export const PROCESS_MEMORY: MemoryGauge = {
+  limitBytes: usableMemory(
+    Math.max(getHeapStatistics().heap_size_limit, YOUNG_GENERATION_BYTES + 256 * MIB),
+    totalmem(),
+    process.constrainedMemory(),
+  ),
+  residentBytes: () => process.memoryUsage.rss(),
+  nowMs: () => performance.now(),
+};

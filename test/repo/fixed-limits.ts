@@ -92,7 +92,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The registrar gets each refresh.',
     },
     {
-      what: 'all requests that a pod holds during a takeover',
+      what: 'all requests that a pod holds during a takeover; less if it is [short of memory](../operations.md#memory)',
       constant: ['proxy/inbound/pending-request.ts', 'MAX_PENDING_BYTES'],
       unit: 'bytes',
       beyond: 'Further requests are not held.',
@@ -110,6 +110,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
   ],
   'Sources and names': [
+    {
+      what: 'prefixes of one list that are copied with each call',
+      constant: ['dialog/address-rewrite.ts', 'MAX_SHORT_PREFIXES'],
+      beyond:
+        'After a takeover, the list of the current config applies, or none if the `match` of the route has changed.',
+    },
     {
       what: 'sources whose rate of requests a pod tracks; some 20,000 with a memory limit of 512 MiB',
       constant: ['proxy/base/source-table.ts', 'MAX_SOURCES'],

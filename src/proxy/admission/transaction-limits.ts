@@ -6,6 +6,8 @@ import type { Transactions } from '../transactions/transactions.ts';
 const RESERVE = 1.25;
 /** Share of the memory for transactions that one call may take: its endpoints may work together against all others. */
 const CALL_SHARE = 1 / 50;
+/** A call whose transactions take less gets its requests through even if other things have filled the pod, as after a takeover. */
+const QUIET_CALL_BYTES = 16_000;
 
 /** Decides whether the pod has room for another transaction. */
 export class TransactionLimits {
@@ -29,6 +31,8 @@ export class TransactionLimits {
   hasRoom(bytesOfCall?: number): boolean {
     if (bytesOfCall !== undefined && bytesOfCall > this.#bytesPerCall) return false;
     const factor = bytesOfCall === undefined ? 1 : RESERVE;
-    return this.#open.count < this.#count * factor && this.#memory.hasRoom(factor);
+    const isQuiet = bytesOfCall !== undefined && bytesOfCall < QUIET_CALL_BYTES;
+    const hasMemory = isQuiet ? this.#memory.isWithinShare(factor) : this.#memory.hasRoom(factor);
+    return this.#open.count < this.#count * factor && hasMemory;
   }
 }

@@ -47,3 +47,21 @@ it('a limit of the config replaces the share, and takes nothing from other kinds
   expect(calls.hasRoom()).toBe(true);
   expect(budget.open('transactions', () => 0).limit()).toBe(SHARES.transactions);
 });
+
+it('the pool stops growing at 80 % of the memory, shrinks at 90 %, and grows again when memory is free', () => {
+  let [nowMs, resident, used] = [0, 0, 0];
+  const gauge = { limitBytes: 500 * MIB, residentBytes: () => resident * MIB, nowMs: () => nowMs };
+  const calls = new MemoryBudget(SHARES, gauge).open('calls', () => used * MIB);
+  const limitAt = (...state: [resident: number, used: number]): number => {
+    [resident, used] = state;
+    nowMs += 1000;
+    return calls.limit() / MIB;
+  };
+  expect(limitAt(100, 0)).toBe(118);
+  expect(limitAt(380, 70)).toBe(80);
+  expect(limitAt(420, 50)).toBe(80);
+  expect(limitAt(460, 50)).toBe(50);
+  expect(limitAt(460, 0)).toBe(118 / 16);
+  expect(limitAt(420, 0)).toBe(118 / 4);
+  expect(limitAt(200, 20)).toBe(118);
+});

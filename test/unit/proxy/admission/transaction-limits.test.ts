@@ -34,3 +34,14 @@ test('one call may take a fiftieth of the memory', () => {
   );
   expect([limits.hasRoom(20), limits.hasRoom(21)]).toEqual([true, false]);
 });
+
+test('when calls have filled the pod, only requests of calls with few open transactions are accepted', () => {
+  const memory = new MemoryBudget();
+  memory.open('calls', () => memory.shares.pool);
+  const limits = new TransactionLimits(
+    { transactions: 100 },
+    { count: 0, bytes: memory.shares.transactions },
+    memory,
+  );
+  expect([limits.hasRoom(), limits.hasRoom(100_000), limits.hasRoom(5_000)]).toEqual([false, false, true]);
+});

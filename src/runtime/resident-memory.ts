@@ -1,0 +1,51 @@
+/** Shares of the limit. From the first on, the pool does not grow, which leaves room for a takeover. From the second on, it shrinks. */
+const FULL = 0.8;
+const CRITICAL = 0.9;
+/** What is counted takes about this much more: copies on the way, garbage, and gaps between allocations. */
+const OVERHEAD = 2;
+/** How long a reading is used, in ms. */
+const READING_MS = 100;
+
+/** What the system says of the memory of this process. */
+export interface MemoryGauge {
+  /** Above this, the process is killed. */
+  readonly limitBytes: number;
+  residentBytes(): number;
+  nowMs(): number;
+}
+
+/**
+ * Bounds the pool by the memory that the process really has. Estimates do not see garbage, the copies of other pods, or what an earlier
+ * flood has left with the allocator.
+ */
+export class ResidentMemory {
+  readonly #gauge: MemoryGauge;
+  #readAtMs = -Infinity;
+  #poolBytes = Infinity;
+  #isCritical = false;
+
+  constructor(gauge: MemoryGauge) {
+    this.#gauge = gauge;
+  }
+
+  /** Whether the process was close to its limit at the last reading. */
+  get isCritical(): boolean {
+    return this.#isCritical;
+  }
+
+  /** How large the pool may be, if `usedBytes` of it are in use. */
+  poolBytes(usedBytes: number): number {
+    const nowMs = this.#gauge.nowMs();
+    if (nowMs - this.#readAtMs < READING_MS) return this.#poolBytes;
+    this.#readAtMs = nowMs;
+    const { limitBytes } = this.#gauge;
+    const residentBytes = this.#gauge.residentBytes();
+    const freeBytes = FULL * limitBytes - residentBytes;
+    this.#isCritical = residentBytes >= CRITICAL * limitBytes;
+    // In between, the size stays: the process keeps memory that was freed, and uses it again.
+    if (freeBytes > 0) this.#poolBytes = usedBytes + freeBytes / OVERHEAD;
+    else if (this.#isCritical || this.#poolBytes === Infinity)
+      this.#poolBytes = Math.min(this.#poolBytes, usedBytes);
+    return this.#poolBytes;
+  }
+}
