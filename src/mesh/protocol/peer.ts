@@ -68,6 +68,8 @@ export interface Peer {
   /** The shards for which the latest probes are not answered yet. */
   unansweredShards: Set<string>;
   probedAtMs: number;
+  /** When it was last sent several probes at once. */
+  batchAtMs: number;
   /** When to probe again if there is no response; Infinity if there is one, or if the peer is dead. */
   repeatAtMs: number;
   tableSentAtMs: number;
@@ -97,6 +99,7 @@ export function newPeer(pod: string, role: Role, awakeMs: number): Peer {
     probes: new Map(),
     unansweredShards: new Set(),
     probedAtMs: -Infinity,
+    batchAtMs: -Infinity,
     repeatAtMs: Infinity,
     tableSentAtMs: -Infinity,
     link: undefined,

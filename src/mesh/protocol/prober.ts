@@ -159,7 +159,7 @@ export class Prober {
     this.#noteDoubts([...peers.values()]);
     for (const peer of peers.values()) {
       const silentMs = this.#core.awakeMs - peer.heardAtAwakeMs;
-      if (!this.#spared.has(peer)) this.#probe(peer, parts);
+      if (!this.#spared.has(peer)) this.#probe(peer, parts, peer.confirmedAtMs >= peer.batchAtMs);
       else peer.repeatAtMs = nowMs + Math.max(1, WATCH_INTERVALS * settings.probeIntervalMs - silentMs);
       forgetOldProbes(peer, MAX_OUTSTANDING + REMEMBERED_ROUNDS * parts.length);
     }
@@ -178,10 +178,10 @@ export class Prober {
     this.#noteDoubts(due);
     for (const peer of due) {
       const open = owned.filter(({ shard }) => peer.unansweredShards.has(shard));
-      // More than one probe would add to the backlog of a peer that is only slow.
-      this.#probe(peer, partsOf(open.length > 0 ? open : owned), 1);
+      // If a later probe has been answered, those of the batch are lost.
+      this.#probe(peer, partsOf(open.length > 0 ? open : owned), peer.confirmedAtMs > peer.batchAtMs);
     }
-    for (const peer of others) this.#probe(peer, partsOf(owned));
+    for (const peer of others) this.#probe(peer, partsOf(owned), true);
   }
 
   /** Ends the rest if answers are missing. Among many peers, one is often late, so only the majority counts there. */
@@ -202,8 +202,8 @@ export class Prober {
     return isUnanswered(peer) && this.#parts.evidence.peerDeath(peer) === undefined;
   }
 
-  /** Sends a peer a probe for each part. Those beyond `most` are left to the repetitions. */
-  #probe(peer: Peer, parts: readonly OwnedShard[][], most = parts.length): void {
+  /** Sends a peer a probe for each part. While it may still be reading the last batch, it gets only the first, or its backlog would grow. */
+  #probe(peer: Peer, parts: readonly OwnedShard[][], hasCaughtUp: boolean): void {
     const { nowMs } = this.#core;
     const isAlive = this.#parts.evidence.peerDeath(peer) === undefined;
     peer.repeatAtMs = isAlive ? nowMs + this.#repeatAfterMs(peer) : Infinity;
@@ -211,7 +211,8 @@ export class Prober {
     peer.unansweredShards.clear();
     for (const part of parts) for (const { shard } of part) peer.unansweredShards.add(shard);
     this.#spared.delete(peer);
-    for (const part of parts.slice(0, most)) this.#send(peer, part);
+    if (hasCaughtUp && parts.length > 1) peer.batchAtMs = nowMs;
+    for (const part of hasCaughtUp ? parts : parts.slice(0, 1)) this.#send(peer, part);
   }
 
   /** With many peers or shards, pods that repeat their probes faster than they are answered would never catch up. */
