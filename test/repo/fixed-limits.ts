@@ -139,6 +139,16 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'Their streams are closed.',
     },
     {
+      what: 'claims that a pod has in progress',
+      constant: ['mesh/protocol/claim-queue.ts', 'MOST_WINDOW'],
+      beyond: 'Further shards wait.',
+    },
+    {
+      what: 'log lines about lost and gained leases in 10 s',
+      constant: ['mesh/node/mesh-log.ts', 'MAX_LEASE_LINES'],
+      beyond: 'One line says that there are more.',
+    },
+    {
       what: 'unsent data on the stream to a peer',
       constant: ['mesh/node/link.ts', 'MAX_WAITING_BYTES'],
       unit: 'bytes',

@@ -22,6 +22,8 @@ const REPEAT_AFTER_MS = 10_000;
 const MAX_REMEMBERED = 1000;
 /** For this long after a new roster, a lease may lapse because other voters have not adopted it yet (protocol §4). */
 const ADOPTION_MS = 2000;
+/** Lines about leases in `REPEAT_AFTER_MS`. A line for each of many shards would take the CPU time for lack of which they were lost. */
+const MAX_LEASE_LINES = 100;
 
 /** Logs what happens in the mesh, and counts drops. */
 export class MeshLog {
@@ -33,6 +35,7 @@ export class MeshLog {
   /** Peers whose death has been logged. */
   readonly #dead = new Set<string>();
   #adoptedAtMs = -Infinity;
+  #leaseLines = { count: 0, sinceMs: -Infinity };
 
   constructor(log: Logger, metrics: MeshInstruments, nowMs: () => number) {
     this.#log = log;
@@ -131,7 +134,13 @@ export class MeshLog {
 
   #lease({ shard, epoch, held }: Extract<MeshEffect, { kind: 'lease' }>): void {
     const level = held || this.#nowMs() - this.#adoptedAtMs < ADOPTION_MS ? 'info' : 'warn';
-    this.#log[level](held ? 'gained lease of shard' : 'lost lease of shard', { shard, epoch });
+    if (this.#nowMs() - this.#leaseLines.sinceMs >= REPEAT_AFTER_MS)
+      this.#leaseLines = { count: 0, sinceMs: this.#nowMs() };
+    const count = ++this.#leaseLines.count;
+    if (count <= MAX_LEASE_LINES)
+      this.#log[level](held ? 'gained lease of shard' : 'lost lease of shard', { shard, epoch });
+    else if (count === MAX_LEASE_LINES + 1)
+      this.#log[level]('leases of more shards are changing; not logging each');
   }
 
   #note({ code, shard, pod, text }: Extract<MeshEffect, { kind: 'note' }>): void {

@@ -56,6 +56,7 @@ export class Claims {
     const { attempt } = state;
     if (attempt === undefined) this.#queue.ended(state);
     else if (this.#hasExpired(attempt)) this.#fail(state, attempt);
+    else if (isPointless(state, attempt)) this.#endAttempt(state, 0);
     else this.#due.add(state);
     const candidacy = attempt === undefined ? this.#dueCandidacy(state) : undefined;
     if (candidacy !== undefined && this.#queue.admits(state)) this.#start(state, candidacy);
@@ -345,6 +346,11 @@ export class Claims {
 function claimOf(state: ShardState, attempt: Attempt): Claim {
   const { epoch, reason, preVote, rank, number } = attempt;
   return { shard: state.shard, epoch, reason, preVote, rank, attempt: number, owner: state.owner };
+}
+
+/** The shard has turned out not to be vacant. Such a pre-vote would keep others waiting until it expires. */
+function isPointless({ orphanSinceMs }: ShardState, { preVote, reason }: Attempt): boolean {
+  return preVote && reason === 'vacant' && orphanSinceMs === Infinity;
 }
 
 function isVoteFor(attempt: Attempt, vote: Vote): boolean {

@@ -35,6 +35,16 @@ describe('MeshLog', () => {
     expect(lines).toHaveLength(3);
   });
 
+  it('logs the leases of 100 shards in 10 s, and says that there are more', () => {
+    for (let shard = 0; shard < 1024; shard++)
+      log.effect({ kind: 'lease', shard: String(shard), epoch: 1, held: false });
+    expect(lines).toHaveLength(101);
+    expect(lines.at(-1)).toContain('more shards');
+    nowMs = 10_000;
+    log.effect({ kind: 'lease', shard: '0', epoch: 1, held: true });
+    expect(lines.at(-1)).toContain('gained lease');
+  });
+
   const warnings = (): string[] => lines.filter((line) => line.includes('"level":"warn"'));
 
   it('warns of nothing that every planned drain causes', () => {
