@@ -144,6 +144,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'Further shards wait.',
     },
     {
+      what: 'shards that a pod hands over at the same time',
+      constant: ['proxy/takeover/handovers.ts', 'MAX_PAUSED'],
+      beyond: 'Further shards wait.',
+    },
+    {
       what: 'log lines about lost and gained leases in 10 s',
       constant: ['mesh/node/mesh-log.ts', 'MAX_LEASE_LINES'],
       beyond: 'One line says that there are more.',

@@ -12,6 +12,8 @@ const BUSY_LIMIT_MS = 4_000;
 /** When a handover that did not happen is tried again, in ms. */
 const RETRY_MS = 2_000;
 const CHECK_INTERVAL_MS = 50;
+/** Handovers in progress. Their calls are held, and receivers could not claim many more in time. */
+const MAX_PAUSED = 64;
 
 /** A shard that this pod has to hand over while it owns it. */
 export interface PlannedMove {
@@ -106,8 +108,13 @@ export class Handovers {
     });
     const owned = new Set(this.#parts.mesh.ownedShards());
     const due = [...this.#work.values()].filter((work) => owned.has(work.shard) && this.#isDue(work));
-    const busy = due.length > 0 ? this.#busyShards() : new Set<string>();
-    for (const work of due) if (!busy.has(work.shard) || this.#isLate(work)) this.#begin(work);
+    let paused = [...this.#work.values()].filter((work) => work.hasBegun && !owned.has(work.shard)).length;
+    const busy = due.length > 0 && paused < MAX_PAUSED ? this.#busyShards() : new Set<string>();
+    for (const work of due) {
+      if (paused >= MAX_PAUSED) return;
+      if (!busy.has(work.shard) || this.#isLate(work)) this.#begin(work);
+      if (work.hasBegun) paused++;
+    }
   }
 
   #begin(work: Work): void {

@@ -42,6 +42,19 @@ describe('a planned move', () => {
     expect(begun()).toHaveLength(2);
   });
 
+  test('waits while 64 others are in progress', () => {
+    const shards = Array.from({ length: 100 }, (_, index) => `s${String(index)}`);
+    for (const shard of shards) pod.mesh.own(shard);
+    handovers.plan(shards.map((shard) => ({ ...MOVE, shard })));
+    for (const shard of shards.slice(0, 64))
+      pod.mesh.view.update({ kind: 'paused', shard, epoch: 1, to: 'c' });
+    pod.clock.advance(500);
+    expect(begun()).toHaveLength(64);
+    handovers.settled('s0', 'c');
+    pod.clock.advance(60);
+    expect(begun()).toHaveLength(65);
+  });
+
   test('goes to a standby in sync if no pod is named', () => {
     const { shard, cause, reason } = MOVE;
     handovers.plan([{ shard, cause, reason }]);
