@@ -26,10 +26,6 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
   const registrations = targetRegistrations(world);
   const callMove = view.paused === undefined ? callMoveStatus(world) : before?.callMove;
   const callsLost = clusterLosses(world);
-  const specInForce =
-    before?.specInForce?.generation === inForce.generation
-      ? before.specInForce
-      : { generation: inForce.generation, json: inForce.json };
   return {
     observedGeneration: generation,
     phase: phaseOf(conditions, before?.phase),
@@ -40,7 +36,7 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
     dialogs: pods.reduce((sum, pod) => sum + pod.dialogs, 0),
     shards: shards.length,
     pods,
-    specInForce,
+    specInForce: storedSpec(inForce, before?.specInForce),
     ...(registrations.length > 0 && { targetRegistrations: registrations }),
     ...(callMove !== undefined && { callMove }),
     ...(callsLost !== undefined && { callsLost }),
@@ -48,6 +44,13 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
     conditions,
     countedAt: new Date(nowMs).toISOString(),
   };
+}
+
+function storedSpec(
+  { generation, json }: SpecInForce,
+  before: ClusterStatus['specInForce'],
+): NonNullable<ClusterStatus['specInForce']> {
+  return before?.generation === generation ? before : { generation, json };
 }
 
 /** The status of a cluster that never had a valid spec. */

@@ -38,11 +38,11 @@ describe('a shard without an acting owner in a planned move', () => {
   /** The reason of the condition Ready while the first owner has released the shard. */
   function readyReason(afterMs: number, isReceiverSilent = false): string | undefined {
     const cluster = settled();
-    const { status } = cluster.shard('edge-00');
-    const from = status?.owner ?? '';
+    const { status = { owner: '' } } = cluster.shard('edge-00');
+    const from = status.owner;
     const to = from === 'edge-0' ? 'edge-1' : 'edge-0';
     const requestedAt = new Date(cluster.nowMs).toISOString();
-    Object.assign(status ?? {}, { pendingMove: { cause: 'ByHand', from, to, reason: '', requestedAt } });
+    Object.assign(status, { pendingMove: { cause: 'ByHand', from, to, reason: '', requestedAt } });
     const observed = cluster.observed();
     for (const pod of observed.pods) {
       Object.assign(pod.report?.status.shards[0] ?? {}, { role: 'standby', acting: false });
