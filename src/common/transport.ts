@@ -7,6 +7,9 @@ export type Transport = (typeof TRANSPORTS)[number];
 /** Port of SIP (RFC 3261 §19.1.2). */
 export const SIP_PORT = 5060;
 
+/** The default of `limits.connections`. */
+export const DEFAULT_CONNECTIONS = 20_000;
+
 const DEFAULT_PORTS: Readonly<Record<string, number>> = { TLS: 5061, WS: 80, WSS: 443 };
 
 /** The port of a URI or Via that names none (RFC 3261 §18.2.2, §19.1.2; RFC 6455 §3). */

@@ -1,4 +1,5 @@
 import { DAY_MS } from '../common/time-units.ts';
+import { DEFAULT_CONNECTIONS } from '../common/transport.ts';
 import { duration } from './duration-schema.ts';
 import { list, MAX_ENTRIES, object } from './schema.ts';
 import { integer, line } from './schema-value.ts';
@@ -28,9 +29,6 @@ export const targetLimits = {
     doc: `Maximum number of concurrent calls to the target, on all pods together; further calls go to the \`overflow\` targets of the route, or are rejected with 503. ${COUNTED}`,
   },
 } as const;
-
-/** The default of `limits.connections`. */
-export const DEFAULT_CONNECTIONS = 20_000;
 
 /** What a pod keeps at most. */
 export const limits = {

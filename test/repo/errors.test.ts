@@ -61,7 +61,7 @@ describe('docs/reference/errors.md', () => {
   test('lists all other reasons for drops', () => {
     const counted = inProxy(/(?:\bdrops\.inc\(\{|\bkind: '(?:drop|refuse)',) reason: '([\w-]+)'[ ,]/g);
     const handedOn = inProxy(
-      /(?:events\.(?:broken|drop|limit|refused)|giveUp|#refuse|limitReports\.(?:add|drop)|this\.drop)\('([\w-]+)'[,)]/g,
+      /(?:events\.(?:broken|drop|limit|refused)|(?<!writer\.)giveUp|#refuse|limitReports\.(?:add|drop|refuse)|this\.drop)\('([\w-]+)'[,)]/g,
     );
     const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/node/mesh-log.ts'))?.[1] ?? '';
     const noted = [...dropNotes.matchAll(/'([^']*)'/g)].map(([, code = '']) => code.replace('-', '_'));
@@ -69,12 +69,13 @@ describe('docs/reference/errors.md', () => {
       ...wordsOf('src/proxy/routes/call-meter.ts', 'MeterReason'),
       ...wordsOf('src/proxy/admission/call-limits.ts', 'LimitReason'),
     ];
+    const ofSockets = wordsOf('src/proxy/transport/connection-room.ts', 'RoomReason');
     const ofHeld = wordsOf('src/proxy/inbound/held-requests.ts', 'DropReason');
     const ofRoom = [
       ...inProxy(/\b(?:beyond\(|limitReached\.bind\(source, )'(\w+)'/g),
       ...wordsOf('src/proxy/phones/registration-room.ts', 'RegistrationLimit'),
     ];
-    const all = new Set([...ofRoom, ...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld]);
+    const all = new Set([...ofRoom, ...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld, ...ofSockets]);
     expect(firstCells(page, 'Other drops')).toEqual([...all].sort());
   });
 });

@@ -129,6 +129,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
   'The mesh': [
     {
+      what: 'accepted connections, besides 8 for each peer',
+      constant: ['mesh/node/links.ts', 'SPARE_CONNECTIONS'],
+      beyond: 'An older one is closed, if possible one that has shown no key.',
+    },
+    {
       what: 'shards that a pod knows, including removed ones that still have calls',
       constant: ['common/mesh-limits.ts', 'MAX_KNOWN_SHARDS'],
       beyond: 'Further ones are ignored.',

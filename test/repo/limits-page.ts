@@ -21,6 +21,7 @@ exist there. If a config file lists its \`shards\` by name, only the [limit of t
 const SETTINGS = `## Limits that you can set
 
 [Settings](settings.md#all-settings) explains each of them, and says what applies where there is no fixed default.
+Calls, registrations, connections, handshakes and buffers also have [shares of the memory](../operations.md#memory).
 `;
 
 /** Numbers that say how large a cluster is. */

@@ -20,6 +20,10 @@ export interface RoomLimits {
   bufferedBytes: number;
 }
 
+/** The limit that a connection has reached. */
+type RoomReason =
+  'handshake_limit' | 'tcp_buffer_limit' | 'tcp_connection_limit' | 'tcp_memory_limit' | 'tcp_source_limit';
+
 /** What the room knows of the rest of the pod. */
 export interface RoomParts {
   readonly memory?: MemoryBudget;
@@ -55,7 +59,7 @@ export interface Slot {
 export class ConnectionRoom {
   readonly buffers: BufferLimit;
   readonly #limits: RoomLimits;
-  readonly #reached: (reason: string, address: string) => void;
+  readonly #reached: (reason: RoomReason, address: string) => void;
   readonly #isTarget: (address: string) => boolean;
   readonly #memory: MemoryAccount;
   readonly #unused = new SourceQueue<Slot>();
@@ -66,7 +70,7 @@ export class ConnectionRoom {
   /** `reached` is called for each connection that is refused or closed. */
   constructor(
     limits: RoomLimits,
-    reached: (reason: string, address: string) => void,
+    reached: (reason: RoomReason, address: string) => void,
     { memory = new MemoryBudget(), isTarget = () => false }: RoomParts = {},
   ) {
     this.#limits = limits;
@@ -147,7 +151,7 @@ export class ConnectionRoom {
   }
 
   /** The limit on numbers that leaves no room for another connection, even if one gives way. */
-  #fullCountOf(group: ConnectionGroup, source: string): string | undefined {
+  #fullCountOf(group: ConnectionGroup, source: string): RoomReason | undefined {
     const { connections, connectionsPerSource } = this.#limits;
     if (group.bySource.countOf(source) >= connectionsPerSource) return 'tcp_source_limit';
     if (group.size < connections) return undefined;
@@ -177,7 +181,7 @@ export class ConnectionRoom {
     slot.bytes = bytes;
   }
 
-  #close(slot: Slot, reason: string): void {
+  #close(slot: Slot, reason: RoomReason): void {
     this.free(slot);
     this.#reached(reason, slot.address);
     slot.close();

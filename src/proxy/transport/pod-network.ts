@@ -1,5 +1,5 @@
+import { DEFAULT_CONNECTIONS } from '../../common/transport.ts';
 import type { MemoryBudget } from '../../runtime/memory-budget.ts';
-import { DEFAULT_CONNECTIONS } from '../../schema/limit-settings.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';

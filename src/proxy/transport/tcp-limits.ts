@@ -1,5 +1,5 @@
+import { DEFAULT_CONNECTIONS } from '../../common/transport.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
-import { DEFAULT_CONNECTIONS } from '../../schema/limit-settings.ts';
 import type { RoomLimits } from './connection-room.ts';
 import type { HandshakeLimits } from './handshakes.ts';
 import type { ConnectionLimits } from './tcp-connection.ts';

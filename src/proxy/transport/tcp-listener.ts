@@ -2,6 +2,7 @@ import type { TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import type { X509Certificate } from 'node:crypto';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
+import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
 import { TLS_HANDSHAKE_BYTES } from './connection-bytes.ts';
 import { ConnectionGroup, type ConnectionRoom, type Slot } from './connection-room.ts';
@@ -23,9 +24,9 @@ import { openWebSocket, WebSocketConnection } from './web-socket-connection.ts';
 /** Idle time after which the system probes a connection, in ms. It keeps firewalls open and finds dead peers within 40 s. */
 const KEEP_ALIVE_MS = 30_000;
 
-/** A response by which a call rings or a request is accepted. Anybody gets other responses, and a 200 to OPTIONS. */
+/** A response by which a call rings or a request is accepted, and the methods for which anybody can get one. */
 const ACCEPTING = /^SIP\/2\.0 (?:18|2)/;
-const OF_OPTIONS = /\r\nCSeq[ \t]*:\s*\d+\s+OPTIONS/i;
+const OPEN_TO_ALL: ReadonlySet<string> = new Set(['CANCEL', 'OPTIONS']);
 
 /** What transports report besides messages. */
 export interface TransportEvents extends Pick<HandshakeEvents, 'refused'> {
@@ -308,7 +309,9 @@ export class TcpListener {
 }
 
 function showsUse(text: string): boolean {
-  return !text.startsWith('SIP/') || (ACCEPTING.test(text) && !OF_OPTIONS.test(text));
+  if (!text.startsWith('SIP/')) return true;
+  const response = ACCEPTING.test(text) ? parseMessage(text) : undefined;
+  return response instanceof SipMessage && !OPEN_TO_ALL.has(response.method);
 }
 
 function keyOf({ transport, address, port }: FarEnd): string {

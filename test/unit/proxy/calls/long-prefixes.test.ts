@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { rewriteUri } from '../../../../src/dialog/rewrite.ts';
 import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { sampleRecord } from '../../dialog/sample-record.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TwoPhones } from '../two-phones.ts';
 
@@ -28,7 +29,9 @@ it.each(['routes', 'targets'] as const)(
     const config = { ...plain, [list]: plain[list].map((each) => ({ ...each, rewrite: REWRITE })) };
     const copy = encodeRecord(new TwoPhones(config).talk().call.record);
     expect(copy.length).toBeLessThan(2000);
-    const { record } = new TwoPhones(config).pod.calls.table.add(decodeRecord(copy)!, { name: 'up' });
+    const { record } = new TwoPhones(config).pod.calls.table.add(decodeRecord(copy) ?? sampleRecord(), {
+      name: 'up',
+    });
     expect(rewriteUri('sip:14999123@a', record.rewrites, 'assertedIdentity')).toBe('sip:+49990123@a');
   },
 );

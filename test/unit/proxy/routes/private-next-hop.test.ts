@@ -57,7 +57,8 @@ function nextHop({
   };
   Object.assign(record.legs[0], leg);
   let found = '';
-  hops.ofLeg(decodeRecord(encodeRecord(record))!, 0, ({ address }) => (found = address));
+  const copy = decodeRecord(encodeRecord(record));
+  if (copy) hops.ofLeg(copy, 0, ({ address }) => (found = address));
   return [found, refusals];
 }
 

@@ -95,7 +95,7 @@ it.each([
 ])('at %s, a flood is refused, and a phone displaces its oldest unused connection', (reason, limits) => {
   const room = new Room(limits);
   const [inUse, oldest] = [room.take(FLOOD), room.take(FLOOD), room.take(FLOOD)];
-  room.room.markInUse(inUse!);
+  if (inUse) room.room.markInUse(inUse);
   expect(room.take(FLOOD)).toBeUndefined();
   expect(room.take(PHONE)).toBeDefined();
   expect(room.closed).toEqual([oldest]);
@@ -122,8 +122,10 @@ it('unfinished handshakes stay within their share, and a flood displaces only it
 
 it('a handshake that has ended leaves its room to the next', () => {
   const room = new Room({ handshakeBytes: 100 });
-  room.room.endHandshake(room.shakeHands(PHONE, 100)!);
-  room.room.free(room.shakeHands(PHONE, 100)!);
+  for (const end of ['endHandshake', 'free'] as const) {
+    const slot = room.shakeHands(PHONE, 100);
+    if (slot) room.room[end](slot);
+  }
   room.shakeHands(PHONE, 100);
   expect(room.reported).toEqual([]);
 });

@@ -1,21 +1,20 @@
 import { expect, it, jest } from '@jest/globals';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { ProxyMetrics } from '../../../../src/proxy/base/metrics.ts';
 import { reportReceiveBuffers } from '../../../../src/proxy/transport/receive-buffers.ts';
 import { UdpSocket } from '../../../../src/proxy/transport/udp-socket.ts';
 
-(process.platform === 'linux' ? it : it.skip)(
-  'the granted receive buffer is in the unit of the sysctl that caps it',
-  async () => {
-    const socket = new UdpSocket(4, { message: () => undefined, error: () => undefined });
-    await socket.bind('127.0.0.1', 0);
-    const { grantedBytes, wantedBytes } = socket.receiveBuffer;
-    await socket.close();
-    expect(grantedBytes).toBe(
-      Math.min(wantedBytes, Number(readFileSync('/proc/sys/net/core/rmem_max', 'utf8'))),
-    );
-  },
-);
+const SYSCTL = '/proc/sys/net/core/rmem_max';
+
+it('the granted receive buffer is in the unit of the sysctl that caps it', async () => {
+  const socket = new UdpSocket(4, { message: () => undefined, error: () => undefined });
+  await socket.bind('127.0.0.1', 0);
+  const { grantedBytes, wantedBytes } = socket.receiveBuffer;
+  await socket.close();
+  expect(grantedBytes).toBe(
+    Math.min(wantedBytes, existsSync(SYSCTL) ? Number(readFileSync(SYSCTL, 'utf8')) : Infinity),
+  );
+});
 
 it.each([
   [212_992, 1],

@@ -88,6 +88,7 @@ it.each([
   ['403 Forbidden', 'INVITE', false],
   ['100 Trying', 'INVITE', false],
   ['200 OK', 'OPTIONS', false],
+  ['200 OK', 'CANCEL', false],
   ['180 Ringing', 'INVITE', true],
   ['200 OK', 'REGISTER', true],
 ])(
