@@ -55,7 +55,12 @@ beforeEach(() => {
   ({ metrics, wheel } = runtime);
   transactions = new Transactions(
     { wheel, monotonicMs: nowMs },
-    { noteFailure: () => undefined, send, timers: { t1: 500, t2: 4000, t4: 5000 } },
+    {
+      confirmed: { noteAnswer: () => undefined },
+      noteFailure: () => undefined,
+      send,
+      timers: { t1: 500, t2: 4000, t4: 5000 },
+    },
   );
   const config = proxyConfig({
     listeners: [
