@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { afterAll, describe, expect, jest, test } from '@jest/globals';
 import { stringify } from 'yaml';
 import { problemsText, readProxyConfig } from '../../src/cli/proxy-config-file.ts';
 import { closedListeners } from '../../src/compat/stored/closed-listeners.ts';
@@ -121,6 +121,19 @@ describe('Loading a config file is linear', () => {
       });
     });
   });
+});
+
+test('The probes of targets follow many changes in DNS at once, and the last one', () => {
+  const clock = new VirtualClock();
+  let changed = (): void => undefined;
+  const targetHosts = { follow: (listener: () => void) => (changed = listener) };
+  const targets = new Targets(fakeRuntime(clock), { targetHosts } as unknown as TargetParts);
+  targets.start({ routes: [], targets: [] });
+  const replace = jest.spyOn(targets, 'replace');
+  for (let name = 0; name < 100; name++) changed();
+  expect(replace).toHaveBeenCalledTimes(1);
+  clock.advance(1000);
+  expect(replace).toHaveBeenCalledTimes(2);
 });
 
 describe("The operator's plan is linear", () => {

@@ -55,6 +55,8 @@ const DEFAULT_METHODS: readonly string[] = ['INVITE', 'MESSAGE'];
 /** The routes of a config in order; the first match wins. */
 export class RouteTable {
   #routes: readonly CompiledRoute[] = [];
+  /** Of several routes with one key, the first. */
+  #byKey: ReadonlyMap<string, Route> = new Map();
   /** By name. */
   #targets: ReadonlyMap<string, Metered<TargetConfig>> = new Map();
   /** By what they limit. */
@@ -85,17 +87,18 @@ export class RouteTable {
       const origin = { config, key, meter: meterOf('route_call_limit', config, key) };
       return compileRoute(config, this.#lead(origin, ...namesOf(config)));
     });
+    this.#byKey = new Map(this.#routes.map(({ route }) => [route.key, route] as const).reverse());
     this.#meters = meters;
   }
 
   /** Name of the target with the media relays of a route, by the key of the route; '' for none. */
   mediaOf(key: string): string {
-    return this.#routes.find(({ route }) => route.key === key)?.route.media ?? '';
+    return this.#byKey.get(key)?.media ?? '';
   }
 
   /** The rules of a route, by its key, and of a target, as the config has them now. */
   rewritesOf(key: string, target: string): [ofRoute: Rewrite | undefined, ofTarget: Rewrite | undefined] {
-    const route = this.#routes.find((each) => each.route.key === key)?.route;
+    const route = this.#byKey.get(key);
     return [route?.origin.config.rewrite, this.#targets.get(target)?.config.rewrite];
   }
 
