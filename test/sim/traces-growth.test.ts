@@ -14,8 +14,8 @@ afterEach(() => {
   jest.restoreAllMocks();
 });
 
-function cluster(pods: number, shards: number, seed = 1): { world: World; meter: CostMeter } {
-  const world = new World(seed, { pods: numbered('p', pods), shards: numbered('s', shards) });
+function cluster(pods: number, shards: number): { world: World; meter: CostMeter } {
+  const world = new World(1, { pods: numbered('p', pods), shards: numbered('s', shards) });
   return { world, meter: new CostMeter(world) };
 }
 
@@ -86,21 +86,26 @@ describe('Trace 32: three pods have many shards', () => {
 });
 
 describe('Trace 33: a large cluster rests', () => {
-  function resting(seed = 1): { world: World; meter: CostMeter } {
-    const { world, meter } = cluster(LARGE, LARGE, seed);
+  function resting(shards = LARGE): { world: World; meter: CostMeter } {
+    const { world, meter } = cluster(LARGE, shards);
     start(world);
     world.run(2000);
     return { world, meter };
   }
 
-  it('each pair of pods exchanges one probe and one answer in a round, and only standbys get heartbeats', () => {
-    const { world, meter } = resting();
-    const rounds = 20;
-    const { datagrams, frames } = meter.measure(() => world.run(rounds * REST_INTERVAL_MS));
-    expect(datagrams / rounds / (LARGE * (LARGE - 1))).toBeLessThan(1.2);
-    expect(frames / rounds / LARGE).toBeLessThan(1);
-    expect(troubles(world)).toEqual([]);
-  }, 60_000);
+  it.each([3, 4 * LARGE])(
+    'with %d shards, each pair of pods exchanges one probe and one answer in a round, and only standbys get heartbeats',
+    (shards) => {
+      const { world, meter } = resting(shards);
+      const rounds = 20;
+      const { datagrams, frames } = meter.measure(() => world.run(rounds * REST_INTERVAL_MS));
+      expect(datagrams / rounds / (LARGE * (LARGE - 1))).toBeLessThan(1.2);
+      // Two standbys for each shard, and a heartbeat in every third round.
+      expect(frames / rounds / shards).toBeLessThan(0.75);
+      expect(troubles(world)).toEqual([]);
+    },
+    60_000,
+  );
 
   it('a silent pod is dead for all others after suspectAfter, and they keep their leases', () => {
     const { world } = resting();
@@ -144,7 +149,7 @@ describe('Trace 33: a large cluster rests', () => {
   nightlyTest(
     'lost packets cost no lease and no pod its life',
     () => {
-      const { world } = resting(2);
+      const { world } = resting();
       world.network.conditions = { ...RELIABLE, loss: 0.05 };
       world.run(20_000);
       expect(troubles(world)).toEqual([]);

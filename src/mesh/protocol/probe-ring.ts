@@ -36,18 +36,18 @@ export class ProbeRing {
     this.#changedAtMs = this.#core.nowMs;
   }
 
-  /** The peers that a round can leave out. */
-  spared(): Set<Peer> {
+  /** The peers that a round can leave out. A pod without shards needs no majority, so it probes the same half whoever answers. */
+  spared(needsLease: boolean): Set<Peer> {
     const { ownership, roster } = this.#parts;
     // Only the answer to a later probe proves that a new owner is a former process of its pod.
     if (ownership.tableDigest !== this.#tableDigest) this.includeAll();
     this.#tableDigest = ownership.tableDigest;
-    if (!roster.selfVotes) return new Set();
+    if (!(needsLease ? roster.selfVotes : roster.isMember(this.#core.pod))) return new Set();
     const sinceMs = Math.max(this.#changedAtMs, this.#core.nowMs - MAX_SPARED_MS);
     const beyondMajority = this.#following()
-      .filter((peer) => this.#renewsLeases(peer))
+      .filter((peer) => !needsLease || this.#renewsLeases(peer))
       .slice(roster.majority - 1);
-    return new Set(beyondMajority.filter((peer) => peer.confirmedAtMs > sinceMs));
+    return new Set(beyondMajority.filter((peer) => peer.confirmedAtMs > sinceMs && this.#answers(peer)));
   }
 
   /** The other members, beginning with the one after this pod. */
@@ -60,12 +60,11 @@ export class ProbeRing {
   }
 
   #renewsLeases(peer: Peer): boolean {
-    const { evidence, roster } = this.#parts;
-    return (
-      evidence.alive(peer.pod) &&
-      !isUnanswered(peer) &&
-      peer.roster === roster.number &&
-      roster.isVoter(peer.pod, peer.voterId)
-    );
+    const { roster } = this.#parts;
+    return this.#answers(peer) && peer.roster === roster.number && roster.isVoter(peer.pod, peer.voterId);
+  }
+
+  #answers(peer: Peer): boolean {
+    return this.#parts.evidence.alive(peer.pod) && !isUnanswered(peer);
   }
 }

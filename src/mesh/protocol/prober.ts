@@ -154,9 +154,9 @@ export class Prober {
     this.#joins = false;
     this.#hasManyShards = parts.length > 1;
     this.#roundAtMs = nowMs;
-    this.#spared = maySpare ? this.#ring.spared() : new Set();
+    this.#spared = maySpare ? this.#ring.spared(owned.length > 0) : new Set();
     this.#probeLost();
-    this.#noteDoubts([...peers.values()]);
+    this.#noteDoubts([...peers.values()], owned);
     for (const peer of peers.values()) {
       const silentMs = this.#core.awakeMs - peer.heardAtAwakeMs;
       if (!this.#spared.has(peer)) this.#probe(peer, parts, peer.confirmedAtMs >= peer.batchAtMs);
@@ -174,8 +174,9 @@ export class Prober {
     const due = [...this.#core.peers.values()].filter((peer) => this.#core.nowMs >= peer.repeatAtMs);
     const owned = this.#owned();
     // The round has asked a bare majority, so the lease needs one of the others for each answer that is missing.
-    const others = due.some(isUnanswered) ? [...this.#spared].filter((peer) => !due.includes(peer)) : [];
-    this.#noteDoubts(due);
+    const isLeaseAtRisk = owned.length > 0 && due.some(isUnanswered);
+    const others = isLeaseAtRisk ? [...this.#spared].filter((peer) => !due.includes(peer)) : [];
+    this.#noteDoubts(due, owned);
     for (const peer of due) {
       const open = owned.filter(({ shard }) => peer.unansweredShards.has(shard));
       // If a later probe has been answered, those of the batch are lost.
@@ -184,11 +185,11 @@ export class Prober {
     for (const peer of others) this.#probe(peer, partsOf(owned), true);
   }
 
-  /** Ends the rest if answers are missing. Among many peers, one is often late, so only the majority counts there. */
-  #noteDoubts(peers: readonly Peer[]): void {
+  /** Ends the rest if answers are missing. Among many peers, one is often late, so only the majority for a lease counts there. */
+  #noteDoubts(peers: readonly Peer[], owned: readonly OwnedShard[]): void {
     const { nowMs } = this.#core;
     if (!peers.some((peer) => this.#isDoubted(peer))) return;
-    if (!this.#isLarge || this.#isMajorityLate()) this.#doubtedAtMs = nowMs;
+    if (!this.#isLarge || (owned.length > 0 && this.#isMajorityLate())) this.#doubtedAtMs = nowMs;
   }
 
   #isMajorityLate(): boolean {
