@@ -205,9 +205,9 @@ function checkFamilies({ managed, listeners, routes, targets }: DraftDocument, r
   if (managed === true) return;
   const listenersByName = byName(listeners);
   const families = new Map([...byName(targets)].map(([name, target]) => [name, familiesOf(target)]));
-  for (const [index, route] of (routes ?? []).entries()) {
-    const family = ipFamily(listenersByName.get(route?.via)?.bind ?? '');
-    for (const name of [route?.to, ...(route?.overflow ?? [])]) {
+  for (const [index, { overflow = [], to, via } = {}] of (routes ?? []).entries()) {
+    const family = ipFamily(listenersByName.get(via)?.bind ?? '');
+    for (const name of [to, ...overflow]) {
       if (reaches(family, families.get(name))) continue;
       const message = `sends by IPv${family}, but target ${name ?? ''} has no such address`;
       root.key('routes').index(index).key('via').problem('CONFIG_CONFLICT', message);

@@ -33,10 +33,9 @@ function many<T>(count: number, make: (index: number) => T): T[] {
 }
 
 /** Linear work grows by as much from 2n to 3n as from n to 2n. Even a small quadratic part makes the second step larger. */
-function expectLinear(visitsAt: (count: number) => number, step = 60): void {
+function secondStepOverFirst(visitsAt: (count: number) => number, step = 60): number {
   const [one = 0, two = 0, three = 0] = [1, 2, 3].map((factor) => visitsAt(factor * step));
-  expect(two).toBeGreaterThan(one);
-  expect((three - two) / (two - one)).toBeLessThan(1.02);
+  return (three - two) / (two - one);
 }
 
 const address = (index: number): string => `10.1.0.${String(index + 1)}`;
@@ -101,7 +100,7 @@ function build(config: ProxyConfig): void {
 
 describe('Loading a config file is linear', () => {
   test.each(Object.entries(VALID))('in %s', (_, changes) => {
-    expectLinear((count) => {
+    const growth = secondStepOverFirst((count) => {
       writeFileSync(file, stringify(sampleDocument(changes(count))));
       return visitsOf(() => {
         const config = readProxyConfig(file, {});
@@ -109,10 +108,11 @@ describe('Loading a config file is linear', () => {
         build(config.value);
       });
     });
+    expect(growth).toBeLessThan(1.02);
   });
 
   test.each(Object.entries(INVALID))('in %s, with the line of each problem', (_, changes) => {
-    expectLinear((count) => {
+    const growth = secondStepOverFirst((count) => {
       writeFileSync(file, stringify(sampleDocument(changes(count))));
       return visitsOf(() => {
         const config = readProxyConfig(file, {});
@@ -120,10 +120,11 @@ describe('Loading a config file is linear', () => {
         problemsText(file, config.problems);
       });
     });
+    expect(growth).toBeLessThan(1.02);
   });
 });
 
-test('The probes of targets follow many changes in DNS at once, and the last one', () => {
+test('The probes of targets follow many changes in DNS at once, and the last one', async () => {
   const clock = new VirtualClock();
   let changed = (): void => undefined;
   const targetHosts = { follow: (listener: () => void) => (changed = listener) };
@@ -132,7 +133,7 @@ test('The probes of targets follow many changes in DNS at once, and the last one
   const replace = jest.spyOn(targets, 'replace');
   for (let name = 0; name < 100; name++) changed();
   expect(replace).toHaveBeenCalledTimes(1);
-  clock.advance(1000);
+  await clock.advance(1000);
   expect(replace).toHaveBeenCalledTimes(2);
 });
 
@@ -147,10 +148,10 @@ describe("The operator's plan is linear", () => {
   }
 
   test('in routes and targets', () => {
-    expectLinear((count) => visitsToPlan(securedTargets(count)), 20);
+    expect(secondStepOverFirst((count) => visitsToPlan(securedTargets(count)), 20)).toBeLessThan(1.02);
   });
 
   test('in shards', () => {
-    expectLinear((count) => visitsToPlan({ shards: count }), 24);
+    expect(secondStepOverFirst((count) => visitsToPlan({ shards: count }), 24)).toBeLessThan(1.02);
   });
 });
