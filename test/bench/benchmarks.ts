@@ -1,6 +1,7 @@
 import { relaysThere } from '../sipp/media-relay.ts';
 import { sippThere } from '../sipp/sipp.ts';
 import { benchCallCost } from './call-cost.ts';
+import { benchDiskRatio } from './disk-ratio.ts';
 import { benchDrain } from './drain-time.ts';
 import { benchFailover } from './failover-time.ts';
 import type { Figure } from './figure.ts';
@@ -61,6 +62,17 @@ export const BENCHMARKS: readonly Benchmark[] = [
     run: (short) => benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true }),
   },
   { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90, !short) },
+  {
+    name: 'disk',
+    isPossible: sippThere,
+    run: async (short) => {
+      const length = short ? { seconds: 2, rounds: 1 } : { seconds: 15, rounds: 7 };
+      return [
+        await benchDiskRatio({ ...length, perSecond: 10 }),
+        ...(short ? [] : [await benchDiskRatio({ ...length, perSecond: 50 })]),
+      ];
+    },
+  },
   {
     name: 'kill',
     run: async (short) => [

@@ -19,8 +19,9 @@ function play(world: SavingWorld): { live: string[]; revived: string[] } {
   for (let step = 0; step < STEPS; step++) {
     const owner = world.actor();
     if (owner !== undefined) {
-      for (const key of world.live() ?? []) if (!live.has(key)) revived.add(key);
-      const ended = pick((world.live() ?? []).concat('', '')) ?? '';
+      const keys = world.live() ?? [];
+      for (const key of keys) if (!live.has(key)) revived.add(key);
+      const ended = pick([...keys, '', '']) ?? '';
       if (live.delete(ended)) world.end(owner, ended);
       live.add(`call-${String(step)}`);
       world.put(owner, `call-${String(step)}`);
