@@ -158,6 +158,17 @@ describe('Trace 33: a large cluster rests', () => {
   );
 });
 
+describe('A large cluster that starts with slow disks', () => {
+  it('sends at most four times the probes of a busy one in any second', () => {
+    const { world, meter } = cluster(LARGE, 12);
+    world.network.conditions = { ...RELIABLE, delayMs: [10, 150], diskMs: [2000, 4000] };
+    world.startAll();
+    const perSecond = Array.from({ length: 14 }, () => meter.measure(() => world.run(1000)).datagrams);
+    expect(Math.max(...perSecond)).toBeLessThan((4 * 2 * LARGE * (LARGE - 1)) / 0.24);
+    expectSettled(world, 15_000);
+  }, 60_000);
+});
+
 describe('Random faults violate no guarantee', () => {
   const seeds = IS_NIGHTLY ? [1, 2, 3, 4, 5, 6, 7, 8] : [2];
 

@@ -26,6 +26,8 @@ export interface StaticClusterOptions {
 const DEFAULT_PODS = 3;
 const DEFAULT_SHARDS = 12;
 const READY_WITHIN_MS = 60_000;
+/** Many pods share the cores of the machine while they start. */
+const START_PER_POD_MS = 6000;
 const PORTS = { public: 5060, internal: 5070, mesh: 7946, http: 9090 };
 
 /** Pods in static mode, each a child process with its own address. */
@@ -66,7 +68,8 @@ export class StaticCluster {
     const cluster = new StaticCluster(pods, dir);
     for (const pod of pods) pod.start();
     try {
-      await until(() => cluster.#firstReady(), READY_WITHIN_MS, 'all pods to be ready');
+      const withinMs = Math.max(READY_WITHIN_MS, pods.length * START_PER_POD_MS);
+      await until(() => cluster.#firstReady(), withinMs, 'all pods to be ready');
     } catch (error) {
       const tails = pods.map((pod) => `${pod.name}:\n${pod.logTail()}`).join('\n');
       await cluster.stop();

@@ -18,6 +18,8 @@ export interface Candidacy {
 export const HEARTBEAT_VALID_MS = 3000;
 /** Delay between two ranks (protocol §3). */
 const RANK_STEP_MS = 20;
+/** The same for a vacant shard in a large cluster. No call waits for it, and many rivals would keep all voters busy. */
+const LARGE_VACANCY_STEP_MS = 1000;
 /** Delay before a pod claims a shard of which its copy is not in sync (protocol §3). */
 const STALE_COPY_MS = 2000;
 /** How long a shard must have been without an owner before it is vacant (protocol §3). */
@@ -106,7 +108,8 @@ export class Candidates {
     const settledAtMs = this.#core.startedAtMs + this.#core.settings.suspectAfterMs;
     const sinceMs = Math.max(state.orphanSinceMs + VACANT_MS, settledAtMs);
     const rank = isPreferred ? NO_COPY_RANK : NO_COPY_RANK + 1 + order;
-    const dueAtMs = isPreferred ? sinceMs : sinceMs + VACANT_MS + order * RANK_STEP_MS;
+    const stepMs = this.#core.isLarge ? LARGE_VACANCY_STEP_MS : RANK_STEP_MS;
+    const dueAtMs = isPreferred ? sinceMs : sinceMs + VACANT_MS + order * stepMs;
     return { reason: 'vacant', rank, dueAtMs, inSync: false, why };
   }
 

@@ -15,8 +15,8 @@ const ATTEMPT_BASE_MS = 300;
 const ATTEMPT_RTTS = 3;
 /** A request is repeated after one round trip plus this. A voter that lacked the evidence is asked again after this. */
 const REPEAT_MS = 20;
-/** If the claims in progress take more datagrams than this, each further one delays repeats: voters that are silent may be overloaded. */
-const MANY_DATAGRAMS = { above: 4, afterAnswerMs: 2, afterSilenceMs: 25 };
+/** If the claims in progress take more datagrams than this, each further one delays repeats. Those of a failover are urgent. */
+const MANY_DATAGRAMS = { above: 4, eachMs: 25, urgentEachMs: 2 };
 /** Delay before the next request to a voter that cannot grant anything at the moment. */
 const SLOW_REPEAT_MS = 200;
 /** Delay before this pod claims again after it yielded to a better candidate. */
@@ -76,7 +76,7 @@ export class Claims {
     }
     if (this.#due.size === 0) return;
     const due = new Map<string, Claim[]>();
-    const repeatMs = REPEAT_MS + this.#excessDatagrams * MANY_DATAGRAMS.afterSilenceMs;
+    const repeatMs = REPEAT_MS + this.#excessDatagrams * MANY_DATAGRAMS.eachMs;
     for (const state of this.#due) {
       if (state.attempt === undefined) continue;
       this.#core.wakeAt(state.attempt.deadlineMs);
@@ -139,9 +139,15 @@ export class Claims {
     const candidacy = this.#parts.candidates.of(state);
     if (candidacy === undefined) return undefined;
     const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs);
-    if (atMs <= this.#core.nowMs) return candidacy;
+    if (atMs <= this.#core.nowMs) return this.#core.isLarge && !this.#hearsMajority() ? undefined : candidacy;
     this.#core.wakeAt(atMs);
     return undefined;
+  }
+
+  #hearsMajority(): boolean {
+    const { roster } = this.#parts;
+    const living = roster.voters().filter((pod) => this.#core.peers.get(pod)?.reportedAlive === true);
+    return living.length + Number(roster.selfVotes) >= roster.majority;
   }
 
   #start(state: ShardState, candidacy: Candidacy): void {
@@ -242,7 +248,9 @@ export class Claims {
   }
 
   #askAgain(attempt: Attempt, pod: string, afterMs: number): void {
-    const atMs = this.#core.nowMs + afterMs + this.#excessDatagrams * MANY_DATAGRAMS.afterAnswerMs;
+    const isUrgent = afterMs === REPEAT_MS && attempt.reason !== 'vacant';
+    const eachMs = isUrgent ? MANY_DATAGRAMS.urgentEachMs : MANY_DATAGRAMS.eachMs;
+    const atMs = this.#core.nowMs + afterMs + this.#excessDatagrams * eachMs;
     attempt.askAtMs.set(pod, atMs);
     this.#core.wakeAt(atMs);
   }
@@ -259,7 +267,7 @@ export class Claims {
   }
 
   #yield(state: ShardState): void {
-    this.#endAttempt(state, YIELD_BACK_OFF_MS);
+    this.#endAttempt(state, YIELD_BACK_OFF_MS + this.#excessDatagrams * MANY_DATAGRAMS.eachMs);
   }
 
   #fail(state: ShardState, attempt: Attempt): void {
@@ -338,7 +346,7 @@ export class Claims {
   #deadline(): number {
     let rttMs = 0;
     for (const peer of this.#core.peers.values()) if (peer.reportedAlive) rttMs = Math.max(rttMs, peer.rttMs);
-    const queuedMs = this.#excessDatagrams * MANY_DATAGRAMS.afterSilenceMs;
+    const queuedMs = this.#excessDatagrams * MANY_DATAGRAMS.eachMs;
     return this.#core.nowMs + (1 + this.#core.random()) * (ATTEMPT_BASE_MS + ATTEMPT_RTTS * rttMs + queuedMs);
   }
 }

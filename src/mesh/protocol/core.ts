@@ -9,6 +9,7 @@ import { newPeer, type Peer } from './peer.ts';
 import { newShard, type ShardState } from './shard-state.ts';
 
 const MAX_GUESTS = 16;
+const LARGE_PEERS = 8;
 /** A run visits all shards. With more than a few, the next one waits, so that it serves many events at once (protocol §3). */
 const RUN_PAUSE = { freeShards: 64, shardsPerMs: 8, mostIntervals: 0.5 };
 
@@ -75,6 +76,11 @@ export class MeshCore {
   /** Makes sure that `tick` is called at that time at the latest. */
   wakeAt(atMs: number): void {
     if (atMs < this.wakeAtMs) this.wakeAtMs = atMs;
+  }
+
+  /** Whether the cluster has so many pods that they probe and claim more sparingly (protocol §2, §3). */
+  get isLarge(): boolean {
+    return this.peers.size >= LARGE_PEERS;
   }
 
   /** When the next run over all shards is due. */

@@ -13,8 +13,6 @@ const REPEAT_SHARE = 0.2;
 const REST_FACTOR = 2;
 /** They do not while a probe was left unanswered less than this ago, since a machine may be short of CPU time. */
 const REST_AFTER_MS = 30_000;
-/** With this many peers, a cluster is large: its pods probe more sparingly (protocol §2). */
-const LARGE_PEERS = 8;
 /** In a large cluster, a probe is repeated after this share of the interval at the earliest. */
 const LARGE_REPEAT_SHARE = 0.5;
 /** It counts as short of CPU time if no majority has answered a probe of the last so many intervals. A lease lasts 3.3. */
@@ -126,12 +124,8 @@ export class Prober {
     };
   }
 
-  get #isLarge(): boolean {
-    return this.#core.peers.size >= LARGE_PEERS;
-  }
-
   get #isHeavy(): boolean {
-    return this.#isLarge || this.#hasManyShards;
+    return this.#core.isLarge || this.#hasManyShards;
   }
 
   get #isAtRest(): boolean {
@@ -148,7 +142,7 @@ export class Prober {
     const { nowMs, peers, settings } = this.#core;
     const owned = this.#owned();
     const parts = partsOf(owned);
-    const maySpare = this.#isLarge && !this.#hasRecords && !ownership.probeNow;
+    const maySpare = this.#core.isLarge && !this.#hasRecords && !ownership.probeNow;
     if (ownership.probeNow) this.#extraRoundAtMs = nowMs + this.#extraRoundPauseMs(owned);
     ownership.probeNow = false;
     this.#joins = false;
@@ -189,7 +183,7 @@ export class Prober {
   #noteDoubts(peers: readonly Peer[], owned: readonly OwnedShard[]): void {
     const { nowMs } = this.#core;
     if (!peers.some((peer) => this.#isDoubted(peer))) return;
-    if (!this.#isLarge || (owned.length > 0 && this.#isMajorityLate())) this.#doubtedAtMs = nowMs;
+    if (!this.#core.isLarge || (owned.length > 0 && this.#isMajorityLate())) this.#doubtedAtMs = nowMs;
   }
 
   #isMajorityLate(): boolean {
@@ -219,9 +213,9 @@ export class Prober {
   /** With many peers or shards, pods that repeat their probes faster than they are answered would never catch up. */
   #repeatAfterMs(peer: Peer): number {
     const { probeIntervalMs } = this.#core.settings;
-    const isCalm = !this.#isDoubted(peer) && (this.#isLarge ? this.#hasRecords : !this.#isAtRest);
+    const isCalm = !this.#isDoubted(peer) && (this.#core.isLarge ? this.#hasRecords : !this.#isAtRest);
     if (isCalm) return probeIntervalMs;
-    const leastMs = probeIntervalMs * (this.#isLarge ? LARGE_REPEAT_SHARE : REPEAT_SHARE);
+    const leastMs = probeIntervalMs * (this.#core.isLarge ? LARGE_REPEAT_SHARE : REPEAT_SHARE);
     return this.#isHeavy ? Math.min(probeIntervalMs, Math.max(leastMs, 2 * peer.rttMs)) : leastMs;
   }
 
