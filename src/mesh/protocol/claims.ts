@@ -1,5 +1,5 @@
 import { EPOCHS_PER_RESET } from '../../common/epoch.ts';
-import type { Candidacy, Candidates } from './candidates.ts';
+import { VACANT_MS, type Candidacy, type Candidates } from './candidates.ts';
 import { ClaimQueue } from './claim-queue.ts';
 import type { MeshCore } from './core.ts';
 import type { Claim, Vote, VoteAnswer, VoteRequest, VoteResponse } from './message.ts';
@@ -23,6 +23,8 @@ const SLOW_REPEAT_MS = 200;
 const YIELD_BACK_OFF_MS = 100;
 /** Random part of the delay before the next attempt. */
 const RETRY_SPREAD_MS = 50;
+/** In a large cluster, claims to vacant shards pause for this after each datagram, however the voters answer. */
+const VACANT_PAUSE_MS = 10;
 /** Claims per request, so that the response fits into a datagram. */
 const CLAIMS_PER_REQUEST = 8;
 
@@ -41,6 +43,9 @@ export class Claims {
   readonly #core: MeshCore;
   readonly #parts: ClaimsParts;
   #attempts = 0;
+  /** When this pod last found that it hears no majority. */
+  #isolatedAtMs = -Infinity;
+  #vacantPausedUntilMs = -Infinity;
   readonly #queue = new ClaimQueue();
   /** Shards whose attempt may have a request to send now. */
   readonly #due = new Set<ShardState>();
@@ -80,6 +85,7 @@ export class Claims {
     for (const state of this.#due) {
       if (state.attempt === undefined) continue;
       this.#core.wakeAt(state.attempt.deadlineMs);
+      if (this.#isPaused(state.attempt)) continue;
       for (const pod of this.#votersToAsk(state.attempt, repeatMs)) {
         const claims = due.get(pod) ?? [];
         claims.push(claimOf(state, state.attempt));
@@ -87,10 +93,23 @@ export class Claims {
       }
     }
     this.#due.clear();
-    for (const [pod, claims] of due) {
-      const peer = this.#core.peers.get(pod);
-      while (peer !== undefined && claims.length > 0)
-        this.#core.sendDatagram(peer, this.#request(claims.splice(0, CLAIMS_PER_REQUEST)));
+    for (const [pod, claims] of due) this.#send(pod, claims);
+  }
+
+  #isPaused({ reason }: Attempt): boolean {
+    const isPaused = reason === 'vacant' && this.#core.nowMs < this.#vacantPausedUntilMs;
+    if (isPaused) this.#core.wakeAt(this.#vacantPausedUntilMs);
+    return isPaused;
+  }
+
+  #send(pod: string, claims: Claim[]): void {
+    const { isLarge, nowMs, peers } = this.#core;
+    const peer = peers.get(pod);
+    while (peer !== undefined && claims.length > 0) {
+      const part = claims.splice(0, CLAIMS_PER_REQUEST);
+      this.#core.sendDatagram(peer, this.#request(part));
+      if (isLarge && part[0]?.reason === 'vacant')
+        this.#vacantPausedUntilMs = Math.max(nowMs, this.#vacantPausedUntilMs) + VACANT_PAUSE_MS;
     }
   }
 
@@ -138,16 +157,22 @@ export class Claims {
     }
     const candidacy = this.#parts.candidates.of(state);
     if (candidacy === undefined) return undefined;
-    const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs);
-    if (atMs <= this.#core.nowMs) return this.#core.isLarge && !this.#hearsMajority() ? undefined : candidacy;
+    const turnAtMs = this.#core.isLarge ? this.#turnAmongMany(state, candidacy) : -Infinity;
+    const atMs = Math.max(candidacy.dueAtMs, state.nextAttemptMs, turnAtMs);
+    if (atMs <= this.#core.nowMs) return candidacy;
     this.#core.wakeAt(atMs);
     return undefined;
   }
 
-  #hearsMajority(): boolean {
+  /** Turns for a vacant shard count from when a majority is heard, or all pods would claim it at once then. */
+  #turnAmongMany({ orphanSinceMs }: ShardState, { dueAtMs, reason }: Candidacy): number {
     const { roster } = this.#parts;
     const living = roster.voters().filter((pod) => this.#core.peers.get(pod)?.reportedAlive === true);
-    return living.length + Number(roster.selfVotes) >= roster.majority;
+    if (living.length + Number(roster.selfVotes) < roster.majority) {
+      this.#isolatedAtMs = this.#core.nowMs;
+      return Infinity;
+    }
+    return reason === 'vacant' ? this.#isolatedAtMs + dueAtMs - orphanSinceMs - VACANT_MS : -Infinity;
   }
 
   #start(state: ShardState, candidacy: Candidacy): void {
