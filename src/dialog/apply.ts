@@ -15,6 +15,7 @@ import {
   type Subscription,
 } from './record.ts';
 import { noteSessionTimer } from './session-timer.ts';
+import { noteRemoteCSeq } from './skipped-cseqs.ts';
 import { noteInterval } from './subscription.ts';
 
 /** The effect of a message on a record. */
@@ -50,7 +51,7 @@ export function applyRequest(
   if (method === 'CANCEL') return NOTHING;
   noteFlow(record.legs[from], request, context);
   if (method === 'ACK') return applyAck(record, from, request);
-  record.legs[from].remoteCSeq = Math.max(record.legs[from].remoteCSeq, request.cseq);
+  noteRemoteCSeq(record.legs[from], request.cseq);
   if (method === 'INVITE' || method === 'UPDATE') {
     noteCapabilities(record.legs[from], request);
     openRequest(record, from, request, context);

@@ -47,6 +47,7 @@ export function emptyLeg(): Leg {
     localCSeq: 0,
     localCSeqEpoch: 0,
     remoteCSeq: 0,
+    skippedCSeqs: 0,
     endpointChoseCallId: false,
     sdpSent: '',
     sdpReceived: '',

@@ -72,6 +72,8 @@ export interface Leg {
   localCSeqEpoch: number;
   /** Last CSeq number that this endpoint sent, 0 for none. */
   remoteCSeq: number;
+  /** The numbers below that which have not come yet, as bits; the lowest stands for `remoteCSeq - 1`. */
+  skippedCSeqs: number;
   /** Whether this endpoint chose the Call-ID, which decides the wait after a 491 (RFC 3261 §14.1). */
   endpointChoseCallId: boolean;
   /** The session descriptions in force, '' for none. */

@@ -1,25 +1,35 @@
-/** More requests than an endpoint has pending at a time. */
-const LIMIT = 32;
+import type { Leg } from './record.ts';
+
+/** More requests than an endpoint has pending at a time. The bits fit into a small integer of V8. */
+const WINDOW = 30;
+const ALL = 2 ** WINDOW - 1;
 
 /**
- * CSeq numbers of one endpoint that have been overtaken by a higher one. RFC 3261 §12.2.2 rejects lower numbers. During a
- * handover, however, the old owner may still hold a request when the next one reaches the new owner. Each number is
- * accepted once, so that no request is executed twice.
+ * Notes a request of a leg's endpoint that is passed on. RFC 3261 §12.2.2 rejects lower CSeq numbers, but a request may wait at one pod
+ * while the next one reaches another. So the numbers in between are kept, and each is accepted once. A callee may begin with any number.
  */
-export class SkippedCSeqs {
-  readonly #numbers = new Set<number>();
-
-  /** Adds the numbers between the last one and that of a new request. */
-  note(last: number, cseq: number): void {
-    for (let number = Math.max(last + 1, cseq - LIMIT); number < cseq; number++) this.#numbers.add(number);
-    for (const oldest of this.#numbers) {
-      if (this.#numbers.size <= LIMIT) return;
-      this.#numbers.delete(oldest);
-    }
+export function noteRemoteCSeq(leg: Leg, cseq: number): void {
+  const ahead = cseq - leg.remoteCSeq;
+  if (ahead <= 0) {
+    leg.skippedCSeqs &= ~bitOf(leg, cseq);
+    return;
   }
+  const earlier = ahead > WINDOW ? 0 : leg.skippedCSeqs << ahead;
+  leg.skippedCSeqs = (earlier | (2 ** Math.min(ahead - 1, WINDOW) - 1)) & ALL;
+  leg.remoteCSeq = cseq;
+}
 
-  /** Whether the number was skipped and is now used for the first time. */
-  take(cseq: number): boolean {
-    return this.#numbers.delete(cseq);
-  }
+/** Whether a number below the last one of the endpoint has not been used yet. */
+export function isSkipped(leg: Leg, cseq: number): boolean {
+  return (leg.skippedCSeqs & bitOf(leg, cseq)) !== 0;
+}
+
+/** Accepts a number once more, because its request may not have reached the other endpoint. */
+export function skipAgain(leg: Leg, cseq: number): void {
+  leg.skippedCSeqs |= bitOf(leg, cseq);
+}
+
+function bitOf({ remoteCSeq }: Leg, cseq: number): number {
+  const behind = remoteCSeq - cseq;
+  return behind >= 1 && behind <= WINDOW ? 1 << (behind - 1) : 0;
 }

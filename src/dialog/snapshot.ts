@@ -119,6 +119,7 @@ const legFields: Fields<Leg> = {
   connectedTo: [31, text],
   account: [32, text],
   secret: [33, text],
+  skippedCSeqs: [34, uint],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

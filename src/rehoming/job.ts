@@ -86,6 +86,8 @@ export interface RehomeJob {
   /** Until when requests wait for another media relay. */
   relayDueMs: number;
   inherited: Inherited[];
+  /** Whether there were any at the start; the job answers them at once. */
+  readonly hasInherited: boolean;
   /** For each leg, the CSeq number that the former owner would have used next; undefined once it does not matter any more. */
   formerCSeqs: readonly [number, number] | undefined;
   /** How often a changed answer was offered to the other leg. */
@@ -110,6 +112,7 @@ export function createJob(
     epoch < owner.epoch ? ([nextCSeq(legs[0], epoch), nextCSeq(legs[1], epoch)] as const) : undefined;
   takeOverRecord(record, owner.epoch, owner.inSync);
   const away = legsAway(record, owner);
+  const inherited = inheritedOf(record, policy, nowMs);
   return {
     record,
     owner,
@@ -117,7 +120,8 @@ export function createJob(
     legs: [newLegProgress(record, 0, away), newLegProgress(record, 1, away)],
     beganMs: nowMs,
     relayDueMs: owner.awaitsRelay === true ? nowMs + RELAY_WAIT_MS : 0,
-    inherited: inheritedOf(record, policy, nowMs),
+    inherited,
+    hasInherited: inherited.length > 0,
     formerCSeqs,
     rounds: 0,
     state: record.state === 'confirmed' ? 'active' : 'over',

@@ -25,6 +25,8 @@ const SLOTS = 4096;
 export class TimingWheel {
   /** How late the event loop ran due timers, in µs. */
   readonly delays: RecordableHistogram = createHistogram();
+  /** Is told how late the wheel wakes up, before its timers run. */
+  onLate: (lateMs: number) => void = () => undefined;
   private readonly clock: Clock;
   /** Head of the linked ring of each slot. */
   private readonly slots: TimerEntry[] = Array.from({ length: SLOTS }, newRing);
@@ -43,6 +45,11 @@ export class TimingWheel {
   /** Number of pending timers. */
   get size(): number {
     return this.count;
+  }
+
+  /** For how long the next wake-up has been due, in ms; negative if it is not. */
+  get overdueMs(): number {
+    return this.clock.nowMs() - this.startMs - (this.wakeTicks.at(-1) ?? Infinity) * TICK_MS;
   }
 
   /** Calls `callback` once after `delayMs`. With an `argument`, many timers can share one function instead of keeping a closure each. */
@@ -93,6 +100,7 @@ export class TimingWheel {
   private recordDelay(dueTick: number): void {
     const lateMs = this.clock.nowMs() - this.startMs - dueTick * TICK_MS;
     this.delays.record(Math.max(1, Math.round(lateMs * US_PER_MS)));
+    this.onLate(lateMs);
   }
 
   /** The next tick that has timers, though those of a later revolution count too; infinite without timers. */

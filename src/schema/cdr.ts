@@ -6,7 +6,8 @@ import { count } from './status-schema.ts';
 export const CDR_CAUSES = {
   bye: 'An endpoint hung up.',
   unreachable: 'An endpoint hung up, and the other one did not respond to the BYE.',
-  lost: 'The call could not go on: an endpoint no longer knew it, did not respond for a minute after a change of pods, or sent a malformed answer. `reason` says which.',
+  left: 'An endpoint no longer knew the call (481). As a rule it had hung up, and its BYE was lost, for example with a pod.',
+  lost: 'The call could not go on: an endpoint did not respond for a minute after a change of pods, or sent a malformed answer. `reason` says which.',
   session_expired: 'Nobody refreshed the session in time.',
   max_duration: 'The call reached `calls.maxDuration`.',
   keep_alive: 'An endpoint no longer answered, or no longer knew the call.',

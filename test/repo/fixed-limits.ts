@@ -108,6 +108,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       unit: 'bytes',
       beyond: 'The text is cut off.',
     },
+    {
+      what: 'requests that a pod claims from the others at one time',
+      constant: ['proxy/calls/request-claims.ts', 'MAX_CLAIMS'],
+      beyond: 'The pod goes on without asking.',
+    },
   ],
   'Sources and names': [
     {

@@ -3,7 +3,7 @@ import type { Link, LinkEnd } from './link.ts';
 
 /** Head start of the pod with the lower name, so that usually only one of two pods dials. */
 const HEAD_START_MS = 250;
-/** Longest delay between attempts while the peer has not started yet, or closes each connection at once. */
+/** Longest delay between attempts while the peer has not started yet, closes each connection at once, or has let an attempt time out. */
 const CHEAP_LIMIT_MS = 200;
 /** Delay between attempts after the peer has exited. More attempts would slow down the takeover, and a restarted peer dials this pod anyway. */
 const EXITED_MS = 500;
@@ -11,7 +11,7 @@ const EXITED_MS = 500;
 const COSTLY_LIMIT_MS = 2000;
 /** A stream that ends sooner counts as a failed attempt: a second process with the name of this pod may have replaced it. */
 const SHORT_STREAM_MS = 1000;
-const CHEAP: ReadonlySet<LinkEnd> = new Set<LinkEnd>(['refused', 'remote']);
+const CHEAP: ReadonlySet<LinkEnd> = new Set<LinkEnd>(['refused', 'remote', 'timeout']);
 
 /** Connects to a peer whenever there is no stream with it. */
 export class Dialler {
@@ -49,6 +49,12 @@ export class Dialler {
     }
     this.#backOff.reset();
     this.#dialAfter(closedByPeer ? 0 : this.#backOff.next(CHEAP_LIMIT_MS));
+  }
+
+  /** The peer answers probes again. Attempts that have timed out while it stalled say nothing about the next one. */
+  peerIsBack(): void {
+    this.#backOff.reset();
+    if (this.#hadStream) this.#dialAfter(0);
   }
 
   /** An attempt has failed. */

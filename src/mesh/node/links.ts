@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type Server } from 'node:tls';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
 import { Connections } from '../../runtime/connections.ts';
+import { STALL_LIMIT_MS } from '../protocol/index.ts';
 import { Dialler } from './dialler.ts';
 import type { MeshIdentity, Introduction } from './introduction.ts';
 import type { KeyRing } from './key-ring.ts';
@@ -58,6 +59,8 @@ export class Links {
   readonly #open = new Map<string, Link>();
   /** All links, including those that are not introduced yet. */
   readonly #all = new Set<Link>();
+  /** The timers that close the streams with silent peers. */
+  readonly #givingUp = new Map<string, NodeJS.Timeout>();
   readonly #unflushed = new Set<Link>();
   readonly #linkEvents: LinkEvents;
   #started = false;
@@ -158,6 +161,26 @@ export class Links {
     this.#open.get(pod)?.close('given-up');
   }
 
+  /** A pod counts as dead. If it has only stalled, it finds in its stream what was sent meanwhile; later that would be outdated. */
+  peerIsSilent(pod: string): void {
+    const link = this.#open.get(pod);
+    clearTimeout(this.#givingUp.get(pod));
+    this.#givingUp.delete(pod);
+    if (link === undefined) return;
+    const giveUp = (): void => {
+      this.#givingUp.delete(pod);
+      link.close('given-up');
+    };
+    this.#givingUp.set(pod, setTimeout(giveUp, STALL_LIMIT_MS).unref());
+  }
+
+  /** A pod answers again. It keeps its stream, or is dialled at once. */
+  peerIsBack(pod: string): void {
+    clearTimeout(this.#givingUp.get(pod));
+    this.#givingUp.delete(pod);
+    this.#diallers.get(pod)?.peerIsBack();
+  }
+
   /** Unsent bytes of all streams. */
   get waitingBytes(): number {
     let bytes = 0;
@@ -193,11 +216,13 @@ export class Links {
       return;
     }
     link.openedAtMs = nowMs;
-    this.#open.set(peer.pod, link);
     if (former !== undefined) {
+      // Frames that the mesh still has for the former stream must not get into the new one.
+      this.#open.delete(peer.pod);
       former.close('duplicate');
       this.#events.closed(peer.pod, 'error', 'duplicate');
     }
+    this.#open.set(peer.pod, link);
     this.#diallers.get(peer.pod)?.connected(link);
     this.#events.opened(peer);
   }

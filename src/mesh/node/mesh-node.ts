@@ -214,6 +214,21 @@ export class MeshNode {
     return this.#mesh.silentMembers(this.#nowMs);
   }
 
+  /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
+  bootOf(pod: string): string {
+    return this.#mesh.bootOf(pod);
+  }
+
+  /** Whether this pod remembers that a record has ended. */
+  hasEnded(shard: string, key: string): boolean {
+    return this.#mesh.hasEnded(shard, key);
+  }
+
+  /** A pod that is about to leave lets other standbys claim the shards of a dead owner first. */
+  setLeaving(isLeaving: boolean): void {
+    this.#mesh.setLeaving(isLeaving);
+  }
+
   /** Describes the current state, with all shards or only with this one. */
   report(shard?: string): MeshReport {
     return this.#mesh.report(this.#nowMs, shard);
@@ -344,8 +359,8 @@ export class MeshNode {
   #report(effect: ProgramEffect): void {
     this.#log.effect(effect);
     this.#metrics.effect(effect);
-    // Data that waits in the stream of a silent peer would be outdated when it arrives.
-    if (effect.kind === 'member' && !effect.alive) this.#links.close(effect.pod);
+    if (effect.kind === 'member' && !effect.alive) this.#links.peerIsSilent(effect.pod);
+    if (effect.kind === 'member' && effect.alive) this.#links.peerIsBack(effect.pod);
     this.#parts.onEffect(effect);
   }
 

@@ -24,6 +24,8 @@ const LARGE_VACANCY_STEP_MS = 1000;
 const STALE_COPY_MS = 2000;
 /** How long a shard must have been without an owner before it is vacant (protocol §3). */
 export const VACANT_MS = 2000;
+/** Best rank of a standby in sync that is about to leave: its calls would have to move twice. */
+const LEAVING_RANK = 25;
 /** Best rank of a pod whose copy is not in sync. */
 const STALE_COPY_RANK = 100;
 /** Best rank of a pod without a copy. */
@@ -92,8 +94,9 @@ export class Candidates {
     const { orphanSinceMs, standbys, store } = state;
     const index = standbys.indexOf(this.#core.pod);
     const sinceMs = orphanSinceMs + this.#core.settings.failoverDelayMs;
+    const rank = index + (this.#core.isLeaving ? LEAVING_RANK : 0);
     if (inSyncAt(this.#core, state, orphanSinceMs))
-      return { reason: 'dead', rank: index, dueAtMs: sinceMs + index * RANK_STEP_MS, inSync: true, why };
+      return { reason: 'dead', rank, dueAtMs: sinceMs + rank * RANK_STEP_MS, inSync: true, why };
     if (store.size === 0 && index < 0) return this.#vacancy(state, why);
     const order = index < 0 ? this.#ringIndex(state.shard) : index;
     const dueAtMs = sinceMs + STALE_COPY_MS + order * RANK_STEP_MS;

@@ -24,6 +24,8 @@ export class MeshCore {
   /** Processes with a stream that are neither members nor configured peers (protocol §7). */
   readonly guests: Map<string, Peer> = new Map<string, Peer>();
   readonly shards: Map<string, ShardState> = new Map<string, ShardState>();
+  /** Whether this pod is cordoned or shuts down. */
+  isLeaving = false;
   /** Incremented whenever the shards, their placement or the peers change. */
   placementVersion = 0;
   nowMs: number;

@@ -2,6 +2,9 @@ import type { MeshCore } from './core.ts';
 import type { Peer } from './peer.ts';
 import type { ShardState } from './shard-state.ts';
 
+/** How long a pod that counts as dead may still come back and finish what it has begun, in ms (protocol §4). */
+export const STALL_LIMIT_MS = 5_000;
+
 /** How long an owner may report that it hears nobody, although its probes were answered, as a share of `suspectAfter` (protocol §2). */
 const DEAF_SHARE = 0.5;
 

@@ -1,3 +1,4 @@
+export { STALL_LIMIT_MS } from './evidence.ts';
 export { isNewer } from './copy-store.ts';
 export { Bits } from './digest.ts';
 export { Mesh, type RecordChange, type ForwardedRecord } from './mesh.ts';

@@ -1,4 +1,4 @@
-import { Candidates, HEARTBEAT_VALID_MS, inSyncAt } from './candidates.ts';
+import { Candidates, HEARTBEAT_VALID_MS } from './candidates.ts';
 import { Claims } from './claims.ts';
 import { MeshCore } from './core.ts';
 import { DesiredStandbys } from './desired-standbys.ts';
@@ -297,6 +297,22 @@ export class Mesh {
       .map(({ pod }) => pod);
   }
 
+  /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
+  bootOf(pod: string): string {
+    const peer = this.#core.peers.get(pod);
+    return peer?.exitedAtMs === -Infinity ? peer.boot : '';
+  }
+
+  /** Whether this pod remembers that a record has ended. */
+  hasEnded(shard: string, key: string): boolean {
+    return this.#core.shards.get(shard)?.store.isEnded(key) === true;
+  }
+
+  /** A pod that is about to leave lets other standbys claim the shards of a dead owner first (protocol §3). */
+  setLeaving(isLeaving: boolean): void {
+    this.#core.isLeaving = isLeaving;
+  }
+
   /** Adopts a roster with a higher number once it is on disk, and passes it on. */
   adoptRoster(roster: RosterConfig, nowMs: number): void {
     this.#advance(nowMs);
@@ -320,19 +336,13 @@ export class Mesh {
   /** Describes the current state, with all shards or only with this one. */
   report(nowMs: number, shard?: string): MeshReport {
     this.#advance(nowMs);
-    const { number, conflict, majority, selfVotes, adoptedAtMs } = this.#roster;
-    return reportMesh(this.#core, {
-      shard,
-      roster: { number, conflict, majority, members: this.#roster.members.length, adoptedAtMs },
-      voterId: this.#memory.voterId,
-      voter: selfVotes,
-      granted: this.#memory.highest(shard),
-      alive: (pod) => this.#evidence.alive(pod),
-      votes: (peer) => this.#roster.isVoter(peer.pod, peer.voterId),
-      mayAct: (state) => this.#ownership.mayAct(state),
-      inSync: (state) => inSyncAt(this.#core, state, this.#core.nowMs),
-      memberPods: this.#roster.members.map((member) => member.pod),
-    });
+    const parts = {
+      evidence: this.#evidence,
+      memory: this.#memory,
+      ownership: this.#ownership,
+      roster: this.#roster,
+    };
+    return reportMesh(this.#core, parts, shard);
   }
 
   /** Returns what the caller must do now, in this order. */

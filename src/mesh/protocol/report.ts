@@ -1,8 +1,12 @@
+import { inSyncAt } from './candidates.ts';
 import type { MeshCore } from './core.ts';
-import type { Peer } from './peer.ts';
+import type { Evidence } from './evidence.ts';
 import type { ShardState } from './shard-state.ts';
 import type { Owner } from './owner.ts';
 import type { Role } from './options.ts';
+import type { Ownership } from './ownership.ts';
+import type { Roster } from './roster.ts';
+import type { VoterMemory } from './voter-memory.ts';
 
 /** A peer in this pod's view. */
 export interface MemberReport {
@@ -64,41 +68,36 @@ export interface MeshReport {
 
 /** What the report needs besides the core. */
 export interface ReportParts {
-  /** The only shard to describe; all if left out. */
-  shard?: string | undefined;
-  roster: MeshReport['roster'];
-  voterId: string;
-  voter: boolean;
-  granted: ReadonlyMap<string, number>;
-  memberPods: readonly string[];
-  alive: (pod: string) => boolean;
-  votes: (peer: Peer) => boolean;
-  mayAct: (state: ShardState) => boolean;
-  inSync: (state: ShardState) => boolean;
+  readonly evidence: Evidence;
+  readonly memory: VoterMemory;
+  readonly ownership: Ownership;
+  readonly roster: Roster;
 }
 
-/** Describes the current state of the mesh. */
-export function reportMesh(core: MeshCore, parts: ReportParts): MeshReport {
-  const alive = parts.memberPods.filter((pod) => parts.alive(pod)).length;
-  const states = parts.shard === undefined ? [...core.shards.values()] : [core.shards.get(parts.shard)];
+/** Describes the current state of the mesh, with all shards or only with this one. */
+export function reportMesh(core: MeshCore, parts: ReportParts, shard?: string): MeshReport {
+  const { evidence, memory, roster } = parts;
+  const { adoptedAtMs, conflict, majority, members, number } = roster;
+  const alive = members.filter(({ pod }) => evidence.alive(pod)).length;
+  const states = shard === undefined ? [...core.shards.values()] : [core.shards.get(shard)];
   return {
     pod: core.pod,
     boot: core.boot,
-    roster: parts.roster,
-    voterId: parts.voterId,
-    voter: parts.voter,
+    roster: { number, conflict, majority, members: members.length, adoptedAtMs },
+    voterId: memory.voterId,
+    voter: roster.selfVotes,
     settled: core.settled,
-    majorityAlive: alive >= parts.roster.majority,
+    majorityAlive: alive >= majority,
     members: [...core.peers.values()].map((peer) => ({
       pod: peer.pod,
       role: peer.role,
-      alive: parts.alive(peer.pod),
+      alive: evidence.alive(peer.pod),
       linked: peer.link?.greeted === true,
       rttMs: peer.rttMs,
-      voter: parts.votes(peer),
+      voter: roster.isVoter(peer.pod, peer.voterId),
     })),
     shards: states.filter((state) => state !== undefined).map((state) => reportShard(core, state, parts)),
-    granted: parts.granted,
+    granted: memory.highest(shard),
   };
 }
 
@@ -110,7 +109,7 @@ function reportShard(core: MeshCore, state: ShardState, parts: ReportParts): Sha
     owner: state.owner,
     role: roleOf(core, state),
     phase: phaseOf(state, parts),
-    inSync: parts.inSync(state),
+    inSync: inSyncAt(core, state, core.nowMs),
     standbys: tenure?.standbys ?? state.standbys,
     standbysInSync: streams.filter(([, stream]) => stream.state === 'synced').map(([pod]) => pod),
     sequence: tenure?.log.sequence ?? state.copy.sequence,
@@ -131,5 +130,5 @@ function roleOf(core: MeshCore, state: ShardState): ShardReport['role'] {
 function phaseOf(state: ShardState, parts: ReportParts): ShardReport['phase'] {
   if (state.tenure === undefined) return 'none';
   if (state.tenure.phase !== 'active') return state.tenure.phase;
-  return parts.mayAct(state) ? 'active' : 'isolated';
+  return parts.ownership.mayAct(state) ? 'active' : 'isolated';
 }

@@ -19,8 +19,19 @@ export class ProxyMetrics extends MetricSet {
   readonly callsAnswered: Counter = this.counter('rehome_calls_answered_total', 'Calls answered with a 2xx.');
   readonly callsEnded: Counter<'cause'> = this.counter(
     'rehome_calls_ended_total',
-    'Answered calls that have ended, by cause: bye, lost, unreachable, shutdown, session_expired, max_duration, keep_alive.',
-    { cause: ['bye', 'lost', 'unreachable', 'shutdown', 'session_expired', 'max_duration', 'keep_alive'] },
+    'Answered calls that have ended, by cause: bye, left, lost, unreachable, shutdown, session_expired, max_duration, keep_alive.',
+    {
+      cause: [
+        'bye',
+        'left',
+        'lost',
+        'unreachable',
+        'shutdown',
+        'session_expired',
+        'max_duration',
+        'keep_alive',
+      ],
+    },
   );
   readonly countCallEnded: (cause: string) => void = this.tally((cause, count) => {
     this.callsEnded.inc({ cause }, count);

@@ -1,5 +1,6 @@
 import { randomFillSync, randomInt } from 'node:crypto';
 import { systemClock } from '../../runtime/clock.ts';
+import { Lag } from '../../runtime/lag.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { standardOutput } from '../../runtime/standard-output.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
@@ -25,6 +26,7 @@ export interface Runtime {
   readonly log: Logger;
   readonly metrics: ProxyMetrics;
   readonly wheel: TimingWheel;
+  readonly lag: Lag;
   readonly random: RandomSource;
   /** Milliseconds that never go back, for intervals in this process. */
   readonly monotonicMs: () => number;
@@ -38,10 +40,12 @@ export interface Runtime {
 
 /** The runtime of this machine. `writeLine` replaces standard output. */
 export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = writeToOutput): Runtime {
+  const wheel = new TimingWheel(systemClock);
   return {
     log,
     metrics,
-    wheel: new TimingWheel(systemClock),
+    wheel,
+    lag: new Lag(wheel, monotonicMs, () => performance.nodeTiming.idleTime),
     random: new RandomPool(),
     monotonicMs,
     wallMs,

@@ -5,16 +5,18 @@ import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Call } from './call.ts';
 import type { CallTable } from './call-table.ts';
 import type { CdrWriter } from './cdr/cdr-writer.ts';
+import type { LateByes } from './late-byes.ts';
 import type { Transfers } from './transfers.ts';
 
 /** Why an answered call ended, in CDR and metrics. */
 export type EndCause =
-  'bye' | 'lost' | 'unreachable' | 'shutdown' | 'session_expired' | 'max_duration' | 'keep_alive';
+  'bye' | 'left' | 'lost' | 'unreachable' | 'shutdown' | 'session_expired' | 'max_duration' | 'keep_alive';
 
 /** Dependencies of `CallCloser`. */
 export interface CallCloserParts {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
+  readonly lateByes: LateByes;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
   readonly transfers: Transfers;
@@ -38,7 +40,7 @@ export class CallCloser {
 
   /** `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. */
   close(call: Call, cause: EndCause, reason = ''): void {
-    const { calls, cdrs, media, mesh, transfers } = this.#parts;
+    const { calls, cdrs, lateByes, media, mesh, transfers } = this.#parts;
     const { record } = call;
     if (!calls.end(call)) return;
     if (record.subscription) {
@@ -54,11 +56,17 @@ export class CallCloser {
     mesh.end(record.shard, record.id);
     for (const listener of this.#listeners) listener(record);
     if (cause === 'bye') transfers.add(call);
-    // A BYE that the former owner relayed before it died explains why the endpoints no longer know the call.
-    const known = cause === 'lost' && record.hangUp ? 'bye' : cause;
+    if (cause === 'left') lateByes.missed(record.id);
+    const known = knownCause(record, cause);
+    if (known === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(known);
     media.end(record, (measured) => {
       cdrs.answered(record, { cause: known, status: 200, reason, media: measured });
     });
   }
+}
+
+/** A BYE that the former owner relayed before it died explains why the endpoints no longer know the call. */
+function knownCause({ hangUp }: DialogRecord, cause: EndCause): EndCause {
+  return (cause === 'left' || cause === 'lost') && hangUp ? 'bye' : cause;
 }

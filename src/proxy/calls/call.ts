@@ -1,6 +1,5 @@
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, HangUp, LegIndex } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
-import type { SkippedCSeqs } from '../../dialog/skipped-cseqs.ts';
 import type { CallGate } from '../media/delivery-queue.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
@@ -50,8 +49,8 @@ export interface CallEvents {
 export class Call implements MediaCall {
   record: DialogRecord;
   readonly replication: ReplicationState = { gate: undefined, acknowledged: undefined, sent: undefined };
-  /** For each leg, the CSeqs that its endpoint has skipped so far. Written by `InDialogRequests`. */
-  skipped: readonly [SkippedCSeqs, SkippedCSeqs] | undefined;
+  /** The endpoint that has answered 481 first, and when. Written by `LateByes`. */
+  unknownSince: Omit<HangUp, 'reason'> | undefined;
   /** What the keep-alive knows of the endpoints; undefined while it does not watch the call. */
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
   hasLostMedia = false;

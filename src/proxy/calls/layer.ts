@@ -11,9 +11,11 @@ import { CallTable } from './call-table.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
 import { FormerCalls } from './former-calls.ts';
+import { LateByes } from './late-byes.ts';
 import { OwnRequests } from './own-requests.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
 import { Replicator } from './replicator.ts';
+import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { Transfers } from './transfers.ts';
 
@@ -21,8 +23,10 @@ import { Transfers } from './transfers.ts';
 export interface CallsLayer {
   readonly absent: AbsentEndpoints;
   readonly cdrs: CdrWriter;
+  readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly former: FormerCalls;
+  readonly lateByes: LateByes;
   readonly refused: RefusedCalls;
   readonly replaced: ReplacedCalls;
   readonly replicator: Replicator;
@@ -43,8 +47,8 @@ interface Below {
 
 export function newCallsLayer({ base, transport, cluster, transactions, routes, media }: Below): CallsLayer {
   const { config, limitReports, runtime } = base;
-  const { connections, listeners } = transport;
-  const { mesh, peers, reconnections } = cluster;
+  const { backlog, connections, listeners } = transport;
+  const { mesh, peers, reconnections, remote, stalled } = cluster;
   const { credentials, nextHops } = routes;
   const table = new CallTable(runtime);
   table.onAdded((record) => {
@@ -53,13 +57,16 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
   });
   const former = new FormerCalls();
   const absent = new AbsentEndpoints(runtime, { connections, mesh, nextHops, reconnections });
-  const cdrs = new CdrWriter(runtime, { config, mesh, peers });
+  const cdrs = new CdrWriter(runtime, { config, mesh, peers, stalled });
   const transfers = new Transfers(runtime);
+  const lateByes = new LateByes(runtime, { backlog, mesh, stalled });
   const layer: CallsLayer = {
     absent,
     cdrs,
-    closer: new CallCloser(runtime, { calls: table, cdrs, media: media.sessions, mesh, transfers }),
+    claims: new RequestClaims(runtime, { mesh, peers, remote, stalled, transactions: transactions.table }),
+    closer: new CallCloser(runtime, { calls: table, cdrs, lateByes, media: media.sessions, mesh, transfers }),
     former,
+    lateByes,
     refused: new RefusedCalls(runtime, { config, limitReports, mesh }),
     replaced: new ReplacedCalls({ calls: table, config, peers }),
     replicator: new Replicator(runtime, { config, formerCalls: former, mesh, peers }),
@@ -82,7 +89,19 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
   return layer;
 }
 
-function handlePodMessages({ absent, table }: CallsLayer, { inbox, peers }: ClusterLayer): void {
+function handlePodMessages(
+  { absent, cdrs, claims, table }: CallsLayer,
+  { inbox, peers }: ClusterLayer,
+): void {
+  inbox.on('claim', (from, { isRinging, key }) => {
+    claims.asked(from, key, isRinging);
+  });
+  inbox.on('claimed', (from, { isTaken, key }) => {
+    claims.answered(from, key, isTaken);
+  });
+  inbox.on('written', (from, { id, isRefused }) => {
+    cdrs.answeredBy(from, id, isRefused);
+  });
   inbox.on('connected', (from, { flow }) => {
     absent.connected({ ...flow, via: from });
   });

@@ -155,9 +155,9 @@ export class OwnRequests {
   }
 
   /** Accepts a 2xx that no caller waits for, and ends its dialog at once (RFC 3261 §13.2.2.4). */
-  endFork(fork: DialogRecord, inviteCSeq: number): void {
+  endFork(fork: DialogRecord, inviteCSeq: number, done: () => void = () => undefined): void {
     this.acknowledge(fork, 1, { cseq: inviteCSeq });
-    this.hangUp(fork, 1);
+    this.hangUp(fork, 1, { done });
   }
 
   #openAt(flow: Flow, { shard, target }: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {

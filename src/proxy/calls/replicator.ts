@@ -60,21 +60,33 @@ export class Replicator {
     return sequence;
   }
 
-  /** Replicates, and runs `deliver` when a standby has the record or the wait is over. */
-  protect(call: Call, deliver: () => void): void {
+  /** Replicates, and runs `deliver` when a standby has the record or the wait is over. `isUnprotected`: the wait was in vain. */
+  protect(call: Call, deliver: (isUnprotected: boolean) => void): void {
     const sequence = this.replicate(call, true);
     if (this.#parts.config.replication.durability === 'async') {
-      deliver();
+      deliver(false);
     } else if (sequence === undefined || this.#parts.mesh.inSyncStandbys(call.record.shard) === 0) {
       this.#runtime.metrics.unprotectedAnswers.inc({ reason: 'no_standby' });
-      deliver();
+      deliver(sequence !== undefined);
     } else {
       const { protectTimeoutMs: timeoutMs } = this.#parts.config.replication;
       const expired = (): void => {
         this.#runtime.metrics.unprotectedAnswers.inc({ reason: 'timeout' });
       };
-      this.#close(call, { sequence, timeoutMs, expired }).push(deliver);
+      this.#close(call, { sequence, timeoutMs, expired }).push(() => {
+        deliver(sequence > (this.#acknowledged.get(call.record.shard) ?? 0));
+      });
     }
+  }
+
+  /** Like `protect`, for a request: a wait in vain leaves no call unprotected. */
+  copyFirst(call: Call, deliver: () => void): void {
+    const { config, mesh } = this.#parts;
+    const { durability, protectTimeoutMs: timeoutMs } = config.replication;
+    const sequence = this.replicate(call, true);
+    if (durability === 'async' || sequence === undefined || mesh.inSyncStandbys(call.record.shard) === 0)
+      deliver();
+    else this.#close(call, { sequence, timeoutMs, expired: () => undefined }).push(deliver);
   }
 
   /**
@@ -120,8 +132,12 @@ export class Replicator {
     for (const gate of [...(this.#gates.get(shard) ?? [])]) gate.release();
   }
 
-  /** Whether a request of the pod's own may have the next CSeq of a leg. If not, the standbys get a newer copy, which allows it. */
+  /**
+   * Whether a request of the pod's own may have the next CSeq of a leg. It must not overtake one that waits at a gate. If the number is too
+   * high, the standbys get a newer copy, which allows it.
+   */
   prepareCSeq(call: Call, leg: LegIndex): boolean {
+    if (call.replication.gate) return false;
     if (this.#mayUseNextCSeq(call, leg)) return true;
     call.record.version++;
     this.replicate(call, true);

@@ -81,6 +81,11 @@ export class RingingCopies {
     this.#mesh.end(call.record.shard, copied.key);
   }
 
+  /** Whether other pods have got a copy of the call that was not withdrawn. */
+  wasCopied(call: Call): boolean {
+    return this.#copied.has(call) || this.#taken.has(call);
+  }
+
   /** Whether another pod continues the call, because this one was cut off or frozen and counted as dead. */
   isTakenOver(call: Call): boolean {
     return this.#taken.has(call) || (this.#copied.has(call) && !this.#mesh.mayAct(call.record.shard));
@@ -105,15 +110,20 @@ export class RingingCopies {
 
   #replicate(call: Call, setup: Setup): void {
     const { version } = setup;
-    const { id, shard } = call.record;
+    const { shard } = call.record;
     const copied = this.#copied.get(call);
     if (version === (copied?.version ?? 0) || !this.#mesh.isReady(shard)) return;
-    const ringing = setup.copy();
+    // Without the lease, the copy might reach nobody, and its call would wait for the other pods in vain.
+    const ringing = copied || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
     if (!ringing) return;
-    const key = copied?.key ?? `${RINGING_KEY_PREFIX}${id}:${String(this.#mesh.ownerOf(shard)?.epoch ?? 0)}`;
+    const key = copied?.key ?? this.#newKey(call);
     this.#copied.set(call, { key, version, bytes: encodeRingingCall(ringing) });
     this.#mesh.put(shard, key, version, false);
     if (!copied) this.#announce(ringing);
+  }
+
+  #newKey({ record: { id, shard } }: Call): string {
+    return `${RINGING_KEY_PREFIX}${id}:${String(this.#mesh.ownerOf(shard)?.epoch ?? 0)}`;
   }
 
   /** Tells the pod that forwarded the INVITE about the copy. Without one, that pod would start the call again if this one died. */

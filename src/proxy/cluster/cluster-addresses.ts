@@ -6,7 +6,7 @@ import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { Peers } from './peers.ts';
-import type { PodMessage } from './pod-message.ts';
+import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -55,12 +55,23 @@ export class ClusterAddresses {
     // Rounded up, so that no address lives longer by being passed on.
     const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
     const clock = this.#runtime.clock.read();
-    this.#parts.peers.broadcast({ kind: 'addresses', addresses: this.#own, others, clock });
+    this.#parts.peers.broadcast({
+      kind: 'addresses',
+      addresses: this.#own,
+      others,
+      clock,
+      level: MESSAGE_LEVEL,
+    });
   }
 
-  /** Sends this pod's addresses to one pod, before a request that contains them. */
-  announceTo(pod: string): void {
-    this.#parts.peers.send(pod, { kind: 'addresses', addresses: this.#own, others: [] });
+  /** Sends this pod's addresses to one pod, before a request that contains them; false if it cannot be reached now. */
+  announceTo(pod: string): boolean {
+    return this.#parts.peers.send(pod, {
+      kind: 'addresses',
+      addresses: this.#own,
+      others: [],
+      level: MESSAGE_LEVEL,
+    });
   }
 
   /** Stores the addresses and the time that another pod has sent. */

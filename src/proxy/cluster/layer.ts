@@ -8,7 +8,9 @@ import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
 import { Reconnections } from './reconnections.ts';
 import { RecordKinds } from './record-kinds.ts';
+import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
+import { StalledPods } from './stalled-pods.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
@@ -21,8 +23,10 @@ export interface ClusterLayer {
   readonly placement: NewCallPlacement;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
+  readonly remote: RemoteTransactions;
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
+  readonly stalled: StalledPods;
   readonly unwritable: UnwritablePods;
 }
 
@@ -47,8 +51,10 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     placement: new NewCallPlacement(shards, mesh, runtime.monotonicMs),
     reconnections: new Reconnections(peers, runtime.monotonicMs),
     records: new RecordKinds(),
+    remote: new RemoteTransactions(runtime.monotonicMs),
     shards,
     sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
+    stalled: new StalledPods(runtime, { mesh, peers }),
     unwritable: new UnwritablePods(runtime.monotonicMs),
   };
   handlePodMessages(layer);
@@ -56,7 +62,7 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
 }
 
 function handlePodMessages(layer: ClusterLayer): void {
-  const { addresses, inbox, leaving, peers, reconnections, unwritable } = layer;
+  const { addresses, inbox, leaving, peers, reconnections, stalled, unwritable } = layer;
   inbox.on('accept', (from, { offerId, replaces }) => {
     peers.accepted(from, offerId, replaces);
   });
@@ -65,6 +71,13 @@ function handlePodMessages(layer: ClusterLayer): void {
   });
   inbox.on('addresses', (from, message) => {
     addresses.learn(from, message);
+    peers.noteLevel(from, message.level);
+  });
+  inbox.on('catchUp', (from, { question }) => {
+    stalled.asked(from, question);
+  });
+  inbox.on('caughtUp', (from, { question }) => {
+    stalled.caughtUp(from, question);
   });
   inbox.on('cannotVote', (from) => {
     unwritable.add(from);

@@ -13,6 +13,9 @@ export type ViewedMesh = Pick<
   | 'mayAct'
   | 'ownerOf'
   | 'silentMembers'
+  | 'bootOf'
+  | 'hasEnded'
+  | 'setLeaving'
   | 'handOver'
   | 'report'
 >;
@@ -25,6 +28,7 @@ export class MeshView {
   readonly #ready = new Set<string>();
   readonly #standbys = new Map<string, number>();
   readonly #alive = new Set<string>();
+  readonly #everAlive = new Set<string>();
   /** Resolves when the cluster has given this pod up. */
   readonly removed: Promise<void>;
   #isRemoved = false;
@@ -48,6 +52,8 @@ export class MeshView {
     switch (effect.kind) {
       // `setReady` follows when the calls are taken over.
       case 'takenOver':
+        this.#ready.delete(effect.shard);
+        return;
       case 'paused':
         this.#ready.delete(effect.shard);
         return;
@@ -59,8 +65,7 @@ export class MeshView {
         this.#standbys.set(effect.shard, effect.inSync);
         return;
       case 'member':
-        if (effect.alive && this.#carriesCalls(effect.pod)) this.#alive.add(effect.pod);
-        else this.#alive.delete(effect.pod);
+        this.#updateMember(effect.pod, effect.alive);
         return;
       case 'removed':
         this.#isRemoved = true;
@@ -158,6 +163,21 @@ export class MeshView {
     return this.#mesh.silentMembers();
   }
 
+  /** The boot id of a pod's current process; '' if none is known, or it has provably ended. */
+  bootOf(pod: string): string {
+    return this.#mesh.bootOf(pod);
+  }
+
+  /** Whether this pod remembers that a record has ended. */
+  hasEnded(shard: string, key: string): boolean {
+    return this.#mesh.hasEnded(shard, key);
+  }
+
+  /** A pod that is about to leave lets other standbys claim the shards of a dead owner first. */
+  setLeaving(isLeaving: boolean): void {
+    this.#mesh.setLeaving(isLeaving);
+  }
+
   /** A live standby of the shard that is in sync and accepted by `accepts`. */
   successor(shard: string, accepts: (pod: string) => boolean): string | undefined {
     const report = this.#mesh.report(shard).shards.find((each) => each.shard === shard);
@@ -167,6 +187,18 @@ export class MeshView {
   /** Begins a planned handover; returns the reason if it is refused. */
   handOver(shard: string, pod: string): string | undefined {
     return this.#mesh.handOver(shard, pod);
+  }
+
+  /** Whether a pod has been among the living ones. */
+  wasAlive(pod: string): boolean {
+    return this.#everAlive.has(pod);
+  }
+
+  #updateMember(pod: string, isAlive: boolean): void {
+    this.#alive.delete(pod);
+    if (!isAlive || !this.#carriesCalls(pod)) return;
+    this.#alive.add(pod);
+    this.#everAlive.add(pod);
   }
 
   /** Witnesses are members, but take no messages of endpoints. */

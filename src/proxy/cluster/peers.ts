@@ -47,6 +47,8 @@ export class Peers {
   readonly #mesh: MeshLinks;
   readonly #wheel: Runtime['wheel'];
   readonly #questions = new Map<number, Question>();
+  /** Pods of a release whose messages have no level. */
+  readonly #outdated = new Set<string>();
   #lastOffer = 0;
   #offersThisSecond = 0;
 
@@ -58,6 +60,17 @@ export class Peers {
   /** False if that pod cannot be reached now. */
   send(pod: string, message: PodMessage): boolean {
     return this.#mesh.send(pod, encodePodMessage(message));
+  }
+
+  /** A pod has announced the level of its messages. */
+  noteLevel(pod: string, level: number | undefined): void {
+    if (level === undefined) this.#outdated.add(pod);
+    else this.#outdated.delete(pod);
+  }
+
+  /** Whether a pod does not know the messages that came with the first level. */
+  isOutdated(pod: string): boolean {
+    return this.#outdated.has(pod);
   }
 
   /** Sends to all pods that are alive. */

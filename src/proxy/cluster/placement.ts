@@ -83,6 +83,7 @@ export class NewCallPlacement {
   /** After 3 s, the new calls of a cordoned pod go to others, if there are any. */
   set isCordoned(isCordoned: boolean) {
     if (isCordoned === Number.isFinite(this.#cordonedSinceMs)) return;
+    this.#mesh.setLeaving(isCordoned);
     this.#cordonedSinceMs = isCordoned ? this.#monotonicMs() : Infinity;
     this.#leavingShards = isCordoned ? this.#shards.all.filter((shard) => this.#mesh.owns(shard)) : [];
   }

@@ -23,7 +23,8 @@ import type { Flow } from '../transport/flow.ts';
  *
  * - `handle`: the receiver owns the dialog of this request, or has sent the request that this response answers. The sender adds its record of the dialog if it has one. For a registered phone,
  *   the owner of the registration sends it, with the binding, to the pod with the phone's flow, which sends both back if that flow has ended.
- *   `isResumed`: the callee may have had this INVITE from a pod that died.
+ *   `isResumed`: the callee may have had this INVITE from a pod that died; within a call, the request may not have been carried out.
+ *   `isLate`: the caller may have repeated this INVITE to another pod.
  * - `offer`: the sender has nothing that matches a SIP request. `text` is a short one that belongs to the same transaction and dialog. The
  *   receiver answers `accept`, and gets the request by `handle`, or `decline`.
  * - `find`: the sender looks for the call that a Replaces value names. The receiver answers `accept`, with the value as the endpoint that it is
@@ -40,7 +41,12 @@ import type { Flow } from '../transport/flow.ts';
  * - `moved`: the call in `record` has left `shard` for the one that the record names. The receiver owns one of the two. The record says if the
  *   call has ended since.
  * - `ended`: a call of the receiver's shard has ended. The receiver writes its CDR, `line`.
+ *   It answers `written`, with `isRefused` if it does not own the shard; without that, the sender repeats the message.
+ * - `claim`: the sender wants to go on with the request whose server transaction has this `key`. `isRinging`: it is an INVITE that the callee
+ *   has got. The receiver answers `claimed`, with `isTaken` if it goes on with the request itself.
+ * - `catchUp`: the receiver answers `caughtUp` when it has handled all that is in its sockets.
  * - `addresses`: the host:port values at which the sender takes SIP messages, and `others`, at which other pods do or did. `clock` has just been read.
+ *   `level` is the sender's {@link MESSAGE_LEVEL}.
  * - `limitedCalls`: how many calls the sender has of each route and target with a limit.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
  * - `cannotVote`: the sender cannot write its voter file.
@@ -54,6 +60,7 @@ export type PodMessage =
       record?: RecordCopy;
       binding?: Uint8Array;
       isResumed?: boolean;
+      isLate?: boolean;
     }
   | { kind: 'offer'; offerId: number; flow: Flow; text: string }
   | { kind: 'find'; offerId: number; replaces: string }
@@ -69,9 +76,17 @@ export type PodMessage =
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
   | { kind: 'cannotVote' }
+  | { kind: 'written'; id: string; isRefused: boolean }
+  | { kind: 'claim'; key: string; isRinging: boolean }
+  | { kind: 'claimed'; key: string; isTaken: boolean }
+  | { kind: 'catchUp'; question: number }
+  | { kind: 'caughtUp'; question: number }
   | { kind: 'leaving'; hasCalls: boolean }
-  | { kind: 'addresses'; addresses: string[]; others: HeardAddress[]; clock?: ClockReading }
+  | { kind: 'addresses'; addresses: string[]; others: HeardAddress[]; clock?: ClockReading; level?: number }
   | { kind: 'limitedCalls'; counts: CallCount[] };
+
+/** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
+export const MESSAGE_LEVEL = 1;
 
 /** The host:port of a pod, and how long ago that pod sent it, in ms. */
 export interface HeardAddress {
@@ -123,6 +138,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
       record: [3, optional(record)],
       binding: [4, optional(bytes)],
       isResumed: [5, optional(flag)],
+      isLate: [6, optional(flag)],
     },
   ],
   offer: [2, { offerId: [1, uint], flow: [2, flowType], text: [3, text] }],
@@ -137,6 +153,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
       addresses: [1, list(text)],
       others: [2, list(struct<HeardAddress>({ address: [1, text], ageMs: [2, uint] }))],
       clock: [3, optional(clockReading)],
+      level: [4, optional(uint)],
     },
   ],
   accept: [9, { offerId: [1, uint], replaces: [2, optional(text)] }],
@@ -148,6 +165,11 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   connected: [15, { flow: [1, flowType] }],
   moved: [16, { shard: [1, text], record: [2, bytes] }],
   needed: [17, { offerId: [1, uint] }],
+  written: [18, { id: [1, text], isRefused: [2, flag] }],
+  claim: [19, { key: [1, text], isRinging: [2, flag] }],
+  claimed: [20, { key: [1, text], isTaken: [2, flag] }],
+  catchUp: [21, { question: [1, uint] }],
+  caughtUp: [22, { question: [1, uint] }],
   cannotVote: [24, {}],
 });
 

@@ -1,4 +1,4 @@
-import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
+import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
 
 /** One kind of the records that the mesh copies to standbys, such as calls or bindings, and what a change of owner means for it. */
 export interface RecordKind {
@@ -6,8 +6,10 @@ export interface RecordKind {
   readonly keyPrefix: string;
   /** The bytes of a record of this pod, for the mesh to send. */
   read(shard: string, key: string): Uint8Array | undefined;
-  /** Takes the copy of a record. `deadOwner` is the pod whose death has brought the shard here, unless the copy turns up later. */
-  takeOver(shard: string, copy: ReplicatedRecord, deadOwner?: string): void;
+  /** Takes the copy of a record. `deadOwner` is the process whose death has brought the shard here, unless the copy turns up later. */
+  takeOver(shard: string, copy: ReplicatedRecord, deadOwner?: Owner): void;
+  /** Takes a record that a former owner has changed after it lost the shard. Calls have a way of their own. */
+  adopt?(bytes: Uint8Array): void;
   /** Another pod has ended a record. */
   ended?(shard: string, key: string): void;
   /** This pod begins to hand a shard over. */

@@ -1,19 +1,17 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { H, identifyingPart, parseMessage, SipMessage } from '../../sip/index.ts';
+import { H, identifyingPart, parseMessage, SipMessage, clientKey, serverKey } from '../../sip/index.ts';
 import type { FloodGuard } from '../admission/flood-guard.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { Call } from '../calls/call.ts';
 import type { ReplacedCalls } from '../calls/replaced-calls.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
+import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { SharedConnections } from '../cluster/shared-connections.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { FlowProbes } from '../phones/flow-probes.ts';
 import type { Phones } from '../phones/phones.ts';
-import type { InDialogRequests } from '../proxying/in-dialog.ts';
 import type { NewRequests, NewRequest } from '../proxying/new-requests.ts';
 import { acknowledgesStateless, type Responder } from '../proxying/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
@@ -22,42 +20,40 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
 import type { Answers } from './answers.ts';
+import { type CallRequestParts, CallRequests } from './call-requests.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
-import type { RequestLimits } from './request-limits.ts';
 import { mayBeInCall, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `Dispatcher`. */
-export interface DispatcherParts {
+export interface DispatcherParts extends CallRequestParts {
   readonly answers: Answers;
   readonly backlog: Backlog;
   readonly floodGuard: FloodGuard;
   readonly forwarded: ForwardedRequests;
   readonly forwarder: Forwarder;
   readonly held: HeldRequests;
-  readonly inDialog: InDialogRequests;
   readonly flowProbes: FlowProbes;
   readonly sharedConnections: SharedConnections;
   readonly limitReports: LimitReports;
-  readonly limits: RequestLimits;
   readonly locator: RequestLocator;
-  readonly mesh: MeshView;
   readonly misrouted: MisroutedResponses;
   readonly newRequests: NewRequests;
   readonly peers: Peers;
   readonly phones: Phones;
+  readonly remote: RemoteTransactions;
   readonly replaced: ReplacedCalls;
-  readonly replicator: Replicator;
   readonly responder: Responder;
+  readonly stalled: StalledPods;
   readonly transactions: Transactions;
   readonly trustBoundary: TrustBoundary;
 }
 
 /** What a pod sends along with a request that it forwards. */
-export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isResumed'>;
+export type ForwardedWith = Pick<PodMessage & { kind: 'handle' }, 'binding' | 'isLate' | 'isResumed'>;
 
 /** Requests are held under this name until every pod has said whether it knows them. */
 const UNKNOWN_SHARD = '';
@@ -69,12 +65,15 @@ export class Dispatcher {
   readonly #runtime: Runtime;
   readonly #parts: DispatcherParts;
   readonly #retries: RepeatedTask;
-  /** Requests that the far end may have had from a pod that died. */
-  readonly #resumed = new WeakSet<SipMessage>();
+  readonly #callRequests: CallRequests;
 
   constructor(runtime: Runtime, parts: DispatcherParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#callRequests = new CallRequests(runtime, parts, {
+      hold: this.#hold.bind(this),
+      retry: this.#retry.bind(this),
+    });
     const { backlog, held, mesh } = parts;
     const retryAll = (): void => {
       for (const shard of held.shards()) this.retryHeld(shard, mesh.isBlocked(shard));
@@ -99,7 +98,8 @@ export class Dispatcher {
   };
 
   /** A message that the pod `from` forwarded, and what that pod knows of it. */
-  receiveForwarded(from: string, text: string, flow: Flow, { binding, isResumed }: ForwardedWith = {}): void {
+  receiveForwarded(from: string, text: string, flow: Flow, sent: ForwardedWith = {}): void {
+    const { binding, isResumed } = sent;
     const message = this.#parse(text);
     if (!message) return;
     const nowMs = this.#runtime.monotonicMs();
@@ -109,7 +109,9 @@ export class Dispatcher {
       return;
     }
     if (binding) this.#parts.phones.received(message, binding);
-    if (isResumed === true) this.#resumed.add(message);
+    this.#parts.marks.add(message, sent);
+    // The pod that had the request has let go of it, or is gone.
+    if (isResumed === true && message.toTag !== '') this.#parts.remote.delete(serverKey(message) ?? '');
     this.#dispatchInOrder(message, flow);
   }
 
@@ -132,10 +134,12 @@ export class Dispatcher {
     this.#parts.backlog.prepend(released);
   }
 
-  /** Locates again what was forwarded to a pod that has died. */
-  retryForwarded(pod: string): void {
-    for (const { request, flow } of this.#parts.forwarded.take(pod, this.#runtime.monotonicMs())) {
-      this.#resumed.add(request);
+  /** Locates again what was forwarded to a pod that counted as dead. If it `isBack`, it gets the requests again, since its stream may have broken. */
+  retryForwarded(pod: string, isBack: boolean): void {
+    const { forwarded } = this.#parts;
+    const requests = isBack ? forwarded.unansweredAt(pod) : forwarded.take(pod, this.#runtime.monotonicMs());
+    for (const { request, flow } of requests) {
+      this.#parts.marks.add(request, { isLate: true, isResumed: !isBack });
       this.#retry(request, flow);
     }
   }
@@ -150,7 +154,7 @@ export class Dispatcher {
     const location = this.#parts.locator.locate(request, flow);
     if (location.kind === 'transaction') return true;
     if (RESUMABLE.has(location.kind) && (flow.transport === 'UDP' || this.#parts.mesh.isUp(flow.via))) {
-      this.#resumed.add(request);
+      this.#parts.marks.add(request, { isResumed: true });
       this.#act(location, request, flow);
       return true;
     }
@@ -224,13 +228,13 @@ export class Dispatcher {
   #act(location: RequestLocation, request: SipMessage, flow: Flow): void {
     switch (location.kind) {
       case 'transaction':
-        this.#parts.transactions.receiveAgain(location.server, request);
+        this.#receiveAgain(location.server, request, flow);
         return;
       case 'cancel':
         this.#cancel(location.invite, request, flow);
         return;
       case 'call':
-        this.#handleInCall(location.call, request, flow);
+        this.#callRequests.receive(location.call, request, flow);
         return;
       case 'pod':
         this.#forward(location, request, flow);
@@ -258,6 +262,14 @@ export class Dispatcher {
     }
   }
 
+  /** A pod that has forwarded only a retransmission sees no response, and must not take the request for unanswered. */
+  #receiveAgain(server: ServerEntry, request: SipMessage, { via }: Flow): void {
+    const { peers, transactions } = this.#parts;
+    transactions.receiveAgain(server, request);
+    if (via !== undefined && via !== server.flow.via)
+      peers.send(via, { kind: 'copied', key: clientKey(request) ?? '' });
+  }
+
   #hold(shard: string, request: SipMessage, flow: Flow, isUnknown = false): void {
     this.#parts.held.hold(shard, { request, flow, isUnknown }, this.#runtime.monotonicMs());
     this.#retries.wake();
@@ -279,10 +291,12 @@ export class Dispatcher {
 
   /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
   #offer(request: SipMessage, flow: Flow): void {
-    const { limitReports, peers } = this.#parts;
+    const { limitReports, peers, stalled } = this.#parts;
     const isOffered = peers.offer(request, flow, {
       declined: () => {
-        if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
+        if (request.method === 'CANCEL' && stalled.areCallsInDoubt)
+          this.#hold(UNKNOWN_SHARD, request, flow, true);
+        else if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
       },
       unanswered: () => {
         this.#hold(UNKNOWN_SHARD, request, flow, true);
@@ -296,22 +310,8 @@ export class Dispatcher {
     invite.cancel?.(cancel);
   }
 
-  /** While a message of the dialog waits for a standby, or the request itself has to, it is located again after the wait. */
-  #handleInCall(call: Call, request: SipMessage, flow: Flow): void {
-    const { inDialog, limits, replicator } = this.#parts;
-    if (!limits.admits(request, flow, call)) return;
-    const gate = replicator.gateFor(call, request);
-    if (!gate) {
-      inDialog.receive(call, request, flow, this.#hold.bind(this, call.record.shard, request, flow));
-    } else if (gate.isFull) {
-      this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
-    } else {
-      gate.push(this.#retry.bind(this, request, flow));
-    }
-  }
-
   #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
-    const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#resumed.has(request));
+    const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#parts.marks.of(request));
     if (!isSent) this.#act(to.otherwise, request, flow);
   }
 
@@ -323,8 +323,8 @@ export class Dispatcher {
     const server = transactions.openServer(request, flow);
     // A call counts until it ends, any other request only towards the rate.
     if (!server || location.kind === 'standalone') left();
-    const isResumed = this.#resumed.has(request);
-    if (server) newRequests.begin({ ...location, addressee }, server, { isResumed, left });
+    const { isLate, isResumed } = this.#parts.marks.of(request);
+    if (server) newRequests.begin({ ...location, addressee }, server, { isLate, isResumed, left });
   }
 }
 

@@ -23,7 +23,7 @@ export function emit(
   const isAnswer = text.startsWith('SIP/2.0 ');
   const message = isAnswer && forwarded.size === 0 ? undefined : parseMessage(text);
   if (isAnswer) {
-    if (message instanceof SipMessage) forwarded.answered(message);
+    if (message instanceof SipMessage) forwarded.answered(message, from);
     wire.send(flow, text);
   } else if (message instanceof SipMessage) {
     sharedConnections.send(from, flow, message);

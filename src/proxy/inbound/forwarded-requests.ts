@@ -1,5 +1,6 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
-import { clientKey, type SipMessage } from '../../sip/index.ts';
+import { clientKey, type SipMessage, clientKeyOf, serverKey } from '../../sip/index.ts';
+import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { pendingLimit } from './pending-limit.ts';
 import type { PendingRequest } from './pending-request.ts';
@@ -23,14 +24,16 @@ export class ForwardedRequests {
   readonly #returnedBy = new WeakMap<SipMessage, string>();
   readonly #limit: number;
   readonly #maxBytes: () => number;
+  readonly #remote: RemoteTransactions;
   #bytes = 0;
   /** Until this time, a request that is not in the table may have been forgotten for lack of room, rather than answered. */
   #incompleteUntilMs = -Infinity;
 
   /** If there are more than `limit`, or they are too long, the oldest are forgotten. */
-  constructor(limit: number, memory: MemoryBudget = new MemoryBudget()) {
+  constructor(limit: number, remote: RemoteTransactions, memory: MemoryBudget = new MemoryBudget()) {
     this.#limit = limit;
     this.#maxBytes = pendingLimit(memory, () => this.#bytes);
+    this.#remote = remote;
   }
 
   get size(): number {
@@ -47,7 +50,9 @@ export class ForwardedRequests {
   add(pod: string, { request, flow }: PendingRequest, nowMs: number): void {
     const key = request.method === 'ACK' ? undefined : clientKey(request);
     if (key === undefined) return;
-    const returnedBy = this.#returnedBy.get(request) ?? this.#byKey.get(key)?.returnedBy;
+    const known = this.#byKey.get(key);
+    if (known?.pod === pod) return;
+    const returnedBy = this.#returnedBy.get(request) ?? known?.returnedBy;
     this.#forget(key);
     const untilMs = nowMs + SENDER_TIMEOUT_MS;
     this.#byKey.set(key, { pod, request, flow, untilMs, isCopied: false, hasProvisional: false, returnedBy });
@@ -55,22 +60,24 @@ export class ForwardedRequests {
     this.#dropOld(nowMs);
   }
 
-  /** The pod that this request was forwarded to before. */
-  podOf(request: SipMessage): string | undefined {
-    const key = clientKey(request);
-    return key === undefined ? undefined : this.#byKey.get(key)?.pod;
+  /** The pod that this request was forwarded to before; for a CANCEL, its INVITE. */
+  podOf({ branch, method }: SipMessage): string | undefined {
+    if (this.#byKey.size === 0 || branch === undefined) return undefined;
+    return this.#byKey.get(clientKeyOf(branch, method === 'CANCEL' ? 'INVITE' : method))?.pod;
   }
 
   /** Whether this request was forwarded to `pod`, and has had no response. */
   isUnanswered(request: SipMessage, pod: string): boolean {
     const forwarded = this.#byKey.get(clientKey(request) ?? '');
-    return forwarded?.pod === pod && !forwarded.hasProvisional;
+    return forwarded?.pod === pod && !forwarded.hasProvisional && !forwarded.isCopied;
   }
 
-  /** Notes a response. A final one removes its request. */
-  answered(response: SipMessage): void {
+  /** Notes a response of a pod. A final one removes its request; if it is lost, only that pod can repeat it. */
+  answered(response: SipMessage, pod: string): void {
     const key = clientKey(response) ?? '';
     const forwarded = this.#byKey.get(key);
+    if (response.status >= 200 && forwarded?.flow.transport === 'UDP')
+      this.#remote.add(serverKey(forwarded.request) ?? '', pod);
     if (response.status >= 200) this.#forget(key);
     else if (forwarded) forwarded.hasProvisional = true;
   }
@@ -99,10 +106,15 @@ export class ForwardedRequests {
     return this.#returnedBy.has(request);
   }
 
-  /** Standbys have a copy of the call that this INVITE began. */
+  /** The request is not handled again if its pod dies: standbys have a copy of its ringing call, or this was only a retransmission. */
   copied(key: string): void {
     const forwarded = this.#byKey.get(key);
     if (forwarded) forwarded.isCopied = true;
+  }
+
+  /** What was forwarded to a pod and has had no response. */
+  unansweredAt(pod: string): PendingRequest[] {
+    return [...this.#byKey.values()].filter((each) => this.isUnanswered(each.request, pod));
   }
 
   /** Removes and returns what was forwarded to a pod. */

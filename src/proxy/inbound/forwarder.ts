@@ -1,26 +1,34 @@
 import { buildResponse, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { copyOf } from '../calls/replicator.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { NewCallPlacement } from '../cluster/placement.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { encodeBinding } from '../phones/binding.ts';
-import type { Flow, Send } from '../transport/flow.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Wire } from '../transport/wire.ts';
+import type { Answers } from './answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { PendingRequest } from './pending-request.ts';
-import type { RequestLocation } from './request-location.ts';
+import { type RequestLocation, OVERLOADED } from './request-location.ts';
+import type { Marks } from './request-marks.ts';
 
-/** When an INVITE is forwarded again in place of its caller, in ms: as by timer A (RFC 3261 §17.1.1.2). */
-const REPEAT_AFTER_MS = [500, 1_500, 3_500, 7_500];
+/** When an INVITE is first forwarded again in place of its caller, in ms. The interval doubles, as that of timer A (RFC 3261 §17.1.1.2). */
+const FIRST_REPEAT_MS = 500;
+/** After an interval of this length, the caller gets 503, in ms. It has waited twice as long by then. */
+const LAST_INTERVAL_MS = 16_000;
+
+type Handle = PodMessage & { kind: 'handle' };
 
 /** Dependencies of `Forwarder`. */
 export interface ForwarderParts {
   readonly addresses: ClusterAddresses;
+  readonly answers: Answers;
+  readonly claims: RequestClaims;
   readonly forwarded: ForwardedRequests;
   readonly peers: Peers;
-  readonly placement: NewCallPlacement;
-  readonly send: Send;
+  readonly wire: Wire;
 }
 
 /** Forwards requests to the pods that handle them. */
@@ -33,47 +41,58 @@ export class Forwarder {
     this.#parts = parts;
   }
 
-  /** False if the pod cannot be reached now. `isResumed`: see `PodMessage`. */
-  forward(
-    to: RequestLocation & { kind: 'pod' },
-    { request, flow }: PendingRequest,
-    isResumed: boolean,
-  ): boolean {
+  /** False if the pod cannot be reached now. */
+  forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest, marks: Marks): boolean {
     const { addresses, forwarded, peers } = this.#parts;
     const { binding, call, pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
-    if (request.toTag === '') addresses.announceTo(pod);
-    const message: PodMessage = {
+    if (request.toTag === '' && !addresses.announceTo(pod)) return false;
+    const message: Handle = {
       kind: 'handle',
       flow,
       text: request.text,
       ...(call && { record: copyOf(call) }),
       ...(binding && { binding: encodeBinding(binding) }),
-      ...(isResumed && { isResumed }),
+      ...(marks.isResumed && { isResumed: true }),
+      ...(marks.isLate && { isLate: true }),
     };
-    if (!peers.send(pod, message)) return false;
+    if (this.#mayBeRepeatedElsewhere(request, flow)) this.#sendForCaller(pod, request, message);
+    else if (!peers.send(pod, message)) return false;
     this.#runtime.metrics.forwardedMessages.inc();
     // If the owner dies, only the pod that the request reached first handles it again.
-    if (flow.via !== undefined) return true;
-    if (this.#mayBeRepeatedElsewhere(request, flow)) this.#repeatForCaller(pod, request, message);
-    forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
+    if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
     return true;
   }
 
-  /** Whether this is a new INVITE at a pod that is about to leave its Service: a retransmission would start a second call at another pod. */
-  #mayBeRepeatedElsewhere(request: SipMessage, { transport }: Flow): boolean {
-    const { forwarded, placement } = this.#parts;
+  /** Whether this is a new INVITE whose retransmission would start a second call, if a Service led it to another pod. */
+  #mayBeRepeatedElsewhere(request: SipMessage, { transport, via }: Flow): boolean {
     if (request.method !== 'INVITE' || request.toTag !== '' || transport !== 'UDP') return false;
-    return placement.isHandingOver() && forwarded.podOf(request) === undefined;
+    return via === undefined && this.#parts.forwarded.podOf(request) === undefined;
   }
 
   /** Stops the caller's retransmissions with a 100, and repeats the INVITE in its place, since a stream of the mesh may break. */
-  #repeatForCaller(pod: string, invite: SipMessage, message: PodMessage & { kind: 'handle' }): void {
-    const { forwarded, peers, send } = this.#parts;
-    send(message.flow, buildResponse(invite, 100));
-    for (const afterMs of REPEAT_AFTER_MS)
-      this.#runtime.wheel.set(afterMs, () => {
-        if (forwarded.isUnanswered(invite, pod)) peers.send(pod, message);
-      });
+  #sendForCaller(pod: string, invite: SipMessage, message: Handle): void {
+    const { claims, peers, wire } = this.#parts;
+    const readMs = this.#runtime.monotonicMs();
+    wire.send(message.flow, buildResponse(invite, 100));
+    wire.afterSending(() => {
+      if (claims.isLate(readMs)) message.isLate = true;
+      peers.send(pod, message);
+    });
+    this.#repeatLater(pod, { request: invite, flow: message.flow }, message, FIRST_REPEAT_MS);
+  }
+
+  /** The caller has no timer left, so it must get a final response even if the INVITE gets nowhere. */
+  #repeatLater(pod: string, invite: PendingRequest, message: Handle, afterMs: number): void {
+    const { answers, forwarded, peers } = this.#parts;
+    this.#runtime.wheel.set(afterMs, () => {
+      if (!forwarded.isUnanswered(invite.request, pod)) return;
+      if (afterMs < LAST_INTERVAL_MS) {
+        peers.send(pod, { ...message, isLate: true });
+        this.#repeatLater(pod, invite, message, 2 * afterMs);
+      } else {
+        answers.answer(invite.request, invite.flow, OVERLOADED, true);
+      }
+    });
   }
 }

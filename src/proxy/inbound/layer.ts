@@ -16,6 +16,7 @@ import { HeldRequests } from './held-requests.ts';
 import { RequestLocator, type LocatorParts } from './locate-request.ts';
 import { MisroutedResponses } from './misrouted-responses.ts';
 import { RequestLimits } from './request-limits.ts';
+import { RequestMarks } from './request-marks.ts';
 
 /** Takes every SIP message that reaches the pod, and decides whom it belongs to. */
 export interface InboundLayer {
@@ -41,7 +42,7 @@ type Waiting = Omit<InboundLayer, 'dispatcher'>;
 
 export function newInboundLayer(below: Below): InboundLayer {
   const { config, memory, runtime } = below.base;
-  const forwarded = new ForwardedRequests(config.limits.heldMessages, memory);
+  const forwarded = new ForwardedRequests(config.limits.heldMessages, below.cluster.remote, memory);
   const held = new HeldRequests(
     config.limits.heldMessages,
     (reason) => {
@@ -57,7 +58,7 @@ export function newInboundLayer(below: Below): InboundLayer {
 function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher {
   const { base, transport, cluster, transactions, phones, calls, admission, proxying } = below;
   const { limitReports, runtime } = base;
-  const { addresses, mesh, peers, placement, sharedConnections } = cluster;
+  const { addresses, mesh, peers, sharedConnections } = cluster;
   const { callLimits, floodGuard, subscriptionLimits, transactionLimits, trustBoundary } = admission;
   const { inDialog, newRequests, responder } = proxying;
   const answers = new Answers({
@@ -69,24 +70,35 @@ function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher
   return new Dispatcher(runtime, {
     answers,
     backlog: transport.backlog,
+    claims: calls.claims,
     floodGuard,
     flowProbes: phones.flowProbes,
     forwarded,
-    forwarder: new Forwarder(runtime, { addresses, forwarded, peers, placement, send: transactions.send }),
+    forwarder: new Forwarder(runtime, {
+      answers,
+      addresses,
+      claims: calls.claims,
+      forwarded,
+      peers,
+      wire: transport.wire,
+    }),
     held,
     inDialog,
     limitReports,
     limits: new RequestLimits({ answers, callLimits, limitReports, subscriptionLimits, transactionLimits }),
     locator: buildLocator(below, { forwarded, held }),
+    marks: new RequestMarks(held, runtime.monotonicMs),
     mesh,
     misrouted: new MisroutedResponses(runtime, { addresses, peers }),
     newRequests,
     peers,
     phones: phones.finder,
+    remote: cluster.remote,
     replaced: calls.replaced,
     replicator: calls.replicator,
     responder,
     sharedConnections,
+    stalled: cluster.stalled,
     transactions: transactions.table,
     trustBoundary,
   });
@@ -102,6 +114,7 @@ function buildLocator(
     config: base.config,
     forwarded,
     held,
+    lateByes: calls.lateByes,
     listeners: transport.listeners,
     mesh: cluster.mesh,
     phones: phones.finder,
@@ -109,11 +122,13 @@ function buildLocator(
     refreshes: phones.refreshes,
     registrationRoom: phones.room,
     registrations: phones.registrations,
+    remote: cluster.remote,
     replaced: calls.replaced,
     room: admission.room,
     routes: routes.table,
     shards: cluster.shards,
     sources: admission.sources,
+    stalled: cluster.stalled,
     tokens: base.tokens,
     transactions: transactions.table,
     transfers: calls.transfers,

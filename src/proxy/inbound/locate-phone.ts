@@ -11,9 +11,10 @@ import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { Phones } from '../phones/phones.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
 import type { RegistrationRoom } from '../phones/registration-room.ts';
-import type { Registrations } from '../phones/registrations.ts';
+import { type Registrations, bindingKey } from '../phones/registrations.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { RouteTable } from '../routes/routes.ts';
+import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
 import type { PodLocator } from './locate-pod.ts';
@@ -109,7 +110,7 @@ export class PhoneLocator {
         return hasWaited ? UNREGISTERED : { kind: 'hold', shard, lost: location.binding };
       }
       case 'unregistered':
-        return UNREGISTERED;
+        return this.#pods.untilGiven(request, shard, bindingKey({ id }), SENDER_TIMEOUT_MS) ?? UNREGISTERED;
     }
   }
 

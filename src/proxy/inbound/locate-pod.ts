@@ -1,9 +1,11 @@
-import type { SipMessage } from '../../sip/index.ts';
+import { type SipMessage, cancelKey, serverKey } from '../../sip/index.ts';
 import type { CallRoom } from '../admission/call-room.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NewCallPlacement, Placement, ShardTable } from '../cluster/placement.ts';
+import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
+import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -18,12 +20,20 @@ export interface PodLocatorParts {
   readonly listeners: Listeners;
   readonly mesh: MeshView;
   readonly placement: NewCallPlacement;
+  readonly remote: RemoteTransactions;
   readonly room: CallRoom;
   readonly shards: ShardTable;
+  readonly stalled: StalledPods;
 }
 
 /** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */
 const NEW_CALL_WAIT_MS = 2_000;
+
+/** How long a request waits for a call that a former owner may still give to this pod, in ms. */
+const LATE_CALL_WAIT_MS = 8_000;
+
+/** Over UDP, the sender repeats the request, or the pod that forwarded it does. */
+const POD_STALLED: RequestLocation = { kind: 'drop', reason: 'pod_stalled' };
 
 /** Decides which pod handles a request of any kind: the owner of its shard, the pod that takes a new call, or none yet. */
 export class PodLocator {
@@ -51,18 +61,55 @@ export class PodLocator {
     return owner !== undefined && mesh.isAlive(owner);
   }
 
+  /** The request of an unknown call or phone is held, because the former owner of its shard may have the record, and not have told this pod yet. */
+  untilGiven(request: SipMessage, shard: string, id: string, longestMs: number): RequestLocation | undefined {
+    const { held, mesh, stalled } = this.#parts;
+    if (!stalled.mayStillFinish(shard, longestMs) || mesh.hasEnded(shard, id)) return undefined;
+    return held.waitedMs(request, this.#monotonicMs()) < LATE_CALL_WAIT_MS
+      ? { kind: 'hold', shard }
+      : undefined;
+  }
+
   /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */
   atOwner(request: SipMessage, flow: Flow, shard: string, call?: Call): RequestLocation {
-    const { mesh } = this.#parts;
+    const location = this.atPod(request, flow, this.#parts.mesh.ownerOf(shard)?.pod ?? '', shard);
+    return location.kind === 'pod' ? { ...location, call } : location;
+  }
+
+  /** Another pod has to handle a request of this shard. */
+  atPod(request: SipMessage, flow: Flow, pod: string, shard: string): RequestLocation {
     const hold: RequestLocation = { kind: 'hold', shard };
-    const owner = mesh.ownerOf(shard)?.pod;
-    if (owner === undefined || mesh.owns(shard) || !mesh.isAlive(owner)) return hold;
-    return this.#mayForward(request, flow) ? { kind: 'pod', pod: owner, call, otherwise: hold } : hold;
+    const mayGo = this.#parts.mesh.isAlive(pod) && this.#mayForward(request, flow);
+    return mayGo ? { kind: 'pod', pod, call: undefined, otherwise: hold } : hold;
   }
 
   /** A forwarded request is held before it is forwarded again. So pods that disagree on the owner do not exchange it without a pause. */
   #mayForward(request: SipMessage, flow: Flow): boolean {
     return flow.via === undefined || this.#parts.held.wasHeld(request);
+  }
+
+  /**
+   * The location of a request, unless another pod has had it before: only the transaction there keeps it from being carried out twice.
+   * A CANCEL waits for such a pod, too, but is offered to all, since the INVITE may have gone further.
+   */
+  unlessRepeated(location: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
+    const { mesh, stalled } = this.#parts;
+    const pod = this.#podThatHad(request);
+    if (pod === undefined || pod === flow.via) return location;
+    const later: RequestLocation = flow.transport === 'UDP' ? POD_STALLED : { kind: 'hold', shard: '' };
+    if (stalled.has(pod)) return later;
+    const isThere = location.kind === 'pod' && location.pod === pod;
+    if (isThere) return request.toTag === '' ? { ...location, otherwise: later } : location;
+    if (request.method === 'CANCEL' || !mesh.isAlive(pod)) return location;
+    if (!this.#mayForward(request, flow)) return { kind: 'hold', shard: '' };
+    return { kind: 'pod', pod, call: undefined, otherwise: later };
+  }
+
+  #podThatHad(request: SipMessage): string | undefined {
+    const { forwarded, remote } = this.#parts;
+    const pod = forwarded.podOf(request);
+    if (pod !== undefined || forwarded.hasReturned(request)) return pod;
+    return remote.podOf((request.method === 'CANCEL' ? cancelKey(request) : serverKey(request)) ?? '');
   }
 
   /** Whether a new call has been held for as long as it may. */
@@ -72,7 +119,11 @@ export class PodLocator {
 
   /** The request begins a call, on the pod that placement chooses. */
   newCall(request: SipMessage, flow: Flow, addressee: Addressee): RequestLocation {
-    const placement = this.#placementOf(request, flow, this.#groupOf(addressee));
+    const placement = this.#parts.placement.place(
+      this.#groupOf(addressee),
+      request.callId,
+      flow.via !== undefined,
+    );
     if (placement.kind === 'here' || placement.kind === 'nowhere') return this.newCallHere(flow, addressee);
     const { shard } = placement;
     const otherwise: RequestLocation = this.hasWaited(request)
@@ -86,14 +137,6 @@ export class PodLocator {
     if (addressee.kind === 'route') return addressee.route.group;
     const { shard } = addressee.kind === 'phone' ? addressee.binding : addressee.record;
     return this.#parts.shards.groupOf(shard);
-  }
-
-  /** A repeated INVITE goes to the same pod as the first. */
-  #placementOf(request: SipMessage, flow: Flow, group: string): Placement {
-    const { forwarded, mesh, placement } = this.#parts;
-    const pod = forwarded.podOf(request);
-    if (pod !== undefined && mesh.isAlive(pod)) return { kind: 'pod', pod, shard: '' };
-    return placement.place(group, request.callId, flow.via !== undefined);
   }
 
   /** The request begins a call on this pod. */

@@ -6,6 +6,8 @@ import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from
 import type { CallSources } from '../admission/call-sources.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { LateByes } from '../calls/late-byes.ts';
+import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import type { Transfers } from '../calls/transfers.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { phoneToken } from '../phones/phones.ts';
@@ -23,6 +25,7 @@ import { unlessUnrewritable } from './unrewritable.ts';
 export interface LocatorParts extends PhoneLocatorParts, PodLocatorParts, TransferLocatorParts {
   readonly config: Pick<ProxyConfig, 'limits'>;
   readonly addresses: ClusterAddresses;
+  readonly lateByes: LateByes;
   readonly sources: CallSources;
   readonly transactions: Transactions;
   readonly transfers: Transfers;
@@ -67,6 +70,7 @@ const FORBIDDEN: RequestLocation = { kind: 'refuse', reason: 'forbidden_source',
 const OFFER: RequestLocation = { kind: 'offer' };
 const UNKNOWN_FORWARDED: RequestLocation = { kind: 'drop', reason: 'unknown_forwarded' };
 const STRAY_ACK: RequestLocation = { kind: 'drop', reason: 'stray_ack' };
+const HUNG_UP: RequestLocation = { kind: 'respond', answer: { status: 200 } };
 const NOT_FOUND: RequestLocation = { kind: 'respond', answer: { status: 404 } };
 const CAPABILITIES: RequestLocation = {
   kind: 'respond',
@@ -97,6 +101,11 @@ export class RequestLocator {
     const { transactions } = this.#parts;
     const server = transactions.find(request);
     if (server) return { kind: 'transaction', server };
+    return this.#pods.unlessRepeated(this.#locateNew(request, flow), request, flow);
+  }
+
+  #locateNew(request: SipMessage, flow: Flow): RequestLocation {
+    const { transactions } = this.#parts;
     const verdict = validateRequest(request, this.#rulesFor(request));
     if (!verdict.ok) return { kind: 'refuse', reason: 'invalid_request', answer: verdict };
     if (WITH_CONTACT.has(request.method) && this.#leadsBack(request)) return LOOP;
@@ -137,7 +146,8 @@ export class RequestLocator {
     if (request.toTag === '' && !isTransferElsewhere)
       return this.#outsideDialog(request, flow, token && call && endpointOf(call, token));
     const known = token ? call : calls.findByTags(request);
-    const isStranger = known && this.#isHandledHere(known) && !isFromEndpoint(known, request, flow, token);
+    const isStranger =
+      known && this.#isHandledHere(known, request) && !isFromEndpoint(known, request, flow, token);
     return isStranger ? STRANGER : this.#inDialog(request, flow, token, known);
   }
 
@@ -152,13 +162,24 @@ export class RequestLocator {
     token: ParsedToken | undefined,
     call: Call | undefined,
   ): RequestLocation {
-    if (call && this.#isHandledHere(call)) return this.#handledHere(call, request);
+    if (!call) return token ? this.#byToken(request, flow, token) : this.#unknownHere(flow);
+    if (this.#isHandledHere(call, request)) return this.#handledHere(call, request);
+    const { phase, record } = call;
+    return phase.name === 'awaited'
+      ? this.#pods.atPod(request, flow, phase.pod, record.shard)
+      : this.#pods.atOwner(request, flow, record.shard, call);
+  }
+
+  /** A request whose call this pod does not know. */
+  #byToken(request: SipMessage, flow: Flow, { id, shardHash }: ParsedToken): RequestLocation {
+    const { lateByes, mesh, shards, tokens } = this.#parts;
     // No pod of this cluster has made the token.
-    if (!call && token && this.#parts.tokens.keyOf(token.id) === undefined) return unknownDialog(request);
-    const shard = call?.record.shard ?? (token && this.#parts.shards.find(token.shardHash));
+    if (tokens.keyOf(id) === undefined) return unknownDialog(request);
+    const shard = shards.find(shardHash);
     if (shard === undefined) return this.#unknownHere(flow);
-    if (!call && this.#parts.mesh.isReady(shard)) return unknownDialog(request);
-    return this.#pods.atOwner(request, flow, shard, call);
+    if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
+    if (request.method === 'BYE' && lateByes.isExpected(id)) return HUNG_UP;
+    return this.#pods.untilGiven(request, shard, id, TIMER_C_MS) ?? unknownDialog(request);
   }
 
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */
@@ -168,9 +189,10 @@ export class RequestLocator {
   }
 
   /** A call with an open exchange, or an ended one, stays with the pod that relayed it; any other is handled by the owner of its shard. */
-  #isHandledHere(call: Call): boolean {
+  #isHandledHere(call: Call, { method }: SipMessage): boolean {
     const { phase, record } = call;
-    if (phase.name === 'ringing' || phase.name === 'finishing' || phase.name === 'ended') return true;
+    if (phase.name === 'ringing' || phase.name === 'ended') return true;
+    if (phase.name === 'finishing') return method === 'ACK' || !call.needsLease;
     return phase.name !== 'awaited' && this.#parts.mesh.isReady(record.shard) && !this.#isOutdated(call);
   }
 

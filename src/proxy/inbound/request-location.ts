@@ -37,7 +37,7 @@ export type RequestLocation =
       reason: 'forbidden_source' | 'invalid_request' | 'unknown_source' | 'unrewritable';
       answer: Answer;
     }
-  | { kind: 'drop'; reason: 'stray_ack' | 'unknown_forwarded' };
+  | { kind: 'drop'; reason: 'pod_stalled' | 'stray_ack' | 'unknown_forwarded' };
 
 /** Seconds after which a caller may try again if the pod can take no call now. */
 const RETRY_AFTER = '5';

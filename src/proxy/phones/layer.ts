@@ -27,8 +27,8 @@ interface Below {
 export function newPhonesLayer({ base, transport, cluster, transactions }: Below): PhonesLayer {
   const { config, memory, runtime } = base;
   const { connections, listeners } = transport;
-  const { mesh, records, shards } = cluster;
-  const registrations = new Registrations(runtime, mesh, records, config.replication.factor);
+  const { mesh, peers, records, shards } = cluster;
+  const registrations = new Registrations(runtime, { mesh, peers, records }, config.replication.factor);
   return {
     finder: new Phones(runtime, { connections, mesh, registrations, shards }),
     flowProbes: new FlowProbes(runtime, { listeners, mesh, registrations, transactions: transactions.table }),

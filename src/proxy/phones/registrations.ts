@@ -2,9 +2,10 @@ import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
 import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
-import { bindingBytes } from './binding-bytes.ts';
 import { decodeBinding, encodeBinding, withShiftedTimes, type Binding, type NewBinding } from './binding.ts';
+import { bindingBytes } from './binding-bytes.ts';
 
 /** How the keys of these records start; no token does. */
 const KEY_PREFIX = 'phone:';
@@ -13,22 +14,31 @@ const EXPIRY_MS = 5_000;
 /** More at once would delay calls. */
 const COPIES_PER_SWEEP = 2_000;
 
+/** Dependencies of `Registrations`. */
+export interface RegistrationParts {
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly records: RecordKinds;
+}
+
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations implements RecordKind {
   readonly keyPrefix: string = KEY_PREFIX;
   readonly #runtime: Runtime;
   readonly #expiry: RepeatedTask;
   readonly #mesh: MeshView;
+  readonly #peers: Peers;
   readonly #byId = new Map<string, Binding>();
   readonly #byAor = new Map<string, Set<Binding>>();
   readonly #copies: number;
   #bytes = 0;
 
   /** `copies`: how many standbys each shard has. */
-  constructor(runtime: Runtime, mesh: MeshView, records: RecordKinds, copies: number) {
+  constructor(runtime: Runtime, { mesh, peers, records }: RegistrationParts, copies: number) {
     this.#copies = copies;
     this.#runtime = runtime;
     this.#mesh = mesh;
+    this.#peers = peers;
     this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
       this.#sweep();
       return this.size > 0;
@@ -70,17 +80,37 @@ export class Registrations implements RecordKind {
     return [...(this.#byAor.get(aor) ?? [])];
   }
 
-  /** Stores a binding instead of the one with its id, and replicates it. */
+  /** Stores a binding instead of the one with its id, and replicates it. If the shard has moved meanwhile, its owner gets it. */
   save(binding: NewBinding): void {
     const version = (this.#byId.get(binding.id)?.version ?? 0) + 1;
-    this.#add({ ...binding, version, clock: this.#runtime.clock.stamp });
-    this.#mesh.put(binding.shard, keyOf(binding), version, false);
+    const stored = { ...binding, version, clock: this.#runtime.clock.stamp };
+    const { shard } = binding;
+    const owner = this.#mesh.ownerOf(shard);
+    if (owner && owner.pod !== this.#mesh.pod) {
+      const record = {
+        shard,
+        id: bindingKey(binding),
+        epoch: owner.epoch,
+        version,
+        bytes: encodeBinding(stored),
+      };
+      this.#peers.send(owner.pod, { kind: 'adopt', record });
+      return;
+    }
+    this.#add(stored);
+    this.#mesh.put(shard, bindingKey(binding), version, false);
+  }
+
+  /** Stores a binding that a former owner has made, unless the phone has registered here since. */
+  adopt(bytes: Uint8Array): void {
+    const binding = this.#decode(bytes);
+    if (binding && binding.untilMs > (this.#byId.get(binding.id)?.untilMs ?? 0)) this.save(binding);
   }
 
   /** The phone is not registered any more. */
   end(binding: Binding): void {
     this.#remove(binding);
-    this.#mesh.end(binding.shard, keyOf(binding));
+    this.#mesh.end(binding.shard, bindingKey(binding));
   }
 
   read(_shard: string, key: string): Uint8Array | undefined {
@@ -90,11 +120,8 @@ export class Registrations implements RecordKind {
 
   /** Takes the copy of a binding whose shard this pod has got, unless it has a newer one. */
   takeOver(_shard: string, { bytes }: ReplicatedRecord): void {
-    const binding = decodeBinding(bytes);
-    const { clock, metrics } = this.#runtime;
-    if (binding === undefined) metrics.drops.inc({ reason: 'binding_record' });
-    else if (binding.version > (this.#byId.get(binding.id)?.version ?? 0))
-      this.#add({ ...withShiftedTimes(binding, clock.shiftFrom(binding.clock)), clock: clock.stamp });
+    const binding = this.#decode(bytes);
+    if (binding && binding.version > (this.#byId.get(binding.id)?.version ?? 0)) this.#add(binding);
   }
 
   ended(_shard: string, key: string): void {
@@ -104,6 +131,14 @@ export class Registrations implements RecordKind {
 
   lost(shard: string): void {
     for (const binding of this.#byId.values()) if (binding.shard === shard) this.#remove(binding);
+  }
+
+  /** The binding of another pod, with the times of this one. */
+  #decode(bytes: Uint8Array): Binding | undefined {
+    const binding = decodeBinding(bytes);
+    const { clock, metrics } = this.#runtime;
+    if (binding === undefined) metrics.drops.inc({ reason: 'binding_record' });
+    return binding && { ...withShiftedTimes(binding, clock.shiftFrom(binding.clock)), clock: clock.stamp };
   }
 
   /** Ends the bindings whose time is over. After a step of the system clock, the others are copied again with the new stamp. */
@@ -140,6 +175,7 @@ export class Registrations implements RecordKind {
   }
 }
 
-function keyOf({ id }: Pick<Binding, 'id'>): string {
+/** The key of a binding's record. */
+export function bindingKey({ id }: Pick<Binding, 'id'>): string {
   return KEY_PREFIX + id;
 }

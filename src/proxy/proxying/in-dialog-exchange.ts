@@ -10,6 +10,7 @@ import type { Runtime } from '../base/runtime.ts';
 import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser, EndCause } from '../calls/call-closer.ts';
+import type { LateByes } from '../calls/late-byes.ts';
 import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { withHeader, type ReplacedCalls } from '../calls/replaced-calls.ts';
@@ -27,15 +28,18 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
+import { remedyFor500 } from './overtaken-requests.ts';
+import { makesOffer } from './refused-request.ts';
 import { repeatAnswer } from './repeated-answer.ts';
 import type { Responder } from './responder.ts';
-import { saveChanges } from './save-changes.ts';
+import { saveChanges, mustNotRepeat } from './save-changes.ts';
 
 /** Dependencies of `InDialogExchange`. */
 export interface ExchangeParts {
   readonly absent: AbsentEndpoints;
   readonly closer: CallCloser;
   readonly credentials: Credentials;
+  readonly lateByes: LateByes;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
@@ -75,6 +79,9 @@ export class InDialogExchange {
   readonly #logIn: LogIn;
   /** The Refer-To for the other endpoint, if it differs. */
   #referTo: string | undefined;
+  /** The CSeq with which the request was last sent, and how often it was sent. */
+  #cseqOut = 0;
+  #sendings = 0;
   #isCancelled = false;
   /** The request has waited until its receiver connected again. */
   #wasHeld = false;
@@ -109,6 +116,8 @@ export class InDialogExchange {
     entersDialog(call, from, request);
     hop.credentials = this.#logIn.credentials;
     const forwarded = forwardRequest(call.record, from, request, hop);
+    this.#cseqOut = forwarded.cseqOut;
+    this.#sendings++;
     if (request.method === 'BYE') noteHangUp(call.record, from, request, this.#runtime.wallMs());
     const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh.pod);
     const vias = request.vias;
@@ -116,9 +125,9 @@ export class InDialogExchange {
     const applied = applyRequest(call.record, from, request, context);
     const referTo = this.#referTo;
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
-    saveChanges(this.#parts.replicator, call, applied, () => {
-      this.#open({ text, branch: forwarded.branch }, onward);
-    });
+    const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
+    if (mustNotRepeat(call, server)) this.#parts.replicator.copyFirst(call, deliver);
+    else saveChanges(this.#parts.replicator, call, applied, deliver);
   }
 
   #open(sent: Written, flow: Flow): void {
@@ -130,7 +139,9 @@ export class InDialogExchange {
     const connection = connectionOf(receiver);
     const user = {
       response: (message: SipMessage): void => {
-        this.#receiveResponse(message, { text: sent.text, flow, target: call.record.target });
+        const answered = { text: sent.text, flow, target: call.record.target };
+        if (message.status === 481) this.#receiveUnknown(message, answered);
+        else this.#receiveResponse(message, answered);
       },
       failed: (cause: 'timeout' | 'transport'): void => {
         if (cause === 'timeout' || !this.#hold(sent, connection)) this.#failed(cause);
@@ -174,6 +185,16 @@ export class InDialogExchange {
     return absent.hold(call.record.legs[to], { bytes, connection, untilMs, over });
   }
 
+  /** A 481 to an offer ends the call. The BYE of the endpoint may still be on its way. */
+  #receiveUnknown(response: SipMessage, sent: SentRequest): void {
+    const { call, from } = this.#start;
+    const { lateByes } = this.#parts;
+    const receive = this.#receiveResponse.bind(this, response, sent);
+    const isOwnDialog = response.toTag === call.record.legs[otherLeg(from)].remoteTag;
+    if (!makesOffer(response) || call.phase.name !== 'up' || !isOwnDialog) receive();
+    else lateByes.wait(call, otherLeg(from), receive);
+  }
+
   #receiveResponse(response: SipMessage, sent: SentRequest): void {
     const { call, from, server } = this.#start;
     call.noteHeard(otherLeg(from));
@@ -185,11 +206,7 @@ export class InDialogExchange {
       });
       return;
     }
-    if (this.#isOutdated(response)) {
-      this.#giveUp();
-      this.#answerOutdated();
-      return;
-    }
+    if (response.status === 500 && this.#mendOrder()) return;
     const step = this.#logIn.next(response, sent);
     if (step !== 'relay') {
       this.#answerChallenge(step);
@@ -221,9 +238,7 @@ export class InDialogExchange {
     ) {
       // The repeated request is another one to its receiver.
       applyNoResponse(call.record, from, request);
-      this.#parts.nextHops.ofLeg(call.record, otherLeg(from), (onward) => {
-        this.#forward(onward);
-      });
+      this.#sendAgain();
     } else if (request.method === 'BYE') {
       this.#failed('transport');
     } else {
@@ -248,7 +263,7 @@ export class InDialogExchange {
     if (applied.ends) {
       deliver();
       if (server.request.method === 'BYE') this.#end('bye');
-      else this.#end('lost', UNKNOWN);
+      else this.#endUnknown();
     } else if (call.phase.name === 'ringing') {
       deliver();
     } else {
@@ -259,26 +274,34 @@ export class InDialogExchange {
     }
   }
 
-  /** Without the lease, the pod's CSeq may be lower than one that a new owner has used, which is what a 500 says then (protocol §4). */
-  #isOutdated({ status }: SipMessage): boolean {
-    const { phase, record } = this.#start.call;
-    return status === 500 && phase.name !== 'ringing' && !this.#parts.mesh.mayAct(record.shard);
+  #sendAgain(): void {
+    const { call, from } = this.#start;
+    this.#parts.nextHops.ofLeg(call.record, otherLeg(from), this.#forward.bind(this));
   }
 
-  /** The sender does not see that 500, since its request was fine. */
-  #answerOutdated(): void {
-    const { call, postpone, server } = this.#start;
-    const { method } = server.request;
-    if (method === 'INVITE' || method === 'UPDATE') {
-      this.#parts.responder.respond(server, 491);
-    } else if (method === 'BYE') {
-      this.#parts.responder.respond(server, 200);
-      this.#end('bye');
+  /** Deals with a 500 that is due to the CSeq of this pod, not to the sender's request; false if there is no sign of that. */
+  #mendOrder(): boolean {
+    const { call, from, postpone, server } = this.#start;
+    const { mesh, responder, transactions } = this.#parts;
+    const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
+    const { id, shard } = call.record;
+    // A call that was ending at a handover has no new owner.
+    const remedy = remedyFor500(call, sent, mesh.mayAct(shard) || mesh.hasEnded(shard, id));
+    if (remedy === undefined) return false;
+    this.#giveUp();
+    if (remedy === 'refuse') {
+      responder.respond(server, 491);
+    } else if (remedy === 'confirm') {
+      responder.respond(server, 200);
+    } else if (remedy === 'repeat') {
+      this.#sendAgain();
     } else {
-      this.#parts.transactions.abandon(server);
+      transactions.abandon(server);
+      if (server.request.method === 'BYE' && call.phase.name === 'ending') call.enter({ name: 'up' });
       call.needsLease = true;
       postpone();
     }
+    return true;
   }
 
   /** Makes an endpoint's response into the other one's, and applies it to the record. */
@@ -321,6 +344,11 @@ export class InDialogExchange {
     if (call.phase.name === 'ended') return;
     for (const leg of [0, 1] as const) requests.hangUp(call.record, leg, { reasons: [UNUSABLE] });
     this.#end('lost', UNUSABLE);
+  }
+
+  #endUnknown(): void {
+    this.#parts.lateByes.note(this.#start.call, otherLeg(this.#start.from));
+    this.#end('left', UNKNOWN);
   }
 
   #end(cause: EndCause, reason?: string): void {

@@ -29,7 +29,7 @@ export class InDialogRequests {
 
   /** Takes a request of a call that this pod acts for. `postpone` is called if only the holder of the lease can do that. */
   receive(call: Call, request: SipMessage, flow: Flow, postpone: () => void): void {
-    call.needsLease = false;
+    if (call.phase.name !== 'finishing') call.needsLease = false;
     const from = legOfRequest(call.record, request);
     if (from !== undefined) call.noteHeard(from);
     if (request.method === 'ACK') {

@@ -14,12 +14,11 @@ import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
+import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
-import type { RingingCopies } from '../calls/ringing-copies.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Credentials } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
@@ -28,7 +27,9 @@ import type { ServerHandle } from '../transactions/handles.ts';
 import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import { type ExclusiveInviteParts, ExclusiveInvite } from './exclusive-invite.ts';
 import { Forks } from './forks.ts';
+import { InviteAttempt, type AttemptStart, type AttemptParts } from './invite-attempt.ts';
 import { LateAnswers } from './late-answers.ts';
 import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
 import { repeatAnswer } from './repeated-answer.ts';
@@ -36,7 +37,7 @@ import type { RequestTargets } from './request-targets.ts';
 import type { Responder } from './responder.ts';
 
 /** Dependencies of `InitialInvite`. */
-export interface InitialInviteParts extends NewRecordParts {
+export interface InitialInviteParts extends AttemptParts, ExclusiveInviteParts, NewRecordParts {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
   readonly credentials: Credentials;
@@ -45,23 +46,12 @@ export interface InitialInviteParts extends NewRecordParts {
   readonly replicator: Replicator;
   readonly requests: OwnRequests;
   readonly responder: Responder;
-  readonly ringing: RingingCopies;
   readonly transactions: Transactions;
 }
 
 /** Reason of the CANCEL by the next owner: phones then list no missed call (RFC 3326). */
 const GOES_ON = 'SIP;cause=200;text="Call completed elsewhere"';
 const TRYING = 100;
-
-/** One INVITE to one target. */
-interface Attempt {
-  target: LegStart;
-  logIn: LogIn;
-  sent: ClientRequest;
-  invite: OutgoingInvite;
-  isAbandoned: boolean;
-  silence: TimerEntry | undefined;
-}
 
 /** A call from its INVITE to its final answer: tries targets, relays provisional responses, confirms the dialog. */
 export class InitialInvite implements Setup {
@@ -74,9 +64,10 @@ export class InitialInvite implements Setup {
   readonly #call: Call;
   readonly #left: () => void;
   readonly #forks: Forks;
+  readonly #exclusive: ExclusiveInvite;
   /** The INVITE for the callee, without what differs between targets. */
   #invite: SipMessage;
-  #current: Attempt | undefined;
+  #current: InviteAttempt | undefined;
   /** Runs while the answer may be repeated. */
   #needed: TimerEntry | undefined;
   #invitesSent = 0;
@@ -91,15 +82,28 @@ export class InitialInvite implements Setup {
     this.#call = parts.calls.add(newRecord(runtime, parts, server, start), { name: 'ringing', setup: this });
     this.#left = start.left;
     this.#forks = new Forks(parts.requests);
+    this.#exclusive = new ExclusiveInvite(runtime, parts, {
+      call: this.#call,
+      server,
+      withdraw: this.#withdraw.bind(this),
+    });
     this.#call.left = this.#release.bind(this);
     parts.ringing.watch(this.#call);
   }
 
-  /** Sends the INVITE to the first target. */
-  start(): void {
-    this.#runtime.metrics.callsStarted.inc();
+  /** Sends the INVITE to the first target. Only over UDP does a caller repeat it. */
+  start({ isLate, isResumed }: NewCall): void {
     this.#parts.responder.respond(this.#server, TRYING);
-    this.#server.cancel = this.#cancel.bind(this);
+    this.#server.cancel = (cancel) => {
+      this.#exclusive.beforeCancelling(cancel, this.#cancel.bind(this, cancel));
+    };
+    if (isResumed || this.#server.flow.transport !== 'UDP') this.#begin();
+    else this.#exclusive.beforeCalling(isLate, this.#begin.bind(this));
+  }
+
+  #begin(): void {
+    if (this.#call.phase.name !== 'ringing') return;
+    this.#runtime.metrics.callsStarted.inc();
     this.#targets.avoidDown();
     this.#followTarget();
     const { media } = this.#targets.current;
@@ -145,15 +149,27 @@ export class InitialInvite implements Setup {
   #stop(status: number, cause: CdrCause): void {
     this.#end(status, cause);
     this.#parts.responder.respond(this.#server, status);
-    if (this.#current) this.#abandon(this.#current);
+    this.#current?.abandon();
+  }
+
+  /** Another pod goes on with the INVITE, answers the caller and writes the CDR. */
+  #withdraw(): void {
+    const { calls, media, ringing, transactions } = this.#parts;
+    calls.end(this.#call);
+    media.end(this.#call.record);
+    ringing.end(this.#call);
+    transactions.abandon(this.#server);
+    this.#current?.abandon();
   }
 
   /** The call ends without an answer. */
   #end(status: number, cause: CdrCause): void {
-    const { calls, cdrs, media, ringing } = this.#parts;
+    const { calls, cdrs, claims, media, ringing } = this.#parts;
     if (calls.end(this.#call)) cdrs.unanswered(this.#call.record, { status, cause });
     media.end(this.#call.record);
     ringing.end(this.#call);
+    // The transaction ends soon after the ACK, and a pod that has stalled may still have the INVITE.
+    claims.reserve(this.#server.key);
   }
 
   /** Answers the caller with `status` if there is no other address. */
@@ -183,23 +199,21 @@ export class InitialInvite implements Setup {
     if (!hop) return false;
     hop.credentials = logIn.credentials;
     const sent = this.#writeInvite(target, hop);
-    const attempt: Attempt = {
+    const silent = this.#tryNext.bind(this, 408);
+    const attempt = new InviteAttempt(this.#runtime, this.#parts, {
       target,
       logIn,
       sent,
-      invite: new OutgoingInvite(
-        { transactions: this.#parts.transactions, wheel: this.#runtime.wheel },
-        sent,
-      ),
-      isAbandoned: false,
-      silence: undefined,
-    };
+      silent,
+    });
     this.#current = attempt;
     this.#invitesSent++;
-    this.#watch(attempt, SILENCE_LIMIT_MS);
+    attempt.watch(SILENCE_LIMIT_MS);
     attempt.invite.send({
       response: (message) => {
-        this.#receive(attempt, message);
+        attempt.stopWatch();
+        if (message.status < 200) this.#receive(attempt, message);
+        else this.#exclusive.beforeFinal(message, this.#receive.bind(this, attempt, message));
       },
       failed: (cause) => {
         this.#failed(attempt, cause);
@@ -230,13 +244,12 @@ export class InitialInvite implements Setup {
     };
   }
 
-  #receive(attempt: Attempt, response: SipMessage): void {
-    this.#stopWatch(attempt);
+  #receive(attempt: InviteAttempt, response: SipMessage): void {
     const { status } = response;
     if (attempt.isAbandoned) {
       if (status >= 200 && status < 300) this.#forks.end(this.#call.record, response);
     } else if (status < 300) {
-      if (status < 200) this.#watch(attempt, TIMER_C_MS);
+      if (status < 200) attempt.watch(TIMER_C_MS);
       if (status > TRYING) this.#receiveInOrder(response);
     } else {
       this.#failure(attempt, response);
@@ -291,7 +304,7 @@ export class InitialInvite implements Setup {
       this.#parts.transactions.respond(this.#server, response.status, text);
     };
     if (!applied.completesOfferAnswer) {
-      deliver();
+      this.#exclusive.beforeAnswering(false, deliver);
       return;
     }
     call.enter({ name: 'up' });
@@ -300,22 +313,27 @@ export class InitialInvite implements Setup {
     this.#needed = this.#runtime.wheel.set(64 * this.#parts.transactions.timers.t1, () => {
       call.left = this.#left;
     });
-    this.#parts.replicator.protect(call, deliver);
-    const { mesh, transactions } = this.#parts;
-    repeatAnswer({ mesh, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
-    this.#parts.ringing.end(call);
+    const { mesh, replicator, ringing, transactions } = this.#parts;
+    const wasCopied = ringing.wasCopied(call);
+    replicator.protect(call, (isUnprotected) => {
+      this.#exclusive.beforeAnswering(isUnprotected && wasCopied, () => {
+        deliver();
+        repeatAnswer({ mesh, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
+      });
+    });
+    ringing.end(call);
   }
 
-  #failure(attempt: Attempt, response: SipMessage): void {
-    const { text, flow } = attempt.sent;
-    const step = attempt.logIn.next(response, { text, flow, target: this.#targets.current.target });
+  #failure(attempt: InviteAttempt, response: SipMessage): void {
+    const { text, flow } = attempt.start.sent;
+    const step = attempt.start.logIn.next(response, { text, flow, target: this.#targets.current.target });
     if (step === 'relay') this.#refused(response);
     else if (this.#isHungUp) this.#stop(487, 'cancelled');
-    else if (step === 'refused' || !this.#repeat(attempt)) this.#tryNext(403);
+    else if (step === 'refused' || !this.#repeat(attempt.start)) this.#tryNext(403);
   }
 
   /** Sends the INVITE again with credentials and the next CSeq number (RFC 3261 §22.2). */
-  #repeat({ logIn, target }: Attempt): boolean {
+  #repeat({ logIn, target }: AttemptStart): boolean {
     const { record } = this.#call;
     takeCSeq(record.legs[1], record.epoch);
     return this.#send(target, logIn);
@@ -328,9 +346,7 @@ export class InitialInvite implements Setup {
     }
     // The pod that took the call over has cancelled this INVITE, and answers the caller.
     if (response.status === 487 && !this.#isHungUp && this.#parts.ringing.isTakenOver(this.#call)) {
-      this.#parts.calls.end(this.#call);
-      this.#parts.ringing.end(this.#call);
-      this.#parts.transactions.abandon(this.#server);
+      this.#withdraw();
       return;
     }
     const { text } = this.#translate(response);
@@ -339,8 +355,8 @@ export class InitialInvite implements Setup {
     this.#parts.transactions.respond(this.#server, response.status, text);
   }
 
-  #failed(attempt: Attempt, cause: 'timeout' | 'transport'): void {
-    this.#stopWatch(attempt);
+  #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport'): void {
+    attempt.stopWatch();
     if (attempt.isAbandoned) return;
     if (this.#isHungUp) this.#stop(487, 'cancelled');
     else this.#tryNext(cause === 'timeout' ? 408 : 503);
@@ -362,13 +378,6 @@ export class InitialInvite implements Setup {
     if (this.#current?.invite.cancel(cancel.all(H.Reason)) !== true) this.#stop(487, 'cancelled');
   }
 
-  /** Stops waiting for a target. If it answers anyway, that dialog is ended. */
-  #abandon(attempt: Attempt): void {
-    attempt.isAbandoned = true;
-    this.#stopWatch(attempt);
-    attempt.invite.cancel();
-  }
-
   /** The call leaves this pod. If it was answered and has ended, its record is enough for what may still come from the callee. */
   #release(): void {
     this.#left();
@@ -377,18 +386,5 @@ export class InitialInvite implements Setup {
     this.#runtime.wheel.clear(this.#needed);
     this.#parts.transactions.release(this.#server);
     this.#current?.invite.handOn(new LateAnswers(record, this.#parts.requests, this.#forks));
-  }
-
-  /** Tries the next target if this one sends nothing for `limitMs`. */
-  #watch(attempt: Attempt, limitMs: number): void {
-    attempt.silence = this.#runtime.wheel.set(limitMs, () => {
-      this.#abandon(attempt);
-      this.#tryNext(408);
-    });
-  }
-
-  #stopWatch(attempt: Attempt): void {
-    if (attempt.silence) this.#runtime.wheel.clear(attempt.silence);
-    attempt.silence = undefined;
   }
 }

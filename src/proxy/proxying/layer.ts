@@ -78,6 +78,7 @@ function buildInDialogRequests(
     absent: calls.absent,
     closer: calls.closer,
     credentials: routes.credentials,
+    lateByes: calls.lateByes,
     listeners: transport.listeners,
     media: media.sessions,
     mesh: cluster.mesh,
@@ -102,6 +103,7 @@ function buildNewRequests(
     calls: calls.table,
     cdrs: calls.cdrs,
     choices,
+    claims: calls.claims,
     closer: calls.closer,
     config: base.config,
     credentials: routes.credentials,
@@ -110,6 +112,7 @@ function buildNewRequests(
     listeners: transport.listeners,
     media: media.sessions,
     mesh: cluster.mesh,
+    peers: cluster.peers,
     placement: cluster.placement,
     reconnections: cluster.reconnections,
     refreshes: phones.refreshes,
@@ -120,7 +123,9 @@ function buildNewRequests(
     responder,
     ringing: calls.ringing,
     room: admission.room,
+    stalled: cluster.stalled,
     tokens: base.tokens,
     transactions: transactions.table,
+    wire: transport.wire,
   });
 }

@@ -34,7 +34,7 @@ export type NewRequest =
   | { kind: 'standalone'; addressee: Addressee; register?: Registering };
 
 /** How a new call has entered the pod. */
-type Entry = Pick<NewCall, 'isResumed' | 'left'>;
+type Entry = Pick<NewCall, 'isLate' | 'isResumed' | 'left'>;
 
 /** Dependencies of `NewRequests`. */
 export type NewRequestParts = InitialInviteParts &
@@ -90,7 +90,7 @@ export class NewRequests {
     return undefined;
   }
 
-  #send(start: NewRequest, server: ServerHandle, { isResumed, left }: Entry): void {
+  #send(start: NewRequest, server: ServerHandle, entry: Entry): void {
     const parts = this.#parts;
     const { request } = server;
     const { addressee } = start;
@@ -103,9 +103,9 @@ export class NewRequests {
       );
       if (start.kind === 'newCall') {
         const { shard, callerHop } = start;
-        const call: NewCall = { targets, shard, id: this.#newToken(shard), callerHop, isResumed, left };
+        const call: NewCall = { targets, shard, id: this.#newToken(shard), callerHop, ...entry };
         if (beginsSubscription(request)) new InitialSubscribe(this.#runtime, parts, server, call).start();
-        else new InitialInvite(this.#runtime, parts, server, call).start();
+        else new InitialInvite(this.#runtime, parts, server, call).start(call);
       } else {
         const translation = start.register && this.#register(server, start.register);
         new StandaloneRequest(parts, server, targets, translation).start();

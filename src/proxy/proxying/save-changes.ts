@@ -1,6 +1,7 @@
 import type { Applied } from '../../dialog/apply.ts';
 import type { Call } from '../calls/call.ts';
 import type { Replicator } from '../calls/replicator.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 
 /** Replicates what a message changed and delivers it: after the acknowledgement, if it completes an offer and answer. */
 export function saveChanges(replicator: Replicator, call: Call, applied: Applied, deliver: () => void): void {
@@ -10,4 +11,12 @@ export function saveChanges(replicator: Replicator, call: Call, applied: Applied
   }
   if (applied.changed && call.phase.name !== 'ringing') replicator.replicate(call, false);
   deliver();
+}
+
+/** Requests that would do harm twice, such as digits. */
+const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'REFER']);
+
+/** Whether a request waits until a standby has its CSeq: the next owner would take its retransmission for a new request. */
+export function mustNotRepeat({ phase }: Call, { flow, request }: ServerHandle): boolean {
+  return phase.name === 'up' && flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method);
 }

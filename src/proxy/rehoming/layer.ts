@@ -32,13 +32,14 @@ export function newRehomingLayer({
 }: Below): RehomingLayer {
   const { config, runtime } = base;
   const { mesh, placement } = cluster;
-  const { absent, closer, replicator, requests } = calls;
+  const { absent, closer, lateByes, replicator, requests } = calls;
   const jobs = new Rehoming(runtime, {
     absent,
     backlog: transport.backlog,
     calls: calls.table,
     closer,
     config,
+    lateByes,
     listeners: transport.listeners,
     media: media.sessions,
     mesh,

@@ -4,20 +4,17 @@ import { H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts
 import type { Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
+import type { LateByes } from '../calls/late-byes.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Backlog } from '../transport/backlog.ts';
 import type { Flow } from '../transport/flow.ts';
 import { ReachedPeers } from './reached-peers.ts';
-
-/** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
-const LATE_BYE_MS = 500;
 
 /** Dependencies of `RehomeRequests`. */
 export interface RehomeRequestParts {
   readonly absent: AbsentEndpoints;
-  readonly backlog: Backlog;
+  readonly lateByes: LateByes;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
   readonly requests: OwnRequests;
@@ -86,21 +83,11 @@ export class RehomeRequests {
     this.#parts.requests.hangUp(call.record, leg, { reasons, credentials: [credentials] });
   }
 
-  /** Passes on a response. After a 481 it waits first: the endpoint's BYE may be on its way here by the former owner, held, or in the backlog. */
+  /** Passes on a response. After a 481 it waits first for the BYE that may explain it. */
   #judge(call: Call, job: RehomeJob, event: RehomeEvent & { type: 'response' }): void {
-    if (event.message.status !== 481) {
-      this.#jobs.notify(call, event, job);
-      return;
-    }
-    const { backlog, mesh } = this.#parts;
-    const wasBlocked = mesh.isBlocked(call.record.shard);
-    this.#runtime.wheel.set(LATE_BYE_MS, () => {
-      backlog.append(() => {
-        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
-        if (mayHaveBye) this.#judge(call, job, event);
-        else this.#jobs.notify(call, event, job);
-      });
-    });
+    const notify = this.#jobs.notify.bind(this.#jobs, call, event, job);
+    if (event.message.status === 481) this.#parts.lateByes.wait(call, event.leg, notify);
+    else notify();
   }
 
   #reachesOthers(flow: Flow): boolean {

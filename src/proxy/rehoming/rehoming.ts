@@ -15,13 +15,13 @@ import {
 } from '../../rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import type { SipMessage } from '../../sip/index.ts';
-import { formatReason } from '../../sip/index.ts';
+import { type SipMessage, formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallTable } from '../calls/call-table.ts';
+import type { LateByes } from '../calls/late-byes.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -40,6 +40,7 @@ export interface RehomingParts {
   readonly config: Pick<ProxyConfig, 'rehoming' | 'sip'>;
   readonly calls: CallTable;
   readonly closer: CallCloser;
+  readonly lateByes: LateByes;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
@@ -124,6 +125,12 @@ export class Rehoming {
   /** Whether a call is being re-homed. */
   isActive(call: Call): boolean {
     return this.#work.has(call);
+  }
+
+  /** Whether the endpoints have got anything from the job that re-homes a call. */
+  hasSent(call: Call): boolean {
+    const job = this.#work.get(call)?.job;
+    return job !== undefined && (job.hasInherited || job.legs.some(({ cseq }) => cseq > 0));
   }
 
   /** Whether a leg is being re-homed. */
@@ -287,7 +294,8 @@ export class Rehoming {
       else observer.ended(call, effect);
     }
     const reason = formatReason({ protocol: 'SIP', cause: effect.status, text: effect.reason });
-    this.#parts.closer.close(call, isHungUp ? 'bye' : 'lost', reason);
+    const cause = effect.status === 481 ? 'left' : 'lost';
+    this.#parts.closer.close(call, isHungUp ? 'bye' : cause, reason);
     this.#forget(call);
   }
 
@@ -333,7 +341,13 @@ export class Rehoming {
     const { calls, mesh } = this.#parts;
     const call = calls.get(paced.id);
     const isActive = call !== undefined && this.#work.has(call);
-    if (isActive && call.phase.name !== 'ending' && mesh.mayAct(call.record.shard)) {
+    // A request that waits at the gate already has its CSeq, and must not be overtaken.
+    if (
+      isActive &&
+      call.phase.name !== 'ending' &&
+      !call.replication.gate &&
+      mesh.mayAct(call.record.shard)
+    ) {
       this.#notify(call, { type: 'go', leg: paced.leg });
     } else {
       this.#pacing.release(paced.peer);

@@ -238,10 +238,13 @@ class AddressProber {
     const hop = this.#parts.listeners.newHop(via, address.transport);
     if (!hop) return;
     this.#open = ++this.#count;
+    const request = (this.#request = this.#send(this.#open, hop));
     this.#wait(probe.timeoutSeconds * 1000, () => {
-      if (this.#request) this.#parts.transactions.giveUp(this.#request);
+      // The response may wait in a socket of this pod.
+      this.#runtime.lag.afterInput(() => {
+        this.#parts.transactions.giveUp(request);
+      });
     });
-    this.#request = this.#send(this.#open, hop);
   };
 
   #send(probe: number, hop: Hop): ClientHandle {

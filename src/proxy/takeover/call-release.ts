@@ -42,11 +42,7 @@ export class CallRelease {
   /** Another pod owns the shard with these calls. */
   release(shard: string, calls: readonly Call[]): void {
     const { formerCalls, moved, rehoming, replicator } = this.#parts;
-    for (const call of calls) {
-      rehoming.stop(call);
-      // From now on requests may reach the other pod instead.
-      call.skipped = undefined;
-    }
+    for (const call of calls) rehoming.stop(call);
     formerCalls.add(shard, calls, this.#runtime.monotonicMs());
     moved.ownerChanged(shard);
     this.#expiry.wake();

@@ -10,6 +10,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { FORMER_OWNER_MS, type FormerCalls } from '../calls/former-calls.ts';
+import type { LateByes } from '../calls/late-byes.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -28,6 +29,7 @@ export interface CallTakeoverParts {
   readonly addresses: ClusterAddresses;
   readonly calls: CallTable;
   readonly formerCalls: FormerCalls;
+  readonly lateByes: LateByes;
   readonly mediaMoves: MediaMoves;
   readonly mesh: MeshView;
   readonly moved: MovedCalls;
@@ -66,6 +68,10 @@ export class CallTakeover {
     const elsewhere = moved.follow(shard, { record, version: copy.version });
     if (elsewhere) return elsewhere;
     const known = calls.get(record.id);
+    if (known && !copy.doubtful && rehoming.hasSent(known)) {
+      this.#keep(known, record);
+      return known;
+    }
     if (known) rehoming.stop(known);
     const call = this.#callWith(record, known);
     if (!owned) return call;
@@ -108,7 +114,8 @@ export class CallTakeover {
     // If this pod acts for the call already, its own record is newer.
     if (known && known.phase.name !== 'awaited') return;
     const record = decodeRecord(copy.bytes);
-    if (!record) return;
+    // The mesh refuses a call that has ended.
+    if (!record || !(known ?? this.#parts.mesh.merge(copy))) return;
     const call = this.#callWith(record, known);
     if (!known) owned.progress.add();
     this.#enter(call, owned, { doubtful: false, formerOwner });
@@ -122,13 +129,14 @@ export class CallTakeover {
 
   /** Forgets a call that ended elsewhere. The pod that saw the end makes the CDR. */
   ended(shard: string, id: string): void {
-    const { calls, moved, rehoming } = this.#parts;
+    const { calls, lateByes, moved, rehoming } = this.#parts;
     moved.ended(shard, id);
     const call = calls.inShard(shard, id);
     if (!call) return;
     this.#awaited.delete(call);
     rehoming.stop(call);
     calls.end(call);
+    lateByes.missed(id);
   }
 
   /** Another pod acts for these calls. */
@@ -169,6 +177,13 @@ export class CallTakeover {
   #finish(call: Call): void {
     this.#unfinished.delete(call);
     if (this.#parts.calls.get(call.record.id) === call) this.#rehome(call, false);
+  }
+
+  /** Late state of a former owner takes back nothing that this pod has sent: it can only tell who has hung up (protocol §4). */
+  #keep(call: Call, late: DialogRecord): void {
+    call.record.hangUp ??= late.hangUp;
+    call.record.version++;
+    this.#parts.replicator.replicate(call, false);
   }
 
   /** What is open in a known call continues with its newest record. */

@@ -91,6 +91,7 @@ export function newTakeoverLayer(below: Below): TakeoverLayer {
       mesh,
       owners,
       replicator,
+      stalled: cluster.stalled,
       targetRegistrations: routes.targetRegistrations,
       touchReport,
       transactions: transactions.table,
@@ -114,7 +115,7 @@ function buildOwnerChanges(below: Below, moved: MovedCalls, history: TakeoverHis
   const { base, cluster, transactions, routes, media, calls, rehoming, inbound } = below;
   const { runtime } = base;
   const { addresses, mesh, records } = cluster;
-  const { cdrs, former: formerCalls, replicator, requests, ringing, table } = calls;
+  const { cdrs, claims, former: formerCalls, replicator, requests, ringing, table } = calls;
   const owned: OwnedShards = new Map();
   const callRelease = new CallRelease(runtime, {
     calls: table,
@@ -128,6 +129,7 @@ function buildOwnerChanges(below: Below, moved: MovedCalls, history: TakeoverHis
     addresses,
     calls: table,
     formerCalls,
+    lateByes: calls.lateByes,
     mediaMoves: rehoming.mediaMoves,
     mesh,
     moved,
@@ -140,6 +142,7 @@ function buildOwnerChanges(below: Below, moved: MovedCalls, history: TakeoverHis
   new RingingTakeover(runtime, {
     calls: table,
     cdrs,
+    claims,
     dispatcher: inbound.dispatcher,
     media: media.sessions,
     mesh,
@@ -147,6 +150,7 @@ function buildOwnerChanges(below: Below, moved: MovedCalls, history: TakeoverHis
     rehoming: rehoming.jobs,
     requests,
     ringing,
+    stalled: cluster.stalled,
     transactions: transactions.table,
   });
   new CallRecords({ callRelease, calls: table, callTakeover, moved, records });
@@ -197,8 +201,8 @@ function handlePodMessages(
   inbox.on('adopt', (from, { record }) => {
     owners.adopt(from, record);
   });
-  inbox.on('ended', (_from, cdr) => {
-    owners.endedElsewhere(cdr);
+  inbox.on('ended', (from, cdr) => {
+    owners.endedElsewhere(from, cdr);
   });
   inbox.on('moved', (_from, { record, shard }) => {
     notices.learn(shard, record);

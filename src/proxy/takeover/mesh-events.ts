@@ -5,6 +5,7 @@ import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Dispatcher } from '../inbound/dispatcher.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Transactions } from '../transactions/transactions.ts';
@@ -23,6 +24,7 @@ export interface MeshEventParts {
   readonly mesh: MeshView;
   readonly owners: OwnerChanges;
   readonly replicator: Replicator;
+  readonly stalled: StalledPods;
   readonly targetRegistrations: TargetRegistrations;
   /** The pod's report may have changed. */
   readonly touchReport: () => void;
@@ -66,6 +68,7 @@ export class MeshEvents {
     const { addresses, dispatcher, handovers, inbox, owners, replicator, targetRegistrations } = this.#parts;
     switch (effect.kind) {
       case 'takenOver':
+        if (effect.reason !== 'renew') this.#parts.stalled.tookOver(effect.shard, effect.previous);
         owners.takenOver(effect, () => {
           this.#shardReady(effect.shard);
         });
@@ -117,13 +120,14 @@ export class MeshEvents {
   }
 
   #podDied(pod: string): void {
-    const { backlog, dispatcher, leaving, owners, transactions } = this.#parts;
+    const { backlog, dispatcher, leaving, mesh, owners, stalled, transactions } = this.#parts;
     leaving.remove(pod);
+    if (mesh.wasAlive(pod)) stalled.podDied(pod);
     for (const shard of owners.podDied(pod)) dispatcher.retryHeld(shard);
-    dispatcher.retryForwarded(pod);
-    // Messages of that pod may wait in the backlog, and its death must not overtake them.
-    backlog.append(() => {
-      transactions.podDied(pod);
+    stalled.wait(pod, (isBack) => {
+      dispatcher.retryForwarded(pod, isBack);
+      // Messages of that pod may wait in the backlog, and its death must not overtake them.
+      if (!isBack) backlog.append(transactions.podDied.bind(transactions, pod));
     });
   }
 }

@@ -104,7 +104,6 @@ export class MovedCalls {
       rehoming.stop(known);
       known.left?.();
       known.left = undefined;
-      known.skipped = undefined;
       this.#runtime.clock.adopt(record);
       known.record = record;
       known.enter({ name: 'relayed' });

@@ -1,4 +1,4 @@
-import type { ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
+import type { ReplicatedRecord as MeshCopy, Owner } from '../../mesh/protocol/index.ts';
 import type { TakeoverProgress } from './takeover-progress.ts';
 
 /** A shard that this pod acts for. */
@@ -9,8 +9,8 @@ export interface OwnedShard {
   readonly progress: TakeoverProgress;
   /** The former owner, '' for none. */
   readonly previous: string;
-  /** The pod whose death gives this one the shard. */
-  readonly deadOwner: string | undefined;
+  /** The process whose death gives this pod the shard. */
+  readonly deadOwner: Owner | undefined;
   /** The pod that handed the shard over and finishes the exchanges that were open. */
   readonly formerOwner: string | undefined;
   /** By key, what is not taken over yet: copies, and calls that only this pod knows, without one. */

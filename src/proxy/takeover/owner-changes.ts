@@ -54,7 +54,7 @@ export class OwnerChanges {
       inSync: event.inSync,
       progress,
       previous: from,
-      deadOwner: reason === 'dead' ? from : undefined,
+      deadOwner: reason === 'dead' ? previous : undefined,
       formerOwner: reason === 'handover' ? from : undefined,
       waiting: new Map(event.records.map((copy) => [copy.key, copy])),
     };
@@ -119,7 +119,7 @@ export class OwnerChanges {
     this.#parts.records.of(key).takeOver(shard, { key, epoch, version, bytes, doubtful: false });
   }
 
-  /** A former owner gives this pod a call in which it still finishes an exchange, or has finished it. */
+  /** A former owner gives this pod a record, such as a call in which it still finishes an exchange, or has finished it. */
   adopt(formerOwner: string, copy: RecordCopy): void {
     const owned = this.#owned.get(copy.shard);
     if (!owned) {
@@ -128,17 +128,19 @@ export class OwnerChanges {
       return;
     }
     this.#takeOverWaiting(copy.shard, copy.id);
-    this.#parts.callTakeover.adopt(formerOwner, copy, owned);
+    const kind = this.#parts.records.of(copy.id);
+    if (kind.adopt) kind.adopt(copy.bytes);
+    else this.#parts.callTakeover.adopt(formerOwner, copy, owned);
   }
 
-  /** A call of a shard of this pod has ended on another one. */
-  endedElsewhere(cdr: AnsweredCdr): void {
+  /** A call of a shard of this pod has ended on the pod `from`. */
+  endedElsewhere(from: string, cdr: AnsweredCdr): void {
     const { id, shard } = cdr;
     this.#parts.mesh.end(shard, id);
     this.#unmerged.get(shard)?.end(id);
     this.#owned.get(shard)?.waiting.delete(id);
     this.#parts.callTakeover.ended(shard, id);
-    this.#parts.cdrs.received(cdr);
+    this.#parts.cdrs.received(from, cdr);
   }
 
   /** Takes over what waits, one record a step. Ends early if this pod loses the shard, or takes it over again. */

@@ -1,13 +1,19 @@
-import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
-import { parseMessage, SipMessage } from '../../sip/index.ts';
+import { formatHostPort } from '../../common/host-port.ts';
+import { transportParameter } from '../../dialog/hop.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
+import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
 import { decodeRingingCall, type RingingCall } from '../calls/ringing-call.ts';
 import { type RingingCopies, RINGING_KEY_PREFIX } from '../calls/ringing-copies.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RecordKinds, RecordKind } from '../cluster/record-kinds.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Dispatcher } from '../inbound/dispatcher.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
@@ -18,6 +24,7 @@ import { flowTo } from '../transport/flow.ts';
 export interface RingingTakeoverParts {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
+  readonly claims: RequestClaims;
   readonly dispatcher: Dispatcher;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
@@ -25,17 +32,30 @@ export interface RingingTakeoverParts {
   readonly rehoming: Rehoming;
   readonly requests: OwnRequests;
   readonly ringing: RingingCopies;
+  readonly stalled: StalledPods;
   readonly transactions: Transactions;
 }
 
-/** How long a callee may take to answer the CANCEL before it is called again, in ms. */
-const CANCEL_TIMEOUT_MS = 1_000;
+/** How long a callee may take to answer the CANCEL, and then the BYE, before it is called again, in ms. Each is sent three times by then. */
+const RESPONSE_LIMIT_MS = 2_000;
+/** How soon a call is looked at again that waits for the lease, in ms. */
+const RETRY_MS = 100;
+
+/** The copy of a ringing call, and the process at which it rings. */
+interface Inherited {
+  readonly call: RingingCall;
+  readonly key: string;
+  readonly pod: string;
+  readonly boot: string;
+}
 
 /** Goes on with calls that rang when their pod died: ends the old INVITE to the callee, and calls again (design §7). */
 export class RingingTakeover implements RecordKind {
   readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
   readonly #parts: RingingTakeoverParts;
+  /** Keys of the copies whose calls may go on here. */
+  readonly #waiting = new Set<string>();
   /** When the last call that waits for its turn is due, in ms. */
   #lastStartMs = 0;
 
@@ -57,19 +77,49 @@ export class RingingTakeover implements RecordKind {
     this.#parts.ringing.lost(shard);
   }
 
-  /** Takes the copy of a ringing call. The call itself goes on here if `deadOwner` had it; any other owner finishes it. */
-  takeOver(shard: string, { key, bytes, doubtful }: ReplicatedRecord, deadOwner?: string): void {
-    const { calls, mesh, ringing } = this.#parts;
-    if (ringing.isOwn(key)) return;
-    mesh.end(shard, key);
-    if (deadOwner === undefined || doubtful) return;
-    const call = decodeRingingCall(bytes);
-    if (call === undefined) return;
-    this.#runtime.wheel.set(this.#delayMs(), () => {
-      // The record of the answered call may have arrived just before the end of this copy.
-      if (calls.get(call.record.id) || !mesh.mayAct(shard)) return;
-      this.#goOn(call, !mesh.silentPods().includes(deadOwner));
-    });
+  /** Takes the copy of a ringing call. After the death of an owner, the call goes on here if its process is gone; otherwise that finishes it. */
+  takeOver(shard: string, { key, bytes, doubtful }: ReplicatedRecord, deadOwner?: Owner): void {
+    const { mesh, ringing } = this.#parts;
+    if (ringing.isOwn(key) || this.#waiting.has(key)) return;
+    const call = deadOwner === undefined || doubtful ? undefined : decodeRingingCall(bytes);
+    const pod = call?.record.legs[0].home.pod ?? '';
+    const isDead = pod === deadOwner?.pod;
+    if (call === undefined || (pod === mesh.pod && !isDead)) {
+      mesh.end(shard, key);
+      return;
+    }
+    this.#waiting.add(key);
+    this.#wait({ call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) }, undefined);
+  }
+
+  /** The copy stays while this pod waits, so that the next owner finds it, too. */
+  #wait(inherited: Inherited, delayMs: number | undefined): void {
+    const done = (isBack: boolean): void => {
+      if (isBack) this.#forget(inherited);
+      else this.#runtime.wheel.set(delayMs ?? this.#delayMs(), this.#takeTurn.bind(this, inherited));
+    };
+    this.#parts.stalled.wait(inherited.pod, done, inherited.boot);
+  }
+
+  #takeTurn(inherited: Inherited): void {
+    const { calls, mesh } = this.#parts;
+    const { boot, call, pod } = inherited;
+    const { id, shard } = call.record;
+    const isBack = mesh.isAlive(pod) && mesh.bootOf(pod) === boot;
+    // The record of the answered call may have arrived just before the end of this copy.
+    if (isBack || calls.get(id) || !mesh.owns(shard)) {
+      this.#forget(inherited);
+    } else if (mesh.mayAct(shard)) {
+      this.#forget(inherited);
+      this.#goOn(call);
+    } else {
+      this.#wait(inherited, RETRY_MS);
+    }
+  }
+
+  #forget({ call, key }: Inherited): void {
+    this.#waiting.delete(key);
+    this.#parts.mesh.end(call.record.shard, key);
   }
 
   /** At the pace of re-homing for one address, since a single trunk may have all these calls. */
@@ -80,29 +130,64 @@ export class RingingTakeover implements RecordKind {
     return this.#lastStartMs - nowMs;
   }
 
-  /** `hasEnded`: the process of the former owner is gone. A silent one may have relayed an answer. */
-  #goOn(ringing: RingingCall, hasEnded: boolean): void {
-    const cancel = parseMessage(ringing.cancel);
-    if (!(cancel instanceof SipMessage)) return;
-    this.#cancel(ringing, cancel, () => {
-      // A callee that picked up just now waits for an ACK of the dead pod.
-      const { remoteTag } = ringing.record.legs[1];
-      if (hasEnded && remoteTag !== '') this.#parts.requests.endFork(ringing.record, cancel.cseq);
-      this.#callAgain(ringing);
+  #goOn(ringing: RingingCall): void {
+    const [cancel, invite] = [parseMessage(ringing.cancel), parseMessage(ringing.invite)];
+    if (!(cancel instanceof SipMessage && invite instanceof SipMessage)) return;
+    const { claims, mesh } = this.#parts;
+    const { id, legs, shard } = ringing.record;
+    const key = serverKey(invite) ?? '';
+    // A pod that is only cut off may carry that call.
+    if (claims.isFinishing(key) && mesh.silentPods().includes(legs[0].home.pod)) return;
+    claims.reserve(key);
+    // A record of the first dialog must not come back with its pod.
+    mesh.end(shard, id);
+    this.#cancel(ringing.record, cancel, (toTag) => {
+      this.#hangUp(ringing.record, { cseq: cancel.cseq, toTag }, this.#callAgain.bind(this, ringing));
     });
   }
 
-  /** A CANCEL matches its INVITE by branch and sent-by, whatever address it comes from (RFC 3261 §9.2). */
-  #cancel({ record }: RingingCall, { branch = '', text }: SipMessage, done: () => void): void {
+  /** A CANCEL matches its INVITE by branch and sent-by, whatever address it comes from. `done` gets the callee's tag (RFC 3261 §9.2). */
+  #cancel(record: DialogRecord, { branch = '', text }: SipMessage, done: (toTag: string) => void): void {
+    let toTag = '';
+    const settled = this.#inTime(() => {
+      done(toTag);
+    });
+    const response = (message: SipMessage): void => {
+      if (message.status < 200) return;
+      if (message.status < 300) toTag = flat(message.toTag);
+      settled();
+    };
+    const request = { text, method: 'CANCEL', branch, flow: flowTo(record.legs[1]) };
+    this.#parts.transactions.openClient(request, { response, failed: settled });
+  }
+
+  /** A callee that has picked up waits for an ACK of the dead pod. The copy may lack its tag, and a proxy answers a CANCEL with its own. */
+  #hangUp(record: DialogRecord, { cseq, toTag }: { cseq: number; toTag: string }, done: () => void): void {
+    const { mesh, requests } = this.#parts;
+    const [caller, callee] = record.legs;
+    const tags = new Set([callee.remoteTag, toTag].filter((tag) => tag !== ''));
+    const settled = this.#inTime(done);
+    const epoch = mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
+    // Without a Contact of the callee, the requests go the way of the INVITE.
+    const firstHop = `<sip:${formatHostPort(callee.peer.address, callee.peer.port)}${transportParameter(callee.transport)};lr>`;
+    const routeSet = callee.remoteTag === '' ? [firstHop] : callee.routeSet;
+    if (tags.size === 0) settled();
+    for (const remoteTag of [...tags])
+      requests.endFork({ ...record, epoch, legs: [caller, { ...callee, remoteTag, routeSet }] }, cseq, () => {
+        if (tags.delete(remoteTag) && tags.size === 0) settled();
+      });
+  }
+
+  /** Returns a function that calls `done` once. That is also called if the callee does not respond in time. */
+  #inTime(done: () => void): () => void {
     let isSettled = false;
     const settled = (): void => {
       if (isSettled) return;
       isSettled = true;
       done();
     };
-    this.#runtime.wheel.set(CANCEL_TIMEOUT_MS, settled);
-    const request = { text, method: 'CANCEL', branch, flow: flowTo(record.legs[1]) };
-    this.#parts.transactions.openClient(request, { response: settled, failed: settled });
+    new SilenceTimer(this.#runtime, RESPONSE_LIMIT_MS, settled);
+    return settled;
   }
 
   #callAgain({ caller, invite, record }: RingingCall): void {

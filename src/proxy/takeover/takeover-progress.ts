@@ -6,8 +6,8 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 
-/** How many takeovers are kept: more than a pod has shards, so that none is missed between two reports. */
-const MAX_TAKEOVERS = 256;
+/** How many takeovers are kept: as many as a pod can have shards, so that none is missed between two reports. */
+const MAX_TAKEOVERS = 1_024;
 
 /** Which shard was taken over, from whom, and why. */
 export interface TakeoverCause {

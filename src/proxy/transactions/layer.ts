@@ -20,7 +20,12 @@ interface Below {
 
 export function newTransactionsLayer({ base, transport, cluster }: Below): TransactionsLayer {
   const { t1Ms: t1, t2Ms: t2, t4Ms: t4 } = base.config.sip;
-  const send = newSend({ mesh: cluster.mesh, peers: cluster.peers, wire: transport.wire });
+  const send = newSend({
+    mesh: cluster.mesh,
+    peers: cluster.peers,
+    stalled: cluster.stalled,
+    wire: transport.wire,
+  });
   const table = new Transactions(base.runtime, {
     confirmed: new ConfirmedSources(transport.named, base.runtime.monotonicMs),
     noteFailure: transport.names.noteFailure,

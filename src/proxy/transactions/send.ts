@@ -1,5 +1,6 @@
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Send } from '../transport/flow.ts';
 import type { Wire } from '../transport/wire.ts';
 import { fallbackOf, hasFallback } from './fallback.ts';
@@ -8,13 +9,17 @@ import { fallbackOf, hasFallback } from './fallback.ts';
 export interface SendParts {
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly stalled: StalledPods;
   readonly wire: Wire;
 }
 
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
-export function newSend({ mesh, peers, wire }: SendParts): Send {
+export function newSend({ mesh, peers, stalled, wire }: SendParts): Send {
   const send: Send = (flow, text, failed) => {
-    if (flow.via !== undefined && flow.via !== mesh.pod && peers.emit(flow.via, flow, text)) return;
+    const { transport, via = mesh.pod } = flow;
+    // A datagram need not wait for a pod that has stalled.
+    const isThrough = via !== mesh.pod && !(transport === 'UDP' && stalled.has(via));
+    if (isThrough && peers.emit(via, flow, text)) return;
     // An ACK has no transaction that would repeat it.
     const repeat = (): void => {
       const again = fallbackOf(flow, text);

@@ -18,6 +18,7 @@ import {
   type TransactionOptions,
 } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import type { ConfirmedSources } from './confirmed-sources.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
@@ -64,6 +65,7 @@ export class Transactions {
   readonly #clients = new Map<string, Running>();
   /** The client transactions whose requests another pod sends. */
   readonly #overOtherPods = new Set<Running>();
+  readonly #runtime: Runtime;
   readonly #wheel: TimingWheel;
   readonly timers: TimerConfig;
   /** Shared by all transactions, of which there are many. */
@@ -76,8 +78,9 @@ export class Transactions {
   readonly #nowMs: () => number;
   #bytes = 0;
 
-  constructor({ monotonicMs, wheel }: Runtime, { confirmed, noteFailure, send, timers }: TransactionParts) {
-    this.#wheel = wheel;
+  constructor(runtime: Runtime, { confirmed, noteFailure, send, timers }: TransactionParts) {
+    this.#runtime = runtime;
+    this.#wheel = runtime.wheel;
     this.timers = timers;
     this.#overDatagrams = { reliable: false, timers };
     this.#overStreams = { reliable: true, timers };
@@ -85,7 +88,7 @@ export class Transactions {
     this.#confirmed = confirmed;
     this.#send = send;
     this.#noteFailure = noteFailure;
-    this.#nowMs = monotonicMs;
+    this.#nowMs = runtime.monotonicMs;
   }
 
   get count(): number {
@@ -102,6 +105,10 @@ export class Transactions {
     const server = this.#findServer(serverKey(request))?.handle as ServerEntry | undefined;
     // The ACK of a 2xx goes from end to end.
     return request.method === 'ACK' && server?.tx.state === 'accepted' ? undefined : server;
+  }
+
+  hasServer(key: string): boolean {
+    return this.#servers.has(key);
   }
 
   /** Gives a request to the transaction that {@link find} named. */
@@ -217,7 +224,7 @@ export class Transactions {
   /** Tries the next server if this one has not answered at all (RFC 3263 §4.3). */
   #limitSilence(running: Running, handle: ClientHandle): void {
     const { tx } = handle;
-    this.#wheel.set(SILENCE_LIMIT_MS, () => {
+    new SilenceTimer(this.#runtime, SILENCE_LIMIT_MS, () => {
       if (running.isOver || handle.tx !== tx || !isWithoutResponse(handle)) return;
       if (running.mayAct?.() === false) this.#limitSilence(running, handle);
       else this.#notSent(running);
@@ -347,8 +354,16 @@ export class Transactions {
   }
 
   readonly #endState = (running: Running): void => {
-    if (running.endTimer) this.#apply(running, { type: 'timer', timer: running.endTimer });
+    const { endTimer: timer } = running;
+    if (timer === 'B' || timer === 'F')
+      this.#runtime.lag.afterInput(this.#timeOut.bind(this, running, timer));
+    else if (timer) this.#apply(running, { type: 'timer', timer });
   };
+
+  /** The response may have waited in a socket. A state that it has led to has no such timer. */
+  #timeOut(running: Running, timer: TimerName): void {
+    if (!running.isOver) this.#apply(running, { type: 'timer', timer });
+  }
 
   #stopTimer(running: Running, timer: TimerName): void {
     if (REPEATS.has(timer)) {

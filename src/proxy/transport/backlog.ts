@@ -1,3 +1,4 @@
+import { READS_PER_TURN } from '../../runtime/lag.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 
 /** How long the backlog may block the event loop at a time, in ms. A pod that answers probes much later loses its leases. */
@@ -101,6 +102,8 @@ export class Backlog {
       }
     }
     this.#isRunning = false;
+    // What is left here is as unread as what is left in a socket.
+    if (!this.isEmpty) this.#runtime.lag.noteInput(READS_PER_TURN);
   }
 
   #takeNext(): Task | undefined {

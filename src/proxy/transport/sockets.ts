@@ -23,6 +23,8 @@ export interface Sockets extends SipConnections {
   start(receive: Receive): Promise<void>;
   /** Sends from a flow's listener; over TCP on the open connection, or on a new one. It never calls `failed` before it returns. */
   readonly send: Send;
+  /** Runs a function when all that was sent so far has left the process. Sockets that send at once leave it out. */
+  afterSending?(run: () => void): void;
   /** Closes all sockets; sending fails from then on. */
   close(): Promise<void>;
 }

@@ -131,6 +131,11 @@ export class Transports implements Sockets {
     if (failed) process.nextTick(failed);
   }
 
+  /** Datagrams leave when the current task has ended. */
+  afterSending(run: () => void): void {
+    process.nextTick(run);
+  }
+
   #sendUdp(flow: Flow, text: string, failed: (() => void) | undefined): boolean {
     const socket = this.#udp.get(flow.listener);
     socket?.send(text, flow, failed);

@@ -32,6 +32,7 @@ export class Wire {
   /** Binds every listener and passes on what arrives. Rejects if one cannot be bound. */
   async start(receive: Receive): Promise<void> {
     await this.#sockets.start((text, flow) => {
+      this.#runtime.lag.noteInput();
       this.#show('received', text, flow);
       receive(text, flow);
     });
@@ -42,6 +43,12 @@ export class Wire {
     this.#show('sent', text, flow);
     this.#sockets.send(flow, text, failed);
   };
+
+  /** Runs a function when all that was sent so far has left the process. */
+  afterSending(run: () => void): void {
+    if (this.#sockets.afterSending) this.#sockets.afterSending(run);
+    else run();
+  }
 
   async close(): Promise<void> {
     await this.#sockets.close();

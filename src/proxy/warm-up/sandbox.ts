@@ -1,4 +1,5 @@
 import type { Clock } from '../../runtime/clock.ts';
+import { Lag } from '../../runtime/lag.ts';
 import { newLogger } from '../../runtime/logger.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { ProxyMetrics } from '../base/metrics.ts';
@@ -34,7 +35,8 @@ export class Sandbox {
         });
       },
     });
-    this.runtime = { ...newRuntime(log, new ProxyMetrics(), () => undefined), wheel };
+    const lag = new Lag(wheel, () => clock.nowMs());
+    this.runtime = { ...newRuntime(log, new ProxyMetrics(), () => undefined), lag, wheel };
   }
 
   /** Runs `work` now, unless the sandbox is closed. Never throws. */

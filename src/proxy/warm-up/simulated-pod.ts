@@ -135,6 +135,9 @@ function meshWithoutPeers(ownerOf: () => Owner): ViewedMesh {
     send: () => false,
     hasJustWoken: () => false,
     silentMembers: () => [],
+    bootOf: () => '',
+    hasEnded: () => false,
+    setLeaving: () => undefined,
     handOver: () => 'there is no other pod',
     report: () => {
       throw new Error('the simulated pod has no mesh');

@@ -1,27 +1,40 @@
 import { describe, expect, test } from '@jest/globals';
-import { SkippedCSeqs } from '../../../src/dialog/skipped-cseqs.ts';
+import { emptyLeg } from '../../../src/dialog/empty-record.ts';
+import type { Leg } from '../../../src/dialog/record.ts';
+import { isSkipped, noteRemoteCSeq, skipAgain } from '../../../src/dialog/skipped-cseqs.ts';
 
-describe('SkippedCSeqs', () => {
-  test('accepts each skipped number once', () => {
-    const skipped = new SkippedCSeqs();
-    skipped.note(15, 19);
-    expect([16, 17, 18].map((cseq) => skipped.take(cseq))).toEqual([true, true, true]);
-    expect([16, 15, 19, 20].map((cseq) => skipped.take(cseq))).toEqual([false, false, false, false]);
+function legAfter(first: number, ...cseqs: number[]): Leg {
+  const leg = { ...emptyLeg(), remoteCSeq: first };
+  for (const cseq of cseqs) noteRemoteCSeq(leg, cseq);
+  return leg;
+}
+
+function skippedOf(leg: Leg, cseqs: number[]): number[] {
+  return cseqs.filter((cseq) => isSkipped(leg, cseq));
+}
+
+describe('the skipped CSeqs of a leg', () => {
+  test('are the numbers between two requests, until they come', () => {
+    expect(skippedOf(legAfter(15, 19, 17, 20, 22), [15, 16, 17, 18, 19, 20, 21, 22, 23])).toEqual([
+      16, 18, 21,
+    ]);
   });
 
-  test('is empty after consecutive numbers', () => {
-    const skipped = new SkippedCSeqs();
-    skipped.note(15, 16);
-    expect([15, 16].some((cseq) => skipped.take(cseq))).toBe(false);
+  test('are none after consecutive numbers', () => {
+    expect(legAfter(15, 16, 17).skippedCSeqs).toBe(0);
   });
 
-  test('keeps the latest 32 numbers, however large the gap', () => {
-    const skipped = new SkippedCSeqs();
-    skipped.note(1, 4);
-    skipped.note(4, 2 ** 31 - 1);
-    expect(skipped.take(2)).toBe(false);
-    expect(skipped.take(2 ** 31 - 2)).toBe(true);
-    expect(skipped.take(2 ** 31 - 33)).toBe(true);
-    expect(skipped.take(2 ** 31 - 34)).toBe(false);
+  test('are the latest 30, however large the gap', () => {
+    const last = 2 ** 31 - 1;
+    expect(skippedOf(legAfter(1, 4, last), [2, last - 31, last - 30, last - 1])).toEqual([
+      last - 30,
+      last - 1,
+    ]);
+  });
+
+  test('include a request again that has not reached the other end', () => {
+    const leg = legAfter(15, 16, 17);
+    skipAgain(leg, 16);
+    expect(skippedOf(leg, [15, 16, 17])).toEqual([16]);
   });
 });

@@ -11,6 +11,7 @@ import {
   type RecordCopy,
 } from '../../../src/proxy/cluster/pod-message.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
+import { Lag } from '../../../src/runtime/lag.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { TimingWheel } from '../../../src/runtime/timing-wheel.ts';
 import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
@@ -86,10 +87,12 @@ export class ManualClock implements Clock {
  */
 export function fakeRuntime(clock: Clock, lines: string[] = []): Runtime {
   let drawn = 0;
+  const wheel = new TimingWheel(clock);
   return {
     log: newLogger('silent', {}),
     metrics: new ProxyMetrics(),
-    wheel: new TimingWheel(clock),
+    wheel,
+    lag: new Lag(wheel, () => clock.nowMs()),
     random: {
       hex: (digits) => (++drawn).toString(16).padStart(digits, '0').slice(-digits),
       next: () => (++drawn * GOLDEN_RATIO) % 1,
@@ -166,6 +169,7 @@ export class FakeMesh implements ViewedMesh {
   silent: string[] = [];
   /** Why handovers are refused; undefined if they are not. */
   refusal: string | undefined;
+  isLeaving = false;
   sequence = 0;
   /** The epoch of all owners. */
   epoch: number = EPOCH;
@@ -227,6 +231,19 @@ export class FakeMesh implements ViewedMesh {
   ownerOf(shard: string): Owner | undefined {
     const pod = this.owners.get(shard);
     return pod === undefined ? undefined : this.#owner(pod);
+  }
+
+  /** The process of a pod is that of `takenOver` while the pod is alive or silent. */
+  bootOf(pod: string): string {
+    return this.view.isAlive(pod) || this.silent.includes(pod) ? 'x' : '';
+  }
+
+  hasEnded(_shard: string, key: string): boolean {
+    return this.records.includes(`end ${key}`);
+  }
+
+  setLeaving(isLeaving: boolean): void {
+    this.isLeaving = isLeaving;
   }
 
   silentMembers(): string[] {

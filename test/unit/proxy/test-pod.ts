@@ -119,6 +119,13 @@ export class TestPod {
     this.#receive(text, flow);
   }
 
+  /** The other pods say of each request that this one has claimed whether they have it. */
+  grantClaims(isTaken = false): void {
+    for (const { message, pod } of [...this.mesh.sent])
+      if (message.kind === 'claim')
+        this.pod.cluster.inbox.deliver(pod, { kind: 'claimed', key: message.key, isTaken });
+  }
+
   /** The CDRs that the pod has written. */
   get cdrs(): Cdr[] {
     return this.#output.map((line) => JSON.parse(line) as Cdr);

@@ -1,8 +1,12 @@
 import type { DialogRecord } from '../../../dialog/record.ts';
+import type { Owner } from '../../../mesh/protocol/index.ts';
+import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../../schema/proxy-config.ts';
+import { RecentIds } from '../../base/recent-ids.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Peers } from '../../cluster/peers.ts';
+import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import { cdrLine, cdrOfCall, type CallEnd } from './cdr.ts';
 
 /** How long a CDR waits until its pod knows who owns the shard, in ms. */
@@ -22,11 +26,20 @@ export interface AnsweredCdr {
   readonly line: string;
 }
 
+interface WaitingCdr {
+  readonly cdr: AnsweredCdr;
+  /** In ms of the monotonic clock. */
+  readonly untilMs: number;
+  /** The process that has got the CDR, and may have written it before it stalled. */
+  sentTo: Owner | undefined;
+}
+
 /** Dependencies of `CdrWriter`. */
 export interface CdrWriterParts {
   readonly config: Pick<ProxyConfig, 'cluster'>;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly stalled: StalledPods;
 }
 
 /**
@@ -36,14 +49,16 @@ export interface CdrWriterParts {
 export class CdrWriter {
   readonly #runtime: Runtime;
   readonly #parts: CdrWriterParts;
-  /** CDRs that wait for the lease or a connection to the owner, and until when, in ms of the monotonic clock. */
-  readonly #waiting = new Map<AnsweredCdr, number>();
-  /** Calls that this pod took over and ended itself. Their former owners may report the end, too. */
-  readonly #written = new Set<string>();
+  /** CDRs that wait for the lease, or until the owner has written them, by id. */
+  readonly #waiting = new Map<string, WaitingCdr>();
+  /** Calls with a CDR that other pods had to do with, and may report again. */
+  readonly #written = new RecentIds(MAX_REMEMBERED);
+  readonly #retries: RepeatedTask;
 
   constructor(runtime: Runtime, parts: CdrWriterParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#retries = new RepeatedTask(runtime.wheel, RETRY_MS, () => this.#retry());
   }
 
   /** A call ended without an answer. No other pod knows of it. */
@@ -54,22 +69,31 @@ export class CdrWriter {
   /** An answered call ended on this pod. */
   answered(record: DialogRecord, end: CallEnd): void {
     const { formerPods, id, shard } = record;
-    if (formerPods.length > 0) this.#remember(id);
     const cdr = { shard, id, line: this.#lineOf(record, end) };
-    if (!this.#settle(cdr)) this.#wait(cdr);
+    if (formerPods.length === 0 && this.#parts.mesh.mayAct(shard)) this.#runtime.writeLine(cdr.line);
+    else this.#wait(cdr);
   }
 
-  /** An answered call of this pod's shard ended on another pod. */
-  received(cdr: AnsweredCdr): void {
-    if (this.#written.has(cdr.id)) return;
-    // Two pods that disagree on the owner must not send the CDR back and forth without a pause.
-    if (this.#parts.mesh.mayAct(cdr.shard)) this.#runtime.writeLine(cdr.line);
-    else this.#wait(cdr);
+  /** An answered call of this pod's shard ended on the pod `from`, which repeats that until it is told that the CDR is written. */
+  received(from: string, cdr: AnsweredCdr): void {
+    const { mesh, peers } = this.#parts;
+    if (mesh.mayAct(cdr.shard)) this.#write(cdr);
+    const isWritten = this.#written.has(cdr.id);
+    if (peers.isOutdated(from) && !isWritten) this.#wait(cdr);
+    else if (!peers.isOutdated(from) && (isWritten || !mesh.owns(cdr.shard)))
+      peers.send(from, { kind: 'written', id: cdr.id, isRefused: !isWritten });
+  }
+
+  /** Another pod has written the CDR of a call, or refuses it because it does not own the shard. */
+  answeredBy(pod: string, id: string, isRefused: boolean): void {
+    const waiting = this.#waiting.get(id);
+    if (isRefused && waiting?.sentTo?.pod === pod) waiting.sentTo = undefined;
+    if (!isRefused && this.#waiting.delete(id)) this.#written.add(id);
   }
 
   /** Writes all CDRs that wait, because the process ends. */
   flush(): void {
-    for (const { line } of this.#waiting.keys()) this.#runtime.writeLine(line);
+    for (const { cdr } of this.#waiting.values()) this.#write(cdr);
     this.#waiting.clear();
   }
 
@@ -81,41 +105,44 @@ export class CdrWriter {
     return cdrLine(cdrOfCall(record, end, context));
   }
 
-  /** Writes the CDR or gives it to the owner of the shard; false if neither is possible now. */
-  #settle(cdr: AnsweredCdr): boolean {
-    const { mesh, peers } = this.#parts;
-    const owner = mesh.ownerOf(cdr.shard)?.pod;
-    if (owner !== undefined && owner !== mesh.pod) return peers.send(owner, { kind: 'ended', ...cdr });
+  /** Writes the CDR or gives it to the owner of the shard; returns whether nothing is left to do. */
+  #settle(waiting: WaitingCdr): boolean {
+    const { mesh, peers, stalled } = this.#parts;
+    const { cdr, sentTo } = waiting;
+    const owner = sentTo && stalled.isThere(sentTo) ? sentTo : mesh.ownerOf(cdr.shard);
+    if (owner !== undefined && owner.pod !== mesh.pod) {
+      if (!peers.send(owner.pod, { kind: 'ended', ...cdr })) return false;
+      waiting.sentTo = owner;
+      return peers.isOutdated(owner.pod);
+    }
     if (!mesh.mayAct(cdr.shard)) return false;
-    this.#runtime.writeLine(cdr.line);
+    this.#write(cdr);
     return true;
   }
 
-  #wait(cdr: AnsweredCdr): void {
-    if (this.#waiting.size >= MAX_WAITING) {
-      this.#runtime.writeLine(cdr.line);
-      return;
-    }
-    if (this.#waiting.size === 0) this.#retryLater();
-    this.#waiting.set(cdr, this.#runtime.monotonicMs() + MAX_WAIT_MS);
-  }
-
-  #retryLater(): void {
-    this.#runtime.wheel.set(RETRY_MS, () => {
-      const nowMs = this.#runtime.monotonicMs();
-      for (const [cdr, untilMs] of this.#waiting) {
-        const isSettled = this.#settle(cdr);
-        if (!isSettled && nowMs < untilMs) continue;
-        if (!isSettled) this.#runtime.writeLine(cdr.line);
-        this.#waiting.delete(cdr);
-      }
-      if (this.#waiting.size > 0) this.#retryLater();
-    });
-  }
-
-  #remember(id: string): void {
-    const [oldest] = this.#written;
-    if (oldest !== undefined && this.#written.size >= MAX_REMEMBERED) this.#written.delete(oldest);
+  #write({ id, line }: AnsweredCdr): void {
+    if (this.#written.has(id)) return;
     this.#written.add(id);
+    this.#runtime.writeLine(line);
+  }
+
+  #wait(cdr: AnsweredCdr): void {
+    const waiting = { cdr, untilMs: this.#runtime.monotonicMs() + MAX_WAIT_MS, sentTo: undefined };
+    if (this.#waiting.has(cdr.id) || this.#settle(waiting)) return;
+    if (this.#waiting.size >= MAX_WAITING) this.#write(cdr);
+    else this.#waiting.set(cdr.id, waiting);
+    this.#retries.wake();
+  }
+
+  /** Returns whether CDRs are left. */
+  #retry(): boolean {
+    const nowMs = this.#runtime.monotonicMs();
+    for (const [id, waiting] of this.#waiting) {
+      const isSettled = this.#settle(waiting);
+      if (!isSettled && nowMs < waiting.untilMs) continue;
+      if (!isSettled) this.#write(waiting.cdr);
+      this.#waiting.delete(id);
+    }
+    return this.#waiting.size > 0;
   }
 }

@@ -1,6 +1,7 @@
 import type { ProxyConfig } from '../../../schema/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
+import { RecentIds } from '../../base/recent-ids.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { requestHash } from '../../transactions/request-hash.ts';
@@ -24,7 +25,7 @@ export class RefusedCalls {
   readonly #runtime: Runtime;
   readonly #parts: RefusedCallParts;
   /** Ids of the last CDRs: a repeated INVITE is not a new call. */
-  readonly #ids = new Set<string>();
+  readonly #ids = new RecentIds(REMEMBERED);
   #second = 0;
   #inSecond = 0;
 
@@ -43,7 +44,7 @@ export class RefusedCalls {
     const id = requestHash(request);
     if (this.#ids.has(id)) return;
     this.#inSecond++;
-    this.#remember(id);
+    this.#ids.add(id);
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
@@ -55,11 +56,5 @@ export class RefusedCalls {
     if (second !== this.#second) this.#inSecond = 0;
     this.#second = second;
     return this.#inSecond < MAX_PER_SECOND;
-  }
-
-  #remember(id: string): void {
-    const [oldest] = this.#ids;
-    if (oldest !== undefined && this.#ids.size >= REMEMBERED) this.#ids.delete(oldest);
-    this.#ids.add(id);
   }
 }

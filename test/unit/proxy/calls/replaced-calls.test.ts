@@ -114,7 +114,7 @@ describe('an INVITE that replaces a call', () => {
     expect(pod.sent).toEqual([]);
     answerQuestion();
     expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle', flow: CALLER } });
-    expect(pod.sent).toEqual([]);
+    expect(pod.lines).toEqual(['SIP/2.0 100 Trying']);
   });
 
   test('gets 503 if the pod that has that call cannot be reached', () => {
@@ -154,6 +154,7 @@ describe('an INVITE that replaces a call', () => {
     addSecondCall(pod);
     pod.mesh.own();
     pod.clock.advance(600);
+    pod.grantClaims();
     expect(pod.sentTo(CAROL, 'INVITE')).toHaveLength(1);
   });
 

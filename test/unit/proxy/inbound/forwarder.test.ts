@@ -3,7 +3,7 @@ import { FloodGuard } from '../../../../src/proxy/admission/flood-guard.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD } from '../fakes.ts';
-import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
+import { CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
 
 const INVITE = requestText('INVITE', 'sip:c@203.0.113.1');
 
@@ -28,24 +28,76 @@ function respond(status: number): void {
   receiveFromPod({ kind: 'emit', flow: CALLER, text });
 }
 
-test.each([180, 486])(
-  'a pod that is leaving its Service answers a forwarded INVITE with 100, and repeats it until the %i',
-  (status) => {
-    pod.pod.cluster.placement.isCordoned = true;
-    pod.receive(INVITE);
-    expect([pod.lines, timesForwarded()]).toEqual([['SIP/2.0 100 Trying'], 1]);
-    pod.clock.advance(2_000);
-    expect(timesForwarded()).toBe(3);
-    respond(status);
-    pod.clock.advance(30_000);
-    expect(timesForwarded()).toBe(3);
-  },
-);
-
-test('any other pod leaves retransmissions to the caller', () => {
+test.each([180, 486])('a pod answers a forwarded INVITE with 100, and repeats it until the %i', (status) => {
   pod.receive(INVITE);
+  expect([pod.lines, timesForwarded()]).toEqual([['SIP/2.0 100 Trying'], 1]);
   pod.clock.advance(2_000);
-  expect([pod.lines, timesForwarded()]).toEqual([[], 1]);
+  expect(timesForwarded()).toBe(3);
+  respond(status);
+  pod.clock.advance(30_000);
+  expect(timesForwarded()).toBe(3);
+});
+
+test('a forwarded INVITE that gets nowhere is answered with 503, since its caller has stopped repeating it', () => {
+  pod.receive(INVITE);
+  pod.clock.advance(31_000);
+  expect([timesForwarded(), pod.finalStatuses]).toEqual([6, []]);
+  pod.clock.advance(900);
+  expect(pod.finalStatuses).toEqual(['503']);
+});
+
+test('a CANCEL over TCP waits while the pod with its INVITE stalls, because nobody would repeat it', () => {
+  const overTcp = { ...CALLER, transport: 'TCP' };
+  pod.receive(INVITE, overTcp);
+  pod.mesh.silent = ['b'];
+  pod.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
+  pod.receive(requestText('CANCEL', 'sip:c@203.0.113.1', { branch: 'INVITE' }), overTcp);
+  pod.clock.advance(2_000);
+  pod.mesh.setAlive('b');
+  pod.clock.advance(200);
+  expect(pod.mesh.sent.map((sent) => sent.message.kind)).toContain('offer');
+});
+
+describe('a request within a call that was forwarded', () => {
+  let info: string;
+
+  function handledBy(): string[] {
+    return pod.mesh.sent.filter(({ message: sent }) => sent.kind === 'handle').map((sent) => sent.pod);
+  }
+
+  function fallSilent(): void {
+    pod.mesh.silent = ['b'];
+    pod.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
+  }
+
+  beforeEach(() => {
+    info = callersRequest({ record: pod.newRecord() }, 'INFO', 200);
+    pod.receive(info);
+    pod.mesh.setAlive('c');
+    pod.mesh.lose(SHARD, 'c');
+  });
+
+  test('is repeated to the same pod after its response, though the shard has another owner', () => {
+    receiveFromPod({ kind: 'emit', flow: CALLER, text: buildResponse(message(info), 200) });
+    pod.receive(info);
+    expect(handledBy()).toEqual(['b', 'b']);
+  });
+
+  test('goes to no other pod while that one may only have stalled', () => {
+    fallSilent();
+    pod.clock.advance(4_000);
+    pod.receive(info);
+    pod.mesh.setAlive('b');
+    pod.clock.advance(100);
+    receiveFromPod({ kind: 'caughtUp', question: 1_000 });
+    expect(handledBy()).toEqual(['b', 'b']);
+  });
+
+  test('goes to the next owner if that pod stays silent', () => {
+    fallSilent();
+    pod.clock.advance(5_500);
+    expect(handledBy()).toEqual(['b', 'c']);
+  });
 });
 
 describe('an INVITE that comes back, because the other pod has handed over its shards', () => {

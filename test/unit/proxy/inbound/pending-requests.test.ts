@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { RemoteTransactions } from '../../../../src/proxy/cluster/remote-transactions.ts';
 import { ForwardedRequests } from '../../../../src/proxy/inbound/forwarded-requests.ts';
 import { HeldRequests } from '../../../../src/proxy/inbound/held-requests.ts';
 import type { PendingRequest } from '../../../../src/proxy/inbound/pending-request.ts';
@@ -87,11 +88,11 @@ describe('ForwardedRequests', () => {
   let forwarded: ForwardedRequests;
 
   beforeEach(() => {
-    forwarded = new ForwardedRequests(3);
+    forwarded = new ForwardedRequests(3, new RemoteTransactions(() => 0));
   });
 
   test('forgets the oldest beyond 16 MiB', () => {
-    forwarded = new ForwardedRequests(1_000);
+    forwarded = new ForwardedRequests(1_000, new RemoteTransactions(() => 0));
     for (let time = 0; time < 300; time++) forwarded.add('b', long(String(time)), 0);
     expect(forwarded.size).toBe(278);
     expect(forwarded.podOf(long('0').request)).toBeUndefined();
@@ -109,7 +110,7 @@ describe('ForwardedRequests', () => {
   test('keeps an INVITE whose call has been copied, but leaves it to the next owner when that pod dies', () => {
     const request = message(requestText('INVITE', 'sip:c@d'));
     forwarded.add('b', { request, flow }, 0);
-    forwarded.answered(message(buildResponse(request, 180, { toTag: '3' })));
+    forwarded.answered(message(buildResponse(request, 180, { toTag: '3' })), 'b');
     expect(forwarded.take('b', 10)).toHaveLength(1);
     forwarded.add('b', { request, flow }, 10);
     forwarded.copied(clientKey(request) ?? '');
@@ -128,9 +129,9 @@ describe('ForwardedRequests', () => {
   test('forgets a request with its final response', () => {
     const { request } = pending('1');
     forwarded.add('b', { request, flow }, 0);
-    forwarded.answered(message(request.text.replace(/^.*\r\n/, 'SIP/2.0 180 Ringing\r\n')));
+    forwarded.answered(message(request.text.replace(/^.*\r\n/, 'SIP/2.0 180 Ringing\r\n')), 'b');
     expect(forwarded.size).toBe(1);
-    forwarded.answered(message(request.text.replace(/^.*\r\n/, 'SIP/2.0 200 OK\r\n')));
+    forwarded.answered(message(request.text.replace(/^.*\r\n/, 'SIP/2.0 200 OK\r\n')), 'b');
     expect(forwarded.size).toBe(0);
   });
 

@@ -1,8 +1,9 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Resolver } from 'node:dns/promises';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { buildResponse, H } from '../../../../src/sip/index.ts';
-import { copyOfRecord, SHARD, takenOver } from '../fakes.ts';
+import { proxyConfig, EPOCH, copyOfRecord, SHARD, takenOver } from '../fakes.ts';
 import { BOB, CALLER, callersRequest, TestPod } from '../test-pod.ts';
 
 let pod: TestPod;
@@ -33,23 +34,22 @@ describe('a request with a lower CSeq than the last one', () => {
     expect(send('INFO', 106)).toMatch(/^INFO sip:bob@192.0.2.20/);
     expect(send('INFO', 104)).toMatch(/^INFO sip:bob@192.0.2.20/);
     expect(send('INFO', 104)).toMatch(/^SIP\/2.0 500 /);
-    expect(send('UPDATE', 105)).toMatch(/^SIP\/2.0 500 /);
+    expect(send('UPDATE', 105)).toMatch(/^SIP\/2.0 491 /);
     expect(send('INFO', 102)).toMatch(/^SIP\/2.0 500 /);
   });
 
-  test.each([
-    { formerPods: ['b'], result: /^INFO / },
-    { formerPods: [], result: /^SIP\/2.0 500 / },
-  ])(
-    'is relayed as the first one of its endpoint only if a former owner may have held it: $formerPods',
-    ({ formerPods, result }) => {
-      call.record.formerPods = formerPods;
-      call.record.legs[0].remoteCSeq = 0;
-      expect(send('INFO', 2)).toMatch(/^INFO /);
-      expect(send('INFO', 1)).toMatch(result);
-      expect(send('INFO', 1)).toMatch(/^SIP\/2.0 500 /);
-    },
-  );
+  test('is relayed if it is the first one of its endpoint, which may begin with any number', () => {
+    call.record.legs[0].remoteCSeq = 0;
+    expect(send('INFO', 702)).toMatch(/^INFO /);
+    expect(send('INFO', 701)).toMatch(/^INFO /);
+    expect(send('INFO', 701)).toMatch(/^SIP\/2.0 500 /);
+  });
+
+  test('is relayed by a later owner, too, since the record has the numbers that were skipped', () => {
+    send('INFO', 106);
+    call.record = decodeRecord(encodeRecord(call.record)) ?? call.record;
+    expect(send('INFO', 104)).toMatch(/^INFO /);
+  });
 });
 
 describe('requests right after a takeover with an outdated copy', () => {
@@ -105,7 +105,7 @@ describe('a request to a name with two addresses', () => {
     pod.receive(callersRequest(call, 'INFO', 105));
     await new Promise(setImmediate);
     const first = lastOf('INFO');
-    pod.clock.advance(4_000);
+    pod.clock.advance(4_050);
     const second = lastOf('INFO');
     expect([first, second].sort()).toEqual(['198.51.100.1', '198.51.100.2']);
     pod.answer(pod.sentTo(second, 'INFO')[0], 200);
@@ -226,28 +226,47 @@ test('a malformed 200 to a re-INVITE ends the call on both sides', () => {
 });
 
 describe('a 500 to a pod without the lease (protocol §4)', () => {
-  test.each([
-    ['INVITE', [491], 'up'],
-    ['BYE', [200], 'ended'],
-  ])('is not shown to the sender of the %s', (method, statuses, phase) => {
+  test('becomes a 491 for the sender of an INVITE', () => {
     pod.mesh.hasLease = false;
-    pod.receive(callersRequest(call, method, 200));
-    pod.answer(pod.sentTo(BOB, method)[0], 500);
-    expect(finals()).toEqual(statuses);
-    expect(call.phase.name).toBe(phase);
+    pod.receive(callersRequest(call, 'INVITE', 200));
+    pod.answer(pod.sentTo(BOB, 'INVITE')[0], 500);
+    expect([finals(), call.phase.name]).toEqual([[491], 'up']);
   });
 
-  test('has an INFO wait for the lease, since the new owner may have to relay it', () => {
-    pod.mesh.hasLease = false;
+  test.each(['INFO', 'BYE'])(
+    'has the %s wait for the lease, since the new owner may have to relay it',
+    (method) => {
+      pod.mesh.hasLease = false;
+      pod.receive(callersRequest(call, method, 200));
+      pod.answer(pod.sentTo(BOB, method)[0], 500);
+      pod.clock.advance(5000);
+      expect(finals()).toEqual([]);
+      expect(pod.sentTo(BOB, method)).toHaveLength(1);
+      pod.mesh.hasLease = true;
+      pod.clock.advance(200);
+      pod.answer(pod.sentTo(BOB, method)[1], 200);
+      expect(finals()).toEqual([200]);
+    },
+  );
+});
+
+describe('a 500 to a pod with the lease', () => {
+  test.each([
+    ['INFO', [], 2],
+    ['NOTIFY', [500], 1],
+    ['UPDATE', [491], 1],
+  ])('to an %s that a later request has overtaken gives its sender %j', (method, statuses, sendings) => {
+    pod.receive(callersRequest(call, method, 200));
+    pod.receive(callersRequest(call, 'OPTIONS', 201));
+    pod.answer(pod.sentTo(BOB, method)[0], 500);
+    expect([finals(), pod.sentTo(BOB, method).length]).toEqual([statuses, sendings]);
+  });
+
+  test('reaches the sender if nothing has overtaken the request', () => {
+    call.record.epoch = EPOCH;
     pod.receive(callersRequest(call, 'INFO', 200));
     pod.answer(pod.sentTo(BOB, 'INFO')[0], 500);
-    pod.clock.advance(5000);
-    expect(finals()).toEqual([]);
-    expect(pod.sentTo(BOB, 'INFO')).toHaveLength(1);
-    pod.mesh.hasLease = true;
-    pod.clock.advance(200);
-    pod.answer(pod.sentTo(BOB, 'INFO')[1], 200);
-    expect(finals()).toEqual([200]);
+    expect(finals()).toEqual([500]);
   });
 });
 
@@ -259,4 +278,15 @@ test('an exchange that ends after a handover gives the call to the new owner', (
   pod.answer(pod.sentTo(BOB, 'INVITE')[0], 486);
   expect(call.phase.name).toBe('relayed');
   expect(pod.mesh.sent).toMatchObject([{ pod: 'b', message: { kind: 'adopt' } }]);
+});
+
+test('a digit waits until a standby has its CSeq, and no request of the pod overtakes it', () => {
+  pod = new TestPod(proxyConfig({ replication: {} }));
+  pod.mesh.setStandbys(1);
+  call = pod.addCall();
+  pod.receive(callersRequest(call, 'INFO', 200));
+  expect(pod.sentTo(BOB, 'INFO')).toEqual([]);
+  expect(pod.pod.calls.replicator.prepareCSeq(call, 1)).toBe(false);
+  pod.events.dispatch({ kind: 'acknowledged', shard: SHARD, sequence: pod.mesh.sequence, pod: 'b' });
+  expect(pod.sentTo(BOB, 'INFO')).toHaveLength(1);
 });

@@ -44,7 +44,7 @@ describe('a MESSAGE outside any dialog', () => {
   test('goes to the next target if the first one is silent', () => {
     pod.clock.advance(3_900);
     expect(pod.sentTo(SECOND, 'MESSAGE')).toEqual([]);
-    pod.clock.advance(100);
+    pod.clock.advance(150);
     answer(SECOND, 200);
     expect(finals()).toEqual([200]);
   });

@@ -52,7 +52,7 @@ describe('a call to a target that DNS locates', () => {
     expect(last(FIRST)?.requestUri).toBe('sip:bob@carrier.example');
     pod.answer(last(FIRST), 503);
     expect(tried('INVITE')).toEqual([`${FIRST}:5070`, `${SECOND}:5071`]);
-    pod.clock.advance(4_000);
+    pod.clock.advance(4_050);
     expect(tried('INVITE')).toEqual([`${FIRST}:5070`, `${SECOND}:5071`, `${SPARE}:5072`]);
     pod.answer(last(SPARE), 200);
     expect(pod.lines.at(-1)).toBe('SIP/2.0 200 OK');

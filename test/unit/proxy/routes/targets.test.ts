@@ -53,15 +53,12 @@ beforeEach(() => {
   };
   const runtime = fakeRuntime(clock);
   ({ metrics, wheel } = runtime);
-  transactions = new Transactions(
-    { wheel, monotonicMs: nowMs },
-    {
-      confirmed: { noteAnswer: () => undefined },
-      noteFailure: () => undefined,
-      send,
-      timers: { t1: 500, t2: 4000, t4: 5000 },
-    },
-  );
+  transactions = new Transactions(runtime, {
+    confirmed: { has: () => true, noteAnswer: () => undefined },
+    noteFailure: () => undefined,
+    send,
+    timers: { t1: 500, t2: 4000, t4: 5000 },
+  });
   const config = proxyConfig({
     listeners: [
       { name: 'public', bind: '203.0.113.1', transports: ['UDP'] },

@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { DialogRecord } from '../../../../src/dialog/record.ts';
-import { SkippedCSeqs } from '../../../../src/dialog/skipped-cseqs.ts';
 import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { RecordCopy } from '../../../../src/proxy/cluster/pod-message.ts';
@@ -71,7 +70,7 @@ describe('a call that its former owner gives to this pod', () => {
 
   test('is not taken over if it ended between election and takeover', () => {
     owners.ownerChanged(SHARD);
-    owners.endedElsewhere({ shard: SHARD, id: SAMPLE_ID, line: '{}' });
+    owners.endedElsewhere('b', { shard: SHARD, id: SAMPLE_ID, line: '{}' });
     takeOver([copy({ version: 41 })]);
     expect(pod.pod.calls.table.size).toBe(0);
   });
@@ -119,7 +118,7 @@ describe('a call that its former owner gives to this pod', () => {
 
   test('ends when the former owner says so', () => {
     takeOver([copy()]);
-    owners.endedElsewhere({ shard: SHARD, id: SAMPLE_ID, line: '{}' });
+    owners.endedElsewhere('b', { shard: SHARD, id: SAMPLE_ID, line: '{}' });
     expect(pod.pod.calls.table.size).toBe(0);
     expect(pod.mesh.records).toContain(`end ${SAMPLE_ID}`);
   });
@@ -219,14 +218,6 @@ describe('a shard that another pod gets', () => {
     });
   });
 
-  test('forgets the CSeqs that its endpoints have skipped, because the new owner may have seen them', () => {
-    takeOver([copy()]);
-    const call = theCall();
-    call.skipped = [new SkippedCSeqs(), new SkippedCSeqs()];
-    lose();
-    expect(call.skipped).toBeUndefined();
-  });
-
   test('is handed over without the calls that are about to end', () => {
     takeOver([copy()]);
     theCall().enter({ name: 'ending' });
@@ -272,7 +263,7 @@ describe('a takeover that takes long', () => {
 
   test('takes over a call at once that another pod has a newer record of, and none that ends meanwhile', () => {
     owners.adopt('b', copy({ id: last, version: 50 }));
-    owners.endedElsewhere({ shard: SHARD, id: ids[7] ?? '', line: '{}' });
+    owners.endedElsewhere('b', { shard: SHARD, id: ids[7] ?? '', line: '{}' });
     expect(taken()).toEqual([...ids.slice(0, 3), last]);
     pod.clock.advance(100);
     expect(taken().sort()).toEqual(ids.filter((id) => id !== ids[7]));

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { TakenOver } from '../../../../src/mesh/protocol/index.ts';
+import { decodeRingingCall, encodeRingingCall } from '../../../../src/proxy/calls/ringing-call.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
@@ -29,8 +30,11 @@ function ring(invite: string = INVITE, flow = CALLER): void {
 function takeOver(reason: TakenOver['reason'] = 'dead'): void {
   const keys = new Set(dead.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []));
   const records = [...keys].map((id) => {
-    const bytes = dead.pod.cluster.records.read(SHARD, id) ?? new Uint8Array();
-    return { shard: SHARD, id, epoch: 1, version: 1, bytes };
+    const call = decodeRingingCall(dead.pod.cluster.records.read(SHARD, id) ?? new Uint8Array());
+    if (!call) throw new Error('no copy of a ringing call');
+    // Both pods of the test have one name.
+    call.record.legs[0].home.pod = 'b';
+    return { shard: SHARD, id, epoch: 1, version: 1, bytes: encodeRingingCall(call) };
   });
   next.events.dispatch(takenOver(records, { reason }));
   next.clock.advance(10);
@@ -38,6 +42,12 @@ function takeOver(reason: TakenOver['reason'] = 'dead'): void {
 
 function callee(start: string): SipMessage | undefined {
   return next.sentTo(PBX, start)[0];
+}
+
+/** The callee accepts the CANCEL, and so does not know the dialog that the BYE is for. */
+function cancelled(): void {
+  next.answer(callee('CANCEL'), 200, 'ringing');
+  next.answer(callee('BYE'), 481);
 }
 
 /** Status of each response that the next owner sent to the caller. */
@@ -52,7 +62,7 @@ describe('a call that rang when its pod died', () => {
     const [former] = dead.sentTo(PBX, 'INVITE');
     expect(callee('CANCEL')?.branch).toBe(former?.branch);
     expect(callee('INVITE')).toBeUndefined();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     next.answer(callee('INVITE'), 180);
     next.answer(callee('INVITE'), 200);
     expect(statuses()).toEqual([100, 180, 200]);
@@ -65,7 +75,7 @@ describe('a call that rang when its pod died', () => {
   test('has another Call-ID and From tag for the callee, who would take a second INVITE for a loop', () => {
     ring();
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     const [former] = dead.sentTo(PBX, 'INVITE');
     const again = callee('INVITE');
     expect(again?.callId).not.toBe(former?.callId);
@@ -88,14 +98,14 @@ describe('a call that rang when its pod died', () => {
     for (const { message } of dead.mesh.sent)
       next.events.dispatch({ kind: 'payload', from: 'a', bytes: encodePodMessage(message) });
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     expect(callee('INVITE')?.requestUri).toBe(`sip:c@${PBX}:5060`);
   });
 
   test('is no loop if its caller sends the INVITE again: the new one gets no 482, and rings the callee', () => {
     ring();
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     next.receive(INVITE.replace('z9hG4bK', 'z9hG4bKagain'));
     expect(statuses()).not.toContain(482);
     expect(next.sentTo(PBX, 'INVITE')).toHaveLength(2);
@@ -105,7 +115,7 @@ describe('a call that rang when its pod died', () => {
     const credentials = 'Proxy-Authorization: Digest username="a", nonce="1", nc=00000001\r\n';
     ring(INVITE.replace('Content-Length', `${credentials}$&`));
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     next.answer(callee('INVITE'), 407);
     expect(statuses()).toEqual([100, 407]);
     const again = INVITE.replace('z9hG4bK', 'z9hG4bKagain').replace('1 INVITE', '2 INVITE');
@@ -114,12 +124,12 @@ describe('a call that rang when its pod died', () => {
     expect(nonces).toEqual(['1', '2']);
   });
 
-  test('rings again after 1 s if nobody answers the CANCEL', () => {
+  test('rings again after 4 s if nobody answers the CANCEL and the BYE', () => {
     ring();
     takeOver();
-    next.clock.advance(980);
+    next.clock.advance(3_900);
     expect(callee('INVITE')).toBeUndefined();
-    next.clock.advance(50);
+    next.clock.advance(200);
     expect(next.sentTo(PBX, 'INVITE')).toHaveLength(1);
     next.clock.advance(60_000);
     expect(next.sentTo(PBX, 'INVITE')).toHaveLength(1);
@@ -130,17 +140,35 @@ describe('a call that rang when its pod died', () => {
     takeOver();
     next.answer(callee('CANCEL'), 481);
     expect([callee('ACK')?.toTag, callee('BYE')?.toTag]).toEqual(['ringing', 'ringing']);
-    const order = next.lines.map((line) => line.split(' ')[0]);
-    expect(order.indexOf('BYE')).toBeLessThan(order.indexOf('INVITE'));
+    expect(callee('INVITE')).toBeUndefined();
+    next.answer(callee('BYE'), 200);
+    expect(callee('INVITE')).toBeDefined();
   });
 
-  test('gets no BYE if its pod is merely silent, because that one may have relayed an answer', () => {
+  test('ends the dialog that the response to the CANCEL names, if the copy has none', () => {
+    dead.receive(INVITE);
+    dead.clock.advance(COPIED_MS);
+    takeOver();
+    next.answer(callee('CANCEL'), 200, 'picked-up');
+    expect([callee('ACK')?.toTag, callee('BYE')?.toTag]).toEqual(['picked-up', 'picked-up']);
+  });
+
+  test.each([
+    ['stays silent for 5 s', true],
+    ['comes back', false],
+  ])('goes on after a wait if its pod %s: %s', (_how, goesOn) => {
     ring();
     next.mesh.silent = ['b'];
+    next.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
     takeOver();
-    next.answer(callee('CANCEL'), 200);
-    expect(callee('BYE')).toBeUndefined();
-    expect(callee('INVITE')).toBeDefined();
+    next.clock.advance(4_500);
+    expect([next.sent, next.mesh.records]).toEqual([[], []]);
+    next.mesh.setAlive('b', !goesOn);
+    next.clock.advance(100);
+    if (!goesOn) next.pod.cluster.inbox.deliver('b', { kind: 'caughtUp', question: 1_000 });
+    next.clock.advance(1_000);
+    expect(callee('CANCEL') !== undefined).toBe(goesOn);
+    expect(next.mesh.records[0]).toMatch(/^end ringing:/);
   });
 
   test('leaves no session at its media relay', async () => {
@@ -153,7 +181,7 @@ describe('a call that rang when its pod died', () => {
     await dead.pod.start();
     ring();
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     expect(next.relayed).toMatchObject([
       { relay: { address: '10.0.0.31' }, command: { command: 'delete', 'from-tag': 'caller' } },
     ]);
@@ -162,7 +190,7 @@ describe('a call that rang when its pod died', () => {
   test('can be cancelled by its caller at any pod', () => {
     ring();
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     next.answer(callee('INVITE'), 180);
     next.receive(requestText('CANCEL', OWN_URI, { branch: 'INVITE' }));
     expect(next.sentTo(PBX, 'CANCEL')).toHaveLength(2);
@@ -171,7 +199,7 @@ describe('a call that rang when its pod died', () => {
   test('ends with 503 if the caller used TCP, and the callee is not called again', async () => {
     ring(INVITE.replace('SIP/2.0/UDP', 'SIP/2.0/TCP'), { ...CALLER, transport: 'TCP' });
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     expect(statuses()).toEqual([503]);
     expect(callee('INVITE')).toBeUndefined();
     expect(await next.metric('rehome_calls_lost_total{reason="ringing"}')).toBe(1);
@@ -181,7 +209,7 @@ describe('a call that rang when its pod died', () => {
     next.mesh.setAlive('c');
     ring(INVITE.replace('SIP/2.0/UDP', 'SIP/2.0/TCP'), { ...CALLER, transport: 'TCP', via: 'c' });
     takeOver();
-    next.answer(callee('CANCEL'), 200);
+    cancelled();
     expect(callee('INVITE')).toBeDefined();
   });
 
@@ -214,7 +242,7 @@ test('an INVITE that went to a pod without a copy starts again with another Call
   next.receive(INVITE);
   expect(next.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle' } });
   next.mesh.own();
-  next.pod.inbound.dispatcher.retryForwarded('b');
+  next.pod.inbound.dispatcher.retryForwarded('b', false);
   expect(callee('INVITE')?.callId).toMatch(/^[0-9a-f]{32}$/);
 });
 

@@ -1,9 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Transactions, type ClientRequest } from '../../../../src/proxy/transactions/transactions.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
-import { ManualClock } from '../fakes.ts';
+import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 const FLOW: Flow = { listener: 'public', transport: 'UDP', address: '127.0.0.1', port: 5060 };
 const BRANCH = 'z9hG4bK1';
@@ -23,9 +22,8 @@ function newTransactions(): Transactions {
   const noteFailure = ({ address }: Flow): void => {
     failures.push(address);
   };
-  const runtime = { wheel: new TimingWheel(clock), monotonicMs: () => clock.nowMs() };
   const confirmed = { has: () => true, noteAck: () => undefined, noteAnswer: () => undefined };
-  return new Transactions(runtime, { confirmed, noteFailure, send, timers });
+  return new Transactions(fakeRuntime(clock), { confirmed, noteFailure, send, timers });
 }
 
 function text(start: string, method: string): string {
@@ -182,13 +180,13 @@ describe('a request to a server that stays silent', () => {
       const { heard, transactions } = send(method);
       clock.advance(3_900);
       expect(failures).toEqual([]);
-      clock.advance(100);
+      clock.advance(150);
       expect(failures).toEqual([FLOW.address]);
-      clock.advance(4_000);
+      clock.advance(4_050);
       expect(failures).toEqual([FLOW.address, '192.0.2.2']);
-      clock.advance(31_900);
+      clock.advance(31_800);
       expect(heard).toEqual([]);
-      clock.advance(200);
+      clock.advance(500);
       expect(heard).toEqual(['timeout']);
       expect(transactions.count).toBe(0);
     },
@@ -207,13 +205,13 @@ describe('a request to a server that stays silent', () => {
     clock.advance(5_000);
     expect(sent).toHaveLength(1);
     leased = true;
-    clock.advance(3_000);
+    clock.advance(3_100);
     expect(failures).toEqual([FLOW.address]);
   });
 
   it('fails after 4 s if its sender has another address to try', () => {
     const { heard } = send('MESSAGE', { flow: FLOW, hasNext: true });
-    clock.advance(4_000);
+    clock.advance(4_050);
     expect(heard).toEqual(['transport']);
   });
 });

@@ -129,14 +129,15 @@ describe('the CDR of an answered call', () => {
   });
 
   test.each([
-    ['is malformed', (text: string) => text.replace('Length: 0', 'Length: 9'), 200, 'SIP;cause=502'],
-    ['is a 481', (text: string) => text, 481, 'SIP;cause=481'],
-  ])('says that an answer %s', (_what, change, status, reason) => {
+    ['is malformed', (text: string) => text.replace('Length: 0', 'Length: 9'), 200, 502, 'lost', 'pod'],
+    ['is a 481', (text: string) => text, 481, 481, 'left', 'callee'],
+  ])('says that an answer %s', (_what, ...[change, status, code, cause, endedBy]) => {
     pod.receive(callersRequest(call, 'INVITE', 200));
     const [invite] = pod.sentTo(BOB, 'INVITE');
     if (invite) pod.receive(change(buildResponse(invite, status)), { ...CALLER, listener: 'trunk' });
+    pod.clock.advance(1_000);
     expect(ends()).toEqual([
-      { cause: 'lost', endedBy: 'pod', reason: expect.stringContaining(reason), status: 200 },
+      { cause, endedBy, reason: expect.stringContaining(`SIP;cause=${String(code)}`), status: 200 },
     ]);
   });
 
@@ -184,7 +185,7 @@ describe('the CDR of a call whose owner died', () => {
     takeOver();
     refuse();
     expect(ends()).toEqual([
-      { cause: 'lost', endedBy: 'pod', reason: 'SIP;cause=481;text="Re-home refused"', status: 200 },
+      { cause: 'left', endedBy: 'caller', reason: 'SIP;cause=481;text="Re-home refused"', status: 200 },
     ]);
   });
 

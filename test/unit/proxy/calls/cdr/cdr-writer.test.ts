@@ -20,7 +20,7 @@ function close(): void {
 
 /** Another pod saw the end of the call. */
 function receive(): void {
-  pod.pod.takeover.owners.endedElsewhere({ shard: SHARD, id: call.record.id, line: LINE });
+  pod.pod.takeover.owners.endedElsewhere('b', { shard: SHARD, id: call.record.id, line: LINE });
 }
 
 describe('a pod that sees the end of a call', () => {
@@ -56,9 +56,37 @@ describe('a pod that sees the end of a call', () => {
     pod.mesh.lose(SHARD, 'b');
     close();
     pod.mesh.isLinked = true;
-    pod.clock.advance(1_000);
+    pod.clock.advance(600);
     expect(pod.mesh.sent).toMatchObject([{ pod: 'b', message: { kind: 'ended' } }]);
     expect(pod.cdrs).toEqual([]);
+  });
+
+  test('repeats the CDR until the owner has written it, since a stream may break', () => {
+    pod.mesh.lose(SHARD, 'b');
+    close();
+    pod.clock.advance(1_100);
+    pod.pod.cluster.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: false });
+    pod.clock.advance(100_000);
+    expect([pod.mesh.sent.length, pod.cdrs]).toEqual([3, []]);
+  });
+
+  test('gives it to no later owner while the first one may have written it', () => {
+    pod.mesh.setAlive('b');
+    pod.mesh.lose(SHARD, 'b');
+    close();
+    pod.mesh.lose(SHARD, 'c');
+    pod.clock.advance(600);
+    pod.pod.cluster.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: true });
+    pod.clock.advance(500);
+    expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'b', 'c']);
+  });
+
+  test('sends it once to an owner of a release that confirms nothing', () => {
+    pod.pod.cluster.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
+    pod.mesh.lose(SHARD, 'b');
+    close();
+    pod.clock.advance(100_000);
+    expect([pod.mesh.sent.length, pod.cdrs]).toEqual([1, []]);
   });
 
   test('writes the CDR itself after a minute', () => {
@@ -90,6 +118,13 @@ describe('an owner to which another pod reports the end of a call', () => {
     receive();
     close();
     expect(pod.cdrs).toEqual([JSON.parse(LINE)]);
+  });
+
+  test('writes a repeated CDR once, and confirms each', () => {
+    receive();
+    receive();
+    expect(pod.cdrs).toHaveLength(1);
+    expect(pod.mesh.sent.map(({ message }) => message.kind)).toEqual(['written', 'written']);
   });
 
   test('writes no second CDR for a call that it has ended itself', () => {

@@ -1,0 +1,73 @@
+import type { LegIndex } from '../../dialog/record.ts';
+import { RecentIds } from '../base/recent-ids.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import type { Call } from './call.ts';
+
+/** How long to wait for the BYE of an endpoint that no longer knows the call, in ms. */
+const LATE_BYE_MS = 500;
+/** Number of calls of which the pod remembers that it has ended them without their BYE. */
+const MAX_REMEMBERED = 10_000;
+
+/** Dependencies of `LateByes`. */
+export interface LateByeParts {
+  readonly backlog: Backlog;
+  readonly mesh: MeshView;
+  readonly stalled: StalledPods;
+}
+
+/** The BYEs that explain a 481: the endpoint has hung up, and its BYE is still at another pod, held, or in the backlog. */
+export class LateByes {
+  readonly #runtime: Runtime;
+  readonly #parts: LateByeParts;
+  readonly #missed = new RecentIds(MAX_REMEMBERED);
+
+  constructor(runtime: Runtime, parts: LateByeParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** The endpoint of a leg has answered 481. Unless its BYE still comes, that is when the call has ended. */
+  note(call: Call, leg: LegIndex): void {
+    call.unknownSince ??= { by: leg, atMs: this.#runtime.wallMs() };
+  }
+
+  /** Notes a 481, and calls `done` when the BYE of that endpoint has had the time to arrive. */
+  wait(call: Call, leg: LegIndex, done: () => void): void {
+    const { mesh, stalled } = this.#parts;
+    // A Service may have led the BYE to any pod.
+    const pods = new Set([...mesh.alivePods(), ...stalled.since(-Infinity)]);
+    this.note(call, leg);
+    if (pods.size === 0) this.#waitHere(call, done);
+    for (const pod of [...pods])
+      stalled.wait(pod, () => {
+        pods.delete(pod);
+        if (pods.size === 0) this.#waitHere(call, done);
+      });
+  }
+
+  /** A call has ended without the BYE of an endpoint, which may still come. */
+  missed(id: string): void {
+    this.#missed.add(id);
+  }
+
+  /** Whether a BYE of this call, which has ended, gets 200: its sender did nothing wrong. */
+  isExpected(id: string): boolean {
+    return this.#missed.has(id);
+  }
+
+  #waitHere(call: Call, done: () => void): void {
+    const { backlog, mesh } = this.#parts;
+    const wasBlocked = mesh.isBlocked(call.record.shard);
+    new SilenceTimer(this.#runtime, LATE_BYE_MS, () => {
+      backlog.append(() => {
+        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
+        if (mayHaveBye) this.#waitHere(call, done);
+        else done();
+      });
+    });
+  }
+}

@@ -1,0 +1,142 @@
+import { STALL_LIMIT_MS, type Owner } from '../../mesh/protocol/index.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from './mesh-view.ts';
+import type { Peers } from './peers.ts';
+
+/** How long a living pod may take to catch up, in ms. */
+const CATCH_UP_LIMIT_MS = 16_000;
+/** All times here are counted in rounds, so that a stall of this pod does not count. */
+const ROUND_MS = 100;
+
+/** Is told whether the pod has caught up. If not, its process has ended or has been silent for too long. */
+type Done = (isBack: boolean) => void;
+
+interface Waiter {
+  readonly pod: string;
+  readonly boot: string;
+  /** The number of the first question that was asked after the wait began. */
+  readonly question: number;
+  readonly done: Done;
+  leftMs: number;
+}
+
+/** Dependencies of `StalledPods`. */
+export interface StalledPodParts {
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+}
+
+/** Tells pods that have only stalled from those that are gone. What a pod has begun is left to it until that is known (protocol §4). */
+export class StalledPods {
+  readonly #runtime: Runtime;
+  readonly #parts: StalledPodParts;
+  /** The pods that have fallen silent lately: since when each counts as dead, and how much time it has left. */
+  readonly #silent = new Map<string, { diedMs: number; leftMs: number }>();
+  /** The process from which this pod has got each of its shards, and when. */
+  readonly #formerOwners = new Map<string, { owner: Owner | undefined; atMs: number }>();
+  readonly #waiters = new Set<Waiter>();
+  readonly #rounds: RepeatedTask;
+  #questions = 0;
+  /** When there last was a pod that might come back. */
+  #doubtedMs = -Infinity;
+
+  constructor(runtime: Runtime, parts: StalledPodParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+  }
+
+  /** A pod counts as dead from now on. */
+  podDied(pod: string): void {
+    this.#silent.set(pod, { diedMs: this.#runtime.monotonicMs(), leftMs: STALL_LIMIT_MS });
+    if (this.has(pod)) this.#doubtedMs = this.#runtime.monotonicMs();
+    this.#rounds.wake();
+  }
+
+  tookOver(shard: string, owner: Owner | undefined): void {
+    this.#formerOwners.set(shard, { owner, atMs: this.#runtime.monotonicMs() });
+  }
+
+  /** Whether the former owner of a shard may still finish a transaction that takes up to `longestMs`. */
+  mayStillFinish(shard: string, longestMs: number): boolean {
+    const { owner, atMs = 0 } = this.#formerOwners.get(shard) ?? {};
+    return owner !== undefined && this.#runtime.monotonicMs() - atMs < longestMs && this.isThere(owner);
+  }
+
+  /** Whether a silent pod may have a ringing call that no living one knows: it may still come back, or others are taking its calls over. */
+  get areCallsInDoubt(): boolean {
+    return this.#runtime.monotonicMs() - this.#doubtedMs < STALL_LIMIT_MS;
+  }
+
+  /** The pods that have counted as dead since `sinceMs` or later, but may still come back. */
+  since(sinceMs: number): string[] {
+    return [...this.#silent]
+      .filter(([pod, { diedMs }]) => diedMs >= sinceMs && this.has(pod))
+      .map(([pod]) => pod);
+  }
+
+  /** Whether a process is alive, or may still come back. */
+  isThere({ boot, pod }: Pick<Owner, 'boot' | 'pod'>): boolean {
+    const { mesh } = this.#parts;
+    return boot !== '' && mesh.bootOf(pod) === boot && (mesh.isAlive(pod) || this.#silent.has(pod));
+  }
+
+  /** Whether a pod counts as dead, but may still come back. */
+  has(pod: string): boolean {
+    const { mesh } = this.#parts;
+    return this.#silent.has(pod) && !mesh.isAlive(pod) && mesh.bootOf(pod) !== '';
+  }
+
+  /** Waits until the process `boot` of a pod has handled all that has reached it by now, or is gone. */
+  wait(pod: string, done: Done, boot: string = this.#parts.mesh.bootOf(pod)): void {
+    const waiter = { pod, boot, question: this.#questions + 1, done, leftMs: CATCH_UP_LIMIT_MS };
+    if (!this.isThere(waiter)) {
+      done(false);
+      return;
+    }
+    this.#waiters.add(waiter);
+    this.#rounds.wake();
+  }
+
+  /** Another pod waits for this one. */
+  asked(from: string, question: number): void {
+    this.#runtime.lag.afterInput(() => this.#parts.peers.send(from, { kind: 'caughtUp', question }));
+  }
+
+  caughtUp(pod: string, question: number): void {
+    for (const waiter of [...this.#waiters])
+      if (waiter.pod === pod && waiter.question <= question) this.#finish(waiter, this.isThere(waiter));
+  }
+
+  /** Returns whether another round is needed. */
+  #round(): boolean {
+    const { mesh, peers } = this.#parts;
+    this.#countSilence();
+    const asked = new Set<string>();
+    for (const waiter of [...this.#waiters]) {
+      const isAlive = mesh.isAlive(waiter.pod);
+      waiter.leftMs -= ROUND_MS;
+      if (!this.isThere(waiter)) this.#finish(waiter, false);
+      else if (isAlive && (waiter.leftMs <= 0 || peers.isOutdated(waiter.pod))) this.#finish(waiter, true);
+      else if (isAlive) asked.add(waiter.pod);
+    }
+    // A question is lost if its stream breaks.
+    const question = ++this.#questions;
+    for (const pod of asked) peers.send(pod, { kind: 'catchUp', question });
+    return this.#silent.size > 0 || this.#waiters.size > 0;
+  }
+
+  #countSilence(): void {
+    const { mesh } = this.#parts;
+    for (const [pod, silence] of this.#silent)
+      if (silence.leftMs <= 0 || mesh.isAlive(pod)) this.#silent.delete(pod);
+      else silence.leftMs -= ROUND_MS;
+    if (this.since(-Infinity).length > 0) this.#doubtedMs = this.#runtime.monotonicMs();
+  }
+
+  #finish(waiter: Waiter, isBack: boolean): void {
+    this.#waiters.delete(waiter);
+    waiter.done(isBack);
+  }
+}

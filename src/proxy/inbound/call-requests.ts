@@ -1,0 +1,89 @@
+import { cseqOrder, legOfRequest } from '../../dialog/in-dialog-check.ts';
+import type { Leg } from '../../dialog/record.ts';
+import { isSkipped, skipAgain } from '../../dialog/skipped-cseqs.ts';
+import { serverKey, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { Replicator } from '../calls/replicator.ts';
+import type { RequestClaims } from '../calls/request-claims.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { InDialogRequests } from '../proxying/in-dialog.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { RequestLimits } from './request-limits.ts';
+import type { RequestMarks } from './request-marks.ts';
+
+/** Dependencies of `CallRequests`. */
+export interface CallRequestParts {
+  readonly claims: RequestClaims;
+  readonly inDialog: InDialogRequests;
+  readonly limits: RequestLimits;
+  readonly marks: RequestMarks;
+  readonly mesh: MeshView;
+  readonly replicator: Replicator;
+}
+
+/** How a request gets another turn. */
+export interface LaterTurns {
+  /** Holds it until the shard has an owner that may act. */
+  readonly hold: (shard: string, request: SipMessage, flow: Flow) => void;
+  /** Locates it again now. */
+  readonly retry: (request: SipMessage, flow: Flow) => void;
+}
+
+/** Lets the requests of this pod's calls pass, or has them wait. */
+export class CallRequests {
+  readonly #runtime: Runtime;
+  readonly #parts: CallRequestParts;
+  readonly #later: LaterTurns;
+  /** Requests of which no other pod has a transaction. */
+  readonly #claimed = new WeakSet<SipMessage>();
+
+  constructor(runtime: Runtime, parts: CallRequestParts, later: LaterTurns) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#later = later;
+  }
+
+  /** While a message of the dialog waits for a standby, or the request itself has to, it is located again after the wait. */
+  receive(call: Call, request: SipMessage, flow: Flow): void {
+    const { limits, replicator } = this.#parts;
+    if (!limits.admits(request, flow, call)) return;
+    const gate = replicator.gateFor(call, request);
+    if (!gate) this.#pass(call, request, flow);
+    else if (gate.isFull) this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
+    else gate.push(this.#later.retry.bind(undefined, request, flow));
+  }
+
+  #pass(call: Call, request: SipMessage, flow: Flow): void {
+    const { claims, inDialog, marks } = this.#parts;
+    const leg = this.#legThatHad(call, request);
+    if (leg && marks.isResumed(request)) {
+      skipAgain(leg, request.cseq);
+    } else if (leg && call.record.formerPods.length > 0 && !this.#claimed.has(request)) {
+      this.#claim(request, flow);
+      return;
+    }
+    inDialog.receive(call, request, flow, () => {
+      marks.postpone(request);
+      claims.reserve(serverKey(request) ?? '');
+      this.#later.hold(call.record.shard, request, flow);
+    });
+  }
+
+  /** The leg of a request whose CSeq has been used before; undefined for a new one. */
+  #legThatHad({ record }: Call, request: SipMessage): Leg | undefined {
+    const from = request.method === 'ACK' ? undefined : legOfRequest(record, request);
+    const leg = from === undefined ? undefined : record.legs[from];
+    return leg && cseqOrder(leg, request) !== 'new' && !isSkipped(leg, request.cseq) ? leg : undefined;
+  }
+
+  /** A former owner may have the transaction of a retransmission that a Service has led elsewhere. */
+  #claim(request: SipMessage, flow: Flow): void {
+    const done = (winner: string | undefined): void => {
+      if (winner === undefined) this.#claimed.add(request);
+      if (winner === undefined || ![flow.via, this.#parts.mesh.pod].includes(winner))
+        this.#later.retry(request, flow);
+    };
+    this.#parts.claims.claim({ key: serverKey(request) ?? '', ringsIn: undefined, done });
+  }
+}

@@ -1,0 +1,99 @@
+import type { SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { RequestClaims, RequestClaim } from '../calls/request-claims.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
+import type { Wire } from '../transport/wire.ts';
+import { InviteContest } from './invite-contest.ts';
+
+/** Dependencies of `ExclusiveInvite`. */
+export interface ExclusiveInviteParts {
+  readonly claims: RequestClaims;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly ringing: RingingCopies;
+  readonly wire: Wire;
+}
+
+/** The INVITE, its call, and what ends that call without a trace because another pod goes on with it. */
+export interface ExclusiveStart {
+  readonly call: Call;
+  readonly server: ServerHandle;
+  readonly withdraw: () => void;
+}
+
+/** Keeps one INVITE from becoming two calls: after a stall, each step that an endpoint would notice waits until no other pod has it. */
+export class ExclusiveInvite {
+  readonly #runtime: Runtime;
+  readonly #parts: ExclusiveInviteParts;
+  readonly #start: ExclusiveStart;
+  #contest: InviteContest | undefined;
+  /** The pod that goes on with the INVITE instead of this one. */
+  #winner: string | undefined;
+
+  constructor(runtime: Runtime, parts: ExclusiveInviteParts, start: ExclusiveStart) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#start = start;
+  }
+
+  /** Calls the callee. Until the caller has the 100 it repeats its INVITE, so the delay is judged after that has left. */
+  beforeCalling(wasLate: boolean, run: () => void): void {
+    const { claims, wire } = this.#parts;
+    const readMs = this.#runtime.monotonicMs();
+    wire.afterSending(() => {
+      // How long the INVITE has waited at another pod is not known here.
+      const sinceMs = wasLate ? -Infinity : readMs - this.#runtime.lag.behindMs;
+      if (!wasLate && !claims.isLate(readMs)) run();
+      else this.#open({ ringsIn: undefined, sinceMs }).add({ run });
+    });
+  }
+
+  /** Passes on a final response of the callee. Without the lease, another pod may have taken the call over. */
+  beforeFinal({ status }: SipMessage, run: () => void): void {
+    const { mesh, ringing } = this.#parts;
+    const { call, server } = this.#start;
+    const { shard } = call.record;
+    const isKnownElsewhere = server.flow.via !== undefined || ringing.wasCopied(call);
+    if (call.phase.name !== 'ringing' || !isKnownElsewhere) run();
+    else if (this.#contest?.isDecided !== false && mesh.mayAct(shard)) run();
+    else this.#open({ ringsIn: shard }).add({ run, needsDecision: status < 300 });
+  }
+
+  /**
+   * Sends the answer to the caller. `isUnprotected`: standbys know the call only as ringing, and would end its dialog if this pod were cut
+   * off from now on.
+   */
+  beforeAnswering(isUnprotected: boolean, run: () => void): void {
+    if (isUnprotected)
+      this.#open({ ringsIn: this.#start.call.record.shard }).add({ run, needsDecision: true });
+    else if (this.#contest) this.#contest.add({ run });
+    else run();
+  }
+
+  /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */
+  beforeCancelling({ text }: SipMessage, run: () => void): void {
+    const decided = (): void => {
+      if (this.#winner === undefined) run();
+      else this.#parts.peers.send(this.#winner, { kind: 'handle', flow: this.#start.server.flow, text });
+    };
+    if (this.#contest) this.#contest.add({ run: decided });
+    else run();
+  }
+
+  #open(claim: Pick<RequestClaim, 'ringsIn' | 'sinceMs'>): InviteContest {
+    if (this.#contest?.isDecided === false) return this.#contest;
+    const { call, server, withdraw } = this.#start;
+    const lost = (winner: string): void => {
+      if (call.phase.name === 'ended' || server.tx.state !== 'proceeding') return;
+      this.#winner = winner;
+      this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
+      withdraw();
+    };
+    this.#contest = new InviteContest(this.#runtime, this.#parts.claims, { ...claim, key: server.key }, lost);
+    return this.#contest;
+  }
+}

@@ -1,0 +1,43 @@
+import { nextCSeq } from '../../dialog/epoch-cseq.ts';
+import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+import { makesOffer } from './refused-request.ts';
+
+/** A request is passed on this often at most. */
+const MAX_SENDINGS = 4;
+
+/** A request of an endpoint, and how the pod has passed it on. */
+export interface PassedRequest {
+  readonly from: LegIndex;
+  readonly request: SipMessage;
+  /** Its last CSeq on the other leg. */
+  readonly cseq: number;
+  readonly sendings: number;
+}
+
+/**
+ * `refuse`: the sender gets 491 and tries again. `confirm`: it gets 200, since the call has ended anyway. `repeat`: with the next CSeq.
+ * `postpone`: until the pod has its lease or knows the new owner.
+ */
+export type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
+
+/**
+ * What to do about a 500, by which an endpoint rejects a CSeq below its last one (RFC 3261 §12.2.2). A later request of this pod may have
+ * overtaken this one; without the lease, also one of a new owner (protocol §4). Undefined if the sender gets the 500.
+ */
+export function remedyFor500(
+  { phase, record }: Call,
+  passed: PassedRequest,
+  hasLease: boolean,
+): Remedy | undefined {
+  const { cseq, from, request, sendings } = passed;
+  if (phase.name === 'ended') return request.method === 'BYE' ? 'confirm' : undefined;
+  if (phase.name === 'ringing') return undefined;
+  if (hasLease && nextCSeq(record.legs[otherLeg(from)], record.epoch) === cseq + 1) return undefined;
+  if (makesOffer(request)) return 'refuse';
+  if (!hasLease) return 'postpone';
+  // The state in a NOTIFY must not replace a newer one.
+  const isOutdated = request.method === 'NOTIFY' && record.legs[from].remoteCSeq > request.cseq;
+  return isOutdated || sendings >= MAX_SENDINGS ? undefined : 'repeat';
+}

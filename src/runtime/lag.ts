@@ -1,0 +1,95 @@
+import type { TimingWheel } from './timing-wheel.ts';
+
+/** A timer that runs later than this shows that the process has fallen behind, in ms. */
+const LATE_MS = 50;
+/** A delay of this length is a stall, in ms. A CPU limit stops a process for less, in each period of 100 ms. */
+const STALL_MS = 250;
+/** Node reads up to this many datagrams from a socket in one turn of the event loop. After fewer, the socket was empty. */
+export const READS_PER_TURN = 32;
+/** One step may pass without a turn of the event loop. */
+const QUIET_STEPS = 2;
+/** More messages than the sockets hold. A process that never finds them empty has read by then what was in them before. */
+const SOCKET_CAPACITY = 10_000;
+
+interface Waiter {
+  readonly run: () => void;
+  readonly untilMessages: number;
+  quietSteps: number;
+}
+
+/** Tracks how far the process is behind its input, so that it does not take its own delay for the silence of others. */
+export class Lag {
+  readonly #wheel: TimingWheel;
+  readonly #nowMs: () => number;
+  readonly #idleMs: () => number;
+  #waiters: Waiter[] = [];
+  #messages = 0;
+  /** Since when the process is behind; Infinity if it is not. */
+  #sinceMs = Infinity;
+  #stalledMs = 0;
+  /** When the last stall ended. */
+  #wokeMs = -Infinity;
+
+  /** `idleMs`: how long the event loop has waited for input so far. It waits only when all sockets are empty. */
+  constructor(wheel: TimingWheel, nowMs: () => number, idleMs: () => number = () => 0) {
+    this.#idleMs = idleMs;
+    this.#wheel = wheel;
+    this.#nowMs = nowMs;
+    wheel.onLate = this.#noteDelay.bind(this);
+  }
+
+  /** For how long the process is known to have been behind: a message that it reads now may have waited at least that long. */
+  get behindMs(): number {
+    this.#noteDelay(this.#wheel.overdueMs);
+    return Math.max(0, this.#nowMs() - this.#sinceMs);
+  }
+
+  /** The sum of all stalls so far. */
+  get stalledMs(): number {
+    return this.#stalledMs;
+  }
+
+  /** To be called for the messages that are read from sockets. */
+  noteInput(messages = 1): void {
+    this.#messages += messages;
+  }
+
+  /** Runs a function once the process has handled all that is in its sockets now. */
+  afterInput(run: () => void): void {
+    if (this.#waiters.length === 0) this.#stepLater();
+    this.#waiters.push({ run, untilMessages: this.#messages + SOCKET_CAPACITY, quietSteps: 0 });
+  }
+
+  #noteDelay(lateMs: number): void {
+    if (lateMs < LATE_MS) return;
+    const nowMs = this.#nowMs();
+    if (lateMs >= STALL_MS) {
+      // Several timers may report the same stall.
+      this.#stalledMs += Math.min(lateMs, nowMs - this.#wokeMs);
+      this.#wokeMs = nowMs;
+    }
+    if (this.#sinceMs < Infinity) return;
+    this.#sinceMs = nowMs - lateMs;
+    this.afterInput(() => {
+      this.#sinceMs = Infinity;
+    });
+  }
+
+  #stepLater(): void {
+    this.#wheel.set(0, this.#step, { idleMs: this.#idleMs(), messages: this.#messages });
+  }
+
+  readonly #step = (last: { idleMs: number; messages: number }): void => {
+    const isQuiet = this.#messages - last.messages < READS_PER_TURN || this.#idleMs() > last.idleMs;
+    const waiters = this.#waiters;
+    this.#waiters = [];
+    for (const waiter of waiters) {
+      waiter.quietSteps = isQuiet ? waiter.quietSteps + 1 : 0;
+      const isDue = waiter.quietSteps >= QUIET_STEPS || this.#messages >= waiter.untilMessages;
+      // Each has a timer of its own, so that an error in one does not lose the others.
+      if (isDue) this.#wheel.set(0, waiter.run);
+      else this.#waiters.push(waiter);
+    }
+    if (this.#waiters.length > 0) this.#stepLater();
+  };
+}
