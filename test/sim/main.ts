@@ -1,26 +1,56 @@
+import { parseArgs } from 'node:util';
+import { describeViolations, runCallChaos } from './calls/call-chaos.ts';
 import { runChaos } from './chaos.ts';
 
-/** `npm run sim -- --seeds N [--from S]`: prints each failing seed; the exit status is 1 if there is one. */
-function main(args: string[]): number {
-  const option = (name: string, otherwise: number): number => {
-    const at = args.indexOf(name);
-    return at < 0 ? otherwise : Number(args[at + 1]);
-  };
-  const from = option('--from', 1);
-  const seeds = option('--seeds', 1000);
+const { values } = parseArgs({
+  options: {
+    from: { type: 'string', default: '1' },
+    seeds: { type: 'string', default: '1000' },
+    calls: { type: 'boolean', default: false },
+    ladders: { type: 'boolean', default: false },
+  },
+});
+const totals = new Map<string, number>();
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+function count(what: string, more = 1): void {
+  totals.set(what, (totals.get(what) ?? 0) + more);
+}
+
+/** Plays a seed of whole pods, and throws if a call was harmed. */
+async function playCalls(seed: number): Promise<void> {
+  const outcome = await runCallChaos(seed);
+  const { excused, faults, run, violations } = outcome;
+  count('calls', run.people.calls.length);
+  for (const limit of excused) count(`calls met a stated limit: ${limit}`);
+  if (violations.length === 0) return;
+  if (values.ladders) {
+    for (const { atMs, forMs, kind, pod } of faults)
+      print(`${atMs.toFixed(0)} ${kind} ${pod}, ${forMs.toFixed(0)} ms`);
+    for (const call of new Set(violations.map((each) => each.call))) print(run.sip.ladder(call).join('\n'));
+  }
+  throw new Error(describeViolations(outcome).join('; '));
+}
+
+/** `npm run sim -- [--calls [--ladders]] --seeds N [--from S]`: prints each failing seed; the exit status is 1 if there is one. */
+async function main(): Promise<number> {
+  const [from, seeds] = [Number(values.from), Number(values.seeds)];
   let failed = 0;
   for (let seed = from; seed < from + seeds; seed++) {
     try {
-      runChaos(seed);
+      if (values.calls) await playCalls(seed);
+      else runChaos(seed);
     } catch (error) {
       failed++;
-      process.stdout.write(
-        `seed ${String(seed)}: ${error instanceof Error ? error.message : String(error)}\n`,
-      );
+      print(`seed ${String(seed)}: ${error instanceof Error ? error.message : String(error)}`);
     }
   }
-  process.stdout.write(`${String(seeds - failed)} of ${String(seeds)} seeds passed\n`);
+  for (const [what, total] of totals) print(`${String(total)} ${what}`);
+  print(`${String(seeds - failed)} of ${String(seeds)} seeds passed`);
   return failed === 0 ? 0 : 1;
 }
 
-process.exitCode = main(process.argv.slice(2));
+process.exitCode = await main();

@@ -5,6 +5,7 @@ import {
   type Role,
   type TakenOver,
 } from '../../src/mesh/protocol/index.ts';
+import type { EventLoop } from './calls/event-loop.ts';
 import type { Endpoint, Network } from './network.ts';
 
 /** A record as the simulated program holds it. */
@@ -30,6 +31,8 @@ export type DiskFilter = (file: Uint8Array | undefined) => Uint8Array | undefine
 
 /** Takes the place of the simulated program in one process. */
 export interface Program {
+  /** Decides when the process gets to each input. */
+  readonly loop: EventLoop;
   read(shard: string, key: string): Uint8Array | undefined;
   effect(effect: MeshEffect): void;
 }
@@ -84,6 +87,7 @@ export class SimNode implements Endpoint {
   #inbox: (() => void)[] = [];
   #clockOffsetMs = 0;
   #tickAtMs = Infinity;
+  #isTickQueued = false;
   #starts = 0;
   #ticks = 0;
   #tickSecond = 0;
@@ -107,9 +111,9 @@ export class SimNode implements Endpoint {
     return `${this.name}#${String(this.process)}`;
   }
 
-  /** Whether the process runs and is not paused. */
+  /** Whether the process runs, and is neither paused nor behind. */
   get running(): boolean {
-    return this.mesh !== undefined && !this.paused;
+    return this.mesh !== undefined && !this.paused && this.#program?.loop.isBehind !== true;
   }
 
   get clockMs(): number {
@@ -123,6 +127,7 @@ export class SimNode implements Endpoint {
     this.#inbox = [];
     this.records.clear();
     this.#tickAtMs = Infinity;
+    this.#isTickQueued = false;
     this.#clockOffsetMs = Math.floor(this.#network.random() * 1e6);
     const program = (this.#program = this.#newProgram?.(this));
     const read = (shard: string, key: string): Uint8Array | undefined => this.#read(shard, key);
@@ -132,12 +137,13 @@ export class SimNode implements Endpoint {
     this.mesh = new Mesh(options, this.#diskFilter(this.disk), this.clockMs, this.#network.random);
     this.peers.clear();
     this.#network.started(this.name);
-    this.#performAll();
+    this.performAll();
   }
 
   /** Kills the process. `silent`: with its host, so that peers see no closed streams. */
   crash(silent = false): void {
     if (this.mesh === undefined) return;
+    this.#program?.loop.end();
     this.mesh = undefined;
     this.process = 0;
     this.paused = false;
@@ -165,7 +171,7 @@ export class SimNode implements Endpoint {
   datagram(from: string, bytes: Uint8Array): void {
     this.#input((mesh) => {
       mesh.receiveProbe(from, bytes, this.clockMs);
-    });
+    }, 'probes');
   }
 
   bytes(from: string, bytes: Uint8Array): void {
@@ -205,20 +211,25 @@ export class SimNode implements Endpoint {
     return this.running && this.mesh?.mayAct(shard, this.clockMs) === true;
   }
 
-  #input(action: (mesh: Mesh) => void): void {
-    const { process } = this;
-    if (this.mesh === undefined) return;
+  #input(action: (mesh: Mesh) => void, socket = 'streams'): void {
+    const { mesh, process } = this;
+    if (mesh === undefined) return;
     if (this.paused) {
       this.#inbox.push(() => {
         if (this.process === process) this.#input(action);
       });
       return;
     }
-    action(this.mesh);
-    this.#performAll();
+    const run = (): void => {
+      action(mesh);
+      this.performAll();
+    };
+    if (this.#program) this.#program.loop.input(socket, run);
+    else run();
   }
 
-  #performAll(): void {
+  /** Performs the pending effects of the mesh. */
+  performAll(): void {
     const { mesh } = this;
     if (mesh === undefined) return;
     for (const effect of mesh.takeEffects()) this.#perform(effect);
@@ -229,7 +240,7 @@ export class SimNode implements Endpoint {
 
   #schedule(): void {
     const { mesh, process } = this;
-    if (mesh === undefined || this.paused) return;
+    if (mesh === undefined || this.paused || this.#isTickQueued) return;
     const atMs = Math.max(mesh.nextTickAt - this.#clockOffsetMs, this.#network.nowMs + 0.05);
     if (atMs >= this.#tickAtMs && this.#tickAtMs > this.#network.nowMs) return;
     this.#tickAtMs = atMs;
@@ -237,7 +248,9 @@ export class SimNode implements Endpoint {
       if (this.process !== process || this.#tickAtMs !== atMs) return;
       this.#tickAtMs = Infinity;
       this.#countTick();
+      this.#isTickQueued = this.#program !== undefined;
       this.#input((mesh) => {
+        this.#isTickQueued = false;
         mesh.tick(this.clockMs);
       });
     });

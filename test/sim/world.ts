@@ -19,6 +19,8 @@ export interface WorldOptions {
   conditions?: Conditions;
   diskFilter?: DiskFilter;
   newProgram?: NodeParts['newProgram'];
+  /** With false, the leases are not checked after every input, which takes time. */
+  isChecked?: boolean;
 }
 
 /** An effect of a node. */
@@ -42,8 +44,10 @@ export class World {
   /** Is called for each entry of the log. */
   listener: (pod: string, effect: MeshEffect) => void = () => undefined;
   #checks = 0;
+  readonly #isChecked: boolean;
 
   constructor(seed: number, options: WorldOptions) {
+    this.#isChecked = options.isChecked ?? true;
     this.random = seededRandom(seed);
     this.network = new Network(this.random);
     this.network.conditions = options.conditions ?? RELIABLE;
@@ -80,7 +84,7 @@ export class World {
         this.#effect(node, effect);
       },
       stepped: (): void => {
-        this.#check();
+        if (this.#isChecked) this.#check();
       },
     };
     const parts = { network: this.network, observer, options, ...rest };

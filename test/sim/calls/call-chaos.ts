@@ -1,166 +1,202 @@
 import { conditionsOf } from '../chaos.ts';
-import { CallWorld, type SimCall } from './call-world.ts';
+import { CallWorld } from './call-world.ts';
+import { pick } from './endpoints/pick.ts';
+import type { Violation } from './judge.ts';
+import { limitOf } from './limits.ts';
 
-const CALLS = 6;
-const FAULTS_MS = 30_000;
-/** Time between two faults, so that each call has its copies again. */
-const RECOVERY_MS = 5_000;
-const HEAL_MS = 40_000;
-const FORGOTTEN_MS = 70_000;
+const START_MS = 3_000;
+const FAULTS_MS = 7_000;
+/** Time after a crash, a cut or a drain, in which nothing else ends a process: each call has to get its copies again. */
+const RECOVERY_MS = 6_000;
 
-/** What a run has done. */
-export interface CallOutcome {
-  moved: number;
-  crashes: number;
-  faults: string[];
+/** What has happened to a pod. */
+export interface Fault {
+  readonly kind: 'pause' | 'slow' | 'crash' | 'drain' | 'cut' | 'handover' | 'move' | 'service';
+  readonly pod: string;
+  readonly atMs: number;
+  readonly forMs: number;
 }
 
-/** Moves calls at random between real pods that crash, are cut off and hand shards over. Throws if two pods act for a call. */
-export function runCallChaos(seed: number, moves = true): CallOutcome {
-  return new CallChaos(seed, moves).run();
+/** What a run has done, and what the judge has found. */
+export interface CallOutcome {
+  readonly run: CallWorld;
+  readonly faults: readonly Fault[];
+  /** What no stated limit explains. */
+  readonly violations: readonly Violation[];
+  /** For each call with other violations, the limit that explains them. */
+  readonly excused: readonly string[];
+}
+
+/** Lets people make calls through real pods that pause, are slow, crash, drain and are cut off at random. */
+export function runCallChaos(seed: number): Promise<CallOutcome> {
+  return new CallChaos(seed).run();
+}
+
+export function describeViolations({ violations }: Pick<CallOutcome, 'violations'>): string[] {
+  return violations.map(
+    ({ call, entry, rule, text }) =>
+      `${call} at ${entry.atMs.toFixed(0)} ms: ${String(entry.message)} ${text} (${rule})`,
+  );
 }
 
 class CallChaos {
   readonly #run: CallWorld;
-  readonly #pods: readonly string[];
-  readonly #moves: boolean;
-  readonly #outcome: CallOutcome = { moved: 0, crashes: 0, faults: [] };
-  #faultMs = 0;
+  readonly #faults: Fault[] = [];
+  readonly #draining = new Set<string>();
+  /** In most runs, no process ends and no link is cut, so that no limit can excuse anything. */
+  readonly #hasOutages: boolean;
+  #outageMs = -Infinity;
 
-  constructor(seed: number, moves: boolean) {
-    this.#pods = seed % 3 === 0 ? ['A', 'B', 'C', 'D', 'E'] : ['A', 'B', 'C'];
-    this.#run = new CallWorld(seed, this.#pods);
+  constructor(seed: number) {
+    this.#run = new CallWorld(seed, seed % 7 === 0 ? 5 : 3);
     this.#run.world.network.conditions = conditionsOf(seed);
-    this.#moves = moves;
+    this.#run.sip.conditions = conditionsOf(seed);
+    this.#hasOutages = seed % 5 < 2;
   }
 
-  run(): CallOutcome {
-    const { world } = this.#run;
-    world.run(8_000);
-    for (let call = 0; call < CALLS; call++) this.#run.talk(this.#pick(this.#pods));
-    world.run(1_000);
-    this.#faultMs = world.nowMs;
-    const endMs = world.nowMs + FAULTS_MS;
-    while (world.nowMs < endMs) {
-      this.#use(this.#pick(this.#run.calls));
-      if (world.random() < 0.2) this.#move(this.#pick(this.#run.calls));
-      if (world.random() < 0.05) this.#fault();
-      world.run(this.#between(20, 300));
+  async run(): Promise<CallOutcome> {
+    const run = this.#run;
+    const { world } = run;
+    await run.run(START_MS);
+    while (world.nowMs < START_MS + FAULTS_MS) {
+      if (world.random() < 0.14) run.people.act();
+      if (world.random() < 0.06) this.#fault(this.#pick(run.pods));
+      await run.run(this.#between(10, 200));
     }
-    world.network.healAll();
-    world.run(HEAL_MS);
-    for (const call of this.#run.calls) this.#judge(call);
-    this.#hangUpAll();
-    this.#outcome.faults.push(...this.#run.faults);
-    return this.#outcome;
+    await run.run(2_000);
+    run.people.areLeaving = true;
+    const found = await run.finish();
+    const faults = this.#faults;
+    const limits = found.map((each) => limitOf(each, { faults, lost: run.sip.lost, wire: run.sip.wire }));
+    const byCall = new Map(found.map(({ call }, index) => [call, limits[index]]));
+    const excused = [...byCall.values()].filter((limit) => limit !== undefined);
+    return { run, faults, violations: found.filter((_, index) => limits[index] === undefined), excused };
   }
 
-  /** One end sends a request, or hangs up. */
-  #use({ caller, callee }: SimCall): void {
-    if (caller.state !== 'up' || callee.state !== 'up' || caller.isWaiting || callee.isWaiting) return;
-    const { callers, callees, world } = this.#run;
+  #fault(anyPod: string): void {
+    const { sip, world } = this.#run;
+    const pod = world.random() < 0.5 ? sip.servicePod : anyPod;
     const choice = world.random();
-    if (choice < 0.4) callers.send(caller, 'INFO');
-    else if (choice < 0.8) callees.send(callee, 'INFO');
-    else if (choice < 0.98) callers.send(caller, 'INVITE');
-    else callees.bye(callee);
+    if (world.node(pod).mesh === undefined) return;
+    if (choice < 0.35) this.#atAnyPoint(pod, this.#pause.bind(this, pod));
+    else if (choice < 0.55) this.#slowDown(pod);
+    else if (choice < 0.62) this.#leaveService(sip.servicePod);
+    else if (choice < 0.69) this.#handOver(this.#pick(world.shards), anyPod);
+    else if (choice < 0.76) this.#move(anyPod);
+    else if (this.#hasOutages) this.#outage(pod);
   }
 
-  /** Moves a call, and perhaps kills the pods that take part. */
-  #move(call: SimCall): void {
-    const to = this.#pick(this.#pods);
-    const from = this.#moves
-      ? this.#run.move(call, to, (result) => {
-          if (result === 'moved') this.#outcome.moved++;
-        })
-      : this.#run.actors(call)[0];
+  #outage(pod: string): void {
     const { world } = this.#run;
-    if (from === undefined || from === to || world.random() < 0.6 || !this.#mayFail()) return;
-    const victims = [[from], [to], [from, to]][Math.floor(world.random() * 3)] ?? [];
-    for (const pod of victims)
-      world.network.after(world.random() * 15, () => {
-        this.#crash(pod);
-      });
+    if (world.nowMs - this.#outageMs < RECOVERY_MS || this.#draining.has(pod)) return;
+    this.#outageMs = world.nowMs;
+    const choice = world.random();
+    if (choice < 0.4) this.#atAnyPoint(pod, this.#crash.bind(this, pod));
+    else if (choice < 0.7) void this.#drain(pod);
+    else this.#cut(pod);
   }
 
-  #fault(): void {
-    if (!this.#mayFail()) return;
-    const { network, random } = this.#run.world;
-    const pod = this.#pick(this.#pods);
-    const others = this.#pods.filter((other) => other !== pod);
-    const choice = random();
-    if (choice < 0.3) this.#crash(pod);
-    else if (choice < 0.5) network.breakStream(pod, this.#pick(others));
-    else if (choice < 0.7) this.#handOver(this.#pick(this.#run.world.shards));
-    else {
-      for (const other of others) {
-        network.cut(pod, other);
-        network.cut(other, pod);
-      }
-      network.after(this.#between(100, 3_000), () => {
-        network.healAll();
-      });
-    }
+  /** Now, or when the pod has read its next message and has sent nothing for it yet. */
+  #atAnyPoint(pod: string, strike: () => void): void {
+    if (this.#run.world.random() < 0.5) strike();
+    else this.#run.proxy(pod).loop.onMessage = strike;
   }
 
-  #mayFail(): boolean {
-    const { nowMs } = this.#run.world;
-    if (nowMs - this.#faultMs < RECOVERY_MS) return false;
-    this.#faultMs = nowMs;
-    return true;
+  #pause(pod: string): void {
+    const { loop } = this.#run.proxy(pod);
+    // Two pauses in a row would make a longer one.
+    const last = this.#faults.findLast((fault) => fault.kind === 'pause' && fault.pod === pod);
+    if (last && last.atMs + last.forMs + 1_000 > this.#run.world.nowMs) return;
+    loop.capacity = this.#pick([8, 64, Infinity]);
+    loop.stop(this.#note('pause', pod, this.#between(100, this.#pick([1_500, 5_000]))));
+    this.#leaveServiceSoon(pod);
+  }
+
+  /** The few calls of a run stand for many: a message costs as much as 5 to 60 of them would at a tenth of the speed. */
+  #slowDown(pod: string): void {
+    const { loop } = this.#run.proxy(pod);
+    loop.messageMs = this.#between(10, 120);
+    this.#run.world.network.after(this.#note('slow', pod, this.#between(1_000, 6_000)), () => {
+      loop.messageMs = 0;
+    });
+    this.#leaveServiceSoon(pod);
   }
 
   #crash(pod: string): void {
-    const node = this.#run.world.node(pod);
-    if (!node.running) return;
-    this.#outcome.crashes++;
-    node.crash();
-    this.#run.world.network.after(this.#between(50, 2_000), () => {
-      node.start();
+    const { world } = this.#run;
+    world.node(pod).crash(world.random() < 0.3);
+    this.#restart(pod, this.#note('crash', pod, this.#between(50, 3_000)));
+    this.#leaveServiceSoon(pod);
+  }
+
+  async #drain(pod: string): Promise<void> {
+    const { takeover } = this.#run.proxy(pod).pod;
+    this.#note('drain', pod, 0);
+    this.#draining.add(pod);
+    this.#leaveServiceSoon(pod, 1);
+    await takeover.newDrain(() => []).run();
+    this.#run.world.node(pod).crash();
+    this.#restart(pod, 1_000);
+  }
+
+  #restart(pod: string, afterMs: number): void {
+    this.#run.world.network.after(afterMs, () => {
+      this.#draining.delete(pod);
+      this.#run.world.node(pod).start();
     });
   }
 
-  #handOver(shard: string): void {
+  /** Cuts the mesh only: endpoints still reach the pod. */
+  #cut(pod: string): void {
+    const { network } = this.#run.world;
+    for (const other of this.#run.pods.filter((each) => each !== pod)) {
+      network.cut(pod, other);
+      network.cut(other, pod);
+    }
+    network.after(this.#note('cut', pod, this.#between(100, 5_000)), network.healAll.bind(network));
+    this.#leaveServiceSoon(pod);
+  }
+
+  #handOver(shard: string, to: string): void {
     const from = this.#run.world.actor(shard);
-    const to = this.#pick(this.#pods);
-    if (from !== undefined && from !== to)
-      this.#run.world.node(from).call((mesh, nowMs) => {
-        mesh.handOver(shard, to, nowMs);
-      });
+    if (from === undefined || from === to || this.#draining.has(to)) return;
+    this.#note('handover', from, 0);
+    this.#run.world.node(from).call((mesh, nowMs) => mesh.handOver(shard, to, nowMs));
   }
 
-  /** A live call has one pod, to which both ends send. */
-  #judge(call: SimCall): void {
-    const { caller, callee } = call;
-    if (caller.state === 'ended' && callee.state === 'ended') return;
-    const at = [this.#run.podOf(caller), this.#run.podOf(callee)].join(' and ');
-    const actors = this.#run.actors(call);
-    if (actors.length !== 1 || at !== `${actors[0] ?? ''} and ${actors[0] ?? ''}`)
-      this.#outcome.faults.push(
-        `${caller.callId} (${caller.state}, ${callee.state}) sends to ${at}, and ${actors.join(', ') || 'nobody'} acts`,
-      );
-  }
-
-  /** When all calls have ended, no pod remembers any. */
-  #hangUpAll(): void {
-    const { callers, calls, world } = this.#run;
-    for (const { caller } of calls) if (caller.state === 'up') callers.bye(caller);
-    world.run(FORGOTTEN_MS);
-    for (const { callee } of calls)
-      if (callee.state !== 'ended') this.#outcome.faults.push(`${callee.callId} got no BYE`);
-    for (const pod of this.#pods) {
-      const left = this.#run.proxy(pod).pod.calls.table.size;
-      if (left > 0) this.#outcome.faults.push(`${pod} still knows ${String(left)} calls`);
+  #move(to: string): void {
+    if (this.#draining.has(to)) return;
+    for (const call of this.#run.people.calls) {
+      const from = this.#run.move(call, to);
+      if (from !== undefined) this.#note('move', from, 0);
     }
   }
 
+  /** A readiness probe, or the operator, may notice the trouble of a pod. */
+  #leaveServiceSoon(pod: string, chance = 0.6): void {
+    const { network, random } = this.#run.world;
+    if (random() < chance) network.after(this.#between(100, 2_000), this.#leaveService.bind(this, pod));
+  }
+
+  #leaveService(pod: string): void {
+    const { pods, sip, world } = this.#run;
+    if (sip.servicePod !== pod) return;
+    const mayServe = (each: string): boolean =>
+      world.node(each).mesh !== undefined && !this.#draining.has(each);
+    sip.servicePod = this.#pick(pods.filter((each) => each !== pod && mayServe(each))) ?? pod;
+    this.#note('service', sip.servicePod, 0);
+  }
+
+  #note(kind: Fault['kind'], pod: string, forMs: number): number {
+    this.#faults.push({ kind, pod, atMs: this.#run.world.nowMs, forMs });
+    return forMs;
+  }
+
   #pick<T>(from: readonly T[]): T {
-    const picked = from[Math.floor(this.#run.world.random() * from.length)];
-    if (picked === undefined) throw new Error('nothing to pick from');
-    return picked;
+    return pick(from, this.#run.world.random());
   }
 
   #between(low: number, high: number): number {
-    return low + (high - low) * this.#run.world.random();
+    return this.#run.world.network.between([low, high]);
   }
 }

@@ -1,21 +1,21 @@
 import { describe, expect, it } from '@jest/globals';
-import { IS_NIGHTLY } from '../../nightly.ts';
-import { runCallChaos } from './call-chaos.ts';
+import { describeViolations, runCallChaos } from './call-chaos.ts';
 
-const SEEDS = IS_NIGHTLY ? 12 : 4;
-const BLOCK = 4;
+/** `.ci/nightly` plays 10,000. */
+const SEEDS = 60;
+const BLOCK = 10;
 
-describe('Calls that move between real pods with random faults', () => {
+describe('Calls through real pods that stall, crash, drain and are cut off at random', () => {
   for (let from = 1; from <= SEEDS; from += BLOCK)
-    it(`seeds ${String(from)} to ${String(from + BLOCK - 1)} lose no call and no message`, () => {
-      const faults: string[] = [];
-      let moved = 0;
+    it(`seeds ${String(from)} to ${String(from + BLOCK - 1)} harm no call`, async () => {
+      const harm: string[] = [];
+      let rehomed = 0;
       for (let seed = from; seed < from + BLOCK; seed++) {
-        const outcome = runCallChaos(seed);
-        moved += outcome.moved;
-        faults.push(...outcome.faults.map((fault) => `seed ${String(seed)}: ${fault}`));
+        const outcome = await runCallChaos(seed);
+        harm.push(...describeViolations(outcome).map((text) => `seed ${String(seed)}: ${text}`));
+        rehomed += outcome.run.cdrs.filter(({ pods }) => pods.length > 1).length;
       }
-      expect(faults).toEqual([]);
-      expect(moved).toBeGreaterThan(BLOCK * 5);
+      expect(harm).toEqual([]);
+      expect(rehomed).toBeGreaterThan(0);
     }, 120_000);
 });

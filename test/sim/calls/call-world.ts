@@ -1,90 +1,95 @@
 import type { Call } from '../../../src/proxy/calls/call.ts';
 import type { MoveResult } from '../../../src/proxy/takeover/call-moves.ts';
+import { proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { SimNode } from '../node.ts';
 import { World } from '../world.ts';
-import { addressIn, SimPhones, type PhoneEnd, type SipAddress } from './sim-phones.ts';
+import { People, type CallEnds, type CallWishes } from './endpoints/people.ts';
+import type { PhoneDialog } from './endpoints/phone-dialog.ts';
+import { judge, type CdrSummary, type Violation } from './judge.ts';
 import { SimProxy } from './sim-proxy.ts';
+import { addressOf, PBX, PHONES, podAt, SERVICE, SipNetwork } from './sip-network.ts';
 
-const SIP_PORT = 5060;
-const CALLERS = '192.0.2.1';
-const CALLEES = '10.0.9.9';
-const SIP_DELAY_MS = 0.5;
-const CHECK_MS = 5;
+/** A drain polls at this interval. It waits for promises, which settle only between two steps. */
+const STEP_MS = 50;
+const PROMISE_TURNS = 4;
+/** How long calls may take to end, and how long the pods then have for what is left. */
+const END_WITHIN_MS = 180_000;
+const SETTLE_MS = 2_000;
 
-/** Both ends of a call. */
-export interface SimCall {
-  caller: PhoneEnd;
-  callee: PhoneEnd;
-}
-
-/** Real pods on a simulated mesh, between phones. Throws if two pods act for a call. */
+/** Real pods on a simulated mesh, between phones and a PBX. Throws if two pods act for a call, or a pod logs an error. */
 export class CallWorld {
   readonly world: World;
   readonly pods: readonly string[];
-  readonly callers: SimPhones;
-  readonly callees: SimPhones;
-  readonly calls: SimCall[] = [];
+  readonly sip: SipNetwork;
+  readonly people: People;
+  readonly cdrs: CdrSummary[] = [];
   readonly #proxies = new Map<string, SimProxy>();
+  readonly #errors: string[] = [];
 
-  /** Each pod gets two shards at first. */
-  constructor(seed: number, pods: readonly string[]) {
-    this.pods = pods;
-    const shards = pods.flatMap((pod) => [`${pod}1`, `${pod}2`]);
-    const preferred = new Map(shards.map((shard) => [shard, shard.charAt(0)]));
+  /** Pods are named by the letters from A. Each gets two shards at first. */
+  constructor(seed: number, count = 3) {
+    this.pods = Array.from({ length: count }, (_, index) => String.fromCharCode(65 + index));
+    const shards = this.pods.flatMap((pod) => [`${pod}1`, `${pod}2`]);
     this.world = new World(seed, {
-      pods: [...pods],
+      pods: [...this.pods],
       shards,
-      preferred,
-      newProgram: (node) => this.#start(node, shards),
+      preferred: new Map(shards.map((shard) => [shard, shard.charAt(0)])),
+      isChecked: false,
+      newProgram: (node) => this.#start(node),
     });
-    const toPod = this.#toPod.bind(this);
-    this.callers = new SimPhones(this.world.network, { address: CALLERS, port: SIP_PORT }, toPod);
-    this.callees = new SimPhones(this.world.network, { address: CALLEES, port: SIP_PORT }, toPod);
+    this.sip = new SipNetwork(this.world.network, (pod) => this.#proxies.get(pod));
+    this.people = new People(this.sip.surroundings(PHONES), this.sip.surroundings(PBX), SERVICE);
+    this.sip.connect(this.people);
     this.world.startAll();
-    this.#checkLater();
   }
 
-  get faults(): string[] {
-    return [...this.callers.faults, ...this.callees.faults];
+  /** Advances the clock. */
+  async run(forMs: number): Promise<void> {
+    for (let leftMs = forMs; leftMs > 0; leftMs -= STEP_MS) {
+      this.world.run(Math.min(leftMs, STEP_MS));
+      this.#check();
+      for (let turn = 0; turn < PROMISE_TURNS; turn++) await Promise.resolve();
+    }
   }
 
-  /** A call through a pod, once both ends are up. */
-  talk(pod: string): SimCall {
-    const callId = `call-${String(this.calls.length)}`;
-    const caller = this.callers.call(callId, this.#publicOf(pod));
-    const isUp = (): boolean => this.callees.ends.get(callId)?.state === 'up' && caller.state === 'up';
-    if (this.world.runUntil(isUp, 5_000) === Infinity) throw new Error(`${callId} is not up`);
-    const callee = this.callees.ends.get(callId);
-    if (!callee) throw new Error(`${callId} has no callee`);
-    const call = { caller, callee };
-    this.calls.push(call);
-    return call;
+  /** Begins a call through a pod, whose ends do nothing by themselves. */
+  call(pod: string, wishes: CallWishes = {}): CallEnds {
+    const plain = { ringMs: 0, status: 200, provisional: [100, 180], isQuiet: true };
+    return this.people.call({ ...plain, to: addressOf(pod, PHONES), ...wishes });
+  }
+
+  /** Lets all calls end, and judges them. */
+  async finish(): Promise<Violation[]> {
+    const untilMs = this.world.nowMs + END_WITHIN_MS;
+    while (!(this.people.areDone && this.#havePodsLetGo()) && this.world.nowMs < untilMs)
+      await this.run(1_000);
+    await this.run(SETTLE_MS);
+    return judge(this.sip.wire, this.cdrs);
   }
 
   /** The pods that act for a call now. */
-  actors({ caller: { callId } }: SimCall): string[] {
-    return this.pods.filter((pod) => this.#callAt(pod, callId) !== undefined);
+  actors({ name }: CallEnds): string[] {
+    return this.pods.filter((pod) => this.#callsAt(pod).some(({ record }) => record.legs[0].callId === name));
   }
 
   /** Moves a call to another pod from the one that acts for it; undefined if that is not possible now. */
   move(
-    call: SimCall,
+    ends: CallEnds,
     to: string,
     settled: (result: MoveResult) => void = () => undefined,
   ): string | undefined {
-    const [from] = this.actors(call);
-    if (from === undefined) return undefined;
-    const known = this.#callAt(from, call.caller.callId);
-    const moves = this.#proxies.get(from)?.pod.takeover.callMoves;
-    if (!known || !moves || from === to || !moves.mayMove(known, to)) return undefined;
-    moves.move(known, to, settled);
+    const [from] = this.actors(ends);
+    if (from === undefined || from === to) return undefined;
+    const call = this.#callsAt(from).find(({ record }) => record.legs[0].callId === ends.name);
+    const moves = this.proxy(from).pod.takeover.callMoves;
+    if (!call || !moves.mayMove(call, to)) return undefined;
+    this.proxy(from).loop.timer(moves.move.bind(moves, call, to, settled));
     return from;
   }
 
   /** The pod that an end of a call sends to. */
-  podOf({ target }: PhoneEnd): string | undefined {
-    const { address } = addressIn(target);
-    return this.pods.find((_, index) => address.endsWith(`.1.${String(index + 1)}`));
+  podOf(dialog: PhoneDialog | undefined): string | undefined {
+    return dialog && podAt(dialog.state.target.replace(/^sip:(.*@)?/, ''));
   }
 
   proxy(pod: string): SimProxy {
@@ -93,72 +98,57 @@ export class CallWorld {
     return proxy;
   }
 
-  #callAt(pod: string, callId: string): Call | undefined {
-    const node = this.world.node(pod);
-    for (const call of node.running ? (this.#proxies.get(pod)?.pod.calls.table.values() ?? []) : []) {
-      const isActing = call.phase.name === 'up' || call.phase.name === 'ending';
-      if (call.record.legs[0].callId === callId && isActing && node.mayAct(call.record.shard)) return call;
-    }
-    return undefined;
+  #havePodsLetGo(): boolean {
+    const calls = this.pods.flatMap((pod) => [...this.proxy(pod).pod.calls.table.values()]);
+    return (
+      calls.every(({ phase }) => phase.name === 'relayed') &&
+      this.world.shards.every((shard) => this.world.actor(shard))
+    );
   }
 
-  #start(node: SimNode, shards: readonly string[]): SimProxy {
-    const number = this.pods.indexOf(node.name) + 1;
-    const listener = (name: string, bind: string): Record<string, unknown> => ({
-      name,
-      bind,
-      transports: ['UDP'],
-      sources: ['any'],
-    });
+  /** The answered calls that a pod acts for. */
+  #callsAt(pod: string): Call[] {
+    const node = this.world.node(pod);
+    return [...(node.running ? this.proxy(pod).pod.calls.table.values() : [])].filter(
+      ({ phase, record }) => (phase.name === 'up' || phase.name === 'ending') && node.mayAct(record.shard),
+    );
+  }
+
+  #start(node: SimNode): SimProxy {
     const proxy = new SimProxy(node, {
       network: this.world.network,
-      config: {
-        pod: node.name,
-        shards,
-        roster: { members: this.pods.map((pod) => ({ pod, mesh: `${pod}.example:7946` })) },
-        listeners: [
-          listener('public', `203.0.1.${String(number)}`),
-          listener('trunk', `10.0.1.${String(number)}`),
-        ],
-        targets: [{ name: 'pbx', addresses: [CALLEES] }],
-        replication: {},
-      },
-      send: ({ address, listener: name }, text) => {
-        const from = { address: `${name === 'public' ? '203' : '10'}.0.1.${String(number)}`, port: SIP_PORT };
-        this.world.network.after(SIP_DELAY_MS, () => {
-          (address === CALLERS ? this.callers : this.callees).receive(text, from);
-        });
-      },
+      config: this.#configOf(node.name),
+      send: this.sip.sendFromPod.bind(this.sip, node.name),
+      writeCdr: (line) => this.cdrs.push(JSON.parse(line) as CdrSummary),
+      logError: (text) => this.#errors.push(`${node.name} has logged: ${text}`),
     });
     this.#proxies.set(node.name, proxy);
     return proxy;
   }
 
-  #toPod(text: string, from: SipAddress, { address }: SipAddress): void {
-    const index = Number(address.split('.').at(-1)) - 1;
-    const node = this.world.node(this.pods[index] ?? '');
-    this.world.network.after(SIP_DELAY_MS, () => {
-      if (!node.running) return;
-      const listener = address.startsWith('203') ? 'public' : 'trunk';
-      this.proxy(node.name).pod.inbound.dispatcher.receive(text, { ...from, listener, transport: 'UDP' });
+  #configOf(pod: string): ReturnType<typeof proxyConfig> {
+    const listener = (name: string, endpoint: string): Record<string, unknown> => ({
+      name,
+      bind: addressOf(pod, endpoint).split(':')[0],
+      transports: ['UDP'],
+      sources: ['any'],
+    });
+    return proxyConfig({
+      pod,
+      shards: this.world.shards,
+      roster: { members: this.pods.map((each) => ({ pod: each, mesh: `${each}.example:7946` })) },
+      listeners: [listener('public', PHONES), listener('trunk', PBX)],
+      routes: [{ from: 'public', to: 'pbx', via: 'trunk', match: { methods: ['INVITE', 'REGISTER'] } }],
+      targets: [{ name: 'pbx', addresses: [PBX] }],
+      replication: {},
     });
   }
 
-  #publicOf(pod: string): SipAddress {
-    return { address: `203.0.1.${String(this.pods.indexOf(pod) + 1)}`, port: SIP_PORT };
-  }
-
-  /** One pod at most may act for a call. */
-  #checkLater(): void {
-    this.world.network.after(CHECK_MS, () => {
-      for (const call of this.calls) {
-        const actors = this.actors(call);
-        if (actors.length > 1)
-          throw new Error(
-            `at ${this.world.nowMs.toFixed(0)} ms ${actors.join(' and ')} act for ${call.caller.callId}`,
-          );
-      }
-      this.#checkLater();
-    });
+  #check(): void {
+    const [error] = this.#errors;
+    if (error !== undefined) throw new Error(error);
+    const ids = this.pods.flatMap((pod) => this.#callsAt(pod).map(({ record }) => record.id));
+    if (new Set(ids).size < ids.length)
+      throw new Error(`at ${this.world.nowMs.toFixed(0)} ms two pods act for one call`);
   }
 }

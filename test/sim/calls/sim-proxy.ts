@@ -1,36 +1,46 @@
 import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
-import type { MeshEffect } from '../../../src/mesh/protocol/index.ts';
+import { STALL_LIMIT_MS, type MeshEffect } from '../../../src/mesh/protocol/index.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
 import { Pod } from '../../../src/proxy/pod.ts';
 import { TargetHosts } from '../../../src/proxy/transport/dns/target-hosts.ts';
-import type { Send } from '../../../src/proxy/transport/flow.ts';
-import { fakeRuntime, meshReport, proxyConfig } from '../../unit/proxy/fakes.ts';
+import type { Flow } from '../../../src/proxy/transport/flow.ts';
+import type { Receive, Sockets } from '../../../src/proxy/transport/sockets.ts';
+import { newLogger } from '../../../src/runtime/logger.ts';
+import { fakeRuntime, meshReport, type proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { Network } from '../network.ts';
 import type { Program, SimNode } from '../node.ts';
-
-const START_OF_TIME_MS = 1_700_000_000_000;
+import { EventLoop } from './event-loop.ts';
 
 /** What all processes of a pod have. */
 export interface SimProxyParts {
   readonly network: Network;
-  /** Settings of the config that differ from those of `proxyConfig`. */
-  readonly config: Record<string, unknown>;
-  /** Sends a SIP message to a phone. */
-  readonly send: Send;
+  readonly config: ReturnType<typeof proxyConfig>;
+  /** Sends a datagram to an endpoint. */
+  readonly send: (flow: Flow, text: string) => void;
+  readonly writeCdr: (line: string) => void;
+  /** Is called for each error in the log. */
+  readonly logError: (text: string) => void;
 }
 
-/** A process of a real pod on a simulated mesh, without sockets. */
+/** A process of a real pod, with a simulated event loop, mesh and sockets. */
 export class SimProxy implements Program {
+  readonly loop: EventLoop;
   readonly pod: Pod;
+  readonly #node: SimNode;
+  readonly #network: Network;
+  #receive: Receive | undefined;
 
-  constructor(node: SimNode, { network, config, send }: SimProxyParts) {
-    const runtime = runtimeOf(node, network);
+  constructor(node: SimNode, parts: SimProxyParts) {
+    this.#node = node;
+    this.#network = parts.network;
+    this.loop = new EventLoop(parts.network);
+    const runtime = this.#newRuntime(parts);
     this.pod = new Pod({
-      config: proxyConfig(config),
+      config: parts.config,
       runtime,
-      mesh: new MeshView(node.name, viewedMesh(node, network)),
+      mesh: new MeshView(node.name, viewedMesh(node, this.loop)),
       relayChannel: { ask: () => undefined, close: () => Promise.resolve() },
       tokens: new TokenKeys([{ id: 'key', secret: 'key' }]),
       targetHosts: new TargetHosts(
@@ -39,17 +49,14 @@ export class SimProxy implements Program {
         () => Promise.resolve(new Map()),
       ),
       touchReport: () => undefined,
-      sockets: {
-        isCongested: () => false,
-        start: () => Promise.resolve(),
-        close: () => Promise.resolve(),
-        connectionTo: () => undefined,
-        hasConnection: () => false,
-        isConnected: () => false,
-        tlsFailureOf: () => undefined,
-        send,
-      },
+      sockets: this.#newSockets(parts),
     });
+    void this.pod.start();
+  }
+
+  /** A datagram arrives at a listener; false if its socket is full. */
+  receive(text: string, flow: Flow): boolean {
+    return this.loop.message(flow.listener, () => this.#receive?.(text, flow));
   }
 
   read(shard: string, key: string): Uint8Array | undefined {
@@ -57,65 +64,91 @@ export class SimProxy implements Program {
   }
 
   effect(effect: MeshEffect): void {
+    if (effect.kind === 'member' && !effect.alive) this.#giveUpStream(effect.pod);
     this.pod.takeover.events.dispatch(effect as ProgramEffect);
+  }
+
+  /** As in a `MeshNode`, the stream to a pod that stays silent is closed, and what waits in it is lost. Some break at once. */
+  #giveUpStream(pod: string): void {
+    const close = (): void => {
+      if (this.pod.cluster.mesh.isAlive(pod)) return;
+      this.#network.closeFrom(this.#node.name, pod);
+      this.#node.mesh?.streamClosed(pod, 'error', this.#node.clockMs);
+      this.#node.performAll();
+    };
+    const afterMs = this.#network.random() < 0.3 ? 0 : STALL_LIMIT_MS;
+    this.#network.after(afterMs, this.loop.timer.bind(this.loop, close));
+  }
+
+  #newSockets({ send }: SimProxyParts): Sockets {
+    return {
+      isCongested: () => false,
+      start: (receive) => {
+        this.#receive = receive;
+        return Promise.resolve();
+      },
+      close: () => Promise.resolve(),
+      connectionTo: () => undefined,
+      hasConnection: () => false,
+      isConnected: () => false,
+      tlsFailureOf: () => undefined,
+      afterSending: this.loop.afterOutput.bind(this.loop),
+      send: (flow, text) => {
+        this.loop.output(send.bind(undefined, flow, text));
+      },
+    };
+  }
+
+  #newRuntime({ logError, network, writeCdr }: SimProxyParts): Runtime {
+    const clock = {
+      nowMs: () => network.nowMs,
+      after: (delayMs: number, callback: () => void): void => {
+        network.after(delayMs, this.loop.timer.bind(this.loop, callback));
+      },
+    };
+    const error = (event: string, fields: unknown): void => {
+      logError(`${event} ${JSON.stringify(fields)}`);
+    };
+    return {
+      ...fakeRuntime(clock),
+      log: Object.assign(newLogger('silent', {}), { error }),
+      random: {
+        hex: (digits) =>
+          Array.from({ length: digits }, () => Math.floor(network.random() * 16).toString(16)).join(''),
+        next: network.random,
+      },
+      writeLine: (line) => {
+        this.loop.output(writeCdr.bind(undefined, line));
+      },
+    };
   }
 }
 
-/** A clock and random values that end with the process. */
-function runtimeOf(node: SimNode, network: Network): Runtime {
-  const { process } = node;
-  const clock = {
-    nowMs: () => node.clockMs,
-    after: (delayMs: number, callback: () => void): void => {
-      network.after(delayMs, () => {
-        if (node.process === process) callback();
-      });
-    },
-  };
-  return {
-    ...fakeRuntime(clock),
-    wallMs: () => START_OF_TIME_MS + network.nowMs,
-    random: {
-      hex: (digits) =>
-        Array.from({ length: digits }, () => Math.floor(network.random() * 16).toString(16)).join(''),
-      next: network.random,
-    },
-  };
-}
-
 /** The mesh of the node. Effects follow at the end of the event loop turn, as in a `MeshNode`. */
-function viewedMesh(node: SimNode, network: Network): ViewedMesh {
-  const soon = (): void => {
-    const { process } = node;
-    network.after(0, () => {
-      if (node.process === process) node.call(() => undefined);
+function viewedMesh(node: SimNode, loop: EventLoop): ViewedMesh {
+  let isDue = false;
+  const soon = <T>(result: T): T => {
+    if (isDue) return result;
+    isDue = true;
+    loop.immediate(() => {
+      isDue = false;
+      node.performAll();
     });
+    return result;
   };
   return {
-    put: (change) => {
-      soon();
-      return node.mesh?.put(change, node.clockMs) ?? 0;
-    },
-    end: (shard, key) => {
-      soon();
-      return node.mesh?.end(shard, key, node.clockMs) ?? 0;
-    },
-    merge: (record) => {
-      soon();
-      return node.mesh?.merge(record, node.clockMs) ?? false;
-    },
-    send: (pod, payload) => {
-      soon();
-      return node.mesh?.send(pod, payload) ?? false;
-    },
+    put: (change) => soon(node.mesh?.put(change, node.clockMs) ?? 0),
+    end: (shard, key) => soon(node.mesh?.end(shard, key, node.clockMs) ?? 0),
+    merge: (record) => soon(node.mesh?.merge(record, node.clockMs) ?? false),
+    send: (pod, payload) => soon(node.mesh?.send(pod, payload) ?? false),
+    handOver: (shard, pod) => soon(node.mesh?.handOver(shard, pod, node.clockMs)),
     hasJustWoken: () => node.mesh?.hasJustWoken(node.clockMs) ?? false,
     mayAct: (shard) => node.mesh?.mayAct(shard, node.clockMs) ?? false,
     ownerOf: (shard) => node.mesh?.ownerOf(shard),
     silentMembers: () => node.mesh?.silentMembers(node.clockMs) ?? [],
-    handOver: (shard, pod) => {
-      soon();
-      return node.mesh?.handOver(shard, pod, node.clockMs);
-    },
+    bootOf: (pod) => node.mesh?.bootOf(pod) ?? '',
+    hasEnded: (shard, key) => node.mesh?.hasEnded(shard, key) ?? false,
+    setLeaving: (isLeaving) => node.mesh?.setLeaving(isLeaving),
     report: () => node.mesh?.report(node.clockMs) ?? meshReport(),
   };
 }

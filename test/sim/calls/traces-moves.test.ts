@@ -1,35 +1,34 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { CallWorld, type SimCall } from './call-world.ts';
+import { CallWorld } from './call-world.ts';
+import type { CallEnds } from './endpoints/people.ts';
 
-const THREE = ['A', 'B', 'C'];
 const SETTLED_MS = 10_000;
 
 describe('Trace 28: a call changes its shard', () => {
   let run: CallWorld;
-  let call: SimCall;
+  let call: CallEnds;
 
-  beforeEach(() => {
-    run = new CallWorld(1, THREE);
-    run.world.run(6_000);
-    call = run.talk('A');
-    run.world.run(1_000);
+  beforeEach(async () => {
+    run = new CallWorld(1);
+    await run.run(6_000);
+    call = run.call('A');
+    await run.run(1_000);
   });
 
   /** The call is at this pod, for its endpoints, too, and they can hang up. */
-  function expectAt(pod: string): void {
+  async function expectAt(pod: string): Promise<void> {
     expect([run.actors(call), run.podOf(call.caller), run.podOf(call.callee)]).toEqual([[pod], pod, pod]);
-    run.callers.bye(call.caller);
-    run.world.run(1_000);
-    expect([call.callee.state, run.faults]).toEqual(['ended', []]);
-    for (const name of THREE) expect(run.proxy(name).pod.calls.table.size).toBe(0);
+    call.caller?.hangUp();
+    expect(await run.finish()).toEqual([]);
+    for (const name of run.pods) expect(run.proxy(name).pod.calls.table.size).toBe(0);
   }
 
-  it('and goes on at the owner of the new one, and from there to a third pod', () => {
+  it('and goes on at the owner of the new one, and from there to a third pod', async () => {
     run.move(call, 'B');
-    run.world.run(1_000);
+    await run.run(1_000);
     expect(run.move(call, 'C')).toBe('B');
-    run.world.run(1_000);
-    expectAt('C');
+    await run.run(1_000);
+    await expectAt('C');
   });
 
   it.each([
@@ -37,26 +36,26 @@ describe('Trace 28: a call changes its shard', () => {
     ['the former owner dies before the new one has heard of it', ['A'], 1.5],
     ['the new owner dies before its standbys have the call', ['B'], 3],
     ['both owners die', ['A', 'B'], 3],
-  ])('and has one owner if %s', (_, victims, afterMs) => {
+  ])('and has one owner if %s', async (_, victims, afterMs) => {
     expect(run.move(call, 'B')).toBe('A');
-    run.world.run(afterMs);
+    await run.run(afterMs);
     for (const pod of victims) run.world.node(pod).crash();
-    run.world.run(500);
+    await run.run(500);
     for (const pod of victims) run.world.node(pod).start();
-    run.world.run(SETTLED_MS);
+    await run.run(SETTLED_MS);
     const [actor = ''] = run.actors(call);
-    expect(THREE).toContain(actor);
-    expectAt(actor);
+    expect(run.pods).toContain(actor);
+    await expectAt(actor);
   });
 
-  it('stays where it is if no standby hears of it', () => {
+  it('stays where it is if no standby hears of it', async () => {
     for (const pod of ['B', 'C']) run.world.network.cut('A', pod);
     const results: string[] = [];
     run.move(call, 'B', (result) => results.push(result));
-    run.world.run(600);
-    expect([results, call.caller.state]).toEqual([['interrupted'], 'up']);
+    await run.run(600);
+    expect([results, call.caller?.isOver]).toEqual([['interrupted'], false]);
     run.world.network.healAll();
-    run.world.run(SETTLED_MS);
-    expectAt(run.actors(call)[0] ?? '');
+    await run.run(SETTLED_MS);
+    await expectAt(run.actors(call)[0] ?? '');
   });
 });

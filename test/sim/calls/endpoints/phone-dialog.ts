@@ -1,0 +1,187 @@
+import type { OnResponse, PhoneSurroundings, PhoneTransactions } from './phone-transactions.ts';
+import { addressIn, uriIn, writeMessage, writeResponse, type Field, type SipText } from './sip-text.ts';
+
+/** Marks the requests of endpoints, so that the judge recognises each on the other leg. */
+export const REQUEST_ID = 'X-Request';
+
+/** What the dialogs of a user agent share. */
+export interface DialogParts {
+  readonly around: PhoneSurroundings;
+  readonly transactions: PhoneTransactions;
+  /** A word that no other user agent uses. */
+  readonly newId: () => string;
+  /** Whether a re-INVITE gets 491 while an earlier 2xx has no ACK; otherwise it is accepted. */
+  readonly awaitsAck: boolean;
+}
+
+/** How a dialog begins. `local` and `remote` are From and To of its requests, with their tags. */
+export interface DialogStart {
+  callId: string;
+  local: string;
+  remote: string;
+  target: string;
+  localCSeq: number;
+  remoteCSeq: number;
+  /** Where all requests go, as to an outbound proxy; by default, to the target. */
+  nextHop?: string | undefined;
+}
+
+/** One end of an answered call, which behaves as RFC 3261 §12 to §15 says. */
+export class PhoneDialog {
+  readonly state: DialogStart;
+  isOver = false;
+  /** Whether an ACK has come. */
+  isConfirmed = false;
+  /** Is called for each REFER that was accepted. */
+  onRefer: () => void = () => undefined;
+  readonly #parts: DialogParts;
+  /** CSeqs of the INVITEs whose 2xx has no ACK yet. */
+  readonly #unacknowledged = new Set<number>();
+  #isInviting = false;
+  #openRequests = 0;
+
+  constructor(parts: DialogParts, state: DialogStart) {
+    this.#parts = parts;
+    this.state = state;
+  }
+
+  /** Whether a request has no final response, or a 2xx no ACK. */
+  get isWaiting(): boolean {
+    return this.#openRequests > 0 || this.#unacknowledged.size > 0;
+  }
+
+  /** Sends a request; `done` gets the final status, 408 for none. After a 408 or 481, the dialog ends (RFC 3261 §12.2.1.2). */
+  send(method: string, fields: readonly Field[] = [], done?: (status: number) => void, sdp = ''): void {
+    const request = this.#write(method, ++this.state.localCSeq, fields, sdp);
+    let isOpen = true;
+    const onResponse: OnResponse = (response) => {
+      const status = response?.status ?? 408;
+      if (method === 'INVITE' && response?.isSuccess) this.acknowledge(response, isOpen);
+      if (status < 200 || !isOpen) return;
+      isOpen = false;
+      this.#openRequests--;
+      if (status === 408 || status === 481) this.hangUp();
+      done?.(status);
+    };
+    this.#openRequests++;
+    this.#parts.transactions.request(request, this.#nextHop, onResponse);
+    if (method === 'INVITE') this.#parts.transactions.giveUpLater(request);
+  }
+
+  /** Puts the call on hold, or takes it back, unless an INVITE is under way. After a 491 it tries again (RFC 3261 §14.1). */
+  reinvite(direction: 'sendonly' | 'sendrecv'): void {
+    if (this.isOver || this.#isInviting || this.#unacknowledged.size > 0) return;
+    const { after, random } = this.#parts.around;
+    const done = (status: number): void => {
+      this.#isInviting = false;
+      if (status === 491) after(4_000 * random(), this.reinvite.bind(this, direction));
+    };
+    this.#isInviting = true;
+    this.send('INVITE', [], done, describeSession(this.state.local, direction));
+  }
+
+  hangUp(): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    this.send('BYE');
+  }
+
+  /** Sends the ACK of a 2xx. Only the first one of an INVITE changes the target. */
+  acknowledge(success: SipText, isFirst: boolean): void {
+    if (isFirst) this.state.target = uriIn(success.get('Contact'));
+    this.#parts.around.send(this.#write('ACK', success.cseq), this.#nextHop);
+  }
+
+  /** Answers an INVITE with 200 until its ACK comes, and hangs up without one (RFC 3261 §13.3.1.4). */
+  accept(invite: SipText, from: string): void {
+    const { transactions } = this.#parts;
+    const sdp = describeSession(this.state.local, 'sendrecv');
+    const toTag = tagIn(this.state.local);
+    const success = writeResponse(invite, 200, { toTag, fields: [this.#contact], sdp });
+    this.state.target = uriIn(invite.get('Contact'));
+    this.#unacknowledged.add(invite.cseq);
+    transactions.respond(invite, success, from);
+    transactions.repeat(success, from, {
+      isNeeded: () => this.#unacknowledged.has(invite.cseq) && !this.isOver,
+      timedOut: this.hangUp.bind(this),
+    });
+  }
+
+  receive(request: SipText, from: string): void {
+    if (request.method === 'ACK') {
+      this.isConfirmed = true;
+      this.#unacknowledged.delete(request.cseq);
+      return;
+    }
+    const status = this.#statusFor(request);
+    if (status === 200 && request.method === 'INVITE') {
+      this.accept(request, from);
+      return;
+    }
+    this.#parts.transactions.respond(request, writeResponse(request, status), from);
+    if (status === 200 && request.method === 'BYE') this.isOver = true;
+    if (status === 200 && request.method === 'REFER') this.onRefer();
+  }
+
+  #statusFor({ cseq, method }: SipText): number {
+    if (this.isOver) return 481;
+    if (cseq <= this.state.remoteCSeq) return 500;
+    this.state.remoteCSeq = cseq;
+    const isBusy = this.#isInviting || (this.#parts.awaitsAck && this.#unacknowledged.size > 0);
+    return method === 'INVITE' && isBusy ? 491 : 200;
+  }
+
+  get #nextHop(): string {
+    return this.state.nextHop ?? addressIn(this.state.target);
+  }
+
+  get #contact(): Field {
+    return ['Contact', `<sip:${this.#parts.around.address}>`];
+  }
+
+  #write(method: string, cseq: number, fields: readonly Field[] = [], sdp = ''): SipText {
+    const { callId, local, remote, target } = this.state;
+    const start = { callId, local, remote, cseq };
+    return writeRequest(this.#parts, `${method} ${target}`, start, { fields, sdp });
+  }
+}
+
+/** Writes a request with a new branch. `line`: its method and Request-URI. */
+export function writeRequest(
+  { around, newId }: DialogParts,
+  line: string,
+  { callId, cseq, local, remote }: { callId: string; cseq: number; local: string; remote: string },
+  { fields = [], sdp = '' }: { fields?: readonly Field[]; sdp?: string },
+): SipText {
+  const id = newId();
+  const all: Field[] = [
+    ['Via', `SIP/2.0/UDP ${around.address};branch=z9hG4bK${id}`],
+    ['Max-Forwards', '70'],
+    ['From', local],
+    ['To', remote],
+    ['Call-ID', callId],
+    ['CSeq', `${String(cseq)} ${line.split(' ')[0] ?? ''}`],
+    ['Contact', `<sip:${around.address}>`],
+    [REQUEST_ID, id],
+    ...fields,
+  ];
+  return writeMessage(`${line} SIP/2.0`, all, sdp);
+}
+
+/** A session description whose origin is the tag of `party`. By that the judge knows which dialog of a callee has reached the caller. */
+export function describeSession(party: string, direction: string): string {
+  const lines = [
+    'v=0',
+    `o=${tagIn(party)} 1 1 IN IP4 192.0.2.1`,
+    's=-',
+    'c=IN IP4 192.0.2.1',
+    't=0 0',
+    'm=audio 4000 RTP/AVP 0',
+    `a=${direction}`,
+  ];
+  return lines.map((line) => `${line}\r\n`).join('');
+}
+
+export function tagIn(party: string): string {
+  return party.split(';tag=')[1] ?? '';
+}

@@ -1,0 +1,155 @@
+import type { Network } from '../network.ts';
+
+/** What waits for a process. */
+interface Task {
+  readonly run: () => void;
+  /** Its CPU time, as a share of that of a SIP message. */
+  readonly weight: number;
+}
+
+/** libuv reads this many datagrams from each socket in one turn. */
+const READS_PER_TURN = 32;
+/** Timers and messages of the mesh take less time than SIP messages. */
+const LIGHT = 0.1;
+
+/**
+ * The event loop of one simulated process. Each turn runs the timers that are due, some input of each socket, and then what was put off. The
+ * process may be slow, or stop between any two tasks, or between a task and the sending of what it wrote.
+ */
+export class EventLoop {
+  /** CPU time of a SIP message; 0 for a process that has all the time it needs. */
+  messageMs = 0;
+  /** A SIP socket drops datagrams beyond this number. */
+  capacity = Infinity;
+  /** Is called once after the next SIP message has been handled, before anything is sent for it. */
+  onMessage: (() => void) | undefined;
+  readonly #network: Network;
+  readonly #timers: Task[] = [];
+  readonly #sockets = new Map<string, Task[]>();
+  readonly #immediates: Task[] = [];
+  #turn: Task[] = [];
+  #output: (() => void)[] = [];
+  #state: 'idle' | 'running' | 'waiting' | 'ended' = 'idle';
+  #stoppedUntilMs = 0;
+
+  constructor(network: Network) {
+    this.#network = network;
+  }
+
+  /** Whether the process is stopped, or has work that it has no time for. */
+  get isBehind(): boolean {
+    return this.#state === 'waiting';
+  }
+
+  timer(run: () => void): void {
+    this.#add(this.#timers, { run, weight: LIGHT });
+  }
+
+  /** Input at a socket of the mesh. */
+  input(socket: string, run: () => void): void {
+    this.#add(this.#queueOf(socket), { run, weight: LIGHT });
+  }
+
+  /** A datagram at a SIP socket; false if that is full. */
+  message(socket: string, run: () => void): boolean {
+    const queue = this.#queueOf(socket);
+    if (queue.length >= this.capacity) return false;
+    this.#add(queue, { run, weight: 1 });
+    return true;
+  }
+
+  immediate(run: () => void): void {
+    this.#add(this.#immediates, { run, weight: LIGHT });
+  }
+
+  /** Sends something when the current task has ended. */
+  output(send: () => void): void {
+    if (this.#state === 'idle') send();
+    else this.#output.push(send);
+  }
+
+  /** Runs a task right after the output of the current one. */
+  afterOutput(run: () => void): void {
+    this.#turn.unshift({ run, weight: LIGHT });
+    if (this.#state === 'idle') this.#run();
+  }
+
+  /** SIGSTOP, and SIGCONT after a while. */
+  stop(forMs: number): void {
+    this.#stoppedUntilMs = Math.max(this.#stoppedUntilMs, this.#network.nowMs + forMs);
+    if (this.#state === 'idle') this.#wait(0);
+  }
+
+  /** The process has ended, with all that it has not read or sent. */
+  end(): void {
+    this.#state = 'ended';
+  }
+
+  #queueOf(socket: string): Task[] {
+    const queue = this.#sockets.get(socket) ?? [];
+    this.#sockets.set(socket, queue);
+    return queue;
+  }
+
+  #add(queue: Task[], task: Task): void {
+    queue.push(task);
+    if (this.#state === 'idle') this.#run();
+  }
+
+  #run(): void {
+    this.#state = 'running';
+    for (let task = this.#next(); task; task = this.#next()) {
+      task.run();
+      if (task.weight === 1) this.#notify();
+      if (this.#hasEnded()) return;
+      if (this.messageMs > 0 || this.#network.nowMs < this.#stoppedUntilMs) {
+        this.#wait(task.weight * this.messageMs);
+        return;
+      }
+      this.#flush();
+    }
+    this.#state = 'idle';
+  }
+
+  #hasEnded(): boolean {
+    return this.#state === 'ended';
+  }
+
+  #notify(): void {
+    const { onMessage } = this;
+    this.onMessage = undefined;
+    onMessage?.();
+  }
+
+  #wait(forMs: number): void {
+    this.#state = 'waiting';
+    this.#network.after(Math.max(forMs, this.#stoppedUntilMs - this.#network.nowMs), () => {
+      if (this.#hasEnded()) return;
+      if (this.#network.nowMs + 0.001 < this.#stoppedUntilMs) {
+        this.#wait(0);
+        return;
+      }
+      this.#stoppedUntilMs = 0;
+      this.#flush();
+      this.#run();
+    });
+  }
+
+  #flush(): void {
+    if (this.#output.length === 0) return;
+    const output = this.#output;
+    this.#output = [];
+    for (const send of output) send();
+  }
+
+  #next(): Task | undefined {
+    if (this.#turn.length > 0) return this.#turn.shift();
+    // After a pause, the sockets may come before the overdue timers, or after them.
+    const isTimersFirst = this.#timers.length > 0 && this.#network.random() < 0.5;
+    this.#turn = isTimersFirst ? this.#timers.splice(0) : [];
+    for (const queue of this.#sockets.values())
+      if (queue.length > 0) this.#turn.push(...queue.splice(0, READS_PER_TURN));
+    this.#turn.push(...this.#immediates.splice(0), ...this.#timers.splice(0));
+    return this.#turn.shift();
+  }
+}

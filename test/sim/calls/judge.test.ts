@@ -1,0 +1,77 @@
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { CallWorld } from './call-world.ts';
+import { SipText } from './endpoints/sip-text.ts';
+import { judge, type CdrSummary, type WireEntry } from './judge.ts';
+import { PBX } from './sip-network.ts';
+
+/** A call with a digit, which nothing has disturbed. */
+let wire: WireEntry[];
+let cdr: CdrSummary;
+
+beforeAll(async () => {
+  const run = new CallWorld(1);
+  await run.run(4_000);
+  const call = run.call('A');
+  await run.run(1_000);
+  call.caller?.send('INFO');
+  await run.run(40_000);
+  call.caller?.hangUp();
+  await run.finish();
+  ({ wire } = run.sip);
+  [cdr] = run.cdrs;
+});
+
+/** The messages of the PBX with this method, with changed text and a second later. */
+function again(method: string, change: (text: string) => string = (text) => text): WireEntry[] {
+  return wire
+    .filter(({ endpoint, message }) => endpoint === PBX && message.method === method)
+    .map((entry) => ({
+      ...entry,
+      atMs: entry.atMs + 1_000,
+      message: new SipText(change(entry.message.text.replace('z9hG4bK', 'z9hG4bKagain'))),
+    }));
+}
+
+function without(isLeftOut: (entry: WireEntry) => boolean): WireEntry[] {
+  return wire.filter((entry) => !isLeftOut(entry));
+}
+
+describe('the judge', () => {
+  it('finds nothing in an undisturbed call', () => {
+    expect(judge(wire, [cdr])).toEqual([]);
+  });
+
+  it.each([
+    ['no CSeq is used twice', () => [...wire, ...again('INFO')]],
+    [
+      'a request reaches the other end once',
+      () => [...wire, ...again('INFO', (text) => text.replace('CSeq: ', '$&9'))],
+    ],
+    [
+      'a request reaches the other end once',
+      () => without((each) => each.endpoint === PBX && each.message.method === 'INFO'),
+    ],
+    ['every 2xx to an INVITE is acknowledged', () => without(({ message }) => message.method === 'ACK')],
+    ['a callee has one live dialog', () => [...wire, ...again('INVITE')]],
+    ['an answered call is not rung again', () => [...wire, ...again('INVITE')]],
+    [
+      'no live call gets a BYE or 481',
+      () => without((each) => each.endpoint !== PBX && each.message.method === 'BYE'),
+    ],
+    [
+      'a request is answered',
+      () => without(({ message }) => message.method === 'INFO' && !message.isRequest),
+    ],
+  ])('notices a breach of the rule that %s', (rule, changed) => {
+    expect(judge(changed(), [cdr]).map((violation) => violation.rule)).toContain(rule);
+  });
+
+  it.each([
+    ['a call has one CDR', () => []],
+    ['a call has one CDR', () => [cdr, cdr]],
+    ['a CDR has the true cause', () => [{ ...cdr, cause: 'lost' }]],
+    ['a CDR has the true cause', () => [{ ...cdr, endedBy: 'callee' }]],
+  ])('notices a breach of the rule that %s', (rule, cdrs) => {
+    expect(judge(wire, cdrs()).map((violation) => violation.rule)).toEqual([rule]);
+  });
+});
