@@ -69,6 +69,20 @@ export class Evidence {
     return !this.alive(pod) && this.#core.peers.get(pod)?.exitedAtMs === -Infinity;
   }
 
+  /** The silent proxies that are members or have been heard once. */
+  silentProxies(isMember: (pod: string) => boolean): string[] {
+    return [...this.#core.peers.values()]
+      .filter(({ boot, pod, role }) => role === 'proxy' && (boot !== '' || isMember(pod)))
+      .map(({ pod }) => pod)
+      .filter((pod) => this.isSilent(pod));
+  }
+
+  /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
+  bootOf(pod: string): string {
+    const peer = this.#core.peers.get(pod);
+    return peer?.exitedAtMs === -Infinity ? peer.boot : '';
+  }
+
   /** Milliseconds until this peer counts as dead if it stays silent. */
   untilSuspectMs(peer: Peer): number {
     return peer.heardAtAwakeMs + this.#core.settings.suspectAfterMs - this.#core.awakeMs;

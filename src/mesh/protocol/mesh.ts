@@ -291,16 +291,12 @@ export class Mesh {
    */
   silentMembers(nowMs: number): string[] {
     this.#advance(nowMs);
-    const proxies = [...this.#core.peers.values()].filter(({ role }) => role === 'proxy');
-    return proxies
-      .filter(({ boot, pod }) => (boot !== '' || this.#roster.isMember(pod)) && this.#evidence.isSilent(pod))
-      .map(({ pod }) => pod);
+    return this.#evidence.silentProxies((pod) => this.#roster.isMember(pod));
   }
 
   /** The boot id of a peer's current process; '' if none is known, or it has provably ended. */
   bootOf(pod: string): string {
-    const peer = this.#core.peers.get(pod);
-    return peer?.exitedAtMs === -Infinity ? peer.boot : '';
+    return this.#evidence.bootOf(pod);
   }
 
   /** Whether this pod remembers that a record has ended. */
