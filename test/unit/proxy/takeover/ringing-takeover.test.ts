@@ -159,6 +159,7 @@ describe('a call that rang when its pod died', () => {
   ])('goes on after a wait if its pod %s: %s', (_how, goesOn) => {
     ring();
     next.mesh.silent = ['b'];
+    next.mesh.setAlive('b');
     next.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
     takeOver();
     next.clock.advance(4_500);
