@@ -5,7 +5,8 @@ import { headerPattern, host, line, matching, numberLike } from './schema-value.
 const MAX_HEADERS = 16;
 
 /** Digits and signs of a dialled number. */
-const digits = numberLike(matching('the beginning of a telephone number, such as +49', '^[+*0-9]*$', 32));
+export const DIALLED = '^[+*0-9]*$';
+const digits = numberLike(matching('the beginning of a telephone number, such as +49', DIALLED, 32));
 
 const address = object({
   prefixes: {

@@ -4,6 +4,7 @@ import {
   sipClusterDefinition,
   type CustomResourceDefinition,
 } from '../../src/schema/crd.ts';
+import { DIALLED } from '../../src/schema/rewrite-settings.ts';
 import { NEEDS_QUOTES } from '../../src/schema/schema-value.ts';
 import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
 import { chartReadme } from './chart-readme.ts';
@@ -147,8 +148,8 @@ function typeOf(field: StructuralSchema, isCopied: boolean): ValuesSchema {
   const words = wordsOf(field);
   if (words !== undefined)
     return isCopied ? { type, enum: words } : { type, anyOf: [{ enum: words }, { pattern: anyCase(words) }] };
-  // Helm shows the constant in its message.
-  if (rules.some(({ rule }) => rule === NEEDS_QUOTES.rule))
+  // Helm shows the constant in its message. Prefixes have no rule, because their lists are too long.
+  if (field.pattern === DIALLED || rules.some(({ rule }) => rule === NEEDS_QUOTES.rule))
     return { type: ['string', 'number'], if: { type: 'number' }, then: { const: QUOTES } };
   if (field['x-kubernetes-int-or-string'] === true)
     return { type: isCopied ? 'integer' : ['integer', 'string'] };
