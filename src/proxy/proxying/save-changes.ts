@@ -13,10 +13,11 @@ export function saveChanges(replicator: Replicator, call: Call, applied: Applied
   deliver();
 }
 
-/** Requests that would do harm twice, such as digits. */
-const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'REFER']);
+/** Requests that would do harm twice, such as digits or the result of a transfer. */
+const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'REFER']);
 
 /** Whether a request waits until a standby has its CSeq: the next owner would take its retransmission for a new request. */
-export function mustNotRepeat({ phase }: Call, { flow, request }: ServerHandle): boolean {
-  return phase.name === 'up' && flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method);
+export function mustNotRepeat({ phase, record }: Call, { flow, request }: ServerHandle): boolean {
+  if (phase.name !== 'up' || record.subscription) return false;
+  return flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method);
 }

@@ -280,13 +280,13 @@ test('an exchange that ends after a handover gives the call to the new owner', (
   expect(pod.mesh.sent).toMatchObject([{ pod: 'b', message: { kind: 'adopt' } }]);
 });
 
-test('a digit waits until a standby has its CSeq, and no request of the pod overtakes it', () => {
+test.each(['INFO', 'NOTIFY'])('%s waits until a standby has its CSeq, and is not overtaken', (method) => {
   pod = new TestPod(proxyConfig({ replication: {} }));
   pod.mesh.setStandbys(1);
   call = pod.addCall();
-  pod.receive(callersRequest(call, 'INFO', 200));
-  expect(pod.sentTo(BOB, 'INFO')).toEqual([]);
+  pod.receive(callersRequest(call, method, 200));
+  expect(pod.sentTo(BOB, method)).toEqual([]);
   expect(pod.pod.calls.replicator.prepareCSeq(call, 1)).toBe(false);
   pod.events.dispatch({ kind: 'acknowledged', shard: SHARD, sequence: pod.mesh.sequence, pod: 'b' });
-  expect(pod.sentTo(BOB, 'INFO')).toHaveLength(1);
+  expect(pod.sentTo(BOB, method)).toHaveLength(1);
 });
