@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { describeViolations, runCallChaos } from './calls/call-chaos.ts';
 import { runChaos } from './chaos.ts';
@@ -40,6 +41,8 @@ async function main(): Promise<number> {
   const [from, seeds] = [Number(values.from), Number(values.seeds)];
   let failed = 0;
   for (let seed = from; seed < from + seeds; seed++) {
+    // Without a turn of the event loop, the pods of finished seeds stay in memory.
+    await setImmediate();
     try {
       if (values.calls) await playCalls(seed);
       else runChaos(seed);
