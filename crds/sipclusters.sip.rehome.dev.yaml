@@ -880,6 +880,10 @@ spec:
                             maximum: 100
                             default: 1
                             type: integer
+                      contact:
+                        description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of a pod. It must lead to any living pod, as a load balancer does. A change affects only new calls."
+                        maxLength: 270
+                        type: string
                       register:
                         description: Registers at the target, for carriers that send calls to where a REGISTER came from. One pod does so, the owner of a shard; if the shard moves, its next owner registers at once. `credentials` answer the challenge.
                         required:

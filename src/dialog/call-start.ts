@@ -16,6 +16,8 @@ export interface TargetStart {
   route?: string;
   /** The pod has credentials for its challenges. */
   hasCredentials?: boolean;
+  /** `host:port` in the Contact that the callee gets, if not that of the pod. */
+  stableContact?: string;
   /** Rules of the route and of the target, in this order. */
   rewrites: readonly Rewrite[];
 }
@@ -95,6 +97,7 @@ export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg
   callee.remote = rewriteAddress(caller.local, rewrites, 'to');
   callee.remoteTag = '';
   callee.routeSet = [];
+  callee.stableContact = start.stableContact ?? '';
   callee.remoteTarget = flat(requestUri);
   reachAt(callee, calleeLeg);
 }

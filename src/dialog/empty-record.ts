@@ -44,6 +44,7 @@ export function emptyLeg(): Leg {
     transport: 'UDP',
     peer: emptyPeer(),
     contactUser: '',
+    stableContact: '',
     localCSeq: 0,
     localCSeqEpoch: 0,
     remoteCSeq: 0,

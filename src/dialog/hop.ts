@@ -59,11 +59,11 @@ export function viaOver(request: string, transport: Transport): string {
 }
 
 /**
- * The pod's Contact towards the endpoint of leg `shownTo`: the user of the far endpoint at this pod's address, with the
- * token of the dialog and the header parameters `params` of the far endpoint.
+ * The pod's Contact towards the endpoint of leg `shownTo`: the user of the far endpoint at this pod's address or the
+ * leg's stable one, with the token of the dialog and the header parameters `params` of the far endpoint.
  */
 export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, params: string): string {
-  const { contactUser } = record.legs[shownTo];
+  const { contactUser, stableContact } = record.legs[shownTo];
   const user = contactUser === '' ? '' : `${contactUser}@`;
   const side = shownTo === 0 ? 'b' : 'a';
   const token = record.id + side + record.legs[otherLeg(shownTo)].secret;
@@ -71,5 +71,5 @@ export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, 
   const isSecured = isSecure(hop.transport) && isSips(record.legs[shownTo].remoteTarget);
   const scheme = isSecured ? 'sips' : 'sip';
   const transport = isSecured && hop.transport === 'TLS' ? '' : transportParameter(hop.transport);
-  return `<${scheme}:${user}${hop.contact}${transport};rh=${token}>${params}`;
+  return `<${scheme}:${user}${stableContact || hop.contact}${transport};rh=${token}>${params}`;
 }

@@ -64,6 +64,8 @@ export interface Leg {
   secret: string;
   /** User part of the pod's Contact towards this endpoint. */
   contactUser: string;
+  /** `host:port` that outlives pods, for the pod's Contact towards this endpoint; '' for the pod's own address. */
+  stableContact: string;
   /** Header parameters of this endpoint's Contact, '' for none; the pod's Contact towards the other endpoint has them too. */
   contactParams: string;
   /** Last CSeq number that the pod sent to this endpoint, 0 for none. */

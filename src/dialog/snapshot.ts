@@ -120,6 +120,7 @@ const legFields: Fields<Leg> = {
   account: [32, text],
   secret: [33, text],
   skippedCSeqs: [34, uint],
+  stableContact: [35, text],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

@@ -6,6 +6,7 @@ import { credentialsOfPods, targetTlsOfPods } from './config-map.ts';
 import { drainReason } from './node-drain.ts';
 import type { ObservedEndpoint, ObservedService } from './observed.ts';
 import { compareText } from './order.ts';
+import { withContactAddress } from './service-contact.ts';
 import type { World } from './world.ts';
 
 /** `namespace/name` of a target's Service. */
@@ -15,7 +16,7 @@ export function serviceKey({ name, namespace }: TargetService, ofCluster: string
 
 /** The targets as they are sent to the pods, with the endpoints of their Services. */
 export function targetsOfPods(world: World): TargetConfig[] {
-  return world.spec.targets.map(({ credentials, tls, ...target }) => {
+  return targetsOf(world).map(({ credentials, tls, ...target }) => {
     const config = {
       ...target,
       addresses: addressesOf(target, world),
@@ -30,11 +31,15 @@ export function targetsOfPods(world: World): TargetConfig[] {
 
 /** The targets with the current addresses, for pods that start without an operator. */
 export function targetsAtStart(world: World): ClusterTarget[] {
-  return world.spec.targets.map((target) =>
+  return targetsOf(world).map((target) =>
     target.service === undefined
       ? target
       : { ...target, addresses: addressesOf(target, world), balance: balanceOf(target) },
   );
+}
+
+function targetsOf(world: World): ClusterTarget[] {
+  return world.spec.targets.map((target) => withContactAddress(target, world));
 }
 
 /** The endpoints of a Service have no order. */

@@ -97,6 +97,12 @@ export interface RehomeJob {
   wakeAtMs: number;
 }
 
+/** Time and random source for one event of a job. */
+export interface JobContext {
+  nowMs: number;
+  random: () => number;
+}
+
 /** How long requests wait for another media relay. An endpoint that has its re-INVITE by then gets a second one for the relay. */
 const RELAY_WAIT_MS = 3_000;
 

@@ -12,8 +12,8 @@ import {
   unansweredOffer,
   retransmitInherited,
 } from './finish-inherited.ts';
-import { isHome, methodFor, type LegProgress, type RehomeJob } from './job.ts';
-import { failAttempt, loseDialog, refuse, silence, type JobContext } from './outcome.ts';
+import { isHome, methodFor, type JobContext, type LegProgress, type RehomeJob } from './job.ts';
+import { failAttempt, loseDialog, refuse, silence } from './outcome.ts';
 import { transactionLifeMs } from './policy.ts';
 import { acknowledgeSuccess, markHome, succeed } from './success.ts';
 

@@ -4,7 +4,8 @@ import { endBothLegs, sendAttempt } from './attempt.ts';
 import { glareWaitMs, isTemporary, refusedWaitMs, unreachedWaitMs } from './back-off.ts';
 import type { RehomeEffect } from './effect.ts';
 import { uncopiedInvites } from './inherited.ts';
-import { followsUpdate, type LegProgress, type RehomeJob } from './job.ts';
+import { followsUpdate, type JobContext, type LegProgress, type RehomeJob } from './job.ts';
+import { markHome } from './success.ts';
 
 /** Number of 491 responses that are retried before the next one counts as a rejection. */
 const GLARES = 5;
@@ -16,12 +17,6 @@ const SILENT_MS = 60_000;
 /** Shortest and longest wait for a Retry-After. */
 const SHORTEST_WAIT_MS = 1_000;
 const LONGEST_WAIT_MS = 60_000;
-
-/** Time and random source for one event of a job. */
-export interface JobContext {
-  nowMs: number;
-  random: () => number;
-}
 
 /** Handles a final response other than 2xx to a leg's request. */
 export function failAttempt(
@@ -99,6 +94,8 @@ export function refuse(
   progress.waitedOnRequest = false;
   progress.credentials = [];
   progress.challenges = 0;
+  const mayPass = isTemporary(status, nowMs - job.beganMs);
+  if (!mayPass && !needsRequest(job, progress)) return settle(job, progress, nowMs);
   if (mayTryOtherMethod(job, progress, status)) {
     progress.glares = 0;
     progress.triedOtherMethod = true;
@@ -107,7 +104,7 @@ export function refuse(
   }
   const reason = status === 0 ? 'no description to offer' : `refused with ${String(status)}`;
   const why = { state: 'refused', status, reason } as const;
-  if (!isTemporary(status, nowMs - job.beganMs)) {
+  if (!mayPass) {
     progress.glares = 0;
     progress.refusals++;
     return [
@@ -120,6 +117,17 @@ export function refuse(
   progress.isReported = true;
   const { endpointChoseCallId } = job.record.legs[progress.leg];
   return [...waitFor(progress, nowMs + glareWaitMs(endpointChoseCallId, true, random)), ...kept];
+}
+
+/** An endpoint with a stable Contact reaches this pod without accepting anything, unless it has to get a new offer. */
+function needsRequest({ record }: RehomeJob, { leg, reoffer }: LegProgress): boolean {
+  return reoffer || record.legs[leg].stableContact === '';
+}
+
+function settle(job: RehomeJob, progress: LegProgress, nowMs: number): RehomeEffect[] {
+  progress.phase = 'home';
+  markHome(job, progress.leg, nowMs);
+  return [{ type: 'changed' }, { type: 'home', leg: progress.leg, by: 'endpoint' }];
 }
 
 /** Lets the leg wait until `dueMs`, without a pacing slot. */

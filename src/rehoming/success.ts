@@ -9,8 +9,7 @@ import { answerFor, hopOf } from './attempt.ts';
 import type { RehomeEffect } from './effect.ts';
 import { ackOpen, dropAcknowledged, unansweredOffer, stopRetransmitting } from './finish-inherited.ts';
 import { ackNeedsAnswer } from './inherited.ts';
-import type { LegProgress, RehomeJob } from './job.ts';
-import type { JobContext } from './outcome.ts';
+import type { JobContext, LegProgress, RehomeJob } from './job.ts';
 
 /** How often a changed answer is offered to the other leg. The limit stops endpoints that change it every time. */
 const ROUNDS = 2;
@@ -63,10 +62,11 @@ export function succeed(
 
 /**
  * Whether the endpoint may go on sending to the old target: some do although they accept an UPDATE. Without a session
- * description there is no re-INVITE that could make sure.
+ * description there is no re-INVITE that could make sure, and with a stable Contact the old target is the new one.
  */
 function needsProof({ policy, record }: RehomeJob, { leg, method, proved }: LegProgress): boolean {
-  return method === 'UPDATE' && policy.method === 'Auto' && !proved && record.legs[leg].sdpSent !== '';
+  const { sdpSent, stableContact } = record.legs[leg];
+  return method === 'UPDATE' && policy.method === 'Auto' && !proved && sdpSent !== '' && stableContact === '';
 }
 
 /** Records that the endpoint of a leg sends to this pod. */

@@ -9,6 +9,7 @@ import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, MAX_TABLE_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
 import { choice, flag, headerPattern, integer, line, name, origin, source } from './schema-value.ts';
+import { targetContact } from './target-contact.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
 
@@ -287,6 +288,7 @@ export const targetFields = {
     doc: 'Checks each address with OPTIONS. Addresses that are down are tried last.',
     optional: true,
   },
+  contact: targetContact,
   register,
   rewrite,
   ...targetLimits,

@@ -8,6 +8,7 @@ import { advertisedName } from './proxy-config-environment.ts';
 import type { Draft } from './schema.ts';
 import { metadataKey } from './schema-value.ts';
 import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.ts';
+import { checkServiceContacts } from './target-contact.ts';
 import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 
 type DraftSpec = Draft<SipClusterDocument>;
@@ -38,6 +39,7 @@ export function checkSipClusterSpec(
   checkTransports(spec, at);
   checkTargets(spec, at.key('targets'));
   checkService(spec, at.key('service'));
+  checkServiceContacts(spec, at.key('targets'));
   checkPodTemplate(spec.podTemplate, at.key('podTemplate'));
   checkKeys(spec.nodeSelector, at.key('nodeSelector'));
 }

@@ -34,6 +34,7 @@ import {
 } from './shared-settings.ts';
 import { AFTER_ADDRESS, BEFORE_ADDRESS, withoutScheme } from './sip-address.ts';
 import { targetAddress, targetAddressDoc } from './target-address.ts';
+import { clusterTargetContact } from './target-contact.ts';
 import { clusterListenerTls, clusterTargetTls } from './tls-settings.ts';
 
 /** Image of the proxies if the spec has none. */
@@ -157,6 +158,7 @@ const target = object({
     ...targetFields.balance,
     doc: `${targetFields.balance.doc} Default: Ordered with addresses, CallId with a service.`,
   },
+  contact: clusterTargetContact,
   tls: clusterTargetTls,
   credentials: {
     schema: object({

@@ -109,6 +109,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         register: { address: 'account@carrier.example', via: 'public', expiresSeconds: 600 },
         rewrite: rewriteOf({ prefixes: [{ strip: '0', add: '+49' }], domain: 'carrier.example' }),
         tls: { serverName: 'sip.carrier.example', caSecretName: 'carrier-ca', secretName: 'client-tls' },
+        contact: 'sbc.example:5061',
         maxCalls: 30,
         callsPerSecond: 5,
       },

@@ -7,6 +7,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { Peers } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
+import type { StableContacts } from './stable-contacts.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -21,6 +22,7 @@ type Announcement = PodMessage & { kind: 'addresses' };
 export interface ClusterAddressParts {
   readonly listeners: Listeners;
   readonly peers: Peers;
+  readonly stableContacts: StableContacts;
   readonly tokens: TokenKeys;
 }
 
@@ -132,10 +134,11 @@ export class ClusterAddresses {
     return [...this.#parts.listeners.addresses];
   }
 
-  /** How long ago a pod said that it is at this address, in ms; Infinity if none has. */
+  /** How long ago a pod said that it is at this address, in ms; Infinity if none has. A stable Contact always leads to one. */
   #ageOf(host: string, port: number): number {
     const address = formatHostPort(host, port);
-    if (this.#parts.listeners.addresses.has(address)) return 0;
+    const { listeners, stableContacts } = this.#parts;
+    if (listeners.addresses.has(address) || stableContacts.has(address)) return 0;
     return this.#runtime.monotonicMs() - (this.#heard.get(address) ?? -Infinity);
   }
 }

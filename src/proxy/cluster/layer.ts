@@ -10,6 +10,7 @@ import { Reconnections } from './reconnections.ts';
 import { RecordKinds } from './record-kinds.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
+import { StableContacts } from './stable-contacts.ts';
 import { StalledPods } from './stalled-pods.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
 
@@ -26,6 +27,7 @@ export interface ClusterLayer {
   readonly remote: RemoteTransactions;
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
+  readonly stableContacts: StableContacts;
   readonly stalled: StalledPods;
   readonly unwritable: UnwritablePods;
 }
@@ -37,13 +39,14 @@ interface Below {
 
 export function newClusterLayer({ base, transport }: Below, mesh: MeshView): ClusterLayer {
   const { config, runtime, tokens } = base;
-  const { connections, listeners, wire } = transport;
+  const { connections, listeners, targetHosts, wire } = transport;
   const peers = new Peers(mesh, runtime.wheel);
   const shards = new ShardTable(
     config.shards.map((shard) => ({ shard, group: config.shardGroups[shard] ?? NO_GROUP })),
   );
+  const stableContacts = new StableContacts(config, targetHosts);
   const layer: ClusterLayer = {
-    addresses: new ClusterAddresses(runtime, { listeners, peers, tokens }),
+    addresses: new ClusterAddresses(runtime, { listeners, peers, stableContacts, tokens }),
     inbox: new PodInbox(runtime),
     leaving: new LeavingPods(runtime.monotonicMs),
     mesh,
@@ -54,6 +57,7 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     remote: new RemoteTransactions(runtime.monotonicMs),
     shards,
     sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
+    stableContacts,
     stalled: new StalledPods(runtime, { mesh, peers }),
     unwritable: new UnwritablePods(runtime.monotonicMs),
   };

@@ -6,6 +6,7 @@ import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { LimitedCalls } from '../admission/limited-calls.ts';
 import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
+import type { StableContacts } from '../cluster/stable-contacts.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Credentials } from '../routes/credentials.ts';
@@ -71,6 +72,7 @@ export interface ConfiguredPod {
   readonly routes: RouteTable;
   readonly shards: ShardTable;
   readonly sources: CallSources;
+  readonly stableContacts: StableContacts;
   readonly limitedCalls: LimitedCalls;
   readonly targetRegistrations: TargetRegistrations;
   readonly targets: Targets;
@@ -118,6 +120,7 @@ export class StateApplier {
       pod.targets.replace(usable);
       pod.credentials.replace(usable.targets);
       pod.sources.replace(usable.targets);
+      pod.stableContacts.replace(usable);
       pod.limitedCalls.replace(usable);
       pod.relays.replace(usable.targets);
       void pod.targetTls.replace(usable.targets);

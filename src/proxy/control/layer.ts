@@ -63,6 +63,7 @@ export function newControlLayer(
     routes: routes.table,
     shards: cluster.shards,
     sources: admission.sources,
+    stableContacts: cluster.stableContacts,
     targetRegistrations,
     targets,
     targetTls,

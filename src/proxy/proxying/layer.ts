@@ -123,6 +123,7 @@ function buildNewRequests(
     responder,
     ringing: calls.ringing,
     room: admission.room,
+    stableContacts: cluster.stableContacts,
     stalled: cluster.stalled,
     tokens: base.tokens,
     transactions: transactions.table,

@@ -5,6 +5,7 @@ import { SECRET_DIGITS } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { StableContacts } from '../cluster/stable-contacts.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { legAt } from '../transport/flow.ts';
 import type { RequestTargets } from './request-targets.ts';
@@ -29,12 +30,13 @@ export interface NewCall {
 export interface NewRecordParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
   readonly mesh: MeshView;
+  readonly stableContacts: StableContacts;
 }
 
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, mesh }: NewRecordParts,
+  { config, mesh, stableContacts }: NewRecordParts,
   { flow, request }: ServerHandle,
   { id, shard, targets, isResumed }: NewCall,
 ): DialogRecord {
@@ -55,6 +57,7 @@ export function newRecord(
     nowMs: wallMs(),
     mask: isMasked ? { callId: random.hex(32), tag: random.hex(16) } : undefined,
   });
+  record.legs[0].stableContact = stableContacts.ofCaller(callerLeg);
   record.clock = clock.stamp;
   return record;
 }

@@ -215,12 +215,13 @@ export class Rehoming {
   }
 
   /**
-   * A request of this leg's endpoint reached the pod. If the endpoint was sent this pod's address and uses it, its leg is home. Before that,
-   * the request may be a late one from an earlier time when this pod owned the call.
+   * A request of this leg's endpoint reached the pod. If the endpoint was sent this pod's address or a stable one, and uses it, its leg is
+   * home. Before that, the request may be a late one from an earlier time when this pod owned the call.
    */
   reached(call: Call, from: LegIndex, request: SipMessage): void {
     const hasRequest = (this.#work.get(call)?.job.legs[from].cseq ?? 0) > 0;
-    if (hasRequest && this.#parts.listeners.isOwnUri(request.requestUri))
+    const isStable = call.record.legs[from].stableContact !== '';
+    if (hasRequest && (isStable || this.#parts.listeners.isOwnUri(request.requestUri)))
       this.#notify(call, { type: 'proved', leg: from });
   }
 

@@ -67,7 +67,7 @@ export class Destinations {
 
   /** The destination of a request that takes this route. */
   atRoute(route: Route, request: SipMessage): Destination {
-    const { hasCredentials, key, media, rewrites, target, via } = route;
+    const { hasCredentials, key, media, rewrites, stableContact, target, via } = route;
     const inOrder = this.#parts.targets.inOrder(route, request);
     // RFC 3261 §26.2.2: a SIPS URI is reached only over TLS.
     const usable = isSips(request.requestUri)
@@ -82,7 +82,17 @@ export class Destinations {
     const isInsecure = usable.length === 0 && inOrder.length > 0;
     const given = this.#requestUri(request, inOrder[0]);
     const requestUri = rewriteUri(given, rewrites, 'requestUri') ?? given;
-    const destination = { requestUri, route: key, target, hasCredentials, rewrites, hops, media, isDown };
+    const destination = {
+      requestUri,
+      route: key,
+      target,
+      hasCredentials,
+      stableContact,
+      rewrites,
+      hops,
+      media,
+      isDown,
+    };
     // A further target of the route may have stricter rules than the first.
     if (unrewritablePart(request, rewrites) !== undefined) return { ...destination, hops: [], refusal: 400 };
     return isInsecure ? { ...destination, refusal: 480 } : destination;
@@ -95,7 +105,7 @@ export class Destinations {
   ): void {
     const { leg, record } = addressee;
     const rewrites = rewritesFor(addressee);
-    const { remoteTarget } = record.legs[leg];
+    const { remoteTarget, stableContact } = record.legs[leg];
     const replaces = request.get(H.Replaces);
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
     this.#parts.nextHops.ofLeg(record, leg, ({ address, others = [], port, via = '', ...flow }) => {
@@ -110,6 +120,7 @@ export class Destinations {
       use({
         requestUri: withCalledUser(remoteTarget, request, rewrites),
         target: '',
+        stableContact,
         rewrites,
         media: '',
         hops,

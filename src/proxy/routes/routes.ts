@@ -14,6 +14,8 @@ export interface Route {
   target: string;
   /** The pod has credentials for the challenges of the target. */
   hasCredentials: boolean;
+  /** `host:port` in the Contact that the target gets; '' for that of the pod. */
+  stableContact: string;
   /** The listener that sends. */
   via: string;
   /** New calls get a shard of this group; '' for the shards that take any call. */
@@ -131,6 +133,7 @@ export class RouteTable {
       media: config.media ?? '',
       addresses: target?.config.addresses ?? [],
       hasCredentials: target?.config.credentials !== undefined,
+      stableContact: target?.config.contact ?? '',
       rewrites: [config.rewrite, target?.config.rewrite].filter((rewrite) => rewrite !== undefined),
       meters: target ? [meter, target.meter] : [meter],
       next: next === undefined ? undefined : this.#lead(origin, next, others),

@@ -25,9 +25,11 @@ export class CallWorld {
   readonly cdrs: CdrSummary[] = [];
   readonly #proxies = new Map<string, SimProxy>();
   readonly #errors: string[] = [];
+  readonly #settings: Record<string, unknown>;
 
-  /** Pods are named by the letters from A. Each gets two shards at first. */
-  constructor(seed: number, count = 3) {
+  /** Pods are named by the letters from A. Each gets two shards at first. `settings` replace those of their configs. */
+  constructor(seed: number, count = 3, settings: Record<string, unknown> = {}) {
+    this.#settings = settings;
     this.pods = Array.from({ length: count }, (_, index) => String.fromCharCode(65 + index));
     const shards = this.pods.flatMap((pod) => [`${pod}1`, `${pod}2`]);
     this.world = new World(seed, {
@@ -141,6 +143,7 @@ export class CallWorld {
       routes: [{ from: 'public', to: 'pbx', via: 'trunk', match: { methods: ['INVITE', 'REGISTER'] } }],
       targets: [{ name: 'pbx', addresses: [PBX] }],
       replication: {},
+      ...this.#settings,
     });
   }
 

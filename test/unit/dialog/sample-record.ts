@@ -21,6 +21,7 @@ const caller: Leg = {
   isDirect: false,
   secret: '',
   contactUser: 'bob',
+  stableContact: '',
   contactParams: '',
   localCSeq: 0,
   localCSeqEpoch: 3,

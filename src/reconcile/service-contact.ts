@@ -1,0 +1,27 @@
+import type { V1Service } from '@kubernetes/client-node';
+import { formatHostPort } from '../common/host-port.ts';
+import { SIP_PORT } from '../common/transport.ts';
+import type { Resource } from '../schema/object-type.ts';
+import type { ClusterTarget } from '../schema/sip-cluster.ts';
+import { listenersTo, OWN_SERVICE } from '../schema/target-contact.ts';
+import type { World } from './world.ts';
+
+type Service = Resource<'Service', V1Service, 'spec'>;
+
+/** A target whose `contact` is an address: that of the cluster's Service, if it names the Service. */
+export function withContactAddress(target: ClusterTarget, world: World): ClusterTarget {
+  if (target.contact !== OWN_SERVICE) return target;
+  const { listeners, routes } = world.spec;
+  const [via] = listenersTo(target.name, routes);
+  const port = listeners.find(({ name }) => name === via)?.port ?? SIP_PORT;
+  return { ...target, contact: formatHostPort(hostOfService(world), port) };
+}
+
+/** The cluster IP, because servers on the host network may not resolve the names of Services. The name stands in until there is one. */
+function hostOfService({ cluster, observed }: World): string {
+  const { metadata, objects = [] } = observed.cluster;
+  const service = objects.find(
+    (each): each is Service => each.kind === 'Service' && each.metadata.name === cluster,
+  );
+  return service?.spec.clusterIP ?? `${cluster}.${metadata.namespace ?? 'default'}.svc`;
+}
