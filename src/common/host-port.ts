@@ -1,5 +1,5 @@
 import { decimal } from './decimal.ts';
-import { isIPv6 } from './ip-address.ts';
+import { canonicalHost, isIPv6 } from './ip-address.ts';
 
 export const MAX_PORT = 65_535;
 const MAX_PORT_DIGITS = 5;
@@ -29,6 +29,11 @@ export function splitHostPort(text: string): HostPort | undefined {
 /** Writes `host:port`, an IPv6 address in brackets. */
 export function formatHostPort(host: string, port: number | string): string {
   return `${bracketed(host)}:${String(port)}`;
+}
+
+/** `host:port` for comparisons: the same text for all spellings of the host. */
+export function hostPortKey(host: string, port: number): string {
+  return formatHostPort(canonicalHost(host.toLowerCase()), port);
 }
 
 /** The host as it stands before a port: an IPv6 address in brackets (RFC 3986 §3.2.2). */

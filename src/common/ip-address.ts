@@ -80,6 +80,21 @@ export function plainAddress(address: string): string {
   return groups.flatMap((group) => [group >> 8, group & 0xff]).join('.');
 }
 
+/**
+ * A host as sockets report it, so that it can be compared as text: an IPv6 address in the spelling of RFC 5952 §4, and a mapped one as IPv4.
+ * Names and IPv4 addresses stay as they are.
+ */
+export function canonicalHost(host: string): string {
+  if (!host.includes(':')) return host;
+  const plain = plainAddress(host);
+  const [longest] = [...plain.matchAll(/\b0(?::0)+\b/g)].sort(
+    (one, other) => other[0].length - one[0].length,
+  );
+  if (longest === undefined) return plain;
+  const before = plain.slice(0, Math.max(0, longest.index - 1));
+  return `${before}::${plain.slice(longest.index + longest[0].length + 1)}`;
+}
+
 /** What all addresses of one subscriber have in common: the first 64 bits of IPv6, all of IPv4. */
 export function subscriberOf(address: string): string {
   if (!address.includes(':')) return address;

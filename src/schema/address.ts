@@ -1,5 +1,5 @@
 import { splitHostPort } from '../common/host-port.ts';
-import { isIPv4, isIPv6 } from '../common/ip-address.ts';
+import { canonicalHost, isIPv4, isIPv6 } from '../common/ip-address.ts';
 
 /** An address or host name, and a port. */
 export interface AddressAndPort {
@@ -48,9 +48,10 @@ export function parseAdvertised(text: string): { address: string; port?: number 
   return at?.port === NO_PORT ? { address: at.address } : at;
 }
 
-/** Reads an address to send to: as `parseHostPort`, but port 0 is malformed. */
+/** Reads an address to send to: as `parseHostPort`, but port 0 is malformed, and the host is spelt as the source of its messages. */
 export function parsePeer(text: string, defaultPort: number): AddressAndPort | undefined {
-  return PEER_PATTERN.test(text) ? parseHostPort(text, defaultPort) : undefined;
+  const peer = PEER_PATTERN.test(text) ? parseHostPort(text, defaultPort) : undefined;
+  return peer && { address: canonicalHost(peer.address), port: peer.port };
 }
 
 /** Whether this is an address or a network in CIDR notation (RFC 4632 §3.1, RFC 4291 §2.3). */

@@ -1,4 +1,4 @@
-import { formatHostPort } from '../common/host-port.ts';
+import { hostPortKey } from '../common/host-port.ts';
 import { isWildcard, parseHostPort } from './address.ts';
 import type { DocumentPosition } from './document-position.ts';
 import type { Schema } from './schema.ts';
@@ -39,7 +39,7 @@ export const clusterTargetContact = {
 function parseContact(given: string): string | undefined {
   const at = parseHostPort(withoutScheme(given) ?? '');
   if (at === undefined || at.port === 0 || isWildcard(at.address)) return undefined;
-  return formatHostPort(at.address.toLowerCase(), at.port);
+  return hostPortKey(at.address, at.port);
 }
 
 /** What a route says about the way to its targets. */

@@ -1,4 +1,4 @@
-import { formatHostPort } from '../../common/host-port.ts';
+import { hostPortKey } from '../../common/host-port.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
@@ -91,7 +91,7 @@ export class ClusterAddresses {
 
   /** The other pod that takes SIP messages at this address, unless this pod does so, too. */
   podAt(host: string, port: number): string | undefined {
-    const address = formatHostPort(host, port);
+    const address = hostPortKey(host, port);
     return this.#parts.listeners.addresses.has(address) ? undefined : this.#pods.get(address);
   }
 
@@ -136,7 +136,7 @@ export class ClusterAddresses {
 
   /** How long ago a pod said that it is at this address, in ms; Infinity if none has. A stable Contact always leads to one. */
   #ageOf(host: string, port: number): number {
-    const address = formatHostPort(host, port);
+    const address = hostPortKey(host, port);
     const { listeners, stableContacts } = this.#parts;
     if (listeners.addresses.has(address) || stableContacts.has(address)) return 0;
     return this.#runtime.monotonicMs() - (this.#heard.get(address) ?? -Infinity);

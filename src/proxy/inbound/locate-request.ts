@@ -1,3 +1,4 @@
+import { canonicalHost } from '../../common/ip-address.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
@@ -300,7 +301,7 @@ function isFromEndpoint(
   const to = otherLeg(from);
   if (token && legOfToken(token) === to && token.secret === record.legs[to].secret) return true;
   const { peer, remoteTarget } = record.legs[from];
-  return address === peer.address || address === parseUri(remoteTarget)?.host;
+  return address === peer.address || address === canonicalHost(parseUri(remoteTarget)?.host ?? '');
 }
 
 function endpointOf({ record }: Call, token: ParsedToken): Addressee {

@@ -1,5 +1,6 @@
 import { isIP, isIPv6 } from 'node:net';
-import { isPrivateAddress, scopeOf } from '../../common/ip-address.ts';
+import type { HostPort } from '../../common/host-port.ts';
+import { canonicalHost, isPrivateAddress, scopeOf } from '../../common/ip-address.ts';
 import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
 import type { LegStart, TargetStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
@@ -83,7 +84,7 @@ export class NextHops {
 
   /** Whether a request that could not be sent to an endpoint has to wait until the endpoint connects again. */
   isAwaited(leg: Leg): boolean {
-    return leg.transport !== 'UDP' && this.#isAtSource(leg, parseUri(leg.remoteTarget)?.host ?? '');
+    return leg.transport !== 'UDP' && this.#isAtSource(leg, hostPortOf(leg.remoteTarget).host);
   }
 
   /** Whether an endpoint has to connect again because the pod with its connection has died. */
@@ -95,7 +96,7 @@ export class NextHops {
 
   #findByUri(leg: Leg, use: (flow: Flow) => void): void {
     const uri = nextHopUri(leg);
-    const { host = '', port: named } = parseUri(uri) ?? {};
+    const { host, port: named } = hostPortOf(uri);
     if (host === '' || this.#isAtSource(leg, host)) {
       use(sourceFlow(leg, named));
       return;
@@ -107,7 +108,7 @@ export class NextHops {
     // The name of a target may be in /etc/hosts only.
     if (isAddress || this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
       const server = { address: isAddress ? host : peer.address, port: named ?? defaultPort(transport) };
-      const isUsable = this.#admits(leg, server);
+      const isUsable = this.#admits(leg, server) && isSameFamily(server, peer);
       use(isUsable ? this.#flow(listener, transport, server, serverName) : sourceFlow(leg, named));
       return;
     }
@@ -187,6 +188,17 @@ export class NextHops {
     const isHidden = isPrivateAddress(host) && isIP(peer.address) !== 0 && !isPrivateAddress(peer.address);
     return isDirect || isHidden || INVALID.test(host);
   }
+}
+
+/** The host of a URI as sockets report it, '' for none, and its port. */
+function hostPortOf(uri: string): HostPort {
+  const { host = '', port } = parseUri(uri) ?? {};
+  return { host: canonicalHost(host), port };
+}
+
+/** A listener has one IP version, but an endpoint with both, or behind NAT64, may name an address of the other one. */
+function isSameFamily(server: PeerAddress, peer: PeerAddress): boolean {
+  return isIP(peer.address) === 0 || isIP(peer.address) === isIP(server.address);
 }
 
 function familyOf({ peer }: Leg): 4 | 6 {

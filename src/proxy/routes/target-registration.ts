@@ -1,4 +1,4 @@
-import { formatHostPort } from '../../common/host-port.ts';
+import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
@@ -267,7 +267,7 @@ export class TargetRegistration {
 
   #isOfThisPod(text: string): boolean {
     const uri = parseUri(text);
-    return uri !== undefined && this.#parts.listeners.addresses.has(formatHostPort(uri.host, uriPort(uri)));
+    return uri !== undefined && this.#parts.listeners.addresses.has(hostPortKey(uri.host, uriPort(uri)));
   }
 
   /** Tries again, with the next address, after a delay that doubles with each failure. */

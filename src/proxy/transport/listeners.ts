@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { formatHostPort } from '../../common/host-port.ts';
+import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -43,8 +43,9 @@ export class Listeners {
       if (fromOperator) this.#external.add(name);
       if (isIPv6(bind)) this.#ipv6.add(name);
       const hostPort = formatHostPort(advertise.address, advertise.port);
-      this.#own.add(hostPort.toLowerCase());
-      this.#addresses.add(hostPort.toLowerCase()).add(formatHostPort(bind, port));
+      const own = hostPortKey(advertise.address, advertise.port);
+      this.#own.add(own);
+      this.#addresses.add(own).add(hostPortKey(bind, port));
       const hops = new Map<Transport, LegHop>();
       for (const transport of [...transports, 'TLS'] as const)
         hops.set(transport, { transport, sentBy: hostPort, contact: hostPort, isUntrusted: !trusted });
@@ -109,7 +110,7 @@ export class Listeners {
   /** Whether a URI names one of this pod's advertised addresses. */
   isOwnUri(text: string): boolean {
     const uri = parseUri(text);
-    return uri !== undefined && this.#own.has(formatHostPort(uri.host, uriPort(uri)));
+    return uri !== undefined && this.#own.has(hostPortKey(uri.host, uriPort(uri)));
   }
 }
 

@@ -1,5 +1,7 @@
+import { SocketAddress } from 'node:net';
 import { expect, test } from '@jest/globals';
 import {
+  canonicalHost,
   isIPv4,
   isIPv6,
   isLocalAddress,
@@ -105,4 +107,23 @@ test.each([
   ['fe80::1%eth0', 'fe80:0:0:0'],
 ])('%s belongs to the subscriber %s', (address, subscriber) => {
   expect(subscriberOf(address)).toBe(subscriber);
+});
+
+test('canonicalHost spells an IPv6 address as sockets do, wherever its zeros are', () => {
+  // The first group stays, since sockets write some addresses that begin with zeros in dotted decimal.
+  for (let zeros = 0; zeros < 128; zeros++) {
+    const groups = Array.from({ length: 7 }, (_, at) => ((zeros >> at) & 1 ? '0000' : '0A00'));
+    const address = ['FD00', ...groups].join(':');
+    expect(canonicalHost(address)).toBe(new SocketAddress({ address, family: 'ipv6' }).address);
+  }
+});
+
+test.each([
+  ['0:0:0:0:0:0:0:1', '::1'],
+  ['0:0:0:0:0:0:0:0', '::'],
+  ['::FFFF:c000:201', '192.0.2.1'],
+  ['192.0.2.1', '192.0.2.1'],
+  ['pbx.example', 'pbx.example'],
+])('canonicalHost makes %s into %s', (host, canonical) => {
+  expect(canonicalHost(host)).toBe(canonical);
 });

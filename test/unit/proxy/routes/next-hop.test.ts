@@ -65,7 +65,7 @@ describe('the next hop of a leg', () => {
   it.each([
     ['sip:a@127.0.0.1:5070', '127.0.0.1', 5070],
     ['sip:a@127.0.0.1', '127.0.0.1', 5060],
-    ['sip:a@[::1]:5071;ob', '::1', 5071],
+    ['sip:a@[::ffff:127.0.0.1]:5071;ob', '127.0.0.1', 5071],
   ])('of %s is known at once', (target, address, port) => {
     expect(atOnce(newHops(), legTo(target))).toEqual({
       listener: 'public',
@@ -73,6 +73,22 @@ describe('the next hop of a leg', () => {
       address,
       port,
     });
+  });
+
+  it('is an IPv6 Contact in any spelling, if the endpoint sends from that address', () => {
+    const peer = { address: '2001:db8::9', port: 40_000 };
+    const leg = legTo('sip:a@[2001:0DB8:0:0:0:0:0:9]:5071', { peer, isDirect: true });
+    expect(atOnce(newHops(), leg)).toMatchObject({ address: '2001:db8::9', port: 5071 });
+  });
+
+  it.each([
+    ['2001:db8::9', '192.0.2.7'],
+    ['192.0.2.9', '[2001:db8::7]'],
+  ])('is the source %s if Contact or Route has the other IP version', (address, host) => {
+    const peer = { address, port: 5062 };
+    expect(atOnce(newHops(), legTo(`sip:a@${host}`, { peer }))).toMatchObject(peer);
+    const routeSet = [`<sip:${host};lr>`];
+    expect(atOnce(newHops(), legTo('sip:a@phone.example', { peer, routeSet }))).toMatchObject(peer);
   });
 
   it('is the first Route, where there is one', () => {
