@@ -90,7 +90,9 @@ function sipUriAfter(uri: UriParts, rule: AddressRewrite, which: Rewritten): str
 
 function withUserOf({ scheme, text, user: given }: UriParts, { prefixes, user }: AddressRewrite): string {
   // The parameters of a tel URI belong to its number, and would become part of the user in a SIP URI.
-  if (user !== undefined) return scheme === 'tel' ? TEL + user : withUser(text, user);
+  if (user !== undefined && scheme === 'tel') return TEL + user;
+  // `verstat` says whether the former number was verified.
+  if (user !== undefined) return withoutUriParam(withUser(text, user), 'verstat');
   const prefix = isTelephoneNumber(given) ? prefixOf(given, prefixes) : undefined;
   if (prefix === undefined || prefix.strip === prefix.add) return text;
   return withUser(text, prefix.add + given.slice(prefix.strip.length));

@@ -4,6 +4,9 @@ import type { LegHop } from './hop.ts';
 /** Headers with the identity of a caller, or of someone who diverted the call. */
 const IDENTITIES: readonly HeaderId[] = [H.PAssertedIdentity, H.RemotePartyId, H.Diversion];
 
+/** The Identity of someone who diverted the call (RFC 8946). */
+const DIVERSION_PASSPORT = /;\s*ppt\s*=\s*"?div\b/i;
+
 /** The history of a request is withheld by this in Privacy, or in the URI of an entry (RFC 7044 §10.1). */
 const HISTORY = ['history', 'header'];
 const WITHHELD_ENTRY = /[?&]privacy=(history|header)\b/i;
@@ -26,8 +29,24 @@ function names(privacy: string, values: readonly string[]): boolean {
 export function hideIdentities(edit: MessageEdit, message: SipMessage, hop: LegHop): void {
   if (hop.isUntrusted !== true) return;
   const privacy = message.all(H.Privacy).join(';');
-  for (const id of IDENTITIES)
-    if (message.list(id).some((value) => isWithheld(value, privacy))) edit.remove(id);
+  const withheld = IDENTITIES.filter((id) => message.list(id).some((value) => isWithheld(value, privacy)));
+  for (const id of withheld) edit.remove(id);
+  hidePassports(edit, message, withheld, privacy);
   if (names(privacy, HISTORY) || message.all(H.HistoryInfo).some((value) => WITHHELD_ENTRY.test(value)))
     edit.remove(H.HistoryInfo);
+}
+
+/** The PASSporT in an Identity header repeats the numbers of these headers, and anyone can decode it (RFC 8225). */
+function hidePassports(
+  edit: MessageEdit,
+  message: SipMessage,
+  withheld: readonly HeaderId[],
+  privacy: string,
+): void {
+  if (names(privacy, ['id']) || withheld.some((id) => id !== H.Diversion)) edit.remove(H.Identity);
+  else if (withheld.length > 0)
+    edit.setAll(
+      H.Identity,
+      message.all(H.Identity).filter((value) => !DIVERSION_PASSPORT.test(value)),
+    );
 }

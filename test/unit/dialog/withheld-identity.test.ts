@@ -7,6 +7,8 @@ const ASSERTED = 'P-Asserted-Identity: <sip:1@x>';
 const PARTY = 'Remote-Party-ID: <sip:1@x>;party=calling';
 const DIVERTED = 'Diversion: <sip:2@x>;reason=no-answer';
 const HISTORY = 'History-Info: <sip:2@x?Reason=SIP%3Bcause%3D302>;index=1, <sip:3@x>;index=1.1';
+const SIGNED = 'Identity: a.b.c;info=<https://x/1.pem>;ppt=shaken';
+const SIGNED_DIVERSION = 'Identity: d.e.f;info=<https://x/2.pem>;ppt="div"';
 
 /** The header lines that are left for an endpoint outside the trust domain. */
 function shown(lines: readonly string[], isUntrusted = true): string[] {
@@ -20,6 +22,10 @@ test.each([
   ['Privacy: id', [ASSERTED, PARTY, DIVERTED], []],
   ['Privacy: header;ID;critical', [ASSERTED], []],
   ['Privacy: none', [ASSERTED, PARTY, DIVERTED], [ASSERTED, PARTY, DIVERTED]],
+  ['Privacy: id', [SIGNED, SIGNED_DIVERSION.replace('Identity', 'y')], []],
+  ['Privacy: none', [ASSERTED, SIGNED, SIGNED_DIVERSION], [ASSERTED, SIGNED, SIGNED_DIVERSION]],
+  ['Subject: hidden caller', [`${PARTY};privacy=full`, SIGNED], []],
+  ['Subject: hidden diversion', [`${DIVERTED};privacy=full`, SIGNED, SIGNED_DIVERSION], [SIGNED]],
   ['Privacy: id', [HISTORY], [HISTORY]],
   ['Privacy: history', [ASSERTED, HISTORY], [ASSERTED]],
   ['Subject: one entry', [HISTORY.replace('302', '302&Privacy=history')], []],
