@@ -1,6 +1,5 @@
 import type { LegStart } from '../../dialog/call-start.ts';
-import type { ProxyConfig, TargetAddress } from '../../schema/proxy-config.ts';
-import { listenersTo } from '../../schema/target-contact.ts';
+import { listenersTo, type ProxyConfig, type TargetAddress } from '../../schema/proxy-config.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
