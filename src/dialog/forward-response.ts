@@ -57,9 +57,14 @@ function createsDialog({ response, request }: Exchange): boolean {
   return CREATES_DIALOG.has(request.method) && response.status > 100 && response.status < 300;
 }
 
+/** Whether the Contacts of a response are those of other user agents than its sender (RFC 3261 §21.3, §21.4.23). */
+export function namesOtherAgents({ status }: SipMessage): boolean {
+  return (status >= 300 && status < 400) || status === 485;
+}
+
 function needsOwnContact(response: SipMessage): boolean {
   const { status } = response;
-  if ((status >= 300 && status < 400) || status === 485) return false;
+  if (namesOtherAgents(response)) return false;
   const refreshes = status >= 200 && status < 300 && REFRESHED_BY_RESPONSE.has(response.method);
   return refreshes || response.has(H.Contact);
 }

@@ -1,4 +1,5 @@
 import { canonicalHost } from '../../common/ip-address.ts';
+import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
@@ -12,7 +13,6 @@ import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import type { Transfers } from '../calls/transfers.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { phoneToken } from '../phones/phones.ts';
-import { ALLOW } from '../proxying/responder.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';

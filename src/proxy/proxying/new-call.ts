@@ -3,7 +3,7 @@ import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import type { Runtime } from '../base/runtime.ts';
+import type { RandomSource, Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StableContacts } from '../cluster/stable-contacts.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -33,6 +33,11 @@ export interface NewRecordParts {
   readonly stableContacts: StableContacts;
 }
 
+/** A Call-ID and a From tag for a target that must not see those of the sender. */
+export function newMask(random: RandomSource): { callId: string; tag: string } {
+  return { callId: random.hex(32), tag: random.hex(16) };
+}
+
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
@@ -55,7 +60,7 @@ export function newRecord(
     callerLeg,
     calleeLeg: destination.hops[0] ?? callerLeg,
     nowMs: wallMs(),
-    mask: isMasked ? { callId: random.hex(32), tag: random.hex(16) } : undefined,
+    mask: isMasked ? newMask(random) : undefined,
   });
   record.legs[0].stableContact = stableContacts.ofCaller(callerLeg);
   record.clock = clock.stamp;

@@ -9,9 +9,10 @@ import type { Refreshes } from '../phones/refreshes.ts';
 import type { Destinations, Addressee } from '../routes/destinations.ts';
 import type { Route } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import { ContactTranslation } from './contact-translation.ts';
 import { InitialInvite, type InitialInviteParts } from './initial-invite.ts';
 import { InitialSubscribe, type InitialSubscribeParts } from './initial-subscribe.ts';
-import type { NewCall } from './new-call.ts';
+import { newMask, type NewCall } from './new-call.ts';
 import { RegisterTranslation, type RegisterParts } from './register-translation.ts';
 import { RequestTargets, type RequestTargetParts } from './request-targets.ts';
 import { StandaloneRequest } from './standalone-request.ts';
@@ -106,11 +107,22 @@ export class NewRequests {
         const call: NewCall = { targets, shard, id: this.#newToken(shard), callerHop, ...entry };
         if (beginsSubscription(request)) new InitialSubscribe(this.#runtime, parts, server, call).start();
         else new InitialInvite(this.#runtime, parts, server, call).start(call);
+      } else if (start.register) {
+        // A registrar tells the bindings of a phone apart by their Call-IDs, so these are never masked.
+        const translation = this.#register(server, start.register);
+        new StandaloneRequest(parts, server, { targets, translation }).start();
       } else {
-        const translation = start.register && this.#register(server, start.register);
-        new StandaloneRequest(parts, server, targets, translation).start();
+        this.#sendStandalone(server, targets);
       }
     });
+  }
+
+  #sendStandalone(server: ServerHandle, targets: RequestTargets): void {
+    const { config, listeners } = this.#parts;
+    const { flow, request } = server;
+    const translation = new ContactTranslation(request, listeners.hop(flow.listener, flow.transport));
+    const mask = config.topologyHiding.callId === 'mask' ? newMask(this.#runtime.random) : undefined;
+    new StandaloneRequest(this.#parts, server, { targets, translation, mask }).start();
   }
 
   #register(server: ServerHandle, { media, shard }: Registering): RegisterTranslation {

@@ -1,3 +1,4 @@
+import { ALLOW } from '../../dialog/allow.ts';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
 import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
@@ -5,10 +6,6 @@ import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow, Send } from '../transport/flow.ts';
-
-/** Methods that the pod relays inside a dialog, as Allow names them (RFC 3261 §20.5). */
-export const ALLOW =
-  'INVITE, ACK, CANCEL, BYE, OPTIONS, PRACK, UPDATE, INFO, REFER, SUBSCRIBE, NOTIFY, MESSAGE';
 
 /** A response of the pod's own: its status, and headers besides those that every response copies. */
 export interface Answer {

@@ -4,7 +4,7 @@ import { addCredentials, nextMaxForwards } from '../../dialog/forward-request.ts
 import { viaOf, type Hop } from '../../dialog/hop.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from '../../dialog/rewrite.ts';
 import { hideIdentities } from '../../dialog/withheld-identity.ts';
-import { H, MessageEdit, withTag, type SipMessage } from '../../sip/index.ts';
+import { H, MessageEdit, withParam, withTag, type SipMessage } from '../../sip/index.ts';
 import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -30,17 +30,19 @@ export interface Translation {
   readonly isRefused?: boolean;
 }
 
+/** Where a request goes, and how it is changed. */
+export interface StandaloneStart {
+  targets: RequestTargets;
+  translation: Translation;
+  /** Call-ID and From tag towards the target, if those of the sender must be hidden. */
+  mask?: { callId: string; tag: string } | undefined;
+}
+
 /** An address that gets the request, and the credentials for it. */
 interface Attempt {
   address: LegStart;
   logIn: LogIn;
 }
-
-/** Neither side has a use for the address of the other. */
-const WITHOUT_CONTACT: Translation = {
-  request: (edit) => edit.remove(H.Contact),
-  response: (edit) => edit.remove(H.Contact),
-};
 
 /** A request that neither belongs to a dialog nor creates one, such as MESSAGE (RFC 3428): relayed to the first target that takes it. */
 export class StandaloneRequest {
@@ -48,19 +50,16 @@ export class StandaloneRequest {
   readonly #server: ServerHandle;
   readonly #targets: RequestTargets;
   readonly #translation: Translation;
+  readonly #mask: StandaloneStart['mask'];
   /** How often the request was sent again with credentials. */
   #repeats = 0;
 
-  constructor(
-    parts: StandaloneRequestParts,
-    server: ServerHandle,
-    targets: RequestTargets,
-    translation: Translation = WITHOUT_CONTACT,
-  ) {
+  constructor(parts: StandaloneRequestParts, server: ServerHandle, start: StandaloneStart) {
     this.#parts = parts;
     this.#server = server;
-    this.#targets = targets;
-    this.#translation = translation;
+    this.#targets = start.targets;
+    this.#translation = start.translation;
+    this.#mask = start.mask;
   }
 
   start(): void {
@@ -105,7 +104,9 @@ export class StandaloneRequest {
     const edit = new MessageEdit(request);
     rewriteHeaders(edit, request, rewrites);
     edit.requestLine(request.method, requestUri);
-    edit.set(H.From, rewriteAddress(request.from, rewrites, 'from'));
+    const from = rewriteAddress(request.from, rewrites, 'from');
+    edit.set(H.From, this.#mask ? withParam(from, 'tag', this.#mask.tag) : from);
+    if (this.#mask) edit.set(H.CallId, this.#mask.callId);
     edit.set(H.To, rewriteAddress(request.to, rewrites, 'to'));
     edit.setAll(H.Via, [viaOf(hop)]);
     edit.set(H.MaxForwards, String(nextMaxForwards(request)));
@@ -135,13 +136,16 @@ export class StandaloneRequest {
   }
 
   #answer(response: SipMessage): void {
-    const { request } = this.#server;
+    const { flow, request } = this.#server;
     const edit = new MessageEdit(response);
     edit.setAll(H.Via, request.vias);
     edit.set(H.From, request.from);
     edit.set(H.CSeq, request.get(H.CSeq) ?? '');
-    edit.set(H.To, withTag(request.to, response.toTag));
+    edit.set(H.To, withTag(request.to, this.#mask ? `${this.#mask.tag}.0` : response.toTag));
+    if (this.#mask) edit.set(H.CallId, request.callId);
     edit.remove(H.RecordRoute);
+    const senderHop = this.#parts.listeners.hop(flow.listener, flow.transport);
+    if (senderHop) hideIdentities(edit, response, senderHop);
     this.#translation.response(edit, response);
     if (this.#translation.isRefused) this.#parts.responder.respond(this.#server, 503);
     else this.#parts.transactions.respond(this.#server, response.status, edit.toString());

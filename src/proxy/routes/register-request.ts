@@ -1,3 +1,4 @@
+import { ALLOW } from '../../dialog/allow.ts';
 import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
 import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
 import { buildRequest, H, type HeaderLine } from '../../sip/index.ts';
@@ -39,6 +40,9 @@ export function writeRegister(hop: Hop, request: RegisterRequest): string {
       [H.Contact, `<${contact}>;expires=${String(expiresSeconds)}`],
       ...removed.map((uri): HeaderLine => [H.Contact, `<${uri}>;expires=0`]),
       [H.Expires, String(expiresSeconds)],
+      [H.Allow, ALLOW],
+      // RFC 3327 §4.1: without it, a proxy in front of the registrar may not stay in the way of calls.
+      [H.Supported, 'path'],
       ...authorization.map((value): HeaderLine => [H.Authorization, value]),
       ...proxyAuthorization.map((value): HeaderLine => [H.ProxyAuthorization, value]),
     ],

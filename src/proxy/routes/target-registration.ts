@@ -1,6 +1,7 @@
 import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Hop } from '../../dialog/hop.ts';
+import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
@@ -175,11 +176,13 @@ export class TargetRegistration {
   }
 
   #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
-    const { address } = this.#target.register;
+    const { register, rewrite } = this.#target;
+    const { address } = register;
     const contact = contactOfPod(address, hop);
     const expiresSeconds = this.#expiresSeconds;
     const request = { ...this.#ids, address, contact, cseq: ++this.#cseq, expiresSeconds, removed };
-    return { contact, text: writeRegister({ ...hop, credentials: logIn.credentials }, request) };
+    const text = writeRegister({ ...hop, credentials: logIn.credentials }, request);
+    return { contact, text: rewriteOwnRequest(text, rewrite ? [rewrite] : []) };
   }
 
   #receive(response: SipMessage, sent: Sent): void {

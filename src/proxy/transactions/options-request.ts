@@ -1,3 +1,4 @@
+import { ALLOW } from '../../dialog/allow.ts';
 import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
 import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
 import { buildRequest, H } from '../../sip/index.ts';
@@ -19,6 +20,7 @@ export function writeOptions(uri: string, hop: Hop, random: RandomSource): strin
       [H.CallId, random.hex(CALL_ID_DIGITS)],
       [H.CSeq, '1 OPTIONS'],
       [H.Contact, `<sip:${hop.contact}${transportParameter(hop.transport)}>`],
+      [H.Allow, ALLOW],
       [H.Accept, 'application/sdp'],
     ],
   });

@@ -1,0 +1,133 @@
+import type { Hop } from '../../dialog/hop.ts';
+import type { Rewrite } from '../../dialog/rewrite.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { TargetProbe } from '../../schema/proxy-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { ClientHandle } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
+import type { TargetServer } from '../transport/dns/target-hosts.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import { writeProbe } from './probe-request.ts';
+
+/** First probes are spread over this time, in ms, so that not all pods send them at once. */
+const FIRST_PROBE_WITHIN_MS = 1_000;
+/** The address asks not to be used (RFC 3261 §21.5.4), or a proxy in front of it got no answer (§21.4.9). */
+const UNAVAILABLE: ReadonlySet<number> = new Set([408, 503]);
+
+/** Dependencies of `AddressProber`. */
+export interface ProberParts {
+  readonly listeners: Listeners;
+  readonly transactions: Transactions;
+}
+
+/** An address to probe, and the listener that does. */
+export interface ProbedAddress {
+  target: string;
+  via: string;
+  address: TargetServer;
+  probe: TargetProbe;
+  /** Rules of the route and of the target, in this order. */
+  rewrites: readonly Rewrite[];
+}
+
+/** Probes one address with OPTIONS (RFC 3261 §11), one request at a time. */
+export class AddressProber {
+  readonly #runtime: Runtime;
+  readonly #parts: ProberParts;
+  readonly #changed: (isUp: boolean, why: string) => void;
+  #probed: ProbedAddress;
+  #isUp = true;
+  /** Results in a row that contradict `isUp`. */
+  #contradictions = 0;
+  #timer: TimerEntry | undefined;
+  #request: ClientHandle | undefined;
+  /** The number of the open probe. */
+  #open: number | undefined;
+  #count = 0;
+  #sentMs = -Infinity;
+
+  /** `changed` is called when the address becomes available or unavailable. */
+  constructor(
+    runtime: Runtime,
+    parts: ProberParts,
+    probed: ProbedAddress,
+    changed: (isUp: boolean, why: string) => void,
+  ) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#probed = probed;
+    this.#changed = changed;
+    this.#wait(FIRST_PROBE_WITHIN_MS * runtime.random.next(), this.#probe);
+  }
+
+  get isUp(): boolean {
+    return this.#isUp;
+  }
+
+  /** Replaces the settings of the probes. */
+  adjust(probed: ProbedAddress): void {
+    const isPaced = probed.probe.intervalSeconds === this.#probed.probe.intervalSeconds;
+    this.#probed = probed;
+    if (!isPaced && this.#open === undefined) this.#waitForNext();
+  }
+
+  stop(): void {
+    if (this.#timer) this.#runtime.wheel.clear(this.#timer);
+    this.#open = undefined;
+    if (this.#request) this.#parts.transactions.giveUp(this.#request);
+  }
+
+  readonly #probe = (): void => {
+    const { address, probe, via } = this.#probed;
+    this.#sentMs = this.#runtime.monotonicMs();
+    const hop = this.#parts.listeners.newHop(via, address.transport);
+    if (!hop) return;
+    this.#open = ++this.#count;
+    const request = (this.#request = this.#send(this.#open, hop));
+    this.#wait(probe.timeoutSeconds * 1000, () => {
+      // The response may wait in a socket of this pod.
+      this.#runtime.lag.afterInput(() => {
+        this.#parts.transactions.giveUp(request);
+      });
+    });
+  };
+
+  #send(probe: number, hop: Hop): ClientHandle {
+    const { address, rewrites, via } = this.#probed;
+    const text = writeProbe(address, rewrites, hop, this.#runtime.random);
+    return this.#parts.transactions.openClient(
+      { text, method: 'OPTIONS', branch: hop.branch, flow: { listener: via, ...address } },
+      {
+        response: ({ status }) => {
+          if (status >= 200) this.#settle(probe, !UNAVAILABLE.has(status), `answered ${String(status)}`);
+        },
+        failed: (cause) => {
+          this.#settle(probe, false, cause === 'timeout' ? 'no answer' : 'cannot be reached');
+        },
+      },
+    );
+  }
+
+  #settle(probe: number, isUp: boolean, why: string): void {
+    if (probe !== this.#open) return;
+    this.#open = undefined;
+    this.#waitForNext();
+    const { failureThreshold, successThreshold } = this.#probed.probe;
+    this.#contradictions = isUp === this.#isUp ? 0 : this.#contradictions + 1;
+    if (this.#contradictions < (this.#isUp ? failureThreshold : successThreshold)) return;
+    this.#isUp = isUp;
+    this.#contradictions = 0;
+    this.#changed(isUp, why);
+  }
+
+  #waitForNext(): void {
+    const dueMs = this.#sentMs + this.#probed.probe.intervalSeconds * 1000;
+    this.#wait(Math.max(0, dueMs - this.#runtime.monotonicMs()), this.#probe);
+  }
+
+  #wait(delayMs: number, then: () => void): void {
+    const { wheel } = this.#runtime;
+    if (this.#timer) wheel.clear(this.#timer);
+    this.#timer = wheel.set(delayMs, then);
+  }
+}
