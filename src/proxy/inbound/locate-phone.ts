@@ -37,7 +37,7 @@ export interface PhoneLocatorParts {
 const UNREGISTERED: RequestLocation = { kind: 'respond', answer: { status: 480 } };
 const BAD_CONTACT: RequestLocation = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
 /** What registrars send to phones outside dialogs, besides calls: the number of voice messages, for example. */
-const TO_PHONES: ReadonlySet<string> = new Set(['MESSAGE', 'NOTIFY', 'OPTIONS']);
+const TO_PHONES: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH']);
 
 /** Longest Contact, Call-ID and address of record of a phone, together. */
 const MAX_NAMES = 1_000;

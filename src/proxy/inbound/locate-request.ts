@@ -59,7 +59,7 @@ const EXTENSIONS: readonly string[] = [
 ];
 
 /** Methods that are allowed only inside dialogs. */
-const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE', 'INFO', 'NOTIFY']);
+const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']);
 
 /** Methods whose Contact is the sender's new address (RFC 3261 §12.2, RFC 3311). */
 const WITH_CONTACT: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'REFER']);
@@ -222,7 +222,10 @@ export class RequestLocator {
       case 'SUBSCRIBE':
         return this.#subscribe(request, flow, endpoint ?? this.#routed(request, flow));
       case 'REFER':
-        return this.#refer(request, flow, endpoint);
+        return this.#subscribe(request, flow, this.#ifRouted(request, flow, endpoint));
+      case 'INFO':
+      case 'NOTIFY':
+        return this.#standalone(this.#ifRouted(request, flow, endpoint), unknownDialog(request));
       case 'MESSAGE':
         return this.#standalone(endpoint ?? this.#routed(request, flow), NOT_FOUND);
       case 'OPTIONS':
@@ -245,10 +248,10 @@ export class RequestLocator {
     return transfer ?? this.#pods.newCall(request, flow, addressee);
   }
 
-  /** A REFER can make a phone call any number, so the token of an earlier call is not enough. */
-  #refer(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): RequestLocation {
+  /** A REFER can make a phone call any number, and a NOTIFY can restart it, so the token of an earlier call is not enough. */
+  #ifRouted(request: SipMessage, flow: Flow, endpoint: Addressee | undefined): Addressee | undefined {
     const routed = this.#routed(request, flow);
-    return this.#subscribe(request, flow, routed && (endpoint ?? routed));
+    return routed && (endpoint ?? routed);
   }
 
   /** Subscriptions leave room for calls. */

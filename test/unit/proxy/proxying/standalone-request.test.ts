@@ -78,6 +78,11 @@ describe('a MESSAGE outside any dialog', () => {
   });
 });
 
+test.each(['NOTIFY', 'INFO'])('a %s outside any dialog gets 481 unless a route names its method', (method) => {
+  pod.receive(requestText(method, 'sip:c@203.0.113.1'));
+  expect([finals(), pod.sentTo(FIRST, method)]).toEqual([[481], []]);
+});
+
 describe('a route with further targets in `overflow`', () => {
   const THIRD = '10.0.0.11';
 
@@ -91,7 +96,7 @@ describe('a route with further targets in `overflow`', () => {
     pod.receive(requestText(method, 'sip:c@203.0.113.1').replace('Content-Length', 'Event: dialog\r\n$&'));
   }
 
-  describe.each(['MESSAGE', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE'])(
+  describe.each(['INFO', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE'])(
     'sends a %s',
     (method) => {
       beforeEach(() => {
