@@ -16,8 +16,8 @@ export type RehomeEvent =
       message: SipMessage;
       /** Whether the leg's listener reaches other peers, so that the fault is not on this side. */
       othersReached: boolean;
-      /** Authorization header for the next attempt after a 401 or 407; absent without credentials. */
-      credentials?: HeaderLine | undefined;
+      /** All Authorization headers for the next attempt after a 401 or 407; absent without credentials. */
+      credentials?: readonly HeaderLine[] | undefined;
     }
   /** A request timed out or could not be sent. */
   | { type: 'silence'; leg: LegIndex; cseq: number; othersReached: boolean }

@@ -23,7 +23,7 @@ export function failAttempt(
   job: RehomeJob,
   progress: LegProgress,
   response: SipMessage,
-  context: JobContext & { othersReached: boolean; credentials: HeaderLine | undefined },
+  context: JobContext & { othersReached: boolean; credentials: readonly HeaderLine[] | undefined },
 ): RehomeEffect[] {
   const { status } = response;
   const repeat = answerChallenge(job, progress, context);
@@ -55,11 +55,11 @@ function acknowledgeUncopied(job: RehomeJob, nowMs: number): void {
 function answerChallenge(
   job: RehomeJob,
   progress: LegProgress,
-  { credentials, nowMs, random }: JobContext & { credentials: HeaderLine | undefined },
+  { credentials, nowMs, random }: JobContext & { credentials: readonly HeaderLine[] | undefined },
 ): RehomeEffect | undefined {
   if (credentials === undefined || progress.challenges >= CHALLENGES) return undefined;
   progress.challenges++;
-  progress.credentials = [...progress.credentials.filter(([id]) => id !== credentials[0]), credentials];
+  progress.credentials = credentials;
   return sendAttempt(job, progress, nowMs, random);
 }
 

@@ -294,6 +294,10 @@ export const targetFields = {
   ...targetLimits,
 } as const;
 
+/** The challenges that credentials answer. */
+export const digestVariantsDoc =
+  'Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760).';
+
 /** The realm of credentials. */
 export const realm = {
   schema: line,
@@ -310,7 +314,7 @@ export const targetCredentials = {
     },
     realm,
   }),
-  doc: 'Digest credentials, with which the pod answers 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to its own. The callers do not see these responses.',
+  doc: `Digest credentials, with which the pod answers 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to its own. The callers do not see these responses. ${digestVariantsDoc}`,
   optional: true,
 } as const;
 

@@ -23,6 +23,7 @@ import { service } from './service-schema.ts';
 import {
   endpoints,
   failoverFields,
+  digestVariantsDoc,
   realm,
   replicationFields,
   sharedSettings,
@@ -168,7 +169,7 @@ const target = object({
       },
       realm,
     }),
-    doc: 'Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses.',
+    doc: `Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses. ${digestVariantsDoc}`,
     optional: true,
   },
 });

@@ -1,33 +1,42 @@
+import { splitList } from './header-list.ts';
 import { quote, unquote } from './quoted-string.ts';
 
-/** A hash function that returns lower-case hex. */
+/** A hash function of a text with one character for each byte. It returns lower-case hex. */
 export type HexHash = (text: string) => string;
 
-/** Hash functions of digest authentication, by algorithm name (RFC 8760 §2.3). */
-export interface DigestHashes {
-  readonly MD5: HexHash;
-  readonly 'SHA-256': HexHash;
-}
+const ALGORITHMS = ['MD5', 'SHA-256', 'SHA-512-256'] as const;
+/** In the order of preference: `auth-int` fails if anything on the way changes the body. */
+const QOPS = ['auth', 'auth-int'] as const;
 
-/** A digest challenge: one value of WWW-Authenticate or Proxy-Authenticate (RFC 7616 §3.3). */
+/** Hash functions of digest authentication, by algorithm name (RFC 8760 §2.1). */
+export type DigestHashes = Readonly<Record<(typeof ALGORITHMS)[number], HexHash>>;
+
+/** A digest challenge in WWW-Authenticate or Proxy-Authenticate (RFC 7616 §3.3). */
 export interface DigestChallenge {
   readonly realm: string;
   readonly nonce: string;
   readonly opaque: string | undefined;
   readonly algorithm: keyof DigestHashes;
-  /** Whether the server offers qop=auth; RFC 2069 servers send no qop. */
-  readonly qopAuth: boolean;
+  /** Whether the name of the algorithm ends with `-sess`. */
+  readonly isSession: boolean;
+  /** The preferred one of those that the server offers; RFC 2069 servers offer none. */
+  readonly qop: (typeof QOPS)[number] | undefined;
   /** Whether only the nonce had expired: the credentials were correct. */
   readonly stale: boolean;
+  /** Whether the server takes a hash in place of the user name. */
+  readonly userhash: boolean;
+  /** Whether the server says `charset=UTF-8`, and so expects user name and password in Unicode's form NFC (RFC 7616 §4). */
+  readonly isUtf8: boolean;
 }
 
-/** Credentials, and the request that they authorize. */
+/** Credentials, and the request that they authorize. All texts have one character for each byte, as messages do. */
 export interface DigestRequest {
   readonly username: string;
   readonly password: string;
   readonly method: string;
   /** The Request-URI. */
   readonly uri: string;
+  readonly body: string;
   /** Number of requests sent with this nonce, including this one. */
   readonly nonceCount: number;
   /** Client nonce: an unpredictable text. */
@@ -36,22 +45,46 @@ export interface DigestRequest {
 
 /** The lookbehind lets a name match only from its start; otherwise a long word without value takes quadratic time. */
 const PARAMETER = /(?<![\w-])([\w-]+)\s*=\s*("(?:[^"\\]|\\.)*"|[^\s,"]+)/g;
+/** A scheme and the start of its first parameter. */
+const SCHEME = /^[\w-]+\s+[\w-]/;
+const SESSION = '-sess';
 const NONCE_COUNT_DIGITS = 8;
+
+/** The challenges in one header value. Some servers join them with commas, as HTTP allows (RFC 7235 §4.1). */
+export function splitChallenges(value: string): string[] {
+  const challenges: string[][] = [];
+  for (const element of splitList(value)) {
+    if (SCHEME.test(element)) challenges.push([element]);
+    else challenges.at(-1)?.push(element);
+  }
+  return challenges.map((elements) => elements.join(', '));
+}
 
 /** Parses a challenge; undefined when it is malformed or its scheme, algorithm or qop is not supported. */
 export function parseDigestChallenge(value: string): DigestChallenge | undefined {
   const named = parametersOf(value);
-  const algorithm = algorithmOf(named.get('algorithm'));
-  const realm = named.get('realm');
-  const nonce = named.get('nonce');
-  const qops = named
-    .get('qop')
-    ?.toLowerCase()
-    .split(/[\s,]+/);
+  const inLowerCase = (name: string): string | undefined => named.get(name)?.toLowerCase();
+  const [realm, nonce] = [named.get('realm'), named.get('nonce')];
+  // MD5 is the default (RFC 3261 §22.4, RFC 7616 §3.3).
+  const variant = inLowerCase('algorithm') ?? 'md5';
+  const isSession = variant.endsWith(SESSION);
+  const algorithm = ALGORITHMS.find((each) => each.toLowerCase() + (isSession ? SESSION : '') === variant);
+  // A session needs a cnonce, which is sent only with a qop.
+  const offered = inLowerCase('qop')?.split(/[\s,]+/) ?? (isSession ? ['auth'] : undefined);
+  const qop = QOPS.find((each) => offered?.includes(each));
   if (algorithm === undefined || realm === undefined || nonce === undefined) return undefined;
-  if (qops?.includes('auth') === false) return undefined;
-  const stale = named.get('stale')?.toLowerCase() === 'true';
-  return { realm, nonce, opaque: named.get('opaque'), algorithm, qopAuth: qops !== undefined, stale };
+  if (offered !== undefined && qop === undefined) return undefined;
+  return {
+    realm,
+    nonce,
+    opaque: named.get('opaque'),
+    algorithm,
+    isSession,
+    qop,
+    stale: inLowerCase('stale') === 'true',
+    userhash: inLowerCase('userhash') === 'true',
+    isUtf8: inLowerCase('charset') === 'utf-8',
+  };
 }
 
 /** Parameters of a Digest challenge, names in lower case; empty for another scheme. */
@@ -69,34 +102,40 @@ export function digestIdentity(authorization: string): string {
   return JSON.stringify(['username', 'realm', 'nonce'].map((name) => named.get(name) ?? ''));
 }
 
-/** MD5 is the default (RFC 3261 §22.4, RFC 7616 §3.3). */
-function algorithmOf(text = 'MD5'): keyof DigestHashes | undefined {
-  const name = text.toUpperCase();
-  return name === 'MD5' || name === 'SHA-256' ? name : undefined;
-}
-
 /** Writes the Authorization or Proxy-Authorization value for a challenge (RFC 7616 §3.4). */
 export function answerDigest(
   challenge: DigestChallenge,
   request: DigestRequest,
   hashes: DigestHashes,
 ): string {
-  const { realm, nonce, opaque, algorithm, qopAuth } = challenge;
-  const { username, password, method, uri, cnonce } = request;
-  const hash = hashes[algorithm];
+  const { algorithm, isSession, nonce, opaque, qop, realm, userhash } = challenge;
+  const { body, cnonce, method, password, uri, username } = request;
+  const hash = (...parts: string[]): string => hashes[algorithm](parts.join(':'));
   const nc = request.nonceCount.toString(16).padStart(NONCE_COUNT_DIGITS, '0');
-  const secret = hash(`${username}:${realm}:${password}`);
-  const requested = hash(`${method}:${uri}`);
-  const middle = qopAuth ? `${nonce}:${nc}:${cnonce}:auth` : nonce;
+  const account = hash(username, realm, password);
+  const secret = isSession ? hash(account, nonce, cnonce) : account;
+  const requested = qop === 'auth-int' ? hash(method, uri, hash(body)) : hash(method, uri);
+  const response = qop ? hash(secret, nonce, nc, cnonce, qop, requested) : hash(secret, nonce, requested);
   const parts = [
-    `username=${quote(username)}`,
+    userhash ? `username="${hash(username, realm)}"` : userParameter(username, challenge),
     `realm=${quote(realm)}`,
     `nonce=${quote(nonce)}`,
     `uri=${quote(uri)}`,
-    `response="${hash(`${secret}:${middle}:${requested}`)}"`,
-    `algorithm=${algorithm}`,
+    `response="${response}"`,
+    `algorithm=${algorithm}${isSession ? SESSION : ''}`,
     ...(opaque === undefined ? [] : [`opaque=${quote(opaque)}`]),
-    ...(qopAuth ? [`qop=auth`, `nc=${nc}`, `cnonce=${quote(cnonce)}`] : []),
+    ...(qop ? [`qop=${qop}`, `nc=${nc}`, `cnonce=${quote(cnonce)}`] : []),
+    ...(userhash ? ['userhash=true'] : []),
   ];
   return `Digest ${parts.join(', ')}`;
+}
+
+/**
+ * A server that names its charset knows RFC 7616, and gets a name beyond ASCII in the notation of RFC 8187. Any other gets
+ * it in quotes, where SIP allows UTF-8 (RFC 3261 §25.1).
+ */
+function userParameter(username: string, { isUtf8 }: DigestChallenge): string {
+  if (!isUtf8 || /^[ -~]*$/.test(username)) return `username=${quote(username)}`;
+  const escape = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
+  return `username*=UTF-8''${username.replace(/[^\w!#$&+.^`|~-]/g, escape)}`;
 }

@@ -5,6 +5,7 @@ export {
   answerDigest,
   digestIdentity,
   parseDigestChallenge,
+  splitChallenges,
   type DigestChallenge,
   type DigestHashes,
   type DigestRequest,

@@ -5,6 +5,7 @@ import {
   H,
   isOutsideDialog,
   parseDigestChallenge,
+  splitChallenges,
   parseMessage,
   sdpOf,
   SipMessage,
@@ -71,6 +72,10 @@ const READERS: Record<string, (length: number) => () => unknown> = {
   'a challenge of one word': (length) => {
     const challenge = `Digest ${'a'.repeat(length)}`;
     return () => parseDigestChallenge(challenge);
+  },
+  'a list of challenges': (length) => {
+    const challenges = 'Digest a=b,c=d,'.repeat(length / 15);
+    return () => splitChallenges(challenges);
   },
   'an Accept of spaces': (length) => {
     const accept = `Accept: text${' '.repeat(length)}plain`;

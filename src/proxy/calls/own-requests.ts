@@ -28,8 +28,8 @@ export interface OwnRequest {
 
 /** What the sender of such a request is notified of. */
 export interface OwnRequestUser {
-  /** `credentials` answer the challenge in the response, if its target has any. */
-  response(message: SipMessage, flow: Flow, credentials: HeaderLine | undefined): void;
+  /** `credentials` are all that the request needs after the challenge in the response, if its target has any. */
+  response(message: SipMessage, flow: Flow, credentials: readonly HeaderLine[] | undefined): void;
   /** No final response came, or the request could not be sent. */
   failed(flow: Flow, cause: 'timeout' | 'transport'): void;
 }
@@ -100,13 +100,12 @@ export class OwnRequests {
     const { untilMs = this.#parts.monotonicMs() + ABSENT_MS } = options;
     const cseq = takeCSeq(record.legs[leg], record.epoch);
     const extraHeaders = [...reasons.map((reason): HeaderLine => [H.Reason, reason]), ...credentials];
-    const response = (message: SipMessage, _flow: Flow, answer: HeaderLine | undefined): void => {
+    const response = (message: SipMessage, _flow: Flow, answers: readonly HeaderLine[] | undefined): void => {
       if (message.status < 200) return;
-      if (answer === undefined || challenges >= MAX_CHALLENGES) {
+      if (answers === undefined || challenges >= MAX_CHALLENGES) {
         done();
         return;
       }
-      const answers = [...credentials.filter(([id]) => id !== answer[0]), answer];
       this.hangUp(record, leg, { ...options, credentials: answers, challenges: challenges + 1 });
     };
     this.#withHop(

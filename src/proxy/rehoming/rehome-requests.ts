@@ -76,11 +76,11 @@ export class RehomeRequests {
   }
 
   /** Repeats a BYE that was challenged; the job that sent it is over. */
-  #repeatBye(call: Call, leg: LegIndex, text: string, credentials: HeaderLine | undefined): void {
+  #repeatBye(call: Call, leg: LegIndex, text: string, credentials: readonly HeaderLine[] | undefined): void {
     if (credentials === undefined) return;
     const bye = parseMessage(text);
     const reasons = bye instanceof SipMessage ? bye.all(H.Reason) : [];
-    this.#parts.requests.hangUp(call.record, leg, { reasons, credentials: [credentials] });
+    this.#parts.requests.hangUp(call.record, leg, { reasons, credentials });
   }
 
   /** Passes on a response. After a 481 it waits first for the BYE that may explain it. */

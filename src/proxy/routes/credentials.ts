@@ -1,12 +1,12 @@
-import { hash } from 'node:crypto';
 import type { ControlReport } from '../../schema/control.ts';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
 import {
-  answerDigest,
+  flat,
   H,
   parseDigestChallenge,
   parseMessage,
   SipMessage,
+  splitChallenges,
   type DigestChallenge,
   type HeaderId,
   type HeaderLine,
@@ -15,22 +15,22 @@ import { LOG_INTERVAL_MS } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
-import { CredentialFiles, problemsOf, type DigestIdentity } from './credential-files.ts';
+import { CredentialFiles, problemsOf } from './credential-files.ts';
+import { DigestClient } from './digest-client.ts';
 
-/** Servers choose the nonces, so the number of those that are counted is bounded. */
-const MAX_NONCES = 1_000;
-const CNONCE_DIGITS = 16;
+/** The headers of a challenge and of its answer. A proxy that has forked a request collects both kinds in one response (RFC 3261 §16.7). */
+const HEADERS: readonly (readonly [asks: HeaderId, answers: HeaderId])[] = [
+  [H.WWWAuthenticate, H.Authorization],
+  [H.ProxyAuthenticate, H.ProxyAuthorization],
+];
+/** Maximum number of realms that one request has credentials for. */
+const MAX_REALMS = 4;
 
-/** The headers of a challenge and of its answer, by status code. */
-const HEADERS: ReadonlyMap<number, readonly [asks: HeaderId, answers: HeaderId]> = new Map([
-  [401, [H.WWWAuthenticate, H.Authorization]],
-  [407, [H.ProxyAuthenticate, H.ProxyAuthorization]],
-]);
-
-const HASHES = {
-  MD5: (text: string): string => hash('md5', text),
-  'SHA-256': (text: string): string => hash('sha256', text),
-};
+/** A challenge, and the header that answers it. */
+interface Asked {
+  readonly header: HeaderId;
+  readonly challenge: DigestChallenge;
+}
 
 type CredentialSource = NonNullable<TargetConfig['credentials']>;
 /** A target that may challenge requests. */
@@ -49,17 +49,17 @@ export interface SentRequest {
 }
 
 /**
- * The header that answers a challenge; `refused` if the target has rejected its credentials; undefined if the response is no
- * challenge, or one for someone else.
+ * All credentials that the request is to be sent again with; `refused` if the target has rejected them; undefined if the
+ * response is no challenge, or one for someone else.
  */
-export type ChallengeAnswer = HeaderLine | 'refused' | undefined;
+export type ChallengeAnswer = readonly HeaderLine[] | 'refused' | undefined;
 
 /** Answers the challenges of targets with their credentials (RFC 3261 §22, RFC 8760). */
 export class Credentials {
   readonly #runtime: Runtime;
   readonly #hosts: TargetHosts;
   readonly #files: CredentialFiles;
-  readonly #nonceCounts = new Map<string, number>();
+  readonly #digests: DigestClient;
   /** When the last refusal by each target was logged. */
   readonly #loggedMs = new Map<string, number>();
   #targets: readonly ChallengingTarget[] = [];
@@ -68,6 +68,7 @@ export class Credentials {
     this.#runtime = runtime;
     this.#hosts = hosts;
     this.#files = new CredentialFiles(runtime);
+    this.#digests = new DigestClient(runtime.random);
     this.replace(targets);
   }
 
@@ -90,20 +91,33 @@ export class Credentials {
   }
 
   /**
-   * Answers the challenge in a response. `sent`: the values of Authorization or Proxy-Authorization by which the pod has
-   * answered earlier ones to this request; those in the request if it is the pod's own.
+   * Answers the challenges in a response. `sent`: the credentials by which the pod has answered earlier ones to this
+   * request; those in the request if it is the pod's own.
    */
-  answer(response: SipMessage, request: SentRequest, sent?: readonly string[]): ChallengeAnswer {
-    const [asks, answers] = HEADERS.get(response.status) ?? [];
-    const target = asks && this.#targetOf(request);
+  answer(response: SipMessage, request: SentRequest, sent?: readonly HeaderLine[]): ChallengeAnswer {
+    const target = response.status === 401 || response.status === 407 ? this.#targetOf(request) : undefined;
     const message = target && parseMessage(request.text);
-    if (!answers || !target || !(message instanceof SipMessage)) return undefined;
-    const challenge = firstChallenge(response.all(asks), target.credentials.realm);
-    const identity = challenge && this.#files.read(target.credentials.directory);
-    if (!challenge || !identity) return undefined;
-    const isRejected = isRefused(challenge, sent ?? message.all(answers));
-    this.#note(target.name, challenge.realm, isRejected);
-    return isRejected ? 'refused' : [answers, this.#answerTo(challenge, identity, message)];
+    if (!target || !(message instanceof SipMessage)) return undefined;
+    const asked = askedIn(response, target.credentials.realm);
+    const identity = this.#files.read(target.credentials.directory);
+    if (!asked[0] || !identity) return undefined;
+    const earlier = this.#answeredBy(sent ?? credentialsIn(message));
+    // A realm that challenges again has refused the credentials, unless their nonce was stale.
+    const isRejected = asked.every((each) => !each.challenge.stale && earlier.some(isInRealmOf(each)));
+    this.#note(target.name, asked[0].challenge.realm, isRejected);
+    if (isRejected) return 'refused';
+    // Earlier answers are computed anew: a server takes each nonce count only once.
+    return onePerRealm([...asked, ...earlier]).map(({ challenge, header }) => [
+      header,
+      this.#digests.answer(challenge, identity, message),
+    ]);
+  }
+
+  #answeredBy(credentials: readonly HeaderLine[]): Asked[] {
+    return credentials.flatMap(([header, value]) => {
+      const answered = parseDigestChallenge(value);
+      return answered && typeof header !== 'string' ? { header, challenge: this.#digests.challengeOf(answered) } : [];
+    });
   }
 
   /**
@@ -125,36 +139,32 @@ export class Credentials {
     this.#loggedMs.set(target, monotonicMs());
     log.error('target rejected its credentials', { code: 'CREDENTIALS_REFUSED', target, realm });
   }
-
-  #answerTo(
-    challenge: DigestChallenge,
-    identity: DigestIdentity,
-    { method, requestUri }: SipMessage,
-  ): string {
-    const cnonce = this.#runtime.random.hex(CNONCE_DIGITS);
-    const nonceCount = this.#countOf(challenge.nonce);
-    return answerDigest(challenge, { ...identity, method, uri: requestUri, nonceCount, cnonce }, HASHES);
-  }
-
-  #countOf(nonce: string): number {
-    const count = (this.#nonceCounts.get(nonce) ?? 0) + 1;
-    const [oldest] = this.#nonceCounts.keys();
-    if (oldest !== undefined && this.#nonceCounts.size >= MAX_NONCES) this.#nonceCounts.delete(oldest);
-    this.#nonceCounts.set(nonce, count);
-    return count;
-  }
 }
 
-/** The topmost challenge that can be answered (RFC 8760 §2.4), of any realm if none is given. */
-function firstChallenge(values: readonly string[], realm: string | undefined): DigestChallenge | undefined {
-  for (const value of values) {
-    const challenge = parseDigestChallenge(value);
-    if (challenge && [undefined, challenge.realm].includes(realm)) return challenge;
-  }
-  return undefined;
+/** For each realm, or for the given one, the topmost challenge that can be answered (RFC 8760 §2.4). */
+function askedIn(response: SipMessage, realm: string | undefined): Asked[] {
+  const wanted = realm === undefined ? undefined : Buffer.from(realm).toString('latin1');
+  const all = HEADERS.flatMap(([asks, header]) =>
+    response
+      .all(asks)
+      .flatMap(splitChallenges)
+      .flatMap((value) => parseDigestChallenge(flat(value)) ?? [])
+      .map((challenge) => ({ header, challenge })),
+  );
+  return onePerRealm(all.filter(({ challenge }) => wanted === undefined || challenge.realm === wanted));
 }
 
-/** Whether the realm has refused the credentials: it challenges again, and not because the nonce was stale. */
-function isRefused({ realm, stale }: DigestChallenge, sent: readonly string[]): boolean {
-  return !stale && sent.some((value) => parseDigestChallenge(value)?.realm === realm);
+function onePerRealm(all: readonly Asked[]): Asked[] {
+  const first: Asked[] = [];
+  for (const each of all) if (first.length < MAX_REALMS && !first.some(isInRealmOf(each))) first.push(each);
+  return first;
+}
+
+function isInRealmOf({ challenge, header }: Asked): (other: Asked) => boolean {
+  return (other) => other.header === header && other.challenge.realm === challenge.realm;
+}
+
+/** The Authorization and Proxy-Authorization headers of a request. */
+function credentialsIn(request: SipMessage): HeaderLine[] {
+  return HEADERS.flatMap(([, header]) => request.all(header).map((value): HeaderLine => [header, value]));
 }

@@ -1,5 +1,5 @@
 import type { AddedCredentials } from '../../dialog/record.ts';
-import { parseDigestChallenge, type SipMessage } from '../../sip/index.ts';
+import { H, type HeaderId, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { Credentials, SentRequest } from './credentials.ts';
 
 /** Challenges answered for one request: one of a proxy, one of the endpoint, and one for an expired nonce. */
@@ -18,7 +18,7 @@ export type LogInStep =
 export class LogIn {
   readonly #credentials: Credentials;
   #answered = 0;
-  #added: AddedCredentials | undefined;
+  #sent: readonly HeaderLine[] | undefined;
 
   constructor(credentials: Credentials) {
     this.#credentials = credentials;
@@ -26,32 +26,21 @@ export class LogIn {
 
   /** What the request has to show when it is sent. */
   get credentials(): AddedCredentials | undefined {
-    return this.#added;
+    const sent = this.#sent;
+    return sent && { authorization: valuesOf(H.Authorization, sent), proxyAuthorization: valuesOf(H.ProxyAuthorization, sent) };
   }
 
   /** Takes a final response. */
   next(response: SipMessage, request: SentRequest): LogInStep {
-    const { authorization = [], proxyAuthorization = [] } = this.#added ?? {};
-    const isProxy = response.status === 407;
-    const sent = isProxy ? proxyAuthorization : authorization;
-    const answer = this.#credentials.answer(response, request, sent);
+    const answer = this.#credentials.answer(response, request, this.#sent ?? []);
     if (answer === undefined) return 'relay';
     if (answer === 'refused' || this.#answered === MAX_CHALLENGES) return 'refused';
     this.#answered++;
-    const values = withAnswer(sent, answer[1]);
-    this.#added = isProxy
-      ? { authorization, proxyAuthorization: values }
-      : { authorization: values, proxyAuthorization };
+    this.#sent = answer;
     return 'repeat';
   }
 }
 
-/** The credentials with a new answer, which replaces that for the same realm. */
-function withAnswer(sent: readonly string[], answer: string): string[] {
-  const realm = realmOf(answer);
-  return [...sent.filter((value) => realmOf(value) !== realm), answer];
-}
-
-function realmOf(credentials: string): string | undefined {
-  return parseDigestChallenge(credentials)?.realm;
+function valuesOf(header: HeaderId, lines: readonly HeaderLine[]): string[] {
+  return lines.filter(([each]) => each === header).map(([, value]) => value);
 }

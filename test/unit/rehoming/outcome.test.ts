@@ -351,7 +351,7 @@ describe('without a response', () => {
 });
 
 describe('after a challenge', () => {
-  const CREDENTIALS: HeaderLine = [H.ProxyAuthorization, 'Digest answer="1"'];
+  const CREDENTIALS: HeaderLine[] = [[H.ProxyAuthorization, 'Digest answer="1"']];
 
   test('the request is repeated at once with credentials and the next CSeq number, and its ACK carries them too', () => {
     const call = new RehomedCall().begin();
@@ -370,14 +370,14 @@ describe('after a challenge', () => {
   test('of a proxy and one of the endpoint, a further one counts as a rejection', () => {
     const call = new RehomedCall().begin();
     call.answer(0, '407 Proxy Authentication Required', { credentials: CREDENTIALS });
-    call.answer(0, '401 Unauthorized', { credentials: [H.Authorization, 'Digest answer="2"'] });
+    call.answer(0, '401 Unauthorized', { credentials: [...CREDENTIALS, [H.Authorization, 'Digest answer="2"']] });
     const third = call.last(0).message;
     expect([third.get(H.ProxyAuthorization), third.get(H.Authorization)]).toEqual([
       'Digest answer="1"',
       'Digest answer="2"',
     ]);
-    call.answer(0, '401 Unauthorized', { credentials: [H.Authorization, 'Digest answer="3"'] });
-    call.answer(0, '401 Unauthorized', { credentials: [H.Authorization, 'Digest answer="4"'] });
+    call.answer(0, '401 Unauthorized', { credentials: [[H.Authorization, 'Digest answer="3"']] });
+    call.answer(0, '401 Unauthorized', { credentials: [[H.Authorization, 'Digest answer="4"']] });
     expect(call.requests(0, 'INVITE')).toHaveLength(4);
     expect(call.record.legs[0].rehomeResult).toMatchObject({ state: 'refused', status: 401 });
   });

@@ -122,7 +122,7 @@ export class RehomedCall {
       body?: string;
       method?: string;
       othersReached?: boolean;
-      credentials?: HeaderLine;
+      credentials?: HeaderLine[];
     } = {},
   ): RehomeEffect[] {
     const { cseq, method } = this.last(leg, options.method);

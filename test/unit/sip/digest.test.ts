@@ -1,10 +1,12 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import { answerDigest, parseDigestChallenge, type DigestHashes } from '../../../src/sip/index.ts';
+import * as released from '../../../src/compat/sip/index.ts';
+import { answerDigest, parseDigestChallenge, splitChallenges, type DigestHashes } from '../../../src/sip/index.ts';
 
 const HASHES: DigestHashes = {
-  MD5: (text) => hash('md5', text),
-  'SHA-256': (text) => hash('sha256', text),
+  MD5: (text) => hash('md5', Buffer.from(text, 'latin1')),
+  'SHA-256': (text) => hash('sha256', Buffer.from(text, 'latin1')),
+  'SHA-512-256': (text) => hash('sha512-256', Buffer.from(text, 'latin1')),
 };
 
 /** RFC 7616 §3.9.1. */
@@ -14,6 +16,7 @@ const MUFASA = {
   password: 'Circle of Life',
   method: 'GET',
   uri: '/dir/index.html',
+  body: '',
   nonceCount: 1,
   cnonce: 'f2/wE4q74E6zIJEtWaHKaf5wv/H5QzzpXusqGemxURZJ',
 };
@@ -62,12 +65,56 @@ describe('answerDigest', () => {
   });
 });
 
+describe('the example of RFC 7616 §3.9.2', () => {
+  const JASON = {
+    username: Buffer.from('Jäsøn Doe').toString('latin1'),
+    password: 'Secret, or not?',
+    method: 'GET',
+    uri: '/doe.json',
+    body: '',
+    nonceCount: 1,
+    cnonce: 'NTg6RKcb9boFIAS3KrFK9BGeh+iDa/sm6jUMp2wds69v',
+  };
+
+  // The hashes are those of erratum 4897: the printed ones are not of SHA-512/256.
+  it.each([
+    ['charset=UTF-8, userhash=true', 'username="793263caabb707a56211940d90411ea4a575adeccb7e360aeb624ed06ece9b0b"'],
+    ['charset=UTF-8', "username*=UTF-8''J%C3%A4s%C3%B8n%20Doe"],
+    ['userhash=false', `username="${JASON.username}"`],
+  ])('with %s names the user as %s', (parameters, user) => {
+    const challenge = parseDigestChallenge(
+      'Digest realm="api@example.org", qop="auth", algorithm=SHA-512-256, ' +
+        `nonce="5TsQWLVdgBdmrQ0XsxbDODV+57QdFR34I9HAbC/RVvkK", ${parameters}`,
+    );
+    const answer = challenge && answerDigest(challenge, JASON, HASHES);
+    expect(answer).toContain(`Digest ${user}, `);
+    expect(answer).toContain('response="3798d4131c277846293534c3edc11bd8a5e4cdcbff78b05db9d95eeb1cec68a5"');
+    expect(answer?.endsWith(', userhash=true')).toBe(parameters.endsWith('true'));
+  });
+});
+
+it('a -sess algorithm without a qop gets auth, because it needs a cnonce', () => {
+  expect(answerDigest(challengeOf('algorithm="md5-SESS"'), MUFASA, HASHES)).toContain('algorithm=MD5-sess, qop=auth, nc=');
+});
+
+it('splitChallenges finds each scheme of a list, but none in quotes', () => {
+  const challenges = ['Basic realm="a, Digest b"', 'Digest realm = "r", qop="auth, auth-int"', 'Digest nonce=n'];
+  expect(splitChallenges(challenges.join(','))).toEqual(challenges);
+});
+
+it('rehome/sip answers with two hash functions and no body, and skips challenges that need more', () => {
+  const parse = (more: string): unknown => released.parseDigestChallenge(`Digest realm="r", nonce="n", ${more}`);
+  expect(['algorithm=SHA-512-256', 'algorithm=MD5-sess', 'qop=auth-int'].filter(parse)).toEqual([]);
+  const challenge = released.parseDigestChallenge(`Digest realm="http-auth@example.org", nonce="${NONCE}", qop=auth`);
+  expect(challenge && released.answerDigest(challenge, MUFASA, HASHES)).toContain('8ca523f5e9506fed4657c9700eebdbec');
+});
+
 it.each([
   'Basic realm="x"',
   'Digest realm="x"',
   'Digest nonce="x"',
-  'Digest realm="x", nonce="y", algorithm=SHA-512-256',
-  'Digest realm="x", nonce="y", qop="auth-int"',
+  'Digest realm="x", nonce="y", algorithm=AKAv1-MD5',
+  'Digest realm="x", nonce="y", qop="auth-conf"',
   'Digestrealm="x", nonce="y"',
   '',
 ])('parseDigestChallenge rejects %j', (value) => {

@@ -48,15 +48,15 @@ function answerFrom(address: string, requestUri: string, realm?: string): Challe
 
 describe('a challenge', () => {
   test('of a target is answered, whatever its Contact says', () => {
-    expect(answerFrom(TRUNK, 'sip:x@10.0.0.1')?.[0]).toBe(H.Authorization);
+    expect(answerFrom(TRUNK, 'sip:x@10.0.0.1')?.[0]?.[0]).toBe(H.Authorization);
   });
 
   test('of an address that the name of a target resolves to is answered', () => {
-    expect(answerFrom(RESOLVED, 'sip:x@10.0.0.1')?.[0]).toBe(H.Authorization);
+    expect(answerFrom(RESOLVED, 'sip:x@10.0.0.1')?.[0]?.[0]).toBe(H.Authorization);
   });
 
   test('is answered only for the realm of the credentials, if they have one', () => {
-    expect(answerFrom(TRUNK, 'sip:x@10.0.0.1', 'r')?.[1]).toContain('realm="r"');
+    expect(answerFrom(TRUNK, 'sip:x@10.0.0.1', 'r')?.[0]?.[1]).toContain('realm="r"');
     expect(answerFrom(TRUNK, 'sip:x@10.0.0.1', 'carrier.example')).toBeUndefined();
   });
 
