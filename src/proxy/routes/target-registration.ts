@@ -1,44 +1,30 @@
-import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
+import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
-import { tokenOfUri } from '../../dialog/token.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
-import {
-  H,
-  isSameDestination,
-  parseDeltaSeconds,
-  parseUri,
-  reasonPhrase,
-  uriOf,
-  uriPort,
-  type SipMessage,
-} from '../../sip/index.ts';
+import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { expiresIn } from '../phones/binding.ts';
-import { listedWithUri } from '../phones/listed-contact.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
+import { registeredContacts, type KnownAddresses } from './registered-contacts.ts';
 
 /** A target that wants a REGISTER. */
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
 
 /** Dependencies of `TargetRegistration`. */
-export interface RegistrationParts {
-  readonly addresses: ClusterAddresses;
+export interface RegistrationParts extends KnownAddresses {
   readonly connections: SipConnections;
   readonly credentials: Credentials;
-  readonly listeners: Listeners;
   readonly targetHosts: TargetHosts;
   readonly transactions: Transactions;
 }
@@ -63,6 +49,13 @@ const SHORTEST_S = 10;
 const LONGEST_S = 86_400;
 /** Maximum number of Contacts of other pods that one REGISTER removes. */
 const MAX_REMOVED = 16;
+
+/** The first delay after a failure, and bounds for the present one. */
+interface RetryDelay {
+  firstMs?: number;
+  atLeastMs?: number;
+  atMostMs?: number;
+}
 
 /** A REGISTER and its repetitions for a challenge or a longer duration. */
 interface Attempt {
@@ -130,8 +123,9 @@ export class TargetRegistration {
     this.#runtime.metrics.targetRegistered.remove({ target: this.#target.name });
   }
 
-  #begin(removed: readonly string[]): void {
-    this.#send({ logIn: new LogIn(this.#parts.credentials), removed, isLonger: false });
+  /** Without the credentials of an earlier request, which a registrar would take for a replay. */
+  #begin(removed: readonly string[], isLonger = false): void {
+    this.#send({ logIn: new LogIn(this.#parts.credentials), removed, isLonger });
   }
 
   #send(attempt: Attempt): void {
@@ -194,12 +188,12 @@ export class TargetRegistration {
     const { attempt } = sent;
     const step = attempt.logIn.next(response, { ...sent, target: this.#target.name });
     if (step === 'repeat') this.#send(attempt);
-    else if (!attempt.isLonger && this.#isTooBrief(response)) this.#send({ ...attempt, isLonger: true });
-    else if (step === 'refused') this.#fail('it refuses the credentials', FIRST_DELAY_MS.refused);
+    else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.removed, true);
+    else if (step === 'refused') this.#fail('it refuses the credentials', { firstMs: FIRST_DELAY_MS.refused });
     else {
       const firstMs = UNAVAILABLE.has(status) ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused;
-      const afterMs = 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0);
-      this.#fail(`it answers ${String(status)} ${reasonPhrase(status)}`, firstMs, afterMs);
+      const atLeastMs = 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0);
+      this.#fail(`it answers ${String(status)} ${reasonPhrase(status)}`, { firstMs, atLeastMs });
     }
   }
 
@@ -212,19 +206,13 @@ export class TargetRegistration {
   }
 
   #accepted(response: SipMessage, { attempt, contact, flow }: Sent): void {
-    // A Contact with a token leads to a phone that has the same account.
-    const contacts = response.list(H.Contact).filter((each) => tokenOfUri(uriOf(each)) === undefined);
-    const listed = listedWithUri(contacts, contact);
-    // Some registrars list the address that the request came from.
-    const own = listed ?? contacts.find((each) => this.#isOfThisPod(uriOf(each)));
+    const { own, stale } = registeredContacts(response, contact, this.#parts);
     const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
-    if (attempt.removed.length > 0 && (own === undefined || seconds === 0)) {
-      this.#removesOthers = false;
-      this.#untilMs = -Infinity;
-      this.#fail('it lists no Contact of this pod after the removal of others');
+    const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
+    if (own === undefined || seconds === 0) {
+      this.#unlisted(attempt, grantedMs);
       return;
     }
-    const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
     const { log, monotonicMs, random } = this.#runtime;
     if (!this.isRegistered)
       log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
@@ -232,9 +220,19 @@ export class TargetRegistration {
     this.#failures = 0;
     this.#settle('');
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
-    if (attempt.removed.length > 0 || !this.#removesOthers) return;
-    const stale = contacts.map(uriOf).filter((uri) => this.#isStale(uri, contact, listed !== undefined));
-    if (stale.length > 0) this.#begin(stale.slice(0, MAX_REMOVED));
+    if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0) this.#begin(stale.slice(0, MAX_REMOVED));
+  }
+
+  /** A 2xx lists all bindings (RFC 3261 §10.3), so the pod has none. */
+  #unlisted({ removed }: Attempt, grantedMs: number): void {
+    this.#untilMs = -Infinity;
+    if (removed.length > 0) {
+      this.#removesOthers = false;
+      this.#fail('it lists no Contact of this pod after the removal of others');
+    } else {
+      // If the registrar only fails to list the binding, that must not expire between the attempts.
+      this.#fail('it lists no Contact of this pod', { firstMs: FIRST_DELAY_MS.refused, atMostMs: grantedMs / 2 });
+    }
   }
 
   /** Renews the registration in time, or when its connection has ended: some carriers send their calls only there. */
@@ -259,25 +257,12 @@ export class TargetRegistration {
     });
   }
 
-  /**
-   * Whether a listed URI is left from an earlier registration of the cluster. One with an address of this pod may be another
-   * spelling of its `contact`, unless that `isListed` beside it.
-   */
-  #isStale(uri: string, contact: string, isListed: boolean): boolean {
-    if (isSameDestination(uri, contact)) return false;
-    return this.#isOfThisPod(uri) ? isListed : this.#parts.addresses.isNamedBy(parseUri(uri));
-  }
-
-  #isOfThisPod(text: string): boolean {
-    const uri = parseUri(text);
-    return uri !== undefined && this.#parts.listeners.addresses.has(hostPortKey(uri.host, uriPort(uri)));
-  }
-
   /** Tries again, with the next address, after a delay that doubles with each failure. */
-  #fail(why: string, firstMs: number = FIRST_DELAY_MS.unavailable, atLeastMs = 0): void {
+  #fail(why: string, delay: RetryDelay = {}): void {
+    const { atLeastMs = 0, atMostMs = Infinity, firstMs = FIRST_DELAY_MS.unavailable } = delay;
     const { log, random } = this.#runtime;
     const backOffMs = firstMs * 2 ** this.#failures * (0.5 + random.next() / 2);
-    const delayMs = Math.min(MAX_DELAY_MS, Math.max(atLeastMs, backOffMs));
+    const delayMs = Math.min(MAX_DELAY_MS, atMostMs, Math.max(atLeastMs, backOffMs));
     this.#failures++;
     const retrySeconds = Math.round(delayMs / 1_000);
     const { name: target } = this.#target;

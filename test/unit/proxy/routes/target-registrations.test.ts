@@ -189,6 +189,31 @@ describe('the owner of the shard', () => {
     },
   );
 
+  test.each([[[]], [[`${OWN_CONTACT};expires=0`]], [['<sip:account@192.0.2.99>;expires=600']]])(
+    'is not registered by a 200 with the Contacts %j, and tries again',
+    async (listed) => {
+      accept(listed);
+      expect(report()).toMatchObject([{ registered: false, why: 'it lists no Contact of this pod' }]);
+      expect(await gauge()).toBe(0);
+      pod.clock.advance(15_100);
+      expect(registers(SECOND)).toHaveLength(1);
+    },
+  );
+
+  test('is registered if the registrar lists the address of a NAT that it has named in Via', () => {
+    const headers: HeaderLine[] = [[H.Contact, '<sip:account@192.0.2.50:1035>;expires=60']];
+    const response = buildResponse(last(), 200, { headers, toTag: 'r' });
+    pod.receive(response.replace(';rport', ';rport=1035;received=192.0.2.50'), { ...CALLER, address: FIRST });
+    expect(report()).toMatchObject([{ registered: true }]);
+  });
+
+  test('shows no credentials twice when it has to ask for a longer time', () => {
+    answer(401, [[H.WWWAuthenticate, 'Digest realm="carrier", nonce="n", qop="auth"']]);
+    answer(423, [[H.MinExpires, '3600']]);
+    answer(401, [[H.WWWAuthenticate, 'Digest realm="carrier", nonce="m", qop="auth"']]);
+    expect(registers().map((each) => each.has(H.Authorization))).toEqual([false, true, false, true]);
+  });
+
   test('leaves the Contact of a phone with the same account', () => {
     accept([`${OWN_CONTACT};expires=60`, `<sip:account@203.0.113.1:5060;rh=${pod.newToken()}c>;expires=60`]);
     expect(registers()).toHaveLength(1);

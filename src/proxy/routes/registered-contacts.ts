@@ -1,0 +1,52 @@
+import { hostPortKey } from '../../common/host-port.ts';
+import { tokenOfUri } from '../../dialog/token.ts';
+import { H, isSameDestination, parseUri, uriOf, uriPort, type SipMessage } from '../../sip/index.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import { listedWithUri } from '../phones/listed-contact.ts';
+import type { Listeners } from '../transport/listeners.ts';
+
+/** What tells the Contacts of this pod and of the others from those of strangers. */
+export interface KnownAddresses {
+  readonly addresses: ClusterAddresses;
+  readonly listeners: Listeners;
+}
+
+/** What the 2xx to a REGISTER of the pod lists. */
+export interface RegisteredContacts {
+  /** The value of Contact that leads to this pod; undefined if there is none. */
+  own: string | undefined;
+  /** URIs that are left from earlier registrations of the cluster. */
+  stale: string[];
+}
+
+/** Reads the response to a REGISTER for the URI `contact` (RFC 3261 §10.2.4). */
+export function registeredContacts(
+  response: SipMessage,
+  contact: string,
+  { addresses, listeners }: KnownAddresses,
+): RegisteredContacts {
+  // A Contact with a token leads to a phone that has the same account.
+  const values = response.list(H.Contact).filter((each) => tokenOfUri(uriOf(each)) === undefined);
+  const isOfThisPod = (value: string): boolean => listeners.addresses.has(addressOf(value));
+  const listed = listedWithUri(values, contact);
+  // Some registrars list the address that the request came from.
+  const own = listed ?? values.find(isOfThisPod) ?? values.find((each) => addressOf(each) === sourceIn(response));
+  const stale = values.filter((value) => {
+    if (value === own || isSameDestination(uriOf(value), contact)) return false;
+    // One with an address of this pod may be another spelling of `contact`, unless that is listed beside it.
+    return isOfThisPod(value) ? listed !== undefined : addresses.isNamedBy(parseUri(uriOf(value)));
+  });
+  return { own, stale: stale.map(uriOf) };
+}
+
+/** The host:port of a Contact; '' if it has none. */
+function addressOf(value: string): string {
+  const uri = parseUri(uriOf(value));
+  return uri === undefined ? '' : hostPortKey(uri.host, uriPort(uri));
+}
+
+/** The host:port from which the registrar got the request, which may be that of a NAT (RFC 3581 §4). */
+function sourceIn({ via }: SipMessage): string | undefined {
+  const port = via?.rport === 0 ? via.port : (via?.rport ?? via?.port);
+  return via && port !== undefined ? hostPortKey(via.received || via.host, port) : undefined;
+}
