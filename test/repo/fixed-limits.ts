@@ -64,6 +64,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The oldest is forgotten.',
     },
     {
+      what: 'realms that a pod answers in one request',
+      constant: ['proxy/routes/credentials.ts', 'MAX_REALMS'],
+      beyond: 'The others get no credentials.',
+    },
+    {
       what: 'challenges that a pod answers for a new call',
       constant: ['proxy/routes/log-in.ts', 'MAX_CHALLENGES'],
       beyond: 'The credentials count as refused.',
@@ -127,8 +132,23 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The oldest are forgotten.',
     },
     {
-      what: 'NAPTR records of a domain, and SRV records of a name',
-      constant: ['proxy/transport/dns/domain-servers.ts', 'MAX_SERVERS'],
+      what: 'NAPTR records of a domain',
+      constant: ['proxy/transport/dns/domain-servers.ts', 'MAX_SERVICES'],
+      beyond: 'The others are ignored.',
+    },
+    {
+      what: 'servers in the SRV records of a name that get requests',
+      constant: ['proxy/transport/dns/domain-servers.ts', 'MAX_TRIED_SERVERS'],
+      beyond: 'Those of the lowest priority get none.',
+    },
+    {
+      what: 'addresses of each such server that get requests',
+      constant: ['proxy/transport/dns/domain-servers.ts', 'MAX_TRIED_ADDRESSES'],
+      beyond: 'The others get none.',
+    },
+    {
+      what: "servers in the SRV records of a target, and IPv4 or IPv6 addresses of each, that count as the target's sources",
+      constant: ['proxy/transport/dns/target-hosts.ts', 'MAX_KNOWN'],
       beyond: 'The others are ignored.',
     },
   ],

@@ -136,6 +136,12 @@ export class ProxyMetrics extends MetricSet {
     ['target', 'address'],
   );
 
+  readonly dnsFailures: Counter<'of'> = this.counter(
+    'rehome_dns_failures_total',
+    'DNS lookups that have failed, by whose name it was: of a target, or of an endpoint (in Contact or Record-Route).',
+    ['of'],
+  );
+
   readonly targetRegistered: Gauge<'target'> = this.gauge(
     'rehome_target_registered',
     'Whether this pod is registered (1) or not (0) at a target with `register`. Only the pod that has to register there reports it.',

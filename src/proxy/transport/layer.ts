@@ -34,7 +34,9 @@ export function newTransportLayer(
     connections: sockets,
     listeners: new Listeners(config.listeners, runtime.random),
     named: new NamedSources(config.listeners, targetHosts),
-    names: new EndpointNames(newDns(), runtime.monotonicMs),
+    names: new EndpointNames(newDns(), runtime.monotonicMs, () => {
+ runtime.metrics.dnsFailures.inc({ of: 'endpoint' });
+}),
     targetHosts,
     wire: new Wire(runtime, sockets),
   };

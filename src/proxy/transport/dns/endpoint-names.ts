@@ -1,13 +1,14 @@
-import { isIP } from 'node:net';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
 import {
   addressesInOrder,
   findServers,
+  MAX_TRIED,
   type Dns,
   type DomainServer,
   type DomainServers,
 } from './domain-servers.ts';
+import { Lookup } from './lookup.ts';
 
 /** How long an answer counts before the name server is asked again, in ms. "No address" is an answer, too. */
 const TTL_MS = 30_000;
@@ -16,7 +17,7 @@ const SERVES_MS = 300_000;
 /** Endpoints choose the names, so the numbers of known and open ones, and of their servers, are bounded. */
 const MAX_KNOWN = 1000;
 const MAX_OPEN = 100;
-const MAX_TRIED = 8;
+const MAX_ADDRESSES = 8;
 
 /** What the addresses of a host depend on, besides its name. */
 export interface HostLookup {
@@ -56,12 +57,14 @@ type Use<T> = (answer: T | undefined) => void;
 /** Queries to name servers, with their answers. Callers with the same question share one query. */
 class Questions<T> {
   readonly #nowMs: () => number;
+  readonly #failed: () => void;
   readonly #known: Recent<{ answer: T | undefined; askAgainMs: number }>;
   /** Callbacks that wait for an answer. */
   readonly #open = new Map<string, Use<T>[]>();
 
-  constructor(nowMs: () => number) {
+  constructor(nowMs: () => number, failed: () => void) {
     this.#nowMs = nowMs;
+    this.#failed = failed;
     this.#known = new Recent(SERVES_MS, nowMs);
   }
 
@@ -85,6 +88,7 @@ class Questions<T> {
         this.#settle(key, answer);
       },
       () => {
+        this.#failed();
         const former = this.#known.get(key);
         const askAgainMs = this.#nowMs() + TTL_MS;
         if (former) former.askAgainMs = askAgainMs;
@@ -109,10 +113,11 @@ export class EndpointNames {
   readonly #servers: Questions<DomainServers>;
   readonly #failed: Recent<true>;
 
-  constructor(dns: Dns, nowMs: () => number) {
+  /** `failed` is called for each lookup without a result. */
+  constructor(dns: Dns, nowMs: () => number, failed: () => void) {
     this.#dns = dns;
-    this.#addresses = new Questions(nowMs);
-    this.#servers = new Questions(nowMs);
+    this.#addresses = new Questions(nowMs, failed);
+    this.#servers = new Questions(nowMs, failed);
     this.#failed = new Recent(TTL_MS, nowMs);
   }
 
@@ -135,20 +140,29 @@ export class EndpointNames {
     }
     // Most hosts are not domains with servers, so their address is asked for at the same time.
     findAddresses(() => undefined);
-    const question = (): Promise<DomainServers> => findServers(this.#dns, host, transport);
+    const question = (): Promise<DomainServers> => this.#findServers(host, transport);
     this.#servers.ask(`${transport} ${host}`, question, (servers) => {
-      const found = this.#inOrder(servers?.get(transport) ?? [], lookup);
-      if (found.length > 0) use(found);
+      const ranked = servers?.get(transport);
+      const found = this.#inOrder(ranked ?? [], lookup);
+      if (found.length > 0 || ranked?.length === 0) use(found);
       else findAddresses(use);
     });
   }
 
-  #inOrder(servers: readonly DomainServer[], { callId, family }: HostLookup): readonly PeerAddress[] {
-    const inOrder = addressesInOrder(servers, callId).filter(({ address }) => isIP(address) === family);
+  /** Rejects if a failure may be why there are none, so that those of before stay. */
+  async #findServers(host: string, only: Transport): Promise<DomainServers> {
+    const lookup = new Lookup();
+    const servers = await findServers(this.#dns, host, { lookup, only, bounds: MAX_TRIED });
+    if (servers.size === 0 && lookup.failures.size > 0) throw new Error(`the servers of ${host} are not known`);
+    return servers;
+  }
+
+  #inOrder(servers: readonly DomainServer[], lookup: HostLookup): readonly PeerAddress[] {
+    const inOrder = addressesInOrder(servers, lookup);
     const hasFailed = (server: PeerAddress): boolean => this.#failed.get(keyOf(server)) !== undefined;
     return [...inOrder.filter((server) => !hasFailed(server)), ...inOrder.filter(hasFailed)].slice(
       0,
-      MAX_TRIED,
+      MAX_ADDRESSES,
     );
   }
 
@@ -160,7 +174,7 @@ export class EndpointNames {
 
 /** The addresses of a host without SRV records: each call has its own order, and keeps it. */
 function asServers(addresses: readonly string[], port: number): DomainServer[] {
-  return addresses.map((address) => ({ host: address, port, priority: 0, weight: 0, addresses: [address] }));
+  return addresses.toSorted().map((address) => ({ host: address, port, priority: 0, weight: 0, addresses: [address] }));
 }
 
 function keyOf({ address, port }: PeerAddress): string {

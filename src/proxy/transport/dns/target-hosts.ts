@@ -1,5 +1,5 @@
 import { isIP, isIPv6, SocketAddress } from 'node:net';
-import { lookup } from 'node:dns/promises';
+import { lookup as lookUpHost } from 'node:dns/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { orderForCall } from '../../../common/rendezvous.ts';
@@ -7,25 +7,28 @@ import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import type { TargetAddress, TargetConfig } from '../../../schema/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { addressesInOrder, findServers, newDns, type DomainServers } from './domain-servers.ts';
+import { addressesInOrder, findServers, newDns, type DomainServers, type ServerSearch } from './domain-servers.ts';
+import { isNoRecord, Lookup, whyFailed } from './lookup.ts';
 
 /** How often the names of targets are resolved, in ms. */
 const REFRESH_MS = 30_000;
 /** How long an address counts after its last answer, in ms: a name server may return only some addresses at a time. */
 const TTL_MS = 3_600_000;
+/** Servers of a domain, and addresses of each: far more than a request is tried at, since all of them may send calls. */
+const MAX_KNOWN = 64;
 
 /** Resolves to all addresses of a name, or rejects. */
 export type ResolveAll = (name: string) => Promise<readonly string[]>;
 
 const resolveAll: ResolveAll = async (name) =>
-  (await lookup(name, { all: true })).map(({ address }) => address);
+  (await lookUpHost(name, { all: true })).map(({ address }) => address);
 
 /** Resolves to the servers of a domain, or rejects. */
-export type FindServers = (domain: string) => Promise<DomainServers>;
+export type FindServers = (domain: string, search: ServerSearch) => Promise<DomainServers>;
 
 function newFindServers(): FindServers {
   const dns = newDns();
-  return (domain) => findServers(dns, domain);
+  return (domain, search) => findServers(dns, domain, search);
 }
 
 /** Where requests to a target are sent. */
@@ -51,9 +54,18 @@ interface KnownName {
   readonly addresses: Map<string, number>;
   /** The addresses in the last answer for the name itself, in its order. */
   own: readonly string[];
-  servers: DomainServers;
+  /** By the transport that the config names with it, if any. A name with a port has none. */
+  domains: ReadonlyMap<Transport | undefined, KnownDomain>;
   /** Whether a query for its addresses is open. */
   isAsked: boolean;
+  /** Whether the last one has failed. */
+  isFailing: boolean;
+}
+
+/** The servers of a domain, and the lookup that has found them. */
+interface KnownDomain {
+  servers: DomainServers;
+  lookup: Lookup;
 }
 
 /** The addresses of all targets. Names count by what they resolve to. */
@@ -63,8 +75,6 @@ export class TargetHosts {
   readonly #findServers: FindServers;
   #literals: ReadonlySet<string> = new Set();
   #names: ReadonlyMap<string, KnownName> = new Map();
-  /** Names that may have SRV records. */
-  #domains: ReadonlySet<string> = new Set();
   #timer: TimerEntry | undefined;
   #changed: () => void = () => undefined;
 
@@ -106,16 +116,18 @@ export class TargetHosts {
     const { address: name, byDns = [target.transport] } = target;
     const known = this.#names.get(name);
     if (known === undefined) return [target];
-    const isUsable = ({ address }: { address: string }): boolean => isIP(address) === family;
     // A target that names TLS is reached from any listener.
     const transports = byDns.filter((each) => choice.allows(each) || (each === 'TLS' && byDns.length === 1));
-    for (const [transport, ranked] of known.servers) {
-      const servers = transports.includes(transport) ? addressesInOrder(ranked, callId).filter(isUsable) : [];
+    const domain = target.byDns && known.domains.get(namedTransport(target))?.servers;
+    for (const [transport, ranked] of domain ?? []) {
+      const servers = transports.includes(transport) ? addressesInOrder(ranked, choice) : [];
       if (servers.length > 0)
         return servers.map((server) => ({ ...server, transport, serverName: name, uriHost: name }));
     }
     const host = withoutServers(target, transports);
-    const servers = known.own.map((address) => ({ ...host, address })).filter(isUsable);
+    // RFC 2782: the domain says that it does not offer this.
+    if (domain?.get(host.transport)?.length === 0) return [];
+    const servers = known.own.filter((address) => isIP(address) === family).map((address) => ({ ...host, address }));
     if (servers.length > 0)
       return orderForCall(servers, callId, ({ address }) => ({ key: address, weight: 1 }));
     return [host];
@@ -124,16 +136,14 @@ export class TargetHosts {
   /** Replaces the targets. Names that stay keep their addresses until the next answer. */
   replace(targets: readonly Pick<TargetConfig, 'addresses'>[]): void {
     const all = targets.flatMap(({ addresses }) => addresses);
-    const hosts = all.map(({ address }) => address);
-    const names = hosts.filter((host) => isIP(host) === 0);
-    this.#literals = new Set(hosts.filter((host) => isIP(host) !== 0).map(asReceived));
-    this.#names = new Map(
-      names.map((name) => [
-        name,
-        this.#names.get(name) ?? { addresses: new Map(), own: [], servers: new Map(), isAsked: false },
-      ]),
-    );
-    this.#domains = new Set(all.filter(({ byDns }) => byDns !== undefined).map(({ address }) => address));
+    const names = new Map<string, (Transport | undefined)[]>();
+    for (const each of all.filter(({ address }) => isIP(address) === 0)) {
+      const transports = names.get(each.address) ?? [];
+      if (each.byDns) transports.push(namedTransport(each));
+      names.set(each.address, transports);
+    }
+    this.#literals = new Set(all.filter(({ address }) => !names.has(address)).map(({ address }) => asReceived(address)));
+    this.#names = new Map([...names].map(([name, transports]) => [name, withDomains(this.#names.get(name), transports)]));
     this.#refresh();
   }
 
@@ -145,43 +155,62 @@ export class TargetHosts {
     this.#timer = wheel.set(REFRESH_MS, () => {
       this.#refresh();
     });
-    // If the name server fails, the last known servers stay.
-    const failed = (): void => undefined;
     for (const [name, known] of this.#names) {
-      this.#ask(name, known);
-      if (!this.#domains.has(name)) continue;
-      this.#findServers(name).then((servers) => {
-        this.#learnServers(known, servers);
-      }, failed);
+      const searches = [...known.domains].map(([only, domain]) => this.#search(name, known, domain, only));
+      void this.#ask(name, known, searches);
     }
   }
 
   /** One query at a time: while name servers say nothing, each takes a thread of the process for up to a minute. */
-  #ask(name: string, known: KnownName): void {
+  async #ask(name: string, known: KnownName, searches: readonly Promise<void>[]): Promise<void> {
     if (known.isAsked) return;
     known.isAsked = true;
-    this.#resolve(name).then(
-      (addresses) => {
-        known.isAsked = false;
-        this.#learn(known, addresses);
-        const isSame = isDeepStrictEqual(new Set(known.own), new Set(addresses));
-        known.own = addresses;
-        if (!isSame) this.#changed();
-      },
-      () => {
-        known.isAsked = false;
-      },
-    );
+    try {
+      this.#learnOwn(known, await this.#resolve(name));
+    } catch (error) {
+      await Promise.all(searches);
+      // A domain with servers needs no address of its own.
+      const hasServers = [...known.domains.values()].some(({ servers }) => servers.size > 0);
+      if (hasServers && isNoRecord(error)) return;
+      this.#failed(name, `${name} A`, whyFailed(error), known.isFailing);
+      known.isFailing = true;
+    } finally {
+      known.isAsked = false;
+    }
   }
 
-  #learnServers(known: KnownName, servers: DomainServers): void {
+  #learnOwn(known: KnownName, addresses: readonly string[]): void {
+    this.#learn(known, addresses);
+    const isSame = isDeepStrictEqual(new Set(known.own), new Set(addresses));
+    known.own = addresses;
+    known.isFailing = false;
+    if (!isSame) this.#changed();
+  }
+
+  async #search(name: string, known: KnownName, domain: KnownDomain, only: Transport | undefined): Promise<void> {
+    const { lookup: former, servers: before } = domain;
+    const lookup = new Lookup(former);
+    const bounds = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
+    try {
+      domain.servers = await this.#findServers(name, { lookup, only, bounds });
+      domain.lookup = lookup;
+    } catch (error) {
+      lookup.failures.set(`${name} SRV`, whyFailed(error));
+    }
+    for (const [question, why] of lookup.failures) this.#failed(name, question, why, former.failures.has(question));
     this.#learn(
       known,
-      [...servers.values()].flat().flatMap(({ addresses }) => addresses),
+      [...domain.servers.values()].flat().flatMap(({ addresses }) => addresses),
     );
-    if (isDeepStrictEqual(known.servers, servers)) return;
-    known.servers = servers;
-    this.#changed();
+    // The order of the transports is their preference.
+    if (!isDeepStrictEqual([...before], [...domain.servers])) this.#changed();
+  }
+
+  /** A failure that lasts is logged once. */
+  #failed(name: string, question: string, why: string, isKnown: boolean): void {
+    const { log, metrics } = this.#runtime;
+    metrics.dnsFailures.inc({ of: 'target' });
+    if (!isKnown) log.warn('DNS lookup failed; keeping the last answer', { code: 'DNS_FAILED', name, question, why });
   }
 
   #learn({ addresses: known }: KnownName, addresses: readonly string[]): void {
@@ -189,6 +218,20 @@ export class TargetHosts {
     for (const address of addresses) known.set(address, nowMs);
     for (const [address, answeredMs] of known) if (nowMs - answeredMs > TTL_MS) known.delete(address);
   }
+}
+
+/** The transport of a domain, unless DNS chooses it. */
+function namedTransport({ byDns = [] }: TargetAddress): Transport | undefined {
+  return byDns.length === 1 ? byDns[0] : undefined;
+}
+
+/** What is known of a name, if the config has it as a domain with these transports now. */
+function withDomains(former: KnownName | undefined, transports: readonly (Transport | undefined)[]): KnownName {
+  const known: KnownName = former ?? { addresses: new Map(), own: [], domains: new Map(), isAsked: false, isFailing: false };
+  known.domains = new Map(
+    transports.map((only) => [only, known.domains.get(only) ?? { servers: new Map(), lookup: new Lookup() }]),
+  );
+  return known;
 }
 
 /** The host of that name itself, if it has a port or no SRV records (RFC 3263 §4.2). */

@@ -28,8 +28,8 @@ beforeEach(async () => {
   const { client } = dns;
   await new Promise<void>((located) => {
     const config = proxyConfig({ targets: [{ name: 'pbx', addresses: ['carrier.example'] }] });
-    pod = new TestPod(config, async (domain) => {
-      const servers = await findServers(client, domain);
+    pod = new TestPod(config, async (domain, search) => {
+      const servers = await findServers(client, domain, search);
       setImmediate(located);
       return servers;
     });

@@ -2,8 +2,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import {
   addressesInOrder,
   findServers,
+  MAX_TRIED,
   type DomainServer,
 } from '../../../../../src/proxy/transport/dns/domain-servers.ts';
+import { Lookup } from '../../../../../src/proxy/transport/dns/lookup.ts';
 import { DnsServer, type Zone } from '../../../../dns-server.ts';
 
 let server: DnsServer;
@@ -19,7 +21,7 @@ afterAll(() => {
 /** Transport, address and port of each server, as DNS lists them. */
 async function found(zone: Zone): Promise<string[]> {
   server.zone = zone;
-  const servers = await findServers(server.client, 'a.example');
+  const servers = await findServers(server.client, 'a.example', { lookup: new Lookup(), only: undefined, bounds: MAX_TRIED });
   return [...servers].flatMap(([transport, each]) =>
     each.flatMap(({ addresses, port }) =>
       addresses.map((address) => `${transport} ${address} ${String(port)}`),
@@ -60,13 +62,6 @@ describe('the servers of a domain', () => {
     expect(await found({ '_sip._udp.a.example SRV': ['0 0 0 .'] })).toEqual([]);
   });
 
-  test('are unknown if the name server fails or knows no address', async () => {
-    await expect(found({ '_sip._udp.a.example SRV': 'fails' })).rejects.toThrow('ESERVFAIL');
-    await expect(found({ '_sip._udp.a.example SRV': ['0 0 5060 gone.example'] })).rejects.toThrow(
-      'no server of _sip._udp.a.example has an address',
-    );
-  });
-
   test('are never services of this machine, and are bounded in number', async () => {
     const hosts = Array.from({ length: 30 }, (_, host) => `h${String(host)}.example`);
     const zone = {
@@ -85,8 +80,9 @@ describe('the servers of a domain', () => {
 });
 
 describe('the order of servers', () => {
+  const NAMES = ['spare', 'small', 'large', 'idle', 'busy', 'other'];
   const newServer = (host: string, priority: number, weight: number): DomainServer => {
-    return { host, port: 5060, priority, weight, addresses: [host] };
+    return { host, port: 5060, priority, weight, addresses: [`192.0.2.${String(NAMES.indexOf(host))}`] };
   };
   const CALLS = 4_000;
   let servers: DomainServer[];
@@ -98,7 +94,7 @@ describe('the order of servers', () => {
   /** The servers for each of many calls. */
   function orders(): string[][] {
     return Array.from({ length: CALLS }, (_, call) =>
-      addressesInOrder(servers, `${String(call)}@192.0.2.9`).map(({ address }) => address),
+      addressesInOrder(servers, { callId: `${String(call)}@192.0.2.9`, family: 4 }).map(({ address }) => NAMES[Number(address.at(-1))]),
     );
   }
 

@@ -8,6 +8,7 @@ let nowMs: number;
 let answers: { name: string; resolve: (addresses: string[]) => void; reject: (error: Error) => void }[];
 let names: EndpointNames;
 const heard = jest.fn();
+const failed = jest.fn();
 
 /** Answers when the test does. */
 const dns = newDns();
@@ -33,8 +34,9 @@ function settled(): Promise<void> {
 beforeEach(() => {
   nowMs = 0;
   answers = [];
-  names = new EndpointNames(dns, () => nowMs);
+  names = new EndpointNames(dns, () => nowMs, failed);
   heard.mockClear();
+  failed.mockClear();
 });
 
 describe('a name', () => {
@@ -58,6 +60,7 @@ describe('a name', () => {
     await settled();
     find('a.example');
     expect(heard.mock.calls).toEqual(Array(2).fill(['a.example']));
+    expect(failed).toHaveBeenCalledTimes(1);
     expect(answers).toHaveLength(1);
   });
 
@@ -115,7 +118,7 @@ describe('the servers of a domain', () => {
   }
 
   test('come in their order, followed by those that have failed within 30 s', async () => {
-    names = new EndpointNames(server.client, () => nowMs);
+    names = new EndpointNames(server.client, () => nowMs, failed);
     expect(await locate()).toEqual(['192.0.2.1', '192.0.2.2']);
     const failed: PeerAddress = { address: '192.0.2.1', port: 5070 };
     names.noteFailure(failed);
@@ -125,7 +128,7 @@ describe('the servers of a domain', () => {
   });
 
   test('are its own addresses for a transport without such records', async () => {
-    names = new EndpointNames(server.client, () => nowMs);
+    names = new EndpointNames(server.client, () => nowMs, failed);
     expect(await locate('TCP')).toEqual(['192.0.2.3']);
   });
 });

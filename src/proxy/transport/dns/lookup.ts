@@ -1,0 +1,38 @@
+/** Errors by which a name server says that there is no such record. */
+const NO_RECORD: ReadonlySet<string | undefined> = new Set(['ENODATA', 'ENOTFOUND']);
+
+/** The questions that find the servers of a domain. One that fails keeps its answer of the lookup before, and harms no other. */
+export class Lookup {
+  /** Why each question has failed. */
+  readonly failures: Map<string, string> = new Map();
+  readonly #answers = new Map<string, Promise<readonly unknown[]>>();
+  readonly #former: ReadonlyMap<string, Promise<readonly unknown[]>>;
+
+  constructor(former?: Lookup) {
+    this.#former = former ? former.#answers : new Map();
+  }
+
+  /** The records of a question, such as `example.com NAPTR`, which is asked once. It never rejects. */
+  ask<T>(question: string, query: () => Promise<T[]>): Promise<readonly T[]> {
+    const answer = this.#answers.get(question) ?? query().catch((error: unknown) => this.#instead(question, error));
+    this.#answers.set(question, answer);
+    // The question names the type of its records.
+    return answer as Promise<readonly T[]>;
+  }
+
+  async #instead(question: string, error: unknown): Promise<readonly unknown[]> {
+    if (isNoRecord(error)) return [];
+    this.failures.set(question, whyFailed(error));
+    return (await this.#former.get(question)) ?? [];
+  }
+}
+
+/** Whether a query was answered, and there is no such record. */
+export function isNoRecord(error: unknown): boolean {
+  return NO_RECORD.has((error as NodeJS.ErrnoException).code);
+}
+
+/** The code of a failed query, such as ETIMEOUT. */
+export function whyFailed(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? String(error);
+}
