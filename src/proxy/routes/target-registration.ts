@@ -7,7 +7,6 @@ import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { expiresIn } from '../phones/binding.ts';
-import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
@@ -139,11 +138,10 @@ export class TargetRegistration {
     }
     const flow = { listener: register.via, ...address };
     const sent = { ...this.#write(hop, attempt), attempt, flow };
-    this.#wait(SILENCE_LIMIT_MS, () => {
-      if (this.#client) this.#parts.transactions.giveUp(this.#client);
-    });
+    const mayAct = (): boolean => this.#user.mayAct();
+    this.#runtime.wheel.clear(this.#timer);
     this.#client = this.#parts.transactions.openClient(
-      { text: sent.text, method: 'REGISTER', branch: hop.branch, flow, mayAct: () => this.#user.mayAct() },
+      { text: sent.text, method: 'REGISTER', branch: hop.branch, flow, mayAct, hasNext: servers.length > 1 },
       {
         response: (response) => {
           if (response.status >= 200 && !this.#isStopped) this.#receive(response, sent);

@@ -239,6 +239,14 @@ describe('the owner of the shard', () => {
   });
 });
 
+test('a pod waits for a slow registrar if there is no other', () => {
+  pod = new TestPod(proxyConfig({ targets: [{ name: 'pbx', addresses: [FIRST], register: REGISTER }] }));
+  start();
+  pod.clock.advance(30_000);
+  accept();
+  expect([registers().length, report()]).toMatchObject([1, [{ registered: true }]]);
+});
+
 test('a pod registers as soon as it has taken over the shard', () => {
   pod.mesh.lose(SHARD, 'b');
   start();
