@@ -10,10 +10,23 @@ export const route = object({
   match: {
     schema: object({
       methods: {
-        schema: list(choice('INFO', 'INVITE', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE'), {
-          minItems: 1,
-          maxItems: MAX_ENTRIES,
-        }),
+        schema: list(
+          choice(
+            'INFO',
+            'INVITE',
+            'MESSAGE',
+            'NOTIFY',
+            'OPTIONS',
+            'PUBLISH',
+            'REFER',
+            'REGISTER',
+            'SUBSCRIBE',
+          ),
+          {
+            minItems: 1,
+            maxItems: MAX_ENTRIES,
+          },
+        ),
         doc: 'Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. NOTIFY and INFO mean those outside dialogs, such as a notice of voicemail; without a route they get 481. A REFER makes phones call any number: name its sources.',
         optional: true,
       },

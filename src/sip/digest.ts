@@ -136,6 +136,7 @@ export function answerDigest(
  */
 function userParameter(username: string, { isUtf8 }: DigestChallenge): string {
   if (!isUtf8 || /^[ -~]*$/.test(username)) return `username=${quote(username)}`;
-  const escape = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
+  const escape = (byte: string): string =>
+    `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
   return `username*=UTF-8''${username.replace(/[^\w!#$&+.^`|~-]/g, escape)}`;
 }

@@ -20,7 +20,10 @@ export interface Account {
 
 const md5: HexHash = (text) => hash('md5', text);
 const HASHES = {
- MD5: md5, 'SHA-256': (text: string): string => hash('sha256', text), 'SHA-512-256': (text: string): string => hash('sha512-256', text) };
+  MD5: md5,
+  'SHA-256': (text: string): string => hash('sha256', text),
+  'SHA-512-256': (text: string): string => hash('sha512-256', text),
+};
 
 /** The registration of a phone (RFC 3261 §10.2). Like most phones, it uses a nonce until the registrar sends another one. */
 export class PhoneRegistration {

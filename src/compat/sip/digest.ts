@@ -7,7 +7,10 @@ export type DigestHashes = Omit<digest.DigestHashes, 'SHA-512-256'>;
 export type DigestRequest = Omit<digest.DigestRequest, 'body'>;
 
 /** A digest challenge: one value of WWW-Authenticate or Proxy-Authenticate (RFC 7616 §3.3). */
-export interface DigestChallenge extends Pick<digest.DigestChallenge, 'nonce' | 'opaque' | 'realm' | 'stale'> {
+export interface DigestChallenge extends Pick<
+  digest.DigestChallenge,
+  'nonce' | 'opaque' | 'realm' | 'stale'
+> {
   readonly algorithm: keyof DigestHashes;
   /** Whether the server offers qop=auth; RFC 2069 servers send no qop. */
   readonly qopAuth: boolean;
@@ -23,7 +26,11 @@ export function parseDigestChallenge(value: string): DigestChallenge | undefined
 }
 
 /** Writes the Authorization or Proxy-Authorization value for a challenge (RFC 7616 §3.4). */
-export function answerDigest(challenge: DigestChallenge, request: DigestRequest, hashes: DigestHashes): string {
+export function answerDigest(
+  challenge: DigestChallenge,
+  request: DigestRequest,
+  hashes: DigestHashes,
+): string {
   const qop = challenge.qopAuth ? 'auth' : undefined;
   return digest.answerDigest(
     { ...challenge, qop, isSession: false, userhash: false, isUtf8: false },

@@ -1,6 +1,12 @@
 // The entry point of `rehome/sip`. A name that is listed here replaces that of src/sip.
 export * from '../../sip/index.ts';
-export { answerDigest, parseDigestChallenge, type DigestChallenge, type DigestHashes, type DigestRequest } from './digest.ts';
+export {
+  answerDigest,
+  parseDigestChallenge,
+  type DigestChallenge,
+  type DigestHashes,
+  type DigestRequest,
+} from './digest.ts';
 export { parseNameAddr, formatNameAddr, NameAddr } from './name-addr.ts';
 export { Parameters, withParam } from './parameters.ts';
 export { areUrisEqual, escapeHeaderValue, parseUri, removeUriParam, SipUri, unescape } from './uri.ts';

@@ -116,7 +116,9 @@ export class Credentials {
   #answeredBy(credentials: readonly HeaderLine[]): Asked[] {
     return credentials.flatMap(([header, value]) => {
       const answered = parseDigestChallenge(value);
-      return answered && typeof header !== 'string' ? { header, challenge: this.#digests.challengeOf(answered) } : [];
+      return answered && typeof header !== 'string'
+        ? { header, challenge: this.#digests.challengeOf(answered) }
+        : [];
     });
   }
 

@@ -1,5 +1,11 @@
 import { hash } from 'node:crypto';
-import { answerDigest, type DigestChallenge, type DigestHashes, type HexHash, type SipMessage } from '../../sip/index.ts';
+import {
+  answerDigest,
+  type DigestChallenge,
+  type DigestHashes,
+  type HexHash,
+  type SipMessage,
+} from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
 import type { DigestIdentity } from './credential-files.ts';
 

@@ -27,7 +27,12 @@ export class LogIn {
   /** What the request has to show when it is sent. */
   get credentials(): AddedCredentials | undefined {
     const sent = this.#sent;
-    return sent && { authorization: valuesOf(H.Authorization, sent), proxyAuthorization: valuesOf(H.ProxyAuthorization, sent) };
+    return (
+      sent && {
+        authorization: valuesOf(H.Authorization, sent),
+        proxyAuthorization: valuesOf(H.ProxyAuthorization, sent),
+      }
+    );
   }
 
   /** Takes a final response. */

@@ -30,7 +30,8 @@ export function registeredContacts(
   const isOfThisPod = (value: string): boolean => listeners.addresses.has(addressOf(value));
   const listed = listedWithUri(values, contact);
   // Some registrars list the address that the request came from.
-  const own = listed ?? values.find(isOfThisPod) ?? values.find((each) => addressOf(each) === sourceIn(response));
+  const own =
+    listed ?? values.find(isOfThisPod) ?? values.find((each) => addressOf(each) === sourceIn(response));
   const stale = values.filter((value) => {
     if (value === own || isSameDestination(uriOf(value), contact)) return false;
     // One with an address of this pod may be another spelling of `contact`, unless that is listed beside it.

@@ -187,7 +187,8 @@ export class TargetRegistration {
     const step = attempt.logIn.next(response, { ...sent, target: this.#target.name });
     if (step === 'repeat') this.#send(attempt);
     else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.removed, true);
-    else if (step === 'refused') this.#fail('it refuses the credentials', { firstMs: FIRST_DELAY_MS.refused });
+    else if (step === 'refused')
+      this.#fail('it refuses the credentials', { firstMs: FIRST_DELAY_MS.refused });
     else {
       const firstMs = UNAVAILABLE.has(status) ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused;
       const atLeastMs = 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0);
@@ -218,7 +219,8 @@ export class TargetRegistration {
     this.#failures = 0;
     this.#settle('');
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
-    if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0) this.#begin(stale.slice(0, MAX_REMOVED));
+    if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0)
+      this.#begin(stale.slice(0, MAX_REMOVED));
   }
 
   /** A 2xx lists all bindings (RFC 3261 §10.3), so the pod has none. */
@@ -229,7 +231,10 @@ export class TargetRegistration {
       this.#fail('it lists no Contact of this pod after the removal of others');
     } else {
       // If the registrar only fails to list the binding, that must not expire between the attempts.
-      this.#fail('it lists no Contact of this pod', { firstMs: FIRST_DELAY_MS.refused, atMostMs: grantedMs / 2 });
+      this.#fail('it lists no Contact of this pod', {
+        firstMs: FIRST_DELAY_MS.refused,
+        atMostMs: grantedMs / 2,
+      });
     }
   }
 

@@ -1,6 +1,11 @@
 import { orderForCall } from '../../common/rendezvous.ts';
 import { isSecure, type Transport } from '../../common/transport.ts';
-import { formatTarget, type ProxyConfig, type RouteConfig, type TargetAddress } from '../../schema/proxy-config.ts';
+import {
+  formatTarget,
+  type ProxyConfig,
+  type RouteConfig,
+  type TargetAddress,
+} from '../../schema/proxy-config.ts';
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
@@ -136,7 +141,13 @@ export class Targets {
         if (route === undefined) return [];
         const { via } = route;
         const rewrites = [route.rewrite, rewrite].filter((each) => each !== undefined);
-        return this.#serversAt([address], via).map((server) => ({ target, via, address: server, probe, rewrites }));
+        return this.#serversAt([address], via).map((server) => ({
+          target,
+          via,
+          address: server,
+          probe,
+          rewrites,
+        }));
       });
     });
   }

@@ -35,8 +35,8 @@ export function newTransportLayer(
     listeners: new Listeners(config.listeners, runtime.random),
     named: new NamedSources(config.listeners, targetHosts),
     names: new EndpointNames(newDns(), runtime.monotonicMs, () => {
- runtime.metrics.dnsFailures.inc({ of: 'endpoint' });
-}),
+      runtime.metrics.dnsFailures.inc({ of: 'endpoint' });
+    }),
     targetHosts,
     wire: new Wire(runtime, sockets),
   };

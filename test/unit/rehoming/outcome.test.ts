@@ -370,7 +370,9 @@ describe('after a challenge', () => {
   test('of a proxy and one of the endpoint, a further one counts as a rejection', () => {
     const call = new RehomedCall().begin();
     call.answer(0, '407 Proxy Authentication Required', { credentials: CREDENTIALS });
-    call.answer(0, '401 Unauthorized', { credentials: [...CREDENTIALS, [H.Authorization, 'Digest answer="2"']] });
+    call.answer(0, '401 Unauthorized', {
+      credentials: [...CREDENTIALS, [H.Authorization, 'Digest answer="2"']],
+    });
     const third = call.last(0).message;
     expect([third.get(H.ProxyAuthorization), third.get(H.Authorization)]).toEqual([
       'Digest answer="1"',

@@ -1,7 +1,12 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import * as released from '../../../src/compat/sip/index.ts';
-import { answerDigest, parseDigestChallenge, splitChallenges, type DigestHashes } from '../../../src/sip/index.ts';
+import {
+  answerDigest,
+  parseDigestChallenge,
+  splitChallenges,
+  type DigestHashes,
+} from '../../../src/sip/index.ts';
 
 const HASHES: DigestHashes = {
   MD5: (text) => hash('md5', Buffer.from(text, 'latin1')),
@@ -78,7 +83,10 @@ describe('the example of RFC 7616 §3.9.2', () => {
 
   // The hashes are those of erratum 4897: the printed ones are not of SHA-512/256.
   it.each([
-    ['charset=UTF-8, userhash=true', 'username="793263caabb707a56211940d90411ea4a575adeccb7e360aeb624ed06ece9b0b"'],
+    [
+      'charset=UTF-8, userhash=true',
+      'username="793263caabb707a56211940d90411ea4a575adeccb7e360aeb624ed06ece9b0b"',
+    ],
     ['charset=UTF-8', "username*=UTF-8''J%C3%A4s%C3%B8n%20Doe"],
     ['userhash=false', `username="${JASON.username}"`],
   ])('with %s names the user as %s', (parameters, user) => {
@@ -94,19 +102,30 @@ describe('the example of RFC 7616 §3.9.2', () => {
 });
 
 it('a -sess algorithm without a qop gets auth, because it needs a cnonce', () => {
-  expect(answerDigest(challengeOf('algorithm="md5-SESS"'), MUFASA, HASHES)).toContain('algorithm=MD5-sess, qop=auth, nc=');
+  expect(answerDigest(challengeOf('algorithm="md5-SESS"'), MUFASA, HASHES)).toContain(
+    'algorithm=MD5-sess, qop=auth, nc=',
+  );
 });
 
 it('splitChallenges finds each scheme of a list, but none in quotes', () => {
-  const challenges = ['Basic realm="a, Digest b"', 'Digest realm = "r", qop="auth, auth-int"', 'Digest nonce=n'];
+  const challenges = [
+    'Basic realm="a, Digest b"',
+    'Digest realm = "r", qop="auth, auth-int"',
+    'Digest nonce=n',
+  ];
   expect(splitChallenges(challenges.join(','))).toEqual(challenges);
 });
 
 it('rehome/sip answers with two hash functions and no body, and skips challenges that need more', () => {
-  const parse = (more: string): unknown => released.parseDigestChallenge(`Digest realm="r", nonce="n", ${more}`);
+  const parse = (more: string): unknown =>
+    released.parseDigestChallenge(`Digest realm="r", nonce="n", ${more}`);
   expect(['algorithm=SHA-512-256', 'algorithm=MD5-sess', 'qop=auth-int'].filter(parse)).toEqual([]);
-  const challenge = released.parseDigestChallenge(`Digest realm="http-auth@example.org", nonce="${NONCE}", qop=auth`);
-  expect(challenge && released.answerDigest(challenge, MUFASA, HASHES)).toContain('8ca523f5e9506fed4657c9700eebdbec');
+  const challenge = released.parseDigestChallenge(
+    `Digest realm="http-auth@example.org", nonce="${NONCE}", qop=auth`,
+  );
+  expect(challenge && released.answerDigest(challenge, MUFASA, HASHES)).toContain(
+    '8ca523f5e9506fed4657c9700eebdbec',
+  );
 });
 
 it.each([

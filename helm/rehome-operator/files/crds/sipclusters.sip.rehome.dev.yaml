@@ -499,7 +499,7 @@ spec:
                         type: object
                         properties:
                           methods:
-                            description: "Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. A REFER makes phones call any number: name its sources. Values: INVITE, MESSAGE, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE."
+                            description: "Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. NOTIFY and INFO mean those outside dialogs, such as a notice of voicemail; without a route they get 481. A REFER makes phones call any number: name its sources. Values: INFO, INVITE, MESSAGE, NOTIFY, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE."
                             minItems: 1
                             maxItems: 64
                             type: array
@@ -507,8 +507,8 @@ spec:
                               type: string
                               maxLength: 32
                               x-kubernetes-validations:
-                                - rule: self.upperAscii() in ['INVITE', 'MESSAGE', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE']
-                                  message: must be one of INVITE, MESSAGE, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE
+                                - rule: self.upperAscii() in ['INFO', 'INVITE', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE']
+                                  message: must be one of INFO, INVITE, MESSAGE, NOTIFY, OPTIONS, PUBLISH, REFER, REGISTER, SUBSCRIBE
                           requestUri:
                             description: "Pattern for the Request-URI, in any letter case: `user`, `user@host` or `user@host:port`, such as `+49*` or `*@example.com`. The only wildcard is `*`, for any text; `%2A` is the star key. The number of a tel URI counts as its user. A pattern without `@` is also compared with all of user@host, or with the host if there is no user. `sips:`, `tel:` or `urn:` before a pattern limits it to that scheme. URI parameters are not compared."
                             x-kubernetes-validations:
@@ -1206,7 +1206,7 @@ spec:
                             maxLength: 253
                             type: string
                       credentials:
-                        description: "Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses."
+                        description: "Digest credentials, with which the pods answer 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to requests of the pods themselves. The callers do not see these responses. Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760)."
                         required:
                           - secretName
                         nullable: true

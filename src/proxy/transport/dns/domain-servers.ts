@@ -103,7 +103,9 @@ async function listedServices(dns: Dns, domain: string, lookup: Lookup): Promise
   return records
     .toSorted(
       (left, right) =>
-        left.order - right.order || left.preference - right.preference || left.service.localeCompare(right.service),
+        left.order - right.order ||
+        left.preference - right.preference ||
+        left.service.localeCompare(right.service),
     )
     .flatMap(({ flags, replacement, service }) => {
       const transport = SERVICES.find((each) => each.service === service.toUpperCase())?.transport;
@@ -112,12 +114,17 @@ async function listedServices(dns: Dns, domain: string, lookup: Lookup): Promise
     .slice(0, MAX_SERVICES);
 }
 
-async function serversOfAll(dns: Dns, services: readonly Service[], search: ServerSearch): Promise<DomainServers> {
+async function serversOfAll(
+  dns: Dns,
+  services: readonly Service[],
+  search: ServerSearch,
+): Promise<DomainServers> {
   const found = await Promise.all(
     services.map(async ({ transport, name }) => [transport, await serversOf(dns, name, search)] as const),
   );
   const servers = new Map<Transport, readonly DomainServer[]>();
-  for (const [transport, each] of found) if (each && !servers.get(transport)?.length) servers.set(transport, each);
+  for (const [transport, each] of found)
+    if (each && !servers.get(transport)?.length) servers.set(transport, each);
   return servers;
 }
 
@@ -131,7 +138,10 @@ async function serversOf(dns: Dns, name: string, search: ServerSearch): Promise<
   if (offered.length === 0) return [];
   const servers = await Promise.all(
     offered
-      .sort((left, right) => left.priority - right.priority || left.name.localeCompare(right.name) || left.port - right.port)
+      .sort(
+        (left, right) =>
+          left.priority - right.priority || left.name.localeCompare(right.name) || left.port - right.port,
+      )
       .slice(0, search.bounds.servers)
       .map(async ({ name: host, port, priority, weight }) => {
         return { host, port, priority, weight, addresses: await addressesOf(dns, host, search) };

@@ -153,7 +153,8 @@ export class EndpointNames {
   async #findServers(host: string, only: Transport): Promise<DomainServers> {
     const lookup = new Lookup();
     const servers = await findServers(this.#dns, host, { lookup, only, bounds: MAX_TRIED });
-    if (servers.size === 0 && lookup.failures.size > 0) throw new Error(`the servers of ${host} are not known`);
+    if (servers.size === 0 && lookup.failures.size > 0)
+      throw new Error(`the servers of ${host} are not known`);
     return servers;
   }
 
@@ -174,7 +175,9 @@ export class EndpointNames {
 
 /** The addresses of a host without SRV records: each call has its own order, and keeps it. */
 function asServers(addresses: readonly string[], port: number): DomainServer[] {
-  return addresses.toSorted().map((address) => ({ host: address, port, priority: 0, weight: 0, addresses: [address] }));
+  return addresses
+    .toSorted()
+    .map((address) => ({ host: address, port, priority: 0, weight: 0, addresses: [address] }));
 }
 
 function keyOf({ address, port }: PeerAddress): string {

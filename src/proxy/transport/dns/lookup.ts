@@ -14,7 +14,8 @@ export class Lookup {
 
   /** The records of a question, such as `example.com NAPTR`, which is asked once. It never rejects. */
   ask<T>(question: string, query: () => Promise<T[]>): Promise<readonly T[]> {
-    const answer = this.#answers.get(question) ?? query().catch((error: unknown) => this.#instead(question, error));
+    const answer =
+      this.#answers.get(question) ?? query().catch((error: unknown) => this.#instead(question, error));
     this.#answers.set(question, answer);
     // The question names the type of its records.
     return answer as Promise<readonly T[]>;

@@ -7,7 +7,13 @@ import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import type { TargetAddress, TargetConfig } from '../../../schema/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { addressesInOrder, findServers, newDns, type DomainServers, type ServerSearch } from './domain-servers.ts';
+import {
+  addressesInOrder,
+  findServers,
+  newDns,
+  type DomainServers,
+  type ServerSearch,
+} from './domain-servers.ts';
 import { isNoRecord, Lookup, whyFailed } from './lookup.ts';
 
 /** How often the names of targets are resolved, in ms. */
@@ -127,7 +133,9 @@ export class TargetHosts {
     const host = withoutServers(target, transports);
     // RFC 2782: the domain says that it does not offer this.
     if (domain?.get(host.transport)?.length === 0) return [];
-    const servers = known.own.filter((address) => isIP(address) === family).map((address) => ({ ...host, address }));
+    const servers = known.own
+      .filter((address) => isIP(address) === family)
+      .map((address) => ({ ...host, address }));
     if (servers.length > 0)
       return orderForCall(servers, callId, ({ address }) => ({ key: address, weight: 1 }));
     return [host];
@@ -142,8 +150,12 @@ export class TargetHosts {
       if (each.byDns) transports.push(namedTransport(each));
       names.set(each.address, transports);
     }
-    this.#literals = new Set(all.filter(({ address }) => !names.has(address)).map(({ address }) => asReceived(address)));
-    this.#names = new Map([...names].map(([name, transports]) => [name, withDomains(this.#names.get(name), transports)]));
+    this.#literals = new Set(
+      all.filter(({ address }) => !names.has(address)).map(({ address }) => asReceived(address)),
+    );
+    this.#names = new Map(
+      [...names].map(([name, transports]) => [name, withDomains(this.#names.get(name), transports)]),
+    );
     this.#refresh();
   }
 
@@ -187,7 +199,12 @@ export class TargetHosts {
     if (!isSame) this.#changed();
   }
 
-  async #search(name: string, known: KnownName, domain: KnownDomain, only: Transport | undefined): Promise<void> {
+  async #search(
+    name: string,
+    known: KnownName,
+    domain: KnownDomain,
+    only: Transport | undefined,
+  ): Promise<void> {
     const { lookup: former, servers: before } = domain;
     const lookup = new Lookup(former);
     const bounds = { servers: MAX_KNOWN, addresses: MAX_KNOWN };
@@ -197,7 +214,8 @@ export class TargetHosts {
     } catch (error) {
       lookup.failures.set(`${name} SRV`, whyFailed(error));
     }
-    for (const [question, why] of lookup.failures) this.#failed(name, question, why, former.failures.has(question));
+    for (const [question, why] of lookup.failures)
+      this.#failed(name, question, why, former.failures.has(question));
     this.#learn(
       known,
       [...domain.servers.values()].flat().flatMap(({ addresses }) => addresses),
@@ -210,7 +228,8 @@ export class TargetHosts {
   #failed(name: string, question: string, why: string, isKnown: boolean): void {
     const { log, metrics } = this.#runtime;
     metrics.dnsFailures.inc({ of: 'target' });
-    if (!isKnown) log.warn('DNS lookup failed; keeping the last answer', { code: 'DNS_FAILED', name, question, why });
+    if (!isKnown)
+      log.warn('DNS lookup failed; keeping the last answer', { code: 'DNS_FAILED', name, question, why });
   }
 
   #learn({ addresses: known }: KnownName, addresses: readonly string[]): void {
@@ -226,8 +245,17 @@ function namedTransport({ byDns = [] }: TargetAddress): Transport | undefined {
 }
 
 /** What is known of a name, if the config has it as a domain with these transports now. */
-function withDomains(former: KnownName | undefined, transports: readonly (Transport | undefined)[]): KnownName {
-  const known: KnownName = former ?? { addresses: new Map(), own: [], domains: new Map(), isAsked: false, isFailing: false };
+function withDomains(
+  former: KnownName | undefined,
+  transports: readonly (Transport | undefined)[],
+): KnownName {
+  const known: KnownName = former ?? {
+    addresses: new Map(),
+    own: [],
+    domains: new Map(),
+    isAsked: false,
+    isFailing: false,
+  };
   known.domains = new Map(
     transports.map((only) => [only, known.domains.get(only) ?? { servers: new Map(), lookup: new Lookup() }]),
   );

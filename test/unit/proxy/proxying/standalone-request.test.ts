@@ -78,10 +78,13 @@ describe('a MESSAGE outside any dialog', () => {
   });
 });
 
-test.each(['NOTIFY', 'INFO'])('a %s outside any dialog gets 481 unless a route names its method', (method) => {
-  pod.receive(requestText(method, 'sip:c@203.0.113.1'));
-  expect([finals(), pod.sentTo(FIRST, method)]).toEqual([[481], []]);
-});
+test.each(['NOTIFY', 'INFO'])(
+  'a %s outside any dialog gets 481 unless a route names its method',
+  (method) => {
+    pod.receive(requestText(method, 'sip:c@203.0.113.1'));
+    expect([finals(), pod.sentTo(FIRST, method)]).toEqual([[481], []]);
+  },
+);
 
 describe('a route with further targets in `overflow`', () => {
   const THIRD = '10.0.0.11';

@@ -28,11 +28,18 @@ afterAll(() => {
 });
 
 function newPod(): void {
-  pod = new TestPod(proxyConfig({ targets: [{ name: 'pbx', addresses: [BOB], credentials: { directory } }] }));
+  pod = new TestPod(
+    proxyConfig({ targets: [{ name: 'pbx', addresses: [BOB], credentials: { directory } }] }),
+  );
 }
 
 function withBody(request: string): string {
-  return request.replace('Content-Length: 0', `Content-Type: text/plain\r\nContent-Length: ${String(BODY.length)}`) + BODY;
+  return (
+    request.replace(
+      'Content-Length: 0',
+      `Content-Type: text/plain\r\nContent-Length: ${String(BODY.length)}`,
+    ) + BODY
+  );
 }
 
 /** The target challenges the last request of this method; returns its last one after that. */
@@ -68,17 +75,24 @@ function isRight(request: SipMessage, credentials: string | undefined, password 
   const bytes = (text: string): string => Buffer.from(text).toString('latin1');
   let a1 = h(`${bytes(USER)}:${of('realm')}:${bytes(password)}`);
   if (of('algorithm').endsWith('-sess')) a1 = h(`${a1}:${of('nonce')}:${of('cnonce')}`);
-  const a2 = h(`${request.method}:${request.requestUri}${of('qop') === 'auth-int' ? `:${h(request.body)}` : ''}`);
+  const a2 = h(
+    `${request.method}:${request.requestUri}${of('qop') === 'auth-int' ? `:${h(request.body)}` : ''}`,
+  );
   return of('response') === h(`${a1}:${of('nonce')}:${of('nc')}:${of('cnonce')}:${of('qop')}:${a2}`);
 }
 
 describe.each(['auth', 'auth-int'])('a challenge with qop=%s', (qop) => {
-  test.each(Object.keys(FUNCTIONS).flatMap((name) => [name, `${name}-sess`]))('and %s is answered', (algorithm) => {
-    const invite = challengedCall(401, [[H.WWWAuthenticate, digest('b\xc3\xbcro', `qop="${qop}", algorithm=${algorithm}`)]]);
-    const credentials = invite.get(H.Authorization);
-    expect(credentials).toContain(`algorithm=${algorithm}, qop=${qop},`);
-    expect([invite.body, isRight(invite, credentials)]).toEqual([BODY, true]);
-  });
+  test.each(Object.keys(FUNCTIONS).flatMap((name) => [name, `${name}-sess`]))(
+    'and %s is answered',
+    (algorithm) => {
+      const invite = challengedCall(401, [
+        [H.WWWAuthenticate, digest('b\xc3\xbcro', `qop="${qop}", algorithm=${algorithm}`)],
+      ]);
+      const credentials = invite.get(H.Authorization);
+      expect(credentials).toContain(`algorithm=${algorithm}, qop=${qop},`);
+      expect([invite.body, isRight(invite, credentials)]).toEqual([BODY, true]);
+    },
+  );
 });
 
 describe('auth-int', () => {
@@ -95,17 +109,29 @@ describe('auth-int', () => {
     newPod();
     pod.pod.calls.requests.hangUp(pod.addCall({ epoch: EPOCH }).record, 1);
     const bye = challenged('BYE', 407, [...headers, [H.ProxyAuthenticate, digest('proxy')]]);
-    expect([H.Authorization, H.ProxyAuthorization].map((id) => isRight(bye, bye.get(id)))).toEqual([true, true]);
+    expect([H.Authorization, H.ProxyAuthorization].map((id) => isRight(bye, bye.get(id)))).toEqual([
+      true,
+      true,
+    ]);
   });
 });
 
 describe('of several challenges in one response', () => {
-  const ranked = ['Bearer realm="r"', ...['SHA-1', 'SHA-256', 'MD5'].map((name) => digest('r', `qop=auth, algorithm=${name}`))];
+  const ranked = [
+    'Bearer realm="r"',
+    ...['SHA-1', 'SHA-256', 'MD5'].map((name) => digest('r', `qop=auth, algorithm=${name}`)),
+  ];
 
-  test.each([[ranked], [[ranked.join(', ')]]])('the topmost known one of a realm is answered: %j', (values) => {
-    const invite = challengedCall(401, values.map((value) => [H.WWWAuthenticate, value]));
-    expect(invite.all(H.Authorization).map((value) => parameter(value, 'algorithm'))).toEqual(['SHA-256']);
-  });
+  test.each([[ranked], [[ranked.join(', ')]]])(
+    'the topmost known one of a realm is answered: %j',
+    (values) => {
+      const invite = challengedCall(
+        401,
+        values.map((value) => [H.WWWAuthenticate, value]),
+      );
+      expect(invite.all(H.Authorization).map((value) => parameter(value, 'algorithm'))).toEqual(['SHA-256']);
+    },
+  );
 
   test.each([401, 407])('those of proxies and of the endpoint are all answered after a %i', (status) => {
     const invite = challengedCall(status, [
@@ -114,11 +140,18 @@ describe('of several challenges in one response', () => {
       [H.ProxyAuthenticate, digest('b')],
     ]);
     const all = [...invite.all(H.Authorization), ...invite.all(H.ProxyAuthorization)];
-    expect(all.filter((value) => isRight(invite, value)).map((value) => parameter(value, 'realm'))).toEqual(['a', 'a', 'b']);
+    expect(all.filter((value) => isRight(invite, value)).map((value) => parameter(value, 'realm'))).toEqual([
+      'a',
+      'a',
+      'b',
+    ]);
   });
 
   test('those of four realms are answered at most', () => {
-    const headers = Array.from({ length: 50 }, (_, at): HeaderLine => [H.WWWAuthenticate, digest(String(at))]);
+    const headers = Array.from({ length: 50 }, (_, at): HeaderLine => [
+      H.WWWAuthenticate,
+      digest(String(at)),
+    ]);
     expect(challengedCall(401, headers).all(H.Authorization)).toHaveLength(4);
   });
 

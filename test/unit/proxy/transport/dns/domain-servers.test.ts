@@ -21,7 +21,11 @@ afterAll(() => {
 /** Transport, address and port of each server, as DNS lists them. */
 async function found(zone: Zone): Promise<string[]> {
   server.zone = zone;
-  const servers = await findServers(server.client, 'a.example', { lookup: new Lookup(), only: undefined, bounds: MAX_TRIED });
+  const servers = await findServers(server.client, 'a.example', {
+    lookup: new Lookup(),
+    only: undefined,
+    bounds: MAX_TRIED,
+  });
   return [...servers].flatMap(([transport, each]) =>
     each.flatMap(({ addresses, port }) =>
       addresses.map((address) => `${transport} ${address} ${String(port)}`),
@@ -94,7 +98,9 @@ describe('the order of servers', () => {
   /** The servers for each of many calls. */
   function orders(): string[][] {
     return Array.from({ length: CALLS }, (_, call) =>
-      addressesInOrder(servers, { callId: `${String(call)}@192.0.2.9`, family: 4 }).map(({ address }) => NAMES[Number(address.at(-1))]),
+      addressesInOrder(servers, { callId: `${String(call)}@192.0.2.9`, family: 4 }).map(
+        ({ address }) => NAMES[Number(address.at(-1))],
+      ),
     );
   }
 

@@ -8,7 +8,7 @@ let nowMs: number;
 let answers: { name: string; resolve: (addresses: string[]) => void; reject: (error: Error) => void }[];
 let names: EndpointNames;
 const heard = jest.fn();
-const failed = jest.fn();
+const counted = jest.fn();
 
 /** Answers when the test does. */
 const dns = newDns();
@@ -34,9 +34,9 @@ function settled(): Promise<void> {
 beforeEach(() => {
   nowMs = 0;
   answers = [];
-  names = new EndpointNames(dns, () => nowMs, failed);
+  names = new EndpointNames(dns, () => nowMs, counted);
   heard.mockClear();
-  failed.mockClear();
+  counted.mockClear();
 });
 
 describe('a name', () => {
@@ -60,7 +60,7 @@ describe('a name', () => {
     await settled();
     find('a.example');
     expect(heard.mock.calls).toEqual(Array(2).fill(['a.example']));
-    expect(failed).toHaveBeenCalledTimes(1);
+    expect(counted).toHaveBeenCalledTimes(1);
     expect(answers).toHaveLength(1);
   });
 
@@ -118,7 +118,7 @@ describe('the servers of a domain', () => {
   }
 
   test('come in their order, followed by those that have failed within 30 s', async () => {
-    names = new EndpointNames(server.client, () => nowMs, failed);
+    names = new EndpointNames(server.client, () => nowMs, counted);
     expect(await locate()).toEqual(['192.0.2.1', '192.0.2.2']);
     const failed: PeerAddress = { address: '192.0.2.1', port: 5070 };
     names.noteFailure(failed);
@@ -128,7 +128,7 @@ describe('the servers of a domain', () => {
   });
 
   test('are its own addresses for a transport without such records', async () => {
-    names = new EndpointNames(server.client, () => nowMs, failed);
+    names = new EndpointNames(server.client, () => nowMs, counted);
     expect(await locate('TCP')).toEqual(['192.0.2.3']);
   });
 });

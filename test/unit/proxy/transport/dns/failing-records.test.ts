@@ -10,7 +10,11 @@ import { fakeRuntime, ManualClock } from '../../fakes.ts';
 const ALL: Transport[] = ['UDP', 'TCP', 'TLS'];
 const DOMAIN: TargetAddress = { address: 'a.example', port: 5060, transport: 'UDP', byDns: ALL };
 const OVER_TLS: TargetAddress = { address: 'a.example', port: 5061, transport: 'TLS', byDns: ['TLS'] };
-const HOSTS: Zone = { 'a.example A': ['192.0.2.9'], 'one.example A': ['192.0.2.1'], 'two.example A': ['192.0.2.2'] };
+const HOSTS: Zone = {
+  'a.example A': ['192.0.2.9'],
+  'one.example A': ['192.0.2.1'],
+  'two.example A': ['192.0.2.2'],
+};
 const UDP: Zone = { '_sip._udp.a.example SRV': ['0 0 5070 one.example'] };
 const TLS: Zone = { '_sips._tcp.a.example SRV': ['0 0 5071 two.example'] };
 
@@ -76,17 +80,25 @@ describe('the servers of a target', () => {
     expect(names.servers()).toEqual(['UDP 192.0.2.1 5070']);
     await names.lookUp({ ...UDP, ...fault });
     expect(await names.failures()).toBe(2);
-    expect(names.warned.mock.calls).toMatchObject([[expect.any(String), { code: 'DNS_FAILED', question: Object.keys(fault)[0] }]]);
+    expect(names.warned.mock.calls).toMatchObject([
+      [expect.any(String), { code: 'DNS_FAILED', question: Object.keys(fault)[0] }],
+    ]);
   });
 
-  test.each(['a.example NAPTR', 'tls.a.example SRV', 'two.example A'])('stay while %s fails, and go when it is removed', async (question) => {
-    const zone = { 'a.example NAPTR': ['1 1 s SIPS+D2T tls.a.example'], 'tls.a.example SRV': ['0 0 5071 two.example', '1 0 5071 one.example'] };
-    const names = await new Names(DOMAIN).lookUp(zone);
-    for (let rounds = 0; rounds < 2; rounds++) await names.lookUp({ ...zone, [question]: 'fails' });
-    expect(names.servers()).toEqual(['TLS 192.0.2.2 5071', 'TLS 192.0.2.1 5071']);
-    await names.lookUp({ ...zone, [question]: [] });
-    expect(names.servers()).not.toContain('TLS 192.0.2.2 5071');
-  });
+  test.each(['a.example NAPTR', 'tls.a.example SRV', 'two.example A'])(
+    'stay while %s fails, and go when it is removed',
+    async (question) => {
+      const zone = {
+        'a.example NAPTR': ['1 1 s SIPS+D2T tls.a.example'],
+        'tls.a.example SRV': ['0 0 5071 two.example', '1 0 5071 one.example'],
+      };
+      const names = await new Names(DOMAIN).lookUp(zone);
+      for (let rounds = 0; rounds < 2; rounds++) await names.lookUp({ ...zone, [question]: 'fails' });
+      expect(names.servers()).toEqual(['TLS 192.0.2.2 5071', 'TLS 192.0.2.1 5071']);
+      await names.lookUp({ ...zone, [question]: [] });
+      expect(names.servers()).not.toContain('TLS 192.0.2.2 5071');
+    },
+  );
 
   test('follow the preference of NAPTR records that were missed at first', async () => {
     const names = await new Names(DOMAIN).lookUp({ ...UDP, ...TLS, 'a.example NAPTR': 'fails' });
@@ -98,8 +110,15 @@ describe('the servers of a target', () => {
   });
 
   test('with a named transport are those of its SRV records, whatever NAPTR offers (RFC 3263 §4.2)', async () => {
-    const names = await new Names(OVER_TLS, DOMAIN).lookUp({ ...UDP, ...TLS, 'a.example NAPTR': ['1 1 s SIP+D2U _sip._udp.a.example'] });
-    expect([names.servers(), names.servers(ALL, DOMAIN)]).toEqual([['TLS 192.0.2.2 5071'], ['UDP 192.0.2.1 5070']]);
+    const names = await new Names(OVER_TLS, DOMAIN).lookUp({
+      ...UDP,
+      ...TLS,
+      'a.example NAPTR': ['1 1 s SIP+D2U _sip._udp.a.example'],
+    });
+    expect([names.servers(), names.servers(ALL, DOMAIN)]).toEqual([
+      ['TLS 192.0.2.2 5071'],
+      ['UDP 192.0.2.1 5070'],
+    ]);
   });
 
   test('with a port are its own addresses, even if another target has the name without one', async () => {
@@ -109,13 +128,16 @@ describe('the servers of a target', () => {
 
   test('may all call, though a request is tried at only some of each IP version', async () => {
     const hosts = Array.from({ length: 12 }, (_, host) => `h${String(host)}.example`);
-    const addressesOf = (host: number): string[] => [1, 2, 3, 4, 5, 6].map((at) => `198.51.${String(host)}.${String(at)}`);
+    const addressesOf = (host: number): string[] =>
+      [1, 2, 3, 4, 5, 6].map((at) => `198.51.${String(host)}.${String(at)}`);
     const names = await new Names(DOMAIN).lookUp({
       '_sip._udp.a.example SRV': hosts.map((host) => `0 0 5060 ${host}`),
       ...Object.fromEntries(hosts.map((host, at) => [`${host} A`, addressesOf(at)])),
       'h0.example AAAA': ['2001:db8::1'],
     });
-    expect(hosts.flatMap((_, at) => addressesOf(at)).filter((address) => !names.hosts.has(address))).toEqual([]);
+    expect(hosts.flatMap((_, at) => addressesOf(at)).filter((address) => !names.hosts.has(address))).toEqual(
+      [],
+    );
     expect(names.servers()).toHaveLength(40);
     expect(names.servers(ALL, DOMAIN, 6)).toEqual(['UDP 2001:db8::1 5060']);
   });
@@ -130,5 +152,7 @@ test('a name without an address is a failure, unless it has servers', async () =
   const names = await new Names(DOMAIN).lookUp({ ...UDP, 'a.example A': [] });
   expect(names.warned).not.toHaveBeenCalled();
   await names.lookUp({ 'a.example A': [] });
-  expect(names.warned.mock.calls).toMatchObject([[expect.any(String), { question: 'a.example A', why: 'ENOTFOUND' }]]);
+  expect(names.warned.mock.calls).toMatchObject([
+    [expect.any(String), { question: 'a.example A', why: 'ENOTFOUND' }],
+  ]);
 });
