@@ -153,13 +153,13 @@ describe('a request for a registered phone', () => {
     expect(pod.finals()).toEqual([503]);
   });
 
-  test('may be a NOTIFY or an OPTIONS outside any dialog', () => {
-    const path = pod.registered();
-    pod.call(path, 'NOTIFY');
-    pod.call(path, 'OPTIONS');
-    pod.call(path, 'PUBLISH');
-    expect(pod.sentTo(PHONE.address, 'NOTIFY ')).toHaveLength(1);
-    expect(pod.sentTo(PHONE.address, 'OPTIONS ')).toHaveLength(1);
+  test.each(['NOTIFY', 'OPTIONS', 'INFO', 'PUBLISH'])('may be a %s outside any dialog', (method) => {
+    pod.call(pod.registered(), method);
+    expect(pod.sentTo(PHONE.address, `${method} `)).toHaveLength(1);
+  });
+
+  test('gets 405 if its method needs a dialog', () => {
+    pod.call(pod.registered(), 'UPDATE');
     expect(pod.finals()).toEqual([405]);
   });
 
