@@ -4,9 +4,6 @@ import type { LegHop } from './hop.ts';
 /** Headers with the identity of a caller, or of someone who diverted the call. */
 const IDENTITIES: readonly HeaderId[] = [H.PAssertedIdentity, H.RemotePartyId, H.Diversion];
 
-/** The Identity of someone who diverted the call (RFC 8946). */
-const DIVERSION_PASSPORT = /;\s*ppt\s*=\s*"?div\b/i;
-
 /** The history of a request is withheld by this in Privacy, or in the URI of an entry (RFC 7044 §10.1). */
 const HISTORY = ['history', 'header'];
 const WITHHELD_ENTRY = /[?&]privacy=(history|header)\b/i;
@@ -31,22 +28,14 @@ export function hideIdentities(edit: MessageEdit, message: SipMessage, hop: LegH
   const privacy = message.all(H.Privacy).join(';');
   const withheld = IDENTITIES.filter((id) => message.list(id).some((value) => isWithheld(value, privacy)));
   for (const id of withheld) edit.remove(id);
-  hidePassports(edit, message, withheld, privacy);
+  // The PASSporT in an Identity header repeats these numbers, and anyone can decode it (RFC 8225).
+  if (names(privacy, ['id']) || withheld.some((id) => id !== H.Diversion)) edit.remove(H.Identity);
+  else if (withheld.length > 0) edit.setAll(H.Identity, message.all(H.Identity).filter(signsNoDiversion));
   if (names(privacy, HISTORY) || message.all(H.HistoryInfo).some((value) => WITHHELD_ENTRY.test(value)))
     edit.remove(H.HistoryInfo);
 }
 
-/** The PASSporT in an Identity header repeats the numbers of these headers, and anyone can decode it (RFC 8225). */
-function hidePassports(
-  edit: MessageEdit,
-  message: SipMessage,
-  withheld: readonly HeaderId[],
-  privacy: string,
-): void {
-  if (names(privacy, ['id']) || withheld.some((id) => id !== H.Diversion)) edit.remove(H.Identity);
-  else if (withheld.length > 0)
-    edit.setAll(
-      H.Identity,
-      message.all(H.Identity).filter((value) => !DIVERSION_PASSPORT.test(value)),
-    );
+/** The types `div` and `div-o` name the number from which a call was diverted (RFC 8946). */
+function signsNoDiversion(identity: string): boolean {
+  return headerParam(identity, 'ppt')?.startsWith('div') !== true;
 }
