@@ -1,7 +1,8 @@
-import { isIP, isIPv6, SocketAddress } from 'node:net';
+import { isIP } from 'node:net';
 import { lookup as lookUpHost } from 'node:dns/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { formatHostPort } from '../../../common/host-port.ts';
+import { canonicalHost } from '../../../common/ip-address.ts';
 import { orderForCall } from '../../../common/rendezvous.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
@@ -151,7 +152,7 @@ export class TargetHosts {
       names.set(each.address, transports);
     }
     this.#literals = new Set(
-      all.filter(({ address }) => !names.has(address)).map(({ address }) => asReceived(address)),
+      all.filter(({ address }) => !names.has(address)).map(({ address }) => canonicalHost(address)),
     );
     this.#names = new Map(
       [...names].map(([name, transports]) => [name, withDomains(this.#names.get(name), transports)]),
@@ -270,9 +271,4 @@ export function withoutServers(
   const server = { address, transport: first, serverName: address };
   if (byDns === undefined) return { ...server, port, uriHost: formatHostPort(address, port) };
   return { ...server, port: defaultPort(first), uriHost: address };
-}
-
-/** An address as sockets report it: a config may write an IPv6 address in several ways. */
-function asReceived(address: string): string {
-  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 }
