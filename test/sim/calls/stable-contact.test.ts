@@ -94,11 +94,13 @@ describe.each(['callee', 'caller'] as const)(
       it('hangs up after a failover', async () => {
         run.world.node('A').crash();
         await expectRehomed();
+        expect(await run.finish()).toEqual([]);
       });
 
       it('hangs up after a move', async () => {
         expect(run.move(call, 'B')).toBe('A');
         await expectRehomed();
+        expect(await run.finish()).toEqual([]);
       });
 
       it('does not delay a drain, and hangs up after it', async () => {
@@ -112,6 +114,7 @@ describe.each(['callee', 'caller'] as const)(
         expect(isDrained).toBe(true);
         run.world.node('A').crash();
         await expectRehomed();
+        expect(await run.finish()).toEqual([]);
       });
     });
   },
