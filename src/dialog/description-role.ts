@@ -1,4 +1,4 @@
-import type { SipMessage } from '../sip/index.ts';
+import { isEarlierVersion, sdpOf, type SipMessage } from '../sip/index.ts';
 import type { DialogRecord, LegIndex, OpenRequest } from './record.ts';
 
 /** What a session description is in the exchange that it belongs to (RFC 3264). */
@@ -16,10 +16,11 @@ export function mayNegotiate({ isRequest, method, status }: SipMessage): boolean
 
 /**
  * Whether the session description in a message from the endpoint of leg `from`, which {@link mayNegotiate}, is an offer or an answer.
- * Undefined if it stands where only an answer can, and nothing was offered. `offerer` is the leg whose offer is unanswered, if that is known.
+ * Undefined if it stands where only an answer can, and nothing was offered, or if it repeats an exchange that is over.
+ * `offerer` is the leg whose offer is unanswered, if that is known.
  */
 export function descriptionRole(
-  { open }: DialogRecord,
+  { legs, open }: DialogRecord,
   from: LegIndex,
   message: SipMessage,
   offerer: LegIndex | undefined,
@@ -27,6 +28,11 @@ export function descriptionRole(
   if (message.isRequest) return roleInRequest(open, from, message);
   const { cseq, method } = message;
   const request = open.find((each) => each.from !== from && each.cseqOut === cseq && each.method === method);
+  if (method === 'INVITE' && request?.settled) {
+    // RFC 6337 §3.1.1 has all of these ignored, but some callees do move their media with the 2xx.
+    const isRepeat = offerer !== undefined || isEarlierVersion(sdpOf(message), legs[from].sdpOriginal);
+    return isRepeat ? undefined : 'answer';
+  }
   // The first description in the responses to an INVITE without one is an offer, and so are its repeats.
   if (method === 'INVITE') return request?.lateOffer ? 'offer' : 'answer';
   const wasOffered = request ? request.offer !== '' : offerer !== undefined && offerer !== from;

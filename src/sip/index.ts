@@ -1,6 +1,7 @@
 export { flat } from '../common/flat.ts';
 export { buildRequest, buildResponse, type Body, type RequestParts, type ResponseParts } from './build.ts';
 export { parseCSeq, type CSeq } from './cseq.ts';
+export { sdpOf, withDescription } from './description-body.ts';
 export {
   answerDigest,
   digestIdentity,
@@ -40,9 +41,8 @@ export {
   asAnswer,
   asOffer,
   changesSession,
+  isEarlierVersion,
   nextDescription,
-  sdpOf,
-  withDescription,
 } from './session-description.ts';
 export { formatSessionExpires, parseSessionExpires, type SessionExpires } from './session-expires.ts';
 export {

@@ -1,35 +1,3 @@
-import { H } from './header-names.ts';
-import { headerValue, indexHeaders } from './header-table.ts';
-import { mediaType } from './media-type.ts';
-import { parseMessage, SipMessage } from './message.ts';
-import { MessageEdit } from './message-edit.ts';
-import { headerParam } from './parameters.ts';
-import { ParseFailure } from './parse-failure.ts';
-
-const SDP = 'application/sdp';
-/** A description for the media before the answer, with an offer and an answer of its own (RFC 3959). */
-const EARLY_SESSION = /^early-session\b/i;
-
-/** The session description in a message: its body, or the first such part of a multipart body (RFC 5621); '' without one. */
-export function sdpOf(message: SipMessage): string {
-  const { body, contentType } = message;
-  if (body === '') return '';
-  const type = contentType === SDP ? SDP : mediaType(contentType);
-  if (type === SDP) return EARLY_SESSION.test(message.get(H.ContentDisposition) ?? '') ? '' : body;
-  const boundary = type.startsWith('multipart/') ? (headerParam(contentType, 'boundary') ?? '') : '';
-  return boundary === '' ? '' : sdpPart(body, boundary);
-}
-
-/** The message with another session description instead of its own. */
-export function withDescription(message: SipMessage, sdp: string): SipMessage {
-  const { body, contentType } = message;
-  const own = sdpOf(message);
-  if (own === sdp) return message;
-  const text = own === body ? sdp : body.replace(own.trimEnd(), () => sdp.trimEnd());
-  const changed = parseMessage(new MessageEdit(message).body(contentType, text).toString());
-  return changed instanceof SipMessage ? changed : message;
-}
-
 /** An answer as a new offer: it leaves the roles in DTLS to the other side (RFC 5763 §5). */
 export function asOffer(sdp: string): string {
   return sdp.replace(/^a=setup:\w+/gm, 'a=setup:actpass');
@@ -49,6 +17,14 @@ export function nextDescription(sdp: string, last: string): string {
   return sdp.replace(ORIGIN_PARTS, () => `${start ?? ''}${higher}${rest ?? ''}`);
 }
 
+/** Whether a description is an earlier version of `last` (RFC 3264 §8). */
+export function isEarlierVersion(sdp: string, last: string): boolean {
+  const [, start, version] = ORIGIN_PARTS.exec(sdp) ?? [];
+  const [, lastStart, lastVersion] = ORIGIN_PARTS.exec(last) ?? [];
+  if (version === undefined || lastVersion === undefined) return false;
+  return start === lastStart && BigInt(version) < BigInt(lastVersion);
+}
+
 /**
  * The description of one side as its answer to a new offer of the other. It refuses the streams that it lacks (RFC 3264 §6).
  * Where it left the roles in DTLS open, the other side had become the active one (RFC 5763 §5).
@@ -62,26 +38,6 @@ export function asAnswer(sdp: string, offer: string): string {
 
 function streamsOf(sdp: string): string[] {
   return sdp.split(/\r?\n/).filter((line) => line.startsWith('m='));
-}
-
-function sdpPart(body: string, boundary: string): string {
-  for (const part of `\r\n${body}`.split(`\r\n--${boundary}`)) {
-    const headers = indexHeaders(part, part.indexOf('\r\n') + 2);
-    if (headers === undefined || headers instanceof ParseFailure) continue;
-    const { ids, starts } = headers;
-    const [type, disposition] = [H.ContentType, H.ContentDisposition].map((id) => {
-      const line = ids.indexOf(id);
-      return line < 0 ? '' : headerValue(part, headers, line);
-    });
-    if (mediaType(type ?? '') === SDP && !EARLY_SESSION.test(disposition ?? ''))
-      return withLastLineBreak(part.slice((starts[ids.length] ?? 0) + 2));
-  }
-  return '';
-}
-
-/** The line break before a boundary belongs to the boundary (RFC 2046 §5.1.1), but each line of a description needs one. */
-function withLastLineBreak(sdp: string): string {
-  return sdp === '' || sdp.endsWith('\n') ? sdp : `${sdp}\r\n`;
 }
 
 /**

@@ -30,8 +30,8 @@ export interface RelayedMedia {
 /** An offer that is not answered yet. */
 interface Offer {
   from: LegIndex;
-  /** CSeq number of the message that had the offer. */
-  cseq: number;
+  /** Names the request that had the offer; undefined if a response to an INVITE had it. */
+  request: string | undefined;
   original: string;
 }
 
@@ -88,7 +88,7 @@ export class MediaSessions {
       if (sdp !== undefined && relay) {
         record.media = { target, relay };
         metrics.mediaSessions.inc({ result: 'relayed' });
-        this.#note(call, offer, invite.cseq);
+        this.#note(call, offer, invite);
         use(withDescription(invite, sdp));
         return;
       }
@@ -123,7 +123,7 @@ export class MediaSessions {
     const description = { from, role, sdp: original };
     this.#ask(call, this.#attemptsFor(call, description), (sdps, relay) => {
       const sdp = sdps.at(-1);
-      this.#note(call, description, message.cseq);
+      this.#note(call, description, message);
       if (relay !== record.media?.relay) {
         this.noteLost(call);
         // This one has only translated the description.
@@ -175,8 +175,9 @@ export class MediaSessions {
   }
 
   /** A request was refused. If it had an offer, the relay goes back to the descriptions in force. */
-  refused(call: MediaCall, { cseq }: SipMessage): void {
-    if (this.#offers.get(call)?.cseq !== cseq) return;
+  refused(call: MediaCall, request: SipMessage): void {
+    const offer = this.#offers.get(call);
+    if (!offer || !isVoidWithout(offer, request)) return;
     this.#offers.delete(call);
     this.restore(call);
   }
@@ -311,9 +312,9 @@ export class MediaSessions {
   }
 
   /** Remembers what the endpoints sent: an offer only when it is answered. */
-  #note(call: MediaCall, { from, role, sdp: original }: Description, cseq: number): void {
+  #note(call: MediaCall, { from, role, sdp: original }: Description, message: SipMessage): void {
     if (role === 'offer') {
-      this.#offers.set(call, { from, cseq, original });
+      this.#offers.set(call, { from, request: message.isRequest ? nameOf(message) : undefined, original });
       return;
     }
     const { legs } = call.record;
@@ -328,6 +329,16 @@ export class MediaSessions {
 function streamsIn(message: SipMessage): string {
   const sdp = mayNegotiate(message) ? sdpOf(message) : '';
   return sdp.includes('\nm=') ? sdp : '';
+}
+
+/** Both endpoints count their requests, so a number alone may belong to either. */
+function nameOf({ cseq, fromTag }: SipMessage): string {
+  return `${cseq} ${fromTag}`;
+}
+
+/** Whether the failure of a request takes an offer back. */
+function isVoidWithout(offer: Offer, request: SipMessage): boolean {
+  return offer.request === undefined ? request.method === 'INVITE' : offer.request === nameOf(request);
 }
 
 /** The descriptions in force as an offer of the caller and its answer. */

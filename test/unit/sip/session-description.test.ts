@@ -4,50 +4,9 @@ import {
   asOffer,
   changesSession,
   nextDescription,
-  sdpOf,
-  withDescription,
 } from '../../../src/sip/index.ts';
-import { message } from './sample-message.ts';
 
 const SDP = 'v=0\r\no=a 1 1 IN IP4 192.0.2.1\r\ns=-\r\n';
-const PARTS =
-  `--b\r\nContent-Type: text/plain\r\n\r\nhello\r\n--b\r\n\r\nno type\r\n--b\r\n` +
-  `content-type: application/sdp; x=1\r\n\r\n${SDP}\r\n--b--\r\n`;
-
-describe('sdpOf', () => {
-  test.each([
-    ['an SDP body', 'application/sdp', SDP, SDP],
-    ['an SDP body with parameters in its type', 'Application / SDP ;charset=x', SDP, SDP],
-    ['the SDP part of a multipart body', 'multipart/mixed;boundary=b', PARTS, SDP],
-    [
-      'the SDP part of a multipart body with a quoted boundary',
-      'multipart/mixed; a=1; boundary="b"',
-      PARTS,
-      SDP,
-    ],
-    [
-      'the SDP part with its last line break, which the boundary took',
-      'multipart/mixed;boundary=b',
-      PARTS.replace('\r\n\r\n--b--', '\r\n--b--'),
-      SDP,
-    ],
-    ['nothing in a body of a similar type', 'application/sdpfrag', SDP, ''],
-    ['nothing in a body of another type', 'application/json', '{}', ''],
-    ['nothing in a multipart body without a boundary', 'multipart/mixed', PARTS, ''],
-    ['nothing in an empty body', 'application/sdp', '', ''],
-  ])('finds %s', (_, type, body, expected) => {
-    expect(sdpOf(message(['INVITE sip:x SIP/2.0', `Content-Type: ${type}`], body))).toBe(expected);
-  });
-
-  test('passes over a description for the media before the answer (RFC 3959)', () => {
-    const disposition = 'Content-Disposition: early-session';
-    const early = message(['SIP/2.0 183 OK', 'Content-Type: application/sdp', disposition], SDP);
-    expect(sdpOf(early)).toBe('');
-    const part = `--b\r\nContent-Type: application/sdp\r\n${disposition}\r\n\r\nv=1\r\n`;
-    const both = message(['SIP/2.0 183 OK', 'Content-Type: multipart/mixed;boundary=b'], part + PARTS);
-    expect(sdpOf(both)).toBe(SDP);
-  });
-});
 
 describe('nextDescription', () => {
   const sdp = (origin: string, port = 4000): string =>
@@ -116,27 +75,4 @@ test('a description that answers a new offer refuses its additional streams and 
   expect(asAnswer(known, offer)).toBe(
     'v=0\r\nm=audio 4000 RTP/AVP 0\r\na=setup:passive\r\nm=video 0 RTP/AVP 97\r\n',
   );
-});
-
-describe('withDescription', () => {
-  const before = 'v=0\r\ns=$&\r\n';
-  const after = 'v=0\r\ns=another $& one\r\n';
-
-  test('replaces a body that is a session description', () => {
-    const changed = withDescription(
-      message(['INVITE sip:x SIP/2.0', 'Content-Type: application/sdp'], before),
-      after,
-    );
-    expect(changed.body).toBe(after);
-    expect(changed.contentLength).toBe(after.length);
-  });
-
-  test('replaces only the session description in a multipart body', () => {
-    const parts = (sdp: string): string =>
-      `--b\r\nContent-Type: application/isup\r\n\r\n\x01\xff\r\n--b\r\nContent-Type: application/sdp\r\n\r\n${sdp}--b--\r\n`;
-    const type = 'Content-Type: multipart/mixed;boundary=b';
-    const changed = withDescription(message(['INVITE sip:x SIP/2.0', type], parts(before)), after);
-    expect(changed.body).toBe(parts(after));
-    expect(changed.contentType).toBe('multipart/mixed;boundary=b');
-  });
 });

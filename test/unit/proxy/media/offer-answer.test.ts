@@ -15,6 +15,9 @@ let cseq: number;
 const AUDIO = 'm=audio 1000 RTP/AVP 0';
 const T38 = 'm=audio 0 RTP/AVP 0\r\nm=image 1002 udptl t38';
 
+const [ALICE, BOB] = [sdp('alice'), sdp('bob')];
+const RACK = { headers: 'RAck: 1 1 INVITE\r\n' };
+
 /** The session description of `who`. */
 function sdp(who: string, media = AUDIO): string {
   return `v=0\r\no=- 1 1 IN IP4 ${who}\r\ns=-\r\nc=IN IP4 ${who}\r\nt=0 0\r\n${media}\r\n`;
@@ -183,15 +186,32 @@ describe('a session description that is neither offer nor answer leaves the medi
     expect(session()).toEqual(agreed(sdp('alice'), sdp('bob')));
   });
 
+  test('in a 200 that repeats the first answer after an UPDATE', () => {
+    const invited = invite(ALICE);
+    const moved = sdp('bob-2').replace('1 1', '1 2');
+    respond(invited, 183, BOB);
+    respond(request(0, 'PRACK', '', RACK), 200);
+    respond(request(1, 'UPDATE', moved), 200, ALICE);
+    respond(invited, 200, BOB);
+    expect(session()).toEqual(agreed(ALICE, moved));
+  });
+
+  test('in a 200 that repeats the answer while an UPDATE is unanswered', () => {
+    const invited = invite(ALICE);
+    respond(invited, 183, BOB);
+    respond(request(0, 'PRACK', '', RACK), 200);
+    const update = request(1, 'UPDATE', sdp('bob-2'));
+    respond(invited, 200, BOB);
+    respond(update, 200, ALICE);
+    expect(session()).toEqual(agreed(ALICE, sdp('bob-2')));
+  });
+
   test('in the ACK of an INVITE that had the offer', () => {
     respond(invite(sdp('alice')), 200, sdp('bob'));
     request(0, 'ACK', sdp('alice', 'm=audio 0 RTP/AVP 0'), { cseq: 1 });
     expect(session()).toEqual(agreed(sdp('alice'), sdp('bob')));
   });
 });
-
-const [ALICE, BOB] = [sdp('alice'), sdp('bob')];
-const RACK = { headers: 'RAck: 1 1 INVITE\r\n' };
 
 describe('the media relay and both endpoints agree on the session', () => {
   test('after an answer in a reliable provisional response', () => {
@@ -282,6 +302,14 @@ describe('the media relay and both endpoints agree on the session', () => {
     expect(relay).toMatchObject({ known: { caller: ALICE, callee: BOB }, offerer: undefined });
     respond(request(1, method, sdp('bob-2')), 488);
     expect(relay).toMatchObject({ known: { caller: ALICE, callee: BOB }, offerer: undefined });
+  });
+
+  test('after a re-INVITE during which a request of the other endpoint with the same CSeq was refused', () => {
+    setUp();
+    const invited = request(0, 'INVITE', sdp('alice-2'));
+    respond(request(1, 'INFO', '', { cseq }), 415);
+    respond(invited, 200, BOB);
+    expect(session()).toEqual(agreed(sdp('alice-2'), BOB));
   });
 
   test('after a re-INVITE that was cancelled: on the old one', () => {

@@ -1,0 +1,61 @@
+import { H, type HeaderId } from './header-names.ts';
+import { mediaType } from './media-type.ts';
+import { parseMessage, SipMessage } from './message.ts';
+import { MessageEdit } from './message-edit.ts';
+import { CHECKSUM_HEADERS, partsOf, type BodyPart } from './multipart.ts';
+import { headerParam } from './parameters.ts';
+
+const SDP = 'application/sdp';
+/** Any other disposition, such as early-session (RFC 3959) or render, is no part of the offer and answer (RFC 3261 §20.11). */
+const SESSION = /^session\s*(?:;|$)/i;
+const MAX_NESTING = 4;
+
+/** A message, or a part of its body. */
+interface Entity {
+  readonly body: string;
+  get(id: HeaderId): string | undefined;
+}
+
+/** The description of the session in a message: its body, or the first such part of a multipart body (RFC 5621); '' without one. */
+export function sdpOf(message: SipMessage): string {
+  if (message.body === '') return '';
+  if (isDescription(message, message.contentType)) return message.body;
+  const [part] = partsAround(message, MAX_NESTING);
+  return part ? withLastLineBreak(part.body) : '';
+}
+
+/** The message with another session description instead of its own. Each Content-Length follows, and checksums are removed. */
+export function withDescription(message: SipMessage, sdp: string): SipMessage {
+  if (sdpOf(message) === sdp) return message;
+  const parts = partsAround(message, MAX_NESTING);
+  let body = parts[0]?.body.endsWith('\n') === false ? sdp.trimEnd() : sdp;
+  for (const part of parts) body = part.replacedBy(body);
+  const edit = new MessageEdit(message).body(message.contentType, body);
+  for (const name of CHECKSUM_HEADERS) edit.removeNamed(name);
+  const changed = parseMessage(edit.toString());
+  return changed instanceof SipMessage ? changed : message;
+}
+
+/** The part with the session description, followed by the parts that enclose it; none if there is no such part. */
+function partsAround(entity: Entity, depth: number): BodyPart[] {
+  const type = entity.get(H.ContentType) ?? '';
+  const boundary = mediaType(type).startsWith('multipart/') ? (headerParam(type, 'boundary') ?? '') : '';
+  if (boundary === '' || depth === 0) return [];
+  for (const part of partsOf(entity.body, boundary)) {
+    if (isDescription(part, part.get(H.ContentType) ?? '')) return [part];
+    const inner = partsAround(part, depth - 1);
+    if (inner.length > 0) return [...inner, part];
+  }
+  return [];
+}
+
+function isDescription(entity: Entity, type: string): boolean {
+  if (type !== SDP && mediaType(type) !== SDP) return false;
+  const disposition = entity.get(H.ContentDisposition);
+  return !disposition || SESSION.test(disposition);
+}
+
+/** The line break before a boundary belongs to the boundary (RFC 2046 §5.1.1), but each line of a description needs one. */
+function withLastLineBreak(sdp: string): string {
+  return sdp === '' || sdp.endsWith('\n') ? sdp : `${sdp}\r\n`;
+}
