@@ -26,7 +26,7 @@ jobs:
         parts: [checks, test demo, package, sipp, bench, api]
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    # The tests use Debian's sipp, baresip, rtpengine, Kamailio and Chromium. They also need ::1, and an init that reaps processes.
+    # The tests use Debian's sipp, baresip, rtpengine, Kamailio, Chromium and pip. They also need ::1, and an init that reaps processes.
     container:
       image: node:24-bookworm
       options: --init --shm-size 1g --sysctl net.ipv6.conf.all.disable_ipv6=0

@@ -1,5 +1,5 @@
 import { isEarlierVersion, sdpOf, type SipMessage } from '../sip/index.ts';
-import type { DialogRecord, LegIndex, OpenRequest } from './record.ts';
+import type { DialogRecord, Leg, LegIndex, OpenRequest } from './record.ts';
 
 /** What a session description is in the exchange that it belongs to (RFC 3264). */
 export type DescriptionRole = 'offer' | 'answer';
@@ -28,15 +28,21 @@ export function descriptionRole(
   if (message.isRequest) return roleInRequest(open, from, message);
   const { cseq, method } = message;
   const request = open.find((each) => each.from !== from && each.cseqOut === cseq && each.method === method);
-  if (method === 'INVITE' && request?.settled) {
-    // RFC 6337 §3.1.1 has all of these ignored, but some callees do move their media with the 2xx.
-    const isRepeat = offerer !== undefined || isEarlierVersion(sdpOf(message), legs[from].sdpOriginal);
-    return isRepeat ? undefined : 'answer';
-  }
+  if (method === 'INVITE' && request?.settled) return roleAfterAnswer(message, legs[from], offerer);
   // The first description in the responses to an INVITE without one is an offer, and so are its repeats.
   if (method === 'INVITE') return request?.lateOffer ? 'offer' : 'answer';
   const wasOffered = request ? request.offer !== '' : offerer !== undefined && offerer !== from;
   return wasOffered ? 'answer' : undefined;
+}
+
+/** RFC 6337 §3.1.1 has a description ignored that follows a reliable answer, but some callees do move their media with the 2xx. */
+function roleAfterAnswer(
+  response: SipMessage,
+  leg: Leg,
+  offerer: LegIndex | undefined,
+): 'answer' | undefined {
+  const isRepeat = offerer !== undefined || isEarlierVersion(sdpOf(response), leg.sdpOriginal);
+  return isRepeat ? undefined : 'answer';
 }
 
 function roleInRequest(

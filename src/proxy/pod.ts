@@ -5,7 +5,7 @@ import { newClusterLayer, type ClusterLayer } from './cluster/layer.ts';
 import type { MeshView } from './cluster/mesh-view.ts';
 import { newInboundLayer, type InboundLayer } from './inbound/layer.ts';
 import { newMediaLayer, type MediaLayer } from './media/layer.ts';
-import type { RelayChannel } from './media/relay-client.ts';
+import type { RelayChannel } from './media/engines/relay-channel.ts';
 import { newPhonesLayer, type PhonesLayer } from './phones/layer.ts';
 import { newProxyingLayer, type ProxyingLayer } from './proxying/layer.ts';
 import { newRehomingLayer, type RehomingLayer } from './rehoming/layer.ts';

@@ -153,7 +153,7 @@ export const EVENT_REASONS = {
   MediaRelayUnavailable: {
     type: 'Warning',
     meaning: 'A media relay does not answer every pod. Its calls move to the others.',
-    action: 'Check that it runs, and that the pods reach its ng port by UDP.',
+    action: 'Check that it runs, and that the pods reach its control port by UDP.',
   },
   CallMoveFinished: {
     type: 'Normal',

@@ -8,6 +8,7 @@ import type { ListenerDocument, MemberConfig, ProxyDocument, TargetConfig } from
 import { checkRequestUriPatterns } from './request-uri-checks.ts';
 import type { Draft } from './schema.ts';
 import { numberedShards } from './shard-names.ts';
+import { checkRelays } from './relay-checks.ts';
 import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 
 type DraftDocument = Draft<ProxyDocument>;
@@ -23,6 +24,7 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   checkListeners(document, root);
   checkOffset(document, root.key('portOffset'));
   checkRouting(document, root);
+  checkRelays(document, root);
   // The operator keeps patterns that were in force before they were checked.
   if (document.managed !== true) checkRequestUriPatterns(document.routes, root);
   checkRehoming(document.rehoming, root.key('rehoming'));

@@ -16,7 +16,7 @@ export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.
 export type { RouteConfig } from './route-settings.ts';
 export { formatTarget, type TargetAddress } from './target-address.ts';
 export { listenersTo } from './target-contact.ts';
-export type { EndpointMedia, Reach, TargetBalance, TargetProbe } from './shared-settings.ts';
+export type { EndpointMedia, Reach, RelayEngineName, TargetBalance, TargetProbe } from './shared-settings.ts';
 
 /** A listener with the address that it advertises. */
 export interface ListenerConfig extends Omit<ListenerDocument, 'advertise'> {

@@ -179,7 +179,7 @@ export const CONDITION_REASONS = {
   },
   MediaRelayUnavailable: {
     meaning: 'A media relay does not answer every pod.',
-    action: 'Check that it runs, and that the pods reach its ng port by UDP.',
+    action: 'Check that it runs, and that the pods reach its control port by UDP.',
   },
   Deleting: { meaning: 'The object is being deleted.', action: 'Nothing.' },
 } as const;

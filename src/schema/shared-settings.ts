@@ -39,6 +39,11 @@ export const endpoints = {
       doc: 'What the endpoints send and receive in calls with a media relay. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do.',
       default: 'RTP',
     },
+    mediaInterface: {
+      schema: name,
+      doc: 'Interface of the media relays that the endpoints send their media to. For rtpengine, a name from `--interface=NAME/ADDRESS`. For RTPProxy, `internal` or `external` for the addresses of `-l INTERNAL/EXTERNAL`, or a label from `-l LABEL@ADDRESS`. Default: the default interface of the relay.',
+      optional: true,
+    },
   }),
   doc: 'How the endpoints of the listener are reached.',
   default: {},
@@ -238,14 +243,21 @@ export const sharedSettings = {
   registrations,
 } as const;
 
+const relayEngine = choice('rtpengine', 'RTPProxy');
+
 /** Fields that the targets of a SipCluster and of a config file have in common. */
 export const targetFields = {
   name: { schema: name, doc: 'Name of the target; routes refer to it.' },
   mediaRelays: {
     schema: object({
+      engine: {
+        schema: relayEngine,
+        doc: 'The program that the relays run. RTPProxy cannot translate, so the listeners of its routes must have `endpoints.media: RTP`. Default: rtpengine.',
+        optional: true,
+      },
       flags: {
         schema: list(line, { maxItems: MAX_RELAY_FLAGS }),
-        doc: 'Flags for the relays, in addition to those that the calls need, as in the ng protocol of rtpengine.',
+        doc: 'Flags for the relays, in addition to those that the calls need, as in the ng protocol of rtpengine. RTPProxy takes none.',
         default: [],
       },
       whenUnavailable: {
@@ -254,7 +266,7 @@ export const targetFields = {
         default: 'Reject',
       },
     }),
-    doc: 'Makes the target a group of media relays: its addresses are the ng ports of rtpengine, over UDP. Routes name it in `media`, not in `to`.',
+    doc: 'Makes the target a group of media relays: its addresses are their UDP ports for commands, `--listen-ng` of rtpengine or `-s` of RTPProxy. Routes name it in `media`, not in `to`.',
     optional: true,
   },
   balance: {
@@ -320,6 +332,8 @@ export const targetCredentials = {
 
 /** How an endpoint sends media. */
 export type EndpointMedia = ValueOf<(typeof endpoints)['schema']>['media'];
+/** The program that a media relay runs. */
+export type RelayEngineName = ValueOf<typeof relayEngine>;
 /** How an endpoint is reached. */
 export type Reach = ValueOf<(typeof endpoints)['schema']>['reach'];
 /** How the addresses of a target are probed. */

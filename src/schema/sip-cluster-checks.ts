@@ -5,6 +5,7 @@ import type { DocumentPosition } from './document-position.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from './pod-ports.ts';
 import type { PodTemplate, Toleration } from './pod-template-schema.ts';
 import { advertisedName } from './proxy-config-environment.ts';
+import { checkRelays } from './relay-checks.ts';
 import type { Draft } from './schema.ts';
 import { metadataKey } from './schema-value.ts';
 import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.ts';
@@ -35,6 +36,7 @@ export function checkSipClusterSpec(
   checkPortStep(spec, at.key('portStep'));
   checkListeners(spec, at.key('listeners'));
   checkRouting(spec, at);
+  checkRelays(spec, at);
   checkRehoming(spec.rehoming, at.key('rehoming'));
   checkTransports(spec, at);
   checkTargets(spec, at.key('targets'));

@@ -29,6 +29,7 @@ export {
   withUri,
   type NameAddr,
 } from './name-addr.ts';
+export { mediaFamilyOf, parseStreams, type MediaStream, type MediaStreams } from './media-streams.ts';
 export { headerParam, withoutParam, withParam } from './parameters.ts';
 export { parseDeltaSeconds } from './number.ts';
 export { isOutsideDialog } from './outside-dialog.ts';

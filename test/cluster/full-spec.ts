@@ -52,7 +52,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         },
         sources: ['any', '192.0.2.0/24', '2001:db8::1'],
         trusted: false,
-        endpoints: { reach: 'Source', media: 'WebRTC' },
+        endpoints: { reach: 'Source', media: 'WebRTC', mediaInterface: 'public' },
         port: 5060,
         hostPort: true,
         advertise: { from: 'Annotation', annotation: 'example.org/address', port: 5062 },
@@ -94,7 +94,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       {
         name: 'relays',
         addresses: ['10.0.3.30:2223'],
-        mediaRelays: { flags: ['trust-address'], whenUnavailable: 'Bypass' },
+        mediaRelays: { engine: 'rtpengine', flags: ['trust-address'], whenUnavailable: 'Bypass' },
       },
       {
         name: 'media',

@@ -18,6 +18,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The message is refused.',
     },
     {
+      what: 'multipart bodies around a session description',
+      constant: ['sip/description-body.ts', 'MAX_NESTING'],
+      beyond: 'The description is not found, and passes unchanged.',
+    },
+    {
       what: 'start line and headers together, over TCP or TLS',
       constant: ['sip/stream-framing.ts', 'MAX_HEAD_BYTES'],
       unit: 'bytes',
@@ -48,6 +53,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
   ],
   'Calls and phones': [
+    {
+      what: 'streams of a call through RTPProxy',
+      constant: ['proxy/media/engines/rtpproxy.ts', 'MAX_STREAMS'],
+      beyond: 'Further streams are refused with port 0.',
+    },
     {
       what: 'early dialogs of a call',
       constant: ['dialog/early-dialogs.ts', 'MAX_EARLY_DIALOGS'],

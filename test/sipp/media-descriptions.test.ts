@@ -2,22 +2,17 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { EndpointMedia } from '../../src/schema/proxy-config.ts';
-import type { DialogRecord } from '../../src/dialog/record.ts';
-import { RelayClient } from '../../src/proxy/media/relay-client.ts';
-import { SessionCommands, type Description } from '../../src/proxy/media/session-commands.ts';
-import { systemClock } from '../../src/runtime/clock.ts';
+import type { Description } from '../../src/proxy/media/engines/relay-engine.ts';
 import { at } from '../../workbench/free-network.ts';
 import { MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
-import { sampleRecord } from '../unit/dialog/sample-record.ts';
-import { fakeRuntime } from '../unit/proxy/fakes.ts';
 import { relaysThere } from './media-relay.ts';
 import { testNetwork } from './network.ts';
+import { RelaySessions } from './relay-sessions.ts';
 
 const WITHIN_MS = 30_000;
 const HOST = 31;
 const NG_PORT = 2223;
-const FIRST_CALL = 1000;
 const KEY = `a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:${'A'.repeat(40)}`;
 const WEB = [
   'a=ice-ufrag:abcd',
@@ -67,55 +62,22 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
 
 (relaysThere() ? describe : describe.skip)('rtpengine', () => {
   let relay: MediaRelay;
-  let client: RelayClient;
-  let commands: SessionCommands;
-  let calls = 0;
+  let sessions: RelaySessions;
 
   beforeAll(async () => {
     relay = new MediaRelay(at(await testNetwork(), HOST, NG_PORT));
-    client = new RelayClient(fakeRuntime(systemClock));
-    commands = new SessionCommands({
-      client,
-      limitReports: { relayFailed: () => undefined, suspectDescription: () => undefined },
-      listeners: {
-        familyOf: () => 4,
-        isExternal: () => false,
-        mediaOf: (listener) => listener as EndpointMedia,
-      },
-      relays: { avoid: () => undefined, externalOf: () => undefined, settingsOf: () => undefined },
-    });
-    let isUp = false;
-    const ping = (): boolean => {
-      client.ask(relay.at, { command: 'ping' }, (reply) => (isUp ||= reply !== undefined));
-      return isUp;
-    };
-    await until(ping, WITHIN_MS, 'rtpengine');
+    sessions = new RelaySessions(relay);
+    await sessions.ready();
   });
 
-  afterAll(async () => {
-    await client.close();
-    await relay.kill();
-  });
-
-  function newRecord(kinds: readonly [EndpointMedia, EndpointMedia]): DialogRecord {
-    const record = sampleRecord();
-    record.id = record.id.replace('aabb', String(FIRST_CALL + ++calls));
-    for (const leg of [0, 1] as const) record.legs[leg].listener = kinds[leg];
-    return record;
-  }
+  afterAll(() => sessions.close());
 
   /** What rtpengine makes of these descriptions of a caller and a callee of these kinds. */
-  async function describeAll(
-    kinds: readonly [EndpointMedia, EndpointMedia],
+  function describeAll(
+    [caller, callee]: readonly [EndpointMedia, EndpointMedia],
     descriptions: readonly Description[],
-    isOver = true,
   ): Promise<readonly string[]> {
-    const record = newRecord(kinds);
-    const sdps = await new Promise<readonly string[] | undefined>((resolve) => {
-      commands.describe(record, relay.at, descriptions, resolve);
-    });
-    if (isOver) commands.end(record, relay.at);
-    return sdps ?? [];
+    return sessions.describe(sessions.newCall({ media: caller }, { media: callee }), descriptions);
   }
 
   test.each([
@@ -165,12 +127,15 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
     expect(sdps.map(streamsIn)).toEqual([streams, streams]);
   });
 
-  test('does not take a browser that hides its address for a call on hold', async () => {
-    const web = sdpOf('WebRTC').replace('c=IN IP4 127.0.0.1', 'c=IN IP4 0.0.0.0').replace('4000', '9');
-    const [forCallee] = await describeAll(['WebRTC', 'RTP'], [{ from: 0, role: 'offer', sdp: web }]);
-    expect(forCallee).toContain(`c=IN IP4 ${relay.at.address}\r\n`);
-    expect(forCallee).toContain('a=sendrecv');
-  });
+  test.each(['IP4 0.0.0.0', 'IP6 ::'])(
+    'does not take a browser with the address %s for a call on hold',
+    async (address) => {
+      const web = sdpOf('WebRTC').replace('c=IN IP4 127.0.0.1', `c=IN ${address}`).replace('4000', '9');
+      const [forCallee] = await describeAll(['WebRTC', 'RTP'], [{ from: 0, role: 'offer', sdp: web }]);
+      expect(forCallee).toContain(`c=IN IP4 ${relay.at.address}\r\n`);
+      expect(forCallee).toContain('a=sendrecv');
+    },
+  );
 
   test('answers a phone with the keys that it offers, though it knows DTLS, too', async () => {
     const offer = `${sdpOf('SRTP')}${WEB.slice(2, 4).join('\r\n')}\r\n`;
@@ -230,6 +195,34 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
     expect(sdps.at(-1)).toContain('a=rtcp-mux');
   });
 
+  test.each(['RTP', 'WebRTC'] as const)(
+    'multiplexes RTCP for a caller with %s that insists on it, and does not ask that of the callee',
+    async (kind) => {
+      const [forCallee, forCaller] = await describeAll(
+        [kind, 'RTP'],
+        [
+          { from: 0, role: 'offer', sdp: `${sdpOf(kind)}a=rtcp-mux\r\na=rtcp-mux-only\r\n` },
+          { from: 1, role: 'answer', sdp: sdpOf('RTP') },
+        ],
+      );
+      expect(forCallee).not.toContain('rtcp-mux');
+      expect(forCaller).toContain('a=rtcp-mux\r\n');
+    },
+  );
+
+  test('gives each stream of a BUNDLE a port of its own, and tells both endpoints of no group', async () => {
+    const bundled = [0, 1].flatMap((mid) => ['m=audio 4000 UDP/TLS/RTP/SAVPF 8', `a=mid:${mid}`, ...WEB]);
+    const sdps = await describeAll(
+      ['WebRTC', 'RTP'],
+      [
+        { from: 0, role: 'offer', sdp: sdpWith(['a=group:BUNDLE 0 1', ...bundled]) },
+        { from: 1, role: 'answer', sdp: sdpWith(['m=audio 5000 RTP/AVP 8', 'm=audio 5002 RTP/AVP 8']) },
+      ],
+    );
+    expect(sdps.map((sdp) => new Set(sdp.match(/^m=audio [1-9]\d*/gm)).size)).toEqual([2, 2]);
+    expect(sdps.join('')).not.toContain('BUNDLE');
+  });
+
   test('goes on sending to an endpoint when a stranger sends to its port at the relay, too', async () => {
     const sockets = [createSocket('udp4'), createSocket('udp4'), createSocket('udp4')] as const;
     const [caller, callee, stranger] = sockets;
@@ -243,7 +236,6 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
         { from: 0, role: 'offer', sdp: sdpOf('RTP').replace('4000', String(caller.address().port)) },
         { from: 1, role: 'answer', sdp: sdpOf('RTP').replace('4000', String(callee.address().port)) },
       ],
-      false,
     );
     let heard = 0;
     caller.on('message', () => heard++);
@@ -259,25 +251,5 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
       for (const socket of sockets) socket.close();
     });
     await expect(hears).resolves.toBeUndefined();
-  });
-
-  test('has no session left as soon as the call is over', async () => {
-    const record = newRecord(['RTP', 'RTP']);
-    const exchange: Description[] = [
-      { from: 0, role: 'offer', sdp: sdpOf('RTP') },
-      { from: 1, role: 'answer', sdp: sdpOf('RTP') },
-    ];
-    const isThere = (): Promise<boolean> =>
-      new Promise((resolve) => {
-        commands.find(record, relay.at, resolve);
-      });
-    await new Promise((resolve) => {
-      commands.describe(record, relay.at, exchange, resolve);
-    });
-    expect(await isThere()).toBe(true);
-    await new Promise((resolve) => {
-      commands.end(record, relay.at, resolve);
-    });
-    expect(await isThere()).toBe(false);
   });
 });

@@ -1,12 +1,19 @@
-import { hasRtpengine, type MediaRelay } from '../../workbench/static/media-relay.ts';
+import type { RelayEngineName } from '../../src/schema/proxy-config.ts';
+import { relaySettings, type MediaRelay } from '../../workbench/static/media-relay.ts';
+import { RELAY_PROGRAMS } from '../../workbench/static/relay-programs.ts';
 import type { Steering } from './steering.ts';
 
-/** Whether this machine has media relays; throws in CI if it has none. */
-export function relaysThere(): boolean {
-  if (hasRtpengine()) return true;
-  if (process.env['CI'] === 'true')
-    throw new Error('rtpengine is missing; install the package rtpengine-daemon');
-  process.stderr.write('SKIPPED: rtpengine is missing (Debian package rtpengine-daemon)\n');
+const REMEDIES = {
+  rtpengine: 'install the Debian package rtpengine-daemon',
+  RTPProxy: '.ci/rtpproxy gets it',
+};
+
+/** Whether this machine has media relays of a kind; throws in CI if it has none. */
+export function relaysThere(engine: RelayEngineName = 'rtpengine'): boolean {
+  if (RELAY_PROGRAMS[engine].isInstalled()) return true;
+  const problem = `${engine} is missing; ${REMEDIES[engine]}`;
+  if (process.env['CI'] === 'true') throw new Error(problem);
+  process.stderr.write(`SKIPPED: ${problem}\n`);
   return false;
 }
 
@@ -16,7 +23,7 @@ export function withRelays(
   relays: readonly MediaRelay[],
 ): Steering['shared'] {
   const addresses = relays.map(({ at }) => ({ ...at, transport: 'UDP' as const }));
-  const mediaRelays = { flags: [], whenUnavailable: 'Reject' as const };
+  const mediaRelays = { ...relaySettings(relays), flags: [], whenUnavailable: 'Reject' as const };
   return {
     ...shared,
     routes: routes.map((route) => ({ ...route, media: 'relays' })),

@@ -1,9 +1,11 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import type { RelayEngineName } from '../../src/schema/proxy-config.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
 import { Voice } from '../../workbench/phones/voice.ts';
 import { relayOf, startRelays, useRelays, type MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
+import { nightlyDescribe } from '../nightly.ts';
 import { ENDS, Fleet, hangUp, holdAndResume, type HeldCall } from './fleet.ts';
 import { relaysThere, withRelays } from './media-relay.ts';
 import { testNetwork } from './network.ts';
@@ -23,9 +25,9 @@ afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close();
 });
 
-async function network(): Promise<number> {
+async function network(engine: RelayEngineName): Promise<number> {
   const free = await testNetwork();
-  relays = startRelays(free);
+  relays = startRelays(free, engine);
   for (const relay of relays) closing.push(() => relay.kill());
   return free;
 }
@@ -44,9 +46,9 @@ async function talk(fleet: Fleet): Promise<void> {
 }
 
 /** Starts pods with media relays, through which two phones talk. */
-async function talkingFleet(): Promise<Fleet> {
+async function talkingFleet(engine: RelayEngineName): Promise<Fleet> {
   const fleet = await Fleet.start({
-    network: await network(),
+    network: await network(engine),
     configure: (config) => {
       useRelays(config, relays);
     },
@@ -78,75 +80,87 @@ async function anotherRelay(former: MediaRelay | undefined): Promise<void> {
   await until(() => relayInUse() !== undefined && relayInUse() !== former, WITHIN_MS, 'another relay');
 }
 
-(relaysThere() ? describe : describe.skip)('a call with a media relay', () => {
-  test(
-    'loses no packet when its pod dies, and goes on when its relay dies, and when the last relay starts again',
-    async () => {
-      const fleet = await talkingFleet();
-      const former = relayInUse();
-      expect(former).toBeDefined();
-      await fleet.pod(0).kill();
-      await fleet.allRehomed([call]);
-      await bothHear();
-      expect(relayInUse()).toBe(former);
-      expect(lost()).toEqual([0, 0]);
-      await holdAndResume(call, 'callee');
-      await former?.kill();
-      await anotherRelay(former);
-      await bothHear();
-      await relayInUse()?.restart();
-      await bothHear();
-      await hangUp(call, 'caller');
-    },
-    TIMEOUT_MS,
-  );
+for (const engine of ['rtpengine', 'RTPProxy'] as const) {
+  const isThere = relaysThere(engine);
+  (isThere ? describe : describe.skip)(`a call with ${engine} as its relay`, () => {
+    test(
+      'loses no packet when its pod dies, and goes on when its relay dies, and when the last relay starts again',
+      async () => {
+        const fleet = await talkingFleet(engine);
+        const former = relayInUse();
+        expect(former).toBeDefined();
+        await fleet.pod(0).kill();
+        await fleet.allRehomed([call]);
+        await bothHear();
+        expect(relayInUse()).toBe(former);
+        expect(lost()).toEqual([0, 0]);
+        await holdAndResume(call, 'callee');
+        await former?.kill();
+        await anotherRelay(former);
+        await bothHear();
+        await relayInUse()?.restart();
+        await bothHear();
+        await hangUp(call, 'caller');
+      },
+      TIMEOUT_MS,
+    );
+  });
 
-  test(
-    'goes on with one re-INVITE to each end when its pod and relay die together',
-    async () => {
-      const fleet = await talkingFleet();
-      await Promise.all([relayInUse()?.kill(), fleet.pod(0).kill()]);
-      await fleet.allRehomed([call]);
-      await bothHear();
-      expect(ENDS.map((end) => invitesOf(call[end]))).toEqual([1, 2]);
-      await hangUp(call, 'caller');
-    },
-    TIMEOUT_MS,
-  );
+  // The pods do the same for both kinds of relay.
+  const describeFurther = engine === 'rtpengine' ? describe : nightlyDescribe;
+  (isThere ? describeFurther : describe.skip)(`a call through ${engine}`, () => {
+    test(
+      'goes on with one re-INVITE to each end when its pod and relay die together',
+      async () => {
+        const fleet = await talkingFleet(engine);
+        await Promise.all([relayInUse()?.kill(), fleet.pod(0).kill()]);
+        await fleet.allRehomed([call]);
+        await bothHear();
+        expect(ENDS.map((end) => invitesOf(call[end]))).toEqual([1, 2]);
+        await hangUp(call, 'caller');
+      },
+      TIMEOUT_MS,
+    );
 
-  test(
-    'loses no packet when it moves from a pod or relay that is about to go, or from both with one re-INVITE, and back on request',
-    async () => {
-      const steered = await SteeredFleet.start({ network: await network() });
-      closing.push(() => steered.stop());
-      const { fleet, steering } = steered;
-      const use = async (some: readonly MediaRelay[]): Promise<void> => {
-        steering.shared = withRelays(steering.shared, some);
-        await steered.tellAll();
-      };
-      await use(relays);
-      await talk(fleet);
-      const former = relayInUse();
-      await steered.move(0, 1);
-      await fleet.allRehomed([call]);
-      expect(relayInUse()).toBe(former);
-      await use(relays.filter((relay) => relay !== former));
-      await anotherRelay(former);
-      await bothHear();
-      const back = { id: 'back', to: former ? hostPort(former.at) : '', calls: '', startedAtMs: Date.now() };
-      steering.shared = { ...steering.shared, callMove: back };
-      await use(relays);
-      await until(() => relayInUse() === former, WITHIN_MS, 'the former relay');
-      await bothHear();
-      const before = ENDS.map((end) => invitesOf(call[end]));
-      await moveBoth(steered, relayInUse());
-      expect(ENDS.map((end, index) => invitesOf(call[end]) - (before[index] ?? 0))).toEqual([1, 1]);
-      expect(lost()).toEqual([0, 0]);
-      await hangUp(call, 'caller');
-    },
-    TIMEOUT_MS,
-  );
-});
+    test(
+      'loses no packet when it moves from a pod or relay that is about to go, or from both with one re-INVITE, and back on request',
+      async () => {
+        const steered = await SteeredFleet.start({ network: await network(engine) });
+        closing.push(() => steered.stop());
+        const { fleet, steering } = steered;
+        const use = async (some: readonly MediaRelay[]): Promise<void> => {
+          steering.shared = withRelays(steering.shared, some);
+          await steered.tellAll();
+        };
+        await use(relays);
+        await talk(fleet);
+        const former = relayInUse();
+        await steered.move(0, 1);
+        await fleet.allRehomed([call]);
+        expect(relayInUse()).toBe(former);
+        await use(relays.filter((relay) => relay !== former));
+        await anotherRelay(former);
+        await bothHear();
+        const back = {
+          id: 'back',
+          to: former ? hostPort(former.at) : '',
+          calls: '',
+          startedAtMs: Date.now(),
+        };
+        steering.shared = { ...steering.shared, callMove: back };
+        await use(relays);
+        await until(() => relayInUse() === former, WITHIN_MS, 'the former relay');
+        await bothHear();
+        const before = ENDS.map((end) => invitesOf(call[end]));
+        await moveBoth(steered, relayInUse());
+        expect(ENDS.map((end, index) => invitesOf(call[end]) - (before[index] ?? 0))).toEqual([1, 1]);
+        expect(lost()).toEqual([0, 0]);
+        await hangUp(call, 'caller');
+      },
+      TIMEOUT_MS,
+    );
+  });
+}
 
 /** Moves all calls from the second pod to the third, and away from a relay, as when a node is drained that has both. */
 async function moveBoth({ fleet, steering }: SteeredFleet, leaving: MediaRelay | undefined): Promise<void> {

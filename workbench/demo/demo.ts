@@ -3,7 +3,7 @@ import { UsageError } from '../../src/runtime/usage-error.ts';
 import { DemoScreen, type DemoOutput } from './demo-screen.ts';
 import { StaticDemo } from './static-demo.ts';
 import { KubernetesDemo } from './kubernetes-demo.ts';
-import { hasRtpengine } from '../static/media-relay.ts';
+import { RELAY_PROGRAMS } from '../static/relay-programs.ts';
 import { wallClockMs } from '../wall-clock.ts';
 
 /** Each phone that speaks sends 50 packets a second. */
@@ -14,7 +14,7 @@ export async function runDemo(line: CommandLine, output: DemoOutput = process.st
   const hasAudio = line.has('media');
   const calls = callsIn(line, hasAudio ? CALLS.audible : CALLS.silent);
   const screen = new DemoScreen(output, wallClockMs(), line.has('plain'));
-  if (hasAudio && !hasRtpengine()) {
+  if (hasAudio && !RELAY_PROGRAMS.rtpengine.isInstalled()) {
     screen.text('--media needs rtpengine, which is not installed (Debian package rtpengine-daemon).', 'bad');
     return 1;
   }

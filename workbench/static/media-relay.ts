@@ -1,30 +1,31 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import type { RelayEngineName } from '../../src/schema/proxy-config.ts';
 import { at } from '../free-network.ts';
 import { hostPort, type SocketAddress } from '../phones/phone-address.ts';
 import type { PhoneCall } from '../phones/phone-call.ts';
+import { RELAY_PROGRAMS } from './relay-programs.ts';
 import type { ConfigDocument } from './static-config.ts';
 
 /** Each relay has an address of its own. */
 const HOSTS = [31, 32];
-const NG_PORT = 2223;
-const OPTIONS = ['--config-file=none', '--foreground', '--table=-1', '--log-stderr', '--log-level=4'];
-
-/** Whether this machine has rtpengine (Debian package `rtpengine-daemon`). */
-export function hasRtpengine(): boolean {
-  return spawnSync('rtpengine', ['--version']).error === undefined;
-}
+const CONTROL_PORT = 2223;
 
 /** Starts two relays in a network of loopback addresses. */
-export function startRelays(network: number): MediaRelay[] {
-  return HOSTS.map((host) => new MediaRelay(at(network, host, NG_PORT)));
+export function startRelays(network: number, engine?: RelayEngineName): MediaRelay[] {
+  return HOSTS.map((host) => new MediaRelay(at(network, host, CONTROL_PORT), engine));
+}
+
+/** The `mediaRelays` of a target with these relays. Pods of earlier releases know no `engine`. */
+export function relaySettings(relays: readonly MediaRelay[]): { engine?: RelayEngineName } {
+  return relays.some(({ engine }) => engine === 'RTPProxy') ? { engine: 'RTPProxy' } : {};
 }
 
 /** Sends the media of all calls through these relays. */
 export function useRelays(config: ConfigDocument, relays: readonly MediaRelay[]): void {
   const addresses = relays.map((relay) => hostPort(relay.at));
   const targets = config['targets'] as object[];
-  config['targets'] = [...targets, { name: 'relays', addresses, mediaRelays: {} }];
+  config['targets'] = [...targets, { name: 'relays', addresses, mediaRelays: relaySettings(relays) }];
   config['routes'] = (config['routes'] as object[]).map((route) => ({ ...route, media: 'relays' }));
 }
 
@@ -36,14 +37,18 @@ export function relayOf({ ledger }: PhoneCall, relays: readonly MediaRelay[]): M
   return relays.find(({ at: { address } }) => described?.text.includes(`\r\nc=IN IP4 ${address}\r\n`));
 }
 
-/** An rtpengine on this machine, which forwards in its own process. */
+/** A media relay on this machine, which forwards in its own process. */
 export class MediaRelay {
-  /** Its ng port. */
+  /** Its control port. */
   readonly at: SocketAddress;
+  readonly engine: RelayEngineName;
+  readonly #options: readonly string[] | undefined;
   #child: ChildProcess;
 
-  constructor(ng: SocketAddress) {
-    this.at = ng;
+  constructor(control: SocketAddress, engine: RelayEngineName = 'rtpengine', options?: readonly string[]) {
+    this.at = control;
+    this.engine = engine;
+    this.#options = options;
     this.#child = this.#spawn();
   }
 
@@ -66,7 +71,6 @@ export class MediaRelay {
   }
 
   #spawn(): ChildProcess {
-    const own = [`--interface=${this.at.address}`, `--listen-ng=${hostPort(this.at)}`];
-    return spawn('rtpengine', [...OPTIONS, ...own], { stdio: 'ignore' });
+    return RELAY_PROGRAMS[this.engine].start(this.at, this.#options);
   }
 }

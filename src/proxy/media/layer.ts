@@ -1,7 +1,7 @@
 import type { BaseLayer } from '../base/layer.ts';
 import type { TransportLayer } from '../transport/layer.ts';
+import type { RelayChannel } from './engines/relay-channel.ts';
 import { MediaSessions } from './media-sessions.ts';
-import type { RelayChannel } from './relay-client.ts';
 import { MediaRelays } from './relays.ts';
 
 /** Media relays, and the sessions that calls have there. */
@@ -20,6 +20,6 @@ export function newMediaLayer({ base, transport }: Below, client: RelayChannel):
   const relays = new MediaRelays(runtime, client, touchReport);
   return {
     relays,
-    sessions: new MediaSessions(runtime, { client, limitReports, listeners: transport.listeners, relays }),
+    sessions: new MediaSessions(runtime, { limitReports, listeners: transport.listeners, relays }),
   };
 }

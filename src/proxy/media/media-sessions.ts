@@ -1,12 +1,21 @@
 import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts';
 import { otherLeg, type DialogRecord, type LegIndex, type PeerAddress } from '../../dialog/record.ts';
-import { asAnswer, flat, nextDescription, sdpOf, withDescription, type SipMessage } from '../../sip/index.ts';
+import {
+  asAnswer,
+  flat,
+  nextDescription,
+  parseStreams,
+  sdpOf,
+  withDescription,
+  type SipMessage,
+} from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { DeliveryQueue, type CallGate } from './delivery-queue.ts';
-import type { MediaQuality } from './media-quality.ts';
+import type { MediaQuality } from './engines/media-quality.ts';
+import type { Description } from './engines/relay-engine.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
-import { SessionCommands, type Description, type SessionCommandParts } from './session-commands.ts';
+import { SessionCommands, type SessionCommandParts } from './session-commands.ts';
 
 /** A call as its media session sees it. */
 export interface MediaCall {
@@ -114,16 +123,19 @@ export class MediaSessions {
       return;
     }
     const leg = record.legs[from];
-    const offerer = this.#offers.get(call)?.from;
-    const role = descriptionRole(record, from, message, offerer);
-    if (role === undefined || (original === leg.sdpOriginal && offerer === undefined)) {
+    const open = this.#offers.get(call);
+    const role = descriptionRole(record, from, message, open?.from);
+    if (role === undefined || (original === leg.sdpOriginal && !open)) {
       use(withDescription(message, leg.sdpReceived || original));
       return;
     }
-    const description = { from, role, sdp: original };
+    const description = { from, role, sdp: original, offer: open?.original };
     this.#ask(call, this.#attemptsFor(call, description), (sdps, relay) => {
       const sdp = sdps.at(-1);
       this.#note(call, description, message);
+      // The result of an offer that was only repeated reaches no endpoint.
+      if (sdps.length > 1 && movesPorts(sdps[0], record.legs[otherLeg(from)].sdpReceived))
+        this.noteLost(call);
       if (relay !== record.media?.relay) {
         this.noteLost(call);
         // This one has only translated the description.
@@ -162,7 +174,7 @@ export class MediaSessions {
     }
     const descriptions: Description[] = [
       { from, role: 'offer', sdp: original },
-      { from: far, role: 'answer', sdp: asAnswer(legs[far].sdpOriginal, original) },
+      { from: far, role: 'answer', sdp: asAnswer(legs[far].sdpOriginal, original), offer: original },
     ];
     const isUsable = this.#parts.relays.isUsable(media.target, media.relay);
     this.#ask(call, isUsable ? [{ relay: media.relay, descriptions, isNew: false }] : [], (sdps) => {
@@ -194,7 +206,8 @@ export class MediaSessions {
     } else if (this.#parts.relays.isUsable(media.target, media.relay)) {
       const attempt = { relay: media.relay, descriptions: exchangeOf(record), isNew: false };
       this.#ask(call, [attempt], (sdps) => {
-        if (sdps.length === 0) this.noteLost(call);
+        const isMoved = legs.some(({ sdpReceived }, index) => movesPorts(sdps[index], sdpReceived));
+        if (sdps.length === 0 || isMoved) this.noteLost(call);
       });
     }
   }
@@ -218,9 +231,9 @@ export class MediaSessions {
       settled(undefined);
       return;
     }
-    this.#commands.end(record, relay, (reply) => {
-      if (reply && reply.quality.mos > 0) this.#runtime.metrics.mediaMos.observe(reply.quality.mos);
-      settled({ relay: nameOfRelay(relay), quality: reply?.quality });
+    this.#commands.end(record, relay, (quality) => {
+      if (quality && quality.mos > 0) this.#runtime.metrics.mediaMos.observe(quality.mos);
+      settled({ relay: nameOfRelay(relay), quality });
     });
   }
 
@@ -329,6 +342,15 @@ export class MediaSessions {
 function streamsIn(message: SipMessage): string {
   const sdp = mayNegotiate(message) ? sdpOf(message) : '';
   return sdp.includes('\nm=') ? sdp : '';
+}
+
+/** Whether a relay has other ports for a stream than an endpoint knows: it has lost the session, and taken the offer for a new one. */
+function movesPorts(sdp: string | undefined, known: string): boolean {
+  const { streams } = parseStreams(known);
+  return parseStreams(sdp ?? '').streams.some(({ port }, index) => {
+    const knownPort = streams[index]?.port ?? 0;
+    return port !== 0 && knownPort !== 0 && port !== knownPort;
+  });
 }
 
 /** Both endpoints count their requests, so a number alone may belong to either. */

@@ -1,8 +1,12 @@
 import { fnv1a } from '../../common/fnv.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
-import type { TargetConfig } from '../../schema/proxy-config.ts';
+import type { MediaSession, PeerAddress } from '../../dialog/record.ts';
+import type { RelayEngineName, TargetConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { nameOfRelay, type RelayChannel } from './relay-client.ts';
+import type { RelayChannel } from './engines/relay-channel.ts';
+import type { RelayEngine } from './engines/relay-engine.ts';
+import { Rtpengine } from './engines/rtpengine.ts';
+import { RtpProxy } from './engines/rtpproxy.ts';
+import { nameOfRelay } from './relay-client.ts';
 
 const PING_EVERY_MS = 250;
 /** Pings without an answer after which a relay takes no calls, and loses those that it has. A pause of this pod counts as one. */
@@ -14,6 +18,7 @@ const LAST_RANK = 2 ** 32;
 
 interface Relay {
   readonly address: PeerAddress;
+  readonly engine: RelayEngine;
   /** Pings since its last answer. */
   unanswered: number;
   avoidedUntilMs: number;
@@ -24,6 +29,7 @@ interface Relay {
 export class MediaRelays {
   readonly #runtime: Runtime;
   readonly #client: RelayChannel;
+  readonly #engines: Readonly<Record<RelayEngineName, RelayEngine>>;
   readonly #touchReport: () => void;
   /** By host:port. */
   readonly #relays = new Map<string, Relay>();
@@ -39,6 +45,7 @@ export class MediaRelays {
   constructor(runtime: Runtime, client: RelayChannel, touchReport: () => void) {
     this.#runtime = runtime;
     this.#client = client;
+    this.#engines = { rtpengine: new Rtpengine(client), RTPProxy: new RtpProxy(client) };
     this.#touchReport = touchReport;
   }
 
@@ -58,12 +65,16 @@ export class MediaRelays {
     this.#changes++;
     const groups = targets.filter(({ mediaRelays }) => mediaRelays !== undefined);
     this.#targets = new Map(groups.map((target) => [target.name, target]));
-    const addresses = groups.flatMap((target) => target.addresses);
-    const wanted = new Map(
-      addresses.map(({ address, port }) => [nameOfRelay({ address, port }), { address, port }]),
-    );
-    for (const name of this.#relays.keys()) if (!wanted.has(name)) this.#forget(name);
-    for (const [name, address] of wanted) if (!this.#relays.has(name)) this.#add(name, address);
+    const wanted = new Map<string, Pick<Relay, 'address' | 'engine'>>();
+    for (const target of groups) {
+      const engine = this.#engineOfTarget(target.name);
+      for (const { address, port } of target.addresses)
+        wanted.set(nameOfRelay({ address, port }), { address: { address, port }, engine });
+    }
+    for (const [name, { engine }] of this.#relays)
+      if (wanted.get(name)?.engine !== engine) this.#forget(name);
+    for (const [name, { address, engine }] of wanted)
+      if (!this.#relays.has(name)) this.#add(name, address, engine);
     const relaysOf = (target: TargetConfig): Relay[] =>
       target.addresses.flatMap((address) => this.#relays.get(nameOfRelay(address)) ?? []);
     this.#byTarget = new Map(groups.map((target) => [target.name, relaysOf(target)]));
@@ -88,6 +99,11 @@ export class MediaRelays {
   /** Settings of a group of relays. */
   settingsOf(target: string): TargetConfig['mediaRelays'] {
     return this.#targets.get(target)?.mediaRelays;
+  }
+
+  /** What kind of relay this is. One that is no longer listed is taken to be like the others of its target. */
+  engineOf(target: string, relay: PeerAddress): RelayEngine {
+    return this.#relays.get(nameOfRelay(relay))?.engine ?? this.#engineOfTarget(target);
   }
 
   /** The working relays of a target, in an order that differs from call to call; those to avoid come last. */
@@ -126,7 +142,7 @@ export class MediaRelays {
   }
 
   /** Asks whether a relay works now, and calls `works` if it answers within a second. */
-  confirm(relay: PeerAddress, works: () => void): void {
+  confirm({ relay, target }: MediaSession, works: () => void): void {
     const name = nameOfRelay(relay);
     const others = this.#confirmations.get(name);
     if (others) {
@@ -135,9 +151,9 @@ export class MediaRelays {
     }
     const waiting = [works];
     this.#confirmations.set(name, waiting);
-    this.#client.ask(relay, { command: 'ping' }, (reply) => {
+    this.engineOf(target, relay).ping(relay, (isAnswered) => {
       this.#confirmations.delete(name);
-      if (reply?.result) for (const each of waiting) each();
+      if (isAnswered) for (const each of waiting) each();
     });
   }
 
@@ -151,8 +167,12 @@ export class MediaRelays {
     return this.#targets.get(target)?.addresses.find((each) => isSame(each, relay));
   }
 
-  #add(name: string, address: PeerAddress): void {
-    const relay = { address, unanswered: 0, avoidedUntilMs: 0, isUp: true };
+  #engineOfTarget(target: string): RelayEngine {
+    return this.#engines[this.settingsOf(target)?.engine ?? 'rtpengine'];
+  }
+
+  #add(name: string, address: PeerAddress, engine: RelayEngine): void {
+    const relay = { address, engine, unanswered: 0, avoidedUntilMs: 0, isUp: true };
     this.#relays.set(name, relay);
     this.#runtime.metrics.mediaRelayUp.set({ relay: name }, 1);
     this.#ping(relay);
@@ -180,8 +200,8 @@ export class MediaRelays {
 
   #ping(relay: Relay): void {
     relay.unanswered++;
-    this.#client.ask(relay.address, { command: 'ping' }, (reply) => {
-      if (!reply?.result) return;
+    relay.engine.ping(relay.address, (isAnswered) => {
+      if (!isAnswered) return;
       relay.unanswered = 0;
       this.#judge(relay, true);
     });

@@ -112,7 +112,7 @@ export class MediaMoves {
     if (!relays.isUsable(media.target, media.relay))
       return this.mayMove(call) && relays.inOrder(media.target, id).length > 0;
     if (isPodDead)
-      relays.confirm(media.relay, () => {
+      relays.confirm(media, () => {
         rehoming.keepRelay(call);
       });
     return isPodDead;

@@ -102,6 +102,11 @@ export class Listeners {
     return this.#endpoints.get(listener)?.media ?? 'RTP';
   }
 
+  /** The interface of the media relays that the endpoints of a listener get; undefined for the default one. */
+  mediaInterfaceOf(listener: string): string | undefined {
+    return this.#endpoints.get(listener)?.mediaInterface;
+  }
+
   /** Whether the endpoints of a listener get the external address of the pod's node. */
   isExternal(listener: string): boolean {
     return this.#external.has(listener);

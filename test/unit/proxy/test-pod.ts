@@ -2,7 +2,7 @@ import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
-import type { RelayClient } from '../../../src/proxy/media/relay-client.ts';
+import type { NgCommand, NgReply } from '../../../src/proxy/media/engines/ng-protocol.ts';
 import { Pod } from '../../../src/proxy/pod.ts';
 import type { TargetChooser } from '../../../src/proxy/routes/target-chooser.ts';
 import type { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
@@ -25,13 +25,11 @@ export const BOB = '192.0.2.20';
 
 const NO_SERVERS: FindServers = () => Promise.resolve(new Map());
 
-type RelayArguments = Parameters<RelayClient['ask']>;
-
 /** A command for a media relay, and what its reply is given to. */
-export interface RelayRequest {
-  relay: RelayArguments[0];
-  command: RelayArguments[1];
-  settled: NonNullable<RelayArguments[2]>;
+export interface RelayRequest<Command = NgCommand, Reply = NgReply> {
+  relay: { address: string; port: number };
+  command: Command;
+  settled: (reply: Reply | undefined, wasWorking?: boolean) => void;
 }
 
 /** A pod that owns its only shard, on a clock of its own and without sockets. */
@@ -69,8 +67,8 @@ export class TestPod {
       runtime: this.runtime,
       mesh: this.mesh.view,
       relayChannel: {
-        ask: (...[relay, command, settled]: RelayArguments) => {
-          this.relayed.push({ relay, command, settled: settled ?? ((): void => undefined) });
+        ask: (relay, _protocol, command, settled) => {
+          this.relayed.push({ relay, command, settled } as RelayRequest);
         },
         close: () => {
           for (const { settled } of this.relayed.splice(0)) settled(undefined);

@@ -1,10 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  asAnswer,
-  asOffer,
-  changesSession,
-  nextDescription,
-} from '../../../src/sip/index.ts';
+import { asAnswer, asOffer, changesSession, nextDescription } from '../../../src/sip/index.ts';
 
 const SDP = 'v=0\r\no=a 1 1 IN IP4 192.0.2.1\r\ns=-\r\n';
 

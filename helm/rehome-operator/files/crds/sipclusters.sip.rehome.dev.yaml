@@ -368,6 +368,13 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.upperAscii() in ['RTP', 'SRTP', 'WEBRTC']
                                 message: must be one of RTP, SRTP, WebRTC
+                          mediaInterface:
+                            description: "Interface of the media relays that the endpoints send their media to. For rtpengine, a name from `--interface=NAME/ADDRESS`. For RTPProxy, `internal` or `external` for the addresses of `-l INTERNAL/EXTERNAL`, or a label from `-l LABEL@ADDRESS`. Default: the default interface of the relay."
+                            x-kubernetes-validations:
+                              - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
+                                message: must be a name of letters, digits, ".", "-" and "_"
+                            maxLength: 63
+                            type: string
                       origins:
                         description: "Origins of the web pages that may open a WebSocket, such as https://phone.example; others get 403. Clients other than browsers send none and may connect. Default: any."
                         minItems: 1
@@ -817,12 +824,19 @@ spec:
                         maxLength: 63
                         type: string
                       mediaRelays:
-                        description: "Makes the target a group of media relays: its addresses are the ng ports of rtpengine, over UDP. Routes name it in `media`, not in `to`."
+                        description: "Makes the target a group of media relays: its addresses are their UDP ports for commands, `--listen-ng` of rtpengine or `-s` of RTPProxy. Routes name it in `media`, not in `to`."
                         nullable: true
                         type: object
                         properties:
+                          engine:
+                            description: "The program that the relays run. RTPProxy cannot translate, so the listeners of its routes must have `endpoints.media: RTP`. Default: rtpengine. Values: rtpengine, RTPProxy."
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['RTPENGINE', 'RTPPROXY']
+                                message: must be one of rtpengine, RTPProxy
                           flags:
-                            description: Flags for the relays, in addition to those that the calls need, as in the ng protocol of rtpengine.
+                            description: Flags for the relays, in addition to those that the calls need, as in the ng protocol of rtpengine. RTPProxy takes none.
                             maxItems: 16
                             default: []
                             type: array

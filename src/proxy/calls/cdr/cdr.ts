@@ -6,7 +6,7 @@ import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
 import { podNameOf } from '../../../schema/member-id.ts';
 import { H, uriOf, withoutParam, type SipMessage } from '../../../sip/index.ts';
-import type { MediaQuality } from '../../media/media-quality.ts';
+import type { MediaQuality } from '../../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { addressesOf, addressOf, textOf } from './cdr-text.ts';

@@ -1,4 +1,4 @@
-import type { RelayReply } from '../../../../src/proxy/media/relay-client.ts';
+import type { NgReply } from '../../../../src/proxy/media/engines/ng-protocol.ts';
 import type { RelayRequest } from '../test-pod.ts';
 
 type Tag = 'caller' | 'callee';
@@ -24,7 +24,7 @@ export class FakeRelay {
     for (let next = requests.shift(); next; next = requests.shift()) next.settled(this.#reply(next.command));
   }
 
-  #reply({ command, sdp, ...tags }: RelayRequest['command']): RelayReply {
+  #reply({ command, sdp, ...tags }: RelayRequest['command']): NgReply {
     const reply = { result: 'ok', sdp: relayed(String(sdp)), quality: NOTHING_MEASURED };
     const offerer = tags['from-tag'] as Tag;
     if (command === 'offer') {

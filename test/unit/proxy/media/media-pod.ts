@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import type { RelayReply } from '../../../../src/proxy/media/relay-client.ts';
+import type { NgReply } from '../../../../src/proxy/media/engines/ng-protocol.ts';
 import { buildResponse, sdpOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { copyOfRecord, EPOCH, proxyConfig, takenOver } from '../fakes.ts';
 import { CALLER, callersRequest, TestPod, type RelayRequest } from '../test-pod.ts';
@@ -85,12 +85,12 @@ export function nextOffer(): RelayRequest {
 }
 
 const NOTHING_MEASURED = { callerPackets: 0, calleePackets: 0, mos: 0 };
-export const reply = (result: string, text = ''): RelayReply => ({
+export const reply = (result: string, text = ''): NgReply => ({
   result,
   sdp: text,
   quality: NOTHING_MEASURED,
 });
-export const ok = (port: number): RelayReply => reply('ok', sdp(port));
+export const ok = (port: number): NgReply => reply('ok', sdp(port));
 
 export function answer(request: SipMessage | undefined, port: number): void {
   if (!request) throw new Error('there is no request');
@@ -120,12 +120,12 @@ export function setUp(): { relay: string } {
 }
 
 /** The pod dies, and another one takes its calls over. */
-export async function takeOver(): Promise<void> {
+export async function takeOver(startNext: () => Promise<void> = start): Promise<void> {
   const copies = [...pod.pod.calls.table.values()].map(({ record }) => {
     for (const leg of record.legs) leg.home = { pod: 'b', epoch: EPOCH - 1 };
     return copyOfRecord(record);
   });
-  await start();
+  await startNext();
   pass(100);
   pod.events.dispatch(takenOver(copies, { reason: 'dead' }));
 }

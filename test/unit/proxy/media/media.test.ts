@@ -125,6 +125,20 @@ describe('a call with a media relay', () => {
     expect(onlyCommand().command).toMatchObject({ command: 'answer', sdp: sdp(2000) });
   });
 
+  test.each([
+    [3000, false],
+    [3004, true],
+  ])('after a refused offer, with the port %i for the old one, needs a new session: %s', (port, isLost) => {
+    setUp();
+    const call = onlyCall();
+    pod.receive(withBody(callersRequest(call, 'INVITE', 2), sdp(1002)));
+    onlyCommand().settled(ok(3002));
+    pod.answer(pod.sentTo(PBX, 'INVITE')[1], 488);
+    onlyCommand().settled(ok(port));
+    onlyCommand().settled(ok(4000));
+    expect(call.hasLostMedia).toBe(isLost);
+  });
+
   test('counts what the endpoints sent among the memory of the call', () => {
     setUp();
     const [call] = pod.pod.calls.table.values();

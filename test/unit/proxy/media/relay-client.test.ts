@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { RelayClient, type RelayReply } from '../../../../src/proxy/media/relay-client.ts';
+import { RelayClient } from '../../../../src/proxy/media/relay-client.ts';
+import { NG, type NgReply } from '../../../../src/proxy/media/engines/ng-protocol.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { until } from '../transport/loopback.ts';
 
@@ -24,9 +25,9 @@ afterEach(async () => {
   relay.close();
 });
 
-function ping(): Promise<RelayReply | undefined> {
+function ping(): Promise<NgReply | undefined> {
   return new Promise((resolve) => {
-    client.ask({ address: '127.0.0.1', port: relay.address().port }, { command: 'ping' }, resolve);
+    client.ask({ address: '127.0.0.1', port: relay.address().port }, NG, { command: 'ping' }, resolve);
   });
 }
 
@@ -63,7 +64,7 @@ async function offer(answer: (body: string) => string | undefined) {
   });
   const outcome = new Promise((resolve) => {
     const at = { address: '127.0.0.1', port: relay.address().port };
-    client.ask(at, { sdp: 's=M\xfc', command: 'offer' }, (reply, wasWorking) => {
+    client.ask(at, NG, { sdp: 's=M\xfc', command: 'offer' }, (reply, wasWorking) => {
       resolve({ reply, wasWorking });
     });
   });

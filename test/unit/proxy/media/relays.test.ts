@@ -15,7 +15,12 @@ test('a relay that does not answer is reported until it is removed, and each cha
   const silent = '10.0.0.32';
   let reports = 0;
   const client = {
-    ask: ({ address }: { address: string }, _command: object, settled: (reply: object) => void) => {
+    ask: (
+      { address }: { address: string },
+      _protocol: object,
+      _command: object,
+      settled: (reply: object) => void,
+    ) => {
       if (address !== silent) settled({ result: 'pong', sdp: '' });
     },
     close: () => Promise.resolve(),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decode, encode } from '../../../../src/proxy/media/bencode.ts';
+import { decode, encode } from '../../../../../src/proxy/media/engines/bencode.ts';
 import fc from 'fast-check';
 
 test('dictionaries are written with sorted keys', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { qualityIn } from '../../../../src/proxy/media/media-quality.ts';
-import fc from '../../../fast-check.ts';
+import { qualityIn } from '../../../../../src/proxy/media/engines/media-quality.ts';
+import fc from '../../../../fast-check.ts';
 
 const stream = (packets: number, ...flags: string[]): object => ({ flags, stats: { packets } });
 const endpoint = (...streams: object[]): object => ({ medias: [{ streams }] });

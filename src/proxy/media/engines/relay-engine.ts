@@ -1,0 +1,61 @@
+import type { DescriptionRole } from '../../../dialog/description-role.ts';
+import type { LegIndex, PeerAddress } from '../../../dialog/record.ts';
+import type { EndpointMedia } from '../../../schema/proxy-config.ts';
+import type { MediaQuality } from './media-quality.ts';
+
+/** Names of the two endpoints of a call in commands to relays. No text that an endpoint has chosen names a session. */
+export const TAGS = ['caller', 'callee'] as const;
+
+/** A session description of one endpoint. */
+export interface Description {
+  readonly from: LegIndex;
+  readonly role: DescriptionRole;
+  readonly sdp: string;
+  /** The offer that an answer belongs to, unless that is the description in force of the other endpoint. */
+  readonly offer?: string | undefined;
+}
+
+/** One endpoint of a call, and how it reaches the relay. */
+export interface RelaySide {
+  /** Its description in force; '' for none. */
+  readonly sdp: string;
+  readonly media: EndpointMedia;
+  /** IP version of its media: that of its description, or else that of its listener. */
+  readonly family: 4 | 6;
+  readonly interface: string | undefined;
+  /** The address that it gets instead of the relay's own. */
+  readonly external: string | undefined;
+}
+
+/** A call at one relay. */
+export interface RelaySession {
+  readonly relay: PeerAddress;
+  readonly id: string;
+  readonly sides: readonly [RelaySide, RelaySide];
+  /** `mediaRelays.flags`. */
+  readonly flags: readonly string[];
+}
+
+/** Why a relay has not translated a description. */
+export interface RelayFailure {
+  /** `full`: the relay takes no more calls for now. `suspect`: it fell silent on this description, which may have crashed it. */
+  readonly kind: 'failed' | 'full' | 'suspect';
+  readonly reason: string;
+}
+
+export const NO_ANSWER: RelayFailure = { kind: 'failed', reason: 'no answer' };
+
+/** A kind of media relay. Each method calls its callback once. */
+export interface RelayEngine {
+  ping(relay: PeerAddress, settled: (isAnswered: boolean) => void): void;
+  /** `settled` gets the description as the other endpoint needs it. */
+  translate(
+    session: RelaySession,
+    description: Description,
+    settled: (outcome: string | RelayFailure) => void,
+  ): void;
+  /** `settled` gets the reason if the relay answers that it lacks the session. */
+  find(session: RelaySession, settled: (lacking: string | undefined) => void): void;
+  /** `settled` gets undefined if the relay does not answer. */
+  end(session: RelaySession, settled: (quality: MediaQuality | undefined) => void): void;
+}

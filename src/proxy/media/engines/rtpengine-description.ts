@@ -1,0 +1,44 @@
+import type { EndpointMedia } from '../../../schema/proxy-config.ts';
+import { parseStreams } from '../../../sip/index.ts';
+
+const CONNECTION = /^c=.*\r?\n/m;
+const MUX = /^a=rtcp-mux\r?\n/gm;
+const MUX_ONLY = /^a=rtcp-mux-only\r?\n/gm;
+const DTLS = /^a=(?:fingerprint|setup):.*\r?\n/gm;
+
+/** The description of such an endpoint as rtpengine has to get it. */
+export function forRelay(endpoint: EndpointMedia, sdp: string): string {
+  const adapted = endpoint === 'WebRTC' ? ofBrowser(sdp) : ofPhone(endpoint, sdp);
+  // The relay would pass it on to an endpoint to which it offers no multiplexing (RFC 8858).
+  return withoutUnusedConnection(adapted.replace(MUX_ONLY, ''));
+}
+
+/**
+ * A browser that knows no address yet, or hides it, has 0.0.0.0 or :: (RFC 8840 §4.1.1), which the relay would take for a call on hold. It
+ * gets one that nobody can reach instead (RFC 5737, RFC 3849).
+ */
+function ofBrowser(sdp: string): string {
+  return sdp
+    .replace(/^c=IN IP4 0\.0\.0\.0$/gm, 'c=IN IP4 192.0.2.1')
+    .replace(/^c=IN IP6 ::$/gm, 'c=IN IP6 2001:db8::1');
+}
+
+/**
+ * To a phone that offers keys in its description and DTLS, the relay would answer with DTLS, and not with keys. If one phone multiplexes
+ * RTCP and the next one in the same call does not, the relay would refuse it to a browser, so only a phone that insists may multiplex.
+ */
+function ofPhone(endpoint: EndpointMedia, sdp: string): string {
+  const hasKeys = endpoint === 'SRTP' && sdp.includes('\na=crypto:');
+  const keyed = hasKeys ? sdp.replace(DTLS, '') : sdp;
+  return sdp.includes('\na=rtcp-mux-only') ? keyed : keyed.replace(MUX, '');
+}
+
+/**
+ * If each stream has a connection of its own, rtpengine 10.5 leaves the endpoint's address in that of the session. Current versions log a
+ * warning for the flag that changes this.
+ */
+function withoutUnusedConnection(sdp: string): string {
+  const { session, streams } = parseStreams(sdp);
+  const isUnused = streams.length > 0 && streams.every(({ text }) => CONNECTION.test(text));
+  return isUnused ? session.replace(CONNECTION, '') + sdp.slice(session.length) : sdp;
+}

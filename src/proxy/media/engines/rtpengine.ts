@@ -1,0 +1,109 @@
+import { otherLeg, type PeerAddress } from '../../../dialog/record.ts';
+import { flat } from '../../../sip/index.ts';
+import type { Bencodable } from './bencode.ts';
+import type { MediaQuality } from './media-quality.ts';
+import { NG, type NgCommand, type NgReply } from './ng-protocol.ts';
+import type { RelayChannel } from './relay-channel.ts';
+import {
+  NO_ANSWER,
+  TAGS,
+  type Description,
+  type RelayEngine,
+  type RelayFailure,
+  type RelaySession,
+  type RelaySide,
+} from './relay-engine.ts';
+import { forRelay } from './rtpengine-description.ts';
+import { profileFor } from './rtpengine-profile.ts';
+
+/** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
+const LEARNING = 'endpoint-learning-heuristic';
+/** The result of an offer to a full relay, if the offer says that it is understood. */
+const LOAD_LIMIT = 'load limit';
+/** Stands for the interface without a name, or else for the first one. */
+const DEFAULT_INTERFACE = 'default';
+
+const NEEDED_LINES = [/^v=/m, /^c=/m, /^m=/m];
+
+/** rtpengine, which gets whole session descriptions and rewrites them itself. */
+export class Rtpengine implements RelayEngine {
+  readonly #channel: RelayChannel;
+
+  constructor(channel: RelayChannel) {
+    this.#channel = channel;
+  }
+
+  ping(relay: PeerAddress, settled: (isAnswered: boolean) => void): void {
+    this.#channel.ask(relay, NG, { command: 'ping' }, (reply) => {
+      settled(reply !== undefined && reply.result !== '');
+    });
+  }
+
+  translate(
+    session: RelaySession,
+    description: Description,
+    settled: (outcome: string | RelayFailure) => void,
+  ): void {
+    this.#channel.ask(session.relay, NG, commandFor(session, description), (reply, wasWorking) => {
+      if (!reply) settled(wasWorking ? { ...NO_ANSWER, kind: 'suspect' } : NO_ANSWER);
+      else if (reply.result === 'ok' && isTranslation(reply.sdp, description.sdp)) settled(flat(reply.sdp));
+      else settled({ kind: reply.result === LOAD_LIMIT ? 'full' : 'failed', reason: failureIn(reply) });
+    });
+  }
+
+  find({ id, relay }: RelaySession, settled: (lacking: string | undefined) => void): void {
+    this.#channel.ask(relay, NG, { command: 'query', 'call-id': id }, (reply) => {
+      settled(reply?.result === 'error' ? `no session${reasonIn(reply)}` : undefined);
+    });
+  }
+
+  end({ id, relay }: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
+    // By default, the relay would keep the ports for another 30 s.
+    const command: NgCommand = { command: 'delete', 'call-id': id, 'from-tag': TAGS[0], 'delete-delay': 0 };
+    this.#channel.ask(relay, NG, command, (reply) => {
+      settled(reply?.quality);
+    });
+  }
+}
+
+function commandFor({ flags, id, sides }: RelaySession, { from, role, sdp }: Description): NgCommand {
+  const to = otherLeg(from);
+  const { external, media } = sides[to];
+  return {
+    command: role,
+    'call-id': id,
+    'from-tag': TAGS[role === 'offer' ? from : to],
+    ...(role === 'offer' ? offerArguments(sides[from], sides[to]) : { 'to-tag': TAGS[from] }),
+    ...profileFor(media, role),
+    ...(external !== undefined && { 'media-address': external }),
+    flags: [LEARNING, ...flags],
+    sdp: forRelay(sides[from].media, sdp),
+  };
+}
+
+/** What the relay remembers for the answer. */
+function offerArguments(from: RelaySide, to: RelaySide): Record<string, Bencodable> {
+  const names = [from.interface, to.interface];
+  const isNamed = names.some((name) => name !== undefined);
+  return {
+    supports: [LOAD_LIMIT],
+    // The relay knows only the family of an endpoint that has made an offer.
+    'address-family': `IP${to.family}`,
+    ...(isNamed && { direction: names.map((name) => name ?? DEFAULT_INTERFACE) }),
+  };
+}
+
+/** Why a reply has no translation. */
+function failureIn(reply: NgReply): string {
+  if (reply.result !== 'ok') return `${reply.result || 'no result'}${reasonIn(reply)}`;
+  return reply.sdp === '' ? 'ok, but no session description' : 'ok, but an incomplete session description';
+}
+
+function reasonIn({ reason }: NgReply): string {
+  return reason ? `: ${reason}` : '';
+}
+
+/** Whether a relay's text can stand for a description: it has each kind of line without which no media flows. */
+function isTranslation(translated: string, given: string): boolean {
+  return translated !== '' && NEEDED_LINES.every((line) => line.test(translated) || !line.test(given));
+}

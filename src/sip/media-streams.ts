@@ -1,0 +1,57 @@
+import { MAX_PORT } from '../common/host-port.ts';
+import { isIPv4, isIPv6 } from '../common/ip-address.ts';
+
+const STREAM_START = /(?<=\n)(?=m=)/;
+const MEDIA_LINE = /^m=\S+ +(\d{1,5})(?:\/\d+)? +(\S+)/;
+/** Some endpoints put an IPv6 address into brackets, as in a URI (RFC 5118 §4.6). */
+const CONNECTION_LINE = /^c=IN +IP([46]) +\[?([^\s\]]*)/m;
+
+/** Where an endpoint wants its media (RFC 8866 §5.7). */
+export interface Connection {
+  readonly family: 4 | 6;
+  /** An IP address; undefined for anything else, such as a name. */
+  readonly address: string | undefined;
+}
+
+/** A media description (RFC 8866 §5.14). */
+export interface MediaStream {
+  /** Its lines. */
+  readonly text: string;
+  /** 0 if the stream is refused, or its port cannot be read. */
+  readonly port: number;
+  readonly protocol: string;
+  /** Its own, or else that of the session. */
+  readonly connection: Connection | undefined;
+}
+
+/** A session description in its parts. */
+export interface MediaStreams {
+  /** The lines before the first stream. */
+  readonly session: string;
+  readonly streams: readonly MediaStream[];
+}
+
+export function parseStreams(sdp: string): MediaStreams {
+  const [session = '', ...texts] = sdp.split(STREAM_START);
+  const shared = connectionIn(session);
+  const streams = texts.map((text) => {
+    const [, digits = '0', protocol = ''] = MEDIA_LINE.exec(text) ?? [];
+    const port = Number(digits) > MAX_PORT ? 0 : Number(digits);
+    return { text, port, protocol, connection: connectionIn(text) ?? shared };
+  });
+  return { session, streams };
+}
+
+/** The IP version of the first stream that is not refused; undefined without one. */
+export function mediaFamilyOf(sdp: string): 4 | 6 | undefined {
+  return parseStreams(sdp).streams.find(({ port }) => port !== 0)?.connection?.family;
+}
+
+/** Some endpoints name the wrong type of address, so the address decides. */
+function connectionIn(lines: string): Connection | undefined {
+  const [, type, address] = CONNECTION_LINE.exec(lines) ?? [];
+  if (address === undefined) return undefined;
+  if (isIPv4(address)) return { family: 4, address };
+  if (isIPv6(address)) return { family: 6, address };
+  return { family: type === '6' ? 6 : 4, address: undefined };
+}
