@@ -27,6 +27,8 @@ export interface LegStart {
   listener: string;
   transport: Transport;
   peer: PeerAddress;
+  /** Name of the target that the endpoint belongs to. */
+  target?: string;
   /** The name that led to the address. */
   serverName?: string;
   /** The endpoint itself has sent from there. */
@@ -114,6 +116,8 @@ function reachAt(leg: Leg, start: LegStart): void {
   leg.listener = start.listener;
   leg.transport = start.transport;
   leg.peer = start.peer;
+  leg.target = start.target ?? '';
+  leg.serverName = start.serverName ?? '';
   leg.connectedTo = start.connectedTo ?? '';
   leg.account = start.account ?? '';
   leg.isDirect = start.isDirect === true;

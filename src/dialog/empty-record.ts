@@ -65,6 +65,8 @@ export function emptyLeg(): Leg {
     isDirect: false,
     firstPeer: undefined,
     sdpOriginal: '',
+    target: '',
+    serverName: '',
     connectedTo: '',
     account: '',
     secret: '',

@@ -54,6 +54,10 @@ export interface Leg {
   listener: string;
   transport: Transport;
   peer: PeerAddress;
+  /** Name of the target that the endpoint belongs to, '' for none. Its settings hold for each server of the dialog. */
+  target: string;
+  /** The name that led to `peer`, '' for none. */
+  serverName: string;
   /** The pod with the connection that the endpoint has opened and sent its last request over; '' for none. */
   connectedTo: string;
   /** Address of record by which a phone was called that has registered through the pods; '' for all others. */

@@ -121,6 +121,8 @@ const legFields: Fields<Leg> = {
   secret: [33, text],
   skippedCSeqs: [34, uint],
   stableContact: [35, text],
+  target: [36, text],
+  serverName: [37, text],
 };
 
 const openRequestFields: Fields<OpenRequest> = {

@@ -183,6 +183,9 @@ export function forwardedFlow(from: string, flow: Flow, self: string): Flow {
 }
 
 /** The flow as the pod that has the socket knows it. */
-export function localFlow({ listener, transport, address, port }: Flow): Flow {
-  return { listener, transport, address, port };
+export function localFlow({ listener, transport, address, port, target, serverName }: Flow): Flow {
+  const flow: Flow = { listener, transport, address, port };
+  if (target !== undefined) flow.target = target;
+  if (serverName !== undefined) flow.serverName = serverName;
+  return flow;
 }

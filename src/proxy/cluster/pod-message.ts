@@ -113,12 +113,14 @@ export interface RecordCopy {
 /** Records keep the strings of a flow, which must not keep the SIP message that came with them. */
 const ownText: FieldType<string> = { ...text, read: (reader, kind) => flat(text.read(reader, kind)) };
 
-export const flowType: FieldType<Flow> = struct<Omit<Flow, 'orUdp' | 'others' | 'otherwise' | 'serverName'>>({
+export const flowType: FieldType<Flow> = struct<Omit<Flow, 'orUdp' | 'others' | 'otherwise'>>({
   listener: [1, ownText],
   transport: [2, oneOf(...TRANSPORTS)],
   address: [3, ownText],
   port: [4, uint],
   via: [5, optional(ownText)],
+  target: [6, optional(ownText)],
+  serverName: [7, optional(ownText)],
 });
 
 const record: FieldType<RecordCopy> = struct<RecordCopy>({

@@ -16,6 +16,7 @@ import type { Targets } from '../routes/targets.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
 import type { Handovers } from '../takeover/handovers.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import { type Listeners, withAddresses, type AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 
@@ -73,6 +74,7 @@ export interface ConfiguredPod {
   readonly shards: ShardTable;
   readonly sources: CallSources;
   readonly stableContacts: StableContacts;
+  readonly knownTargets: KnownTargets;
   readonly limitedCalls: LimitedCalls;
   readonly targetRegistrations: TargetRegistrations;
   readonly targets: Targets;
@@ -118,6 +120,7 @@ export class StateApplier {
       this.#routing = usable;
       pod.routes.replace(usable);
       pod.targets.replace(usable);
+      pod.knownTargets.replace(usable);
       pod.credentials.replace(usable.targets);
       pod.sources.replace(usable.targets);
       pod.stableContacts.replace(usable);

@@ -52,6 +52,7 @@ export function newControlLayer(
     config,
     credentials,
     handovers,
+    knownTargets: transport.knownTargets,
     limitedCalls: admission.limitedCalls,
     listeners: transport.listeners,
     node,

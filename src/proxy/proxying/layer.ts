@@ -108,6 +108,7 @@ function buildNewRequests(
     config: base.config,
     credentials: routes.credentials,
     destinations: routes.destinations,
+    knownTargets: transport.knownTargets,
     limitReports: base.limitReports,
     listeners: transport.listeners,
     media: media.sessions,

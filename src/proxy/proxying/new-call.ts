@@ -8,6 +8,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { StableContacts } from '../cluster/stable-contacts.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { legAt } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { RequestTargets } from './request-targets.ts';
 
 /** How a call or subscription starts, besides its request. */
@@ -29,6 +30,7 @@ export interface NewCall {
 /** Dependencies of `newRecord`. */
 export interface NewRecordParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
+  readonly knownTargets: KnownTargets;
   readonly mesh: MeshView;
   readonly stableContacts: StableContacts;
 }
@@ -41,12 +43,14 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, mesh, stableContacts }: NewRecordParts,
+  { config, knownTargets, mesh, stableContacts }: NewRecordParts,
   { flow, request }: ServerHandle,
   { id, shard, targets, isResumed }: NewCall,
 ): DialogRecord {
   const destination = targets.current;
   const callerLeg = legAt(flow, mesh.pod);
+  callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
+  callerLeg.serverName = flow.serverName ?? '';
   // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
   const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
   const record = startCall({

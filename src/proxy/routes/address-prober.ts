@@ -93,10 +93,10 @@ export class AddressProber {
   };
 
   #send(probe: number, hop: Hop): ClientHandle {
-    const { address, rewrites, via } = this.#probed;
+    const { address, rewrites, target, via } = this.#probed;
     const text = writeProbe(address, rewrites, hop, this.#runtime.random);
     return this.#parts.transactions.openClient(
-      { text, method: 'OPTIONS', branch: hop.branch, flow: { listener: via, ...address } },
+      { text, method: 'OPTIONS', branch: hop.branch, flow: { listener: via, ...address, target } },
       {
         response: ({ status }) => {
           if (status >= 200) this.#settle(probe, !UNAVAILABLE.has(status), `answered ${String(status)}`);

@@ -123,14 +123,14 @@ export class Credentials {
   }
 
   /**
-   * By the address that the request was sent to, because the far end chooses the Request-URI. Several targets may be accounts
-   * at the same carrier.
+   * The target of the leg, whichever of its servers has got the request. For a leg without one, the address decides; never the
+   * Request-URI, which the far end chooses.
    */
-  #targetOf({ flow, target }: SentRequest): ChallengingTarget | undefined {
+  #targetOf({ flow }: SentRequest): ChallengingTarget | undefined {
     if (this.#targets.length === 0) return undefined;
+    if (flow.target !== undefined) return this.#targets.find(({ name }) => name === flow.target);
     const hosts = this.#hosts.hostsAt(flow.address);
-    const there = this.#targets.filter((each) => hosts.some((host) => each.hosts.has(host)));
-    return there.find(({ name }) => name === target) ?? there[0];
+    return this.#targets.find((each) => hosts.some((host) => each.hosts.has(host)));
   }
 
   #note(target: string, realm: string, isRejected: boolean): void {

@@ -74,7 +74,7 @@ export class Destinations {
       ? inOrder.filter(({ transport }) => isSecure(transport))
       : inOrder;
     const hops = usable.map(({ address, port, serverName, transport }): LegStart => {
-      const hop = { listener: via, transport, peer: { address, port } };
+      const hop = { listener: via, transport, peer: { address, port }, target };
       return serverName === undefined ? hop : { ...hop, serverName };
     });
     // Those that are down come last.
@@ -109,11 +109,12 @@ export class Destinations {
     const replaces = request.get(H.Replaces);
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
     this.#parts.nextHops.ofLeg(record, leg, ({ address, others = [], port, via = '', ...flow }) => {
-      const { listener, serverName, transport } = flow;
+      const { listener, serverName, target = '', transport } = flow;
       const hops = [{ address, port }, ...others].map((peer): LegStart => ({
         listener,
         transport,
         peer,
+        target,
         connectedTo: via,
         ...(serverName !== undefined && { serverName }),
       }));

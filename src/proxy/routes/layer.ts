@@ -33,12 +33,13 @@ export function newRoutesLayer(
   chooser: TargetChooser = CONFIGURED_TARGETS,
 ): RoutesLayer {
   const { config, limitReports, runtime, touchReport } = base;
-  const { connections, listeners, named, names, targetHosts } = transport;
+  const { connections, knownTargets, listeners, named, names, targetHosts } = transport;
   const { addresses, mesh, reconnections, shards } = cluster;
   const credentials = new Credentials(runtime, config.targets, targetHosts);
   const nextHops = new NextHops({
     addresses,
     connections,
+    knownTargets,
     limitReports,
     listeners,
     mesh,

@@ -13,6 +13,7 @@ import type { Reconnections } from '../cluster/reconnections.ts';
 import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
+import { usesTransport, type KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { NamedSources } from '../transport/named-sources.ts';
 import type { SipConnections } from '../transport/sockets.ts';
@@ -41,6 +42,7 @@ export interface Destination extends TargetStart {
 export interface NextHopParts {
   readonly addresses: ClusterAddresses;
   readonly connections: SipConnections;
+  readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
@@ -63,9 +65,11 @@ export class NextHops {
    * connection that the endpoint opened, to whichever pod, the first Route, the source of its requests, or its remote
    * target. A pod of this cluster is a next hop only for another call; otherwise the flow leads nowhere, and sending fails.
    */
-  ofLeg({ id, legs }: DialogRecord, index: LegIndex, use: (flow: Flow) => void): void {
+  ofLeg({ id, legs, target }: DialogRecord, index: LegIndex, use: (flow: Flow) => void): void {
     const { addresses, connections, mesh, reconnections } = this.#parts;
     const leg = legs[index];
+    // Pods of 35dc2ae6 write the target of the callee only into the record itself.
+    if (index === 1) leg.target ||= target;
     reconnections.follow(leg);
     const connection = flowTo(leg);
     const { transport, via = mesh.pod } = connection;
@@ -101,21 +105,21 @@ export class NextHops {
       use(sourceFlow(leg, named));
       return;
     }
-    const { listener, peer } = leg;
+    const { peer } = leg;
     const isAddress = isIP(host) !== 0;
     const transport = this.#transportTo(leg, uri, isAddress);
-    const serverName = isAddress ? undefined : host;
+    const serverName = isAddress ? nameAt(leg, host) : host;
     // The name of a target may be in /etc/hosts only.
     if (isAddress || this.#parts.targetHosts.hostsAt(peer.address).includes(host)) {
       const server = { address: isAddress ? host : peer.address, port: named ?? defaultPort(transport) };
       const isUsable = this.#admits(leg, server) && isSameFamily(server, peer);
-      use(isUsable ? this.#flow(listener, transport, server, serverName) : sourceFlow(leg, named));
+      use(isUsable ? this.#flow(leg, transport, server, serverName) : sourceFlow(leg, named));
       return;
     }
     const lookup = { callId: leg.callId, family: familyOf(leg), port: named, transport };
     this.#parts.names.find(host, lookup, (found) => {
       const [first, ...others] = this.#usable(found, leg);
-      const flow = first && this.#flow(listener, transport, first, serverName);
+      const flow = first && this.#flow(leg, transport, first, serverName);
       use(flow && others.length > 0 ? { ...flow, others } : (flow ?? sourceFlow(leg, named)));
     });
   }
@@ -155,10 +159,13 @@ export class NextHops {
     return targetHosts.has(peer.address) && (targetHosts.has(address) || addresses.has(address, port));
   }
 
-  /** The transport that the URI names, if the listener has it. */
-  #transportTo({ listener, transport }: Leg, uri: string, isAddress: boolean): Transport {
+  /** The transport that the URI names, if the listener has it. That of a target holds unless the URI names one, and TLS even then. */
+  #transportTo({ listener, target, transport }: Leg, uri: string, isAddress: boolean): Transport {
+    const config = this.#parts.knownTargets.named(target);
+    const isConfigured = config !== undefined && usesTransport(config, transport);
+    if (isConfigured && isSecure(transport)) return transport;
     // RFC 3263 §4.1: UDP for a literal address. But what came encrypted is not answered in the clear.
-    const implied = !isAddress || isSecure(transport) ? transport : 'UDP';
+    const implied = !isAddress || isSecure(transport) || isConfigured ? transport : 'UDP';
     const named = uriTransport(uri) ?? implied;
     // RFC 7118 §5.2: WS stands for both.
     const isWss = named === 'WS' && isSecure(transport);
@@ -166,15 +173,9 @@ export class NextHops {
     return this.#parts.listeners.has(listener, toTransport) ? toTransport : transport;
   }
 
-  #flow(
-    listener: string,
-    transport: Transport,
-    { address, port }: PeerAddress,
-    serverName: string | undefined,
-  ): Flow {
-    const flow: Flow = { listener, transport, address, port };
+  #flow({ listener, target }: Leg, transport: Transport, peer: PeerAddress, serverName: string): Flow {
+    const flow = flowTo({ listener, transport, peer, target, serverName });
     if (transport === 'TCP' && this.#parts.listeners.has(listener, 'UDP')) flow.orUdp = true;
-    if (isSecure(transport) && serverName !== undefined) flow.serverName = serverName;
     return flow;
   }
 
@@ -201,6 +202,11 @@ function isSameFamily(server: PeerAddress, peer: PeerAddress): boolean {
   return isIP(peer.address) === 0 || isIP(peer.address) === isIP(server.address);
 }
 
+/** The name by which the endpoint of a leg is known at this address; '' for none. */
+function nameAt({ peer, serverName }: Leg, address: string): string {
+  return address === peer.address ? serverName : '';
+}
+
 function familyOf({ peer }: Leg): 4 | 6 {
   return isIPv6(peer.address) ? 6 : 4;
 }
@@ -209,12 +215,9 @@ function familyOf({ peer }: Leg): 4 | 6 {
  * Where an endpoint is reached as far as the source of its requests says. It takes new connections, if any, at the port of its
  * Contact, `named`.
  */
-function sourceFlow({ listener, peer: { address, port }, transport }: Leg, named: number | undefined): Flow {
-  if (transport === 'UDP') return { listener, transport, address, port };
-  return {
-    listener,
-    transport,
-    address,
-    port: isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport)),
-  };
+function sourceFlow(leg: Leg, named: number | undefined): Flow {
+  const { listener, peer, serverName, target, transport } = leg;
+  const flow = flowTo({ listener, transport, peer, target, serverName });
+  if (transport !== 'UDP') flow.port = isWebSocket(transport) ? NOWHERE : (named ?? defaultPort(transport));
+  return flow;
 }

@@ -136,7 +136,7 @@ export class TargetRegistration {
       this.#fail(address ? `listener ${register.via} has no ${address.transport}` : 'it has no address');
       return;
     }
-    const flow = { listener: register.via, ...address };
+    const flow = { listener: register.via, ...address, target: this.#target.name };
     const sent = { ...this.#write(hop, attempt), attempt, flow };
     const mayAct = (): boolean => this.#user.mayAct();
     this.#runtime.wheel.clear(this.#timer);

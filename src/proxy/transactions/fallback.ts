@@ -1,5 +1,5 @@
 import { viaOver } from '../../dialog/hop.ts';
-import type { Flow } from '../transport/flow.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
 
 /** The longest request that may leave over UDP instead of TCP, in bytes (RFC 3261 §18.1.1). */
 const MAX_BYTES = 1300;
@@ -27,6 +27,6 @@ export function fallbackOf(flow: Flow, request: string): { flow: Flow; text: str
   const [next, ...others] = flow.others ?? [];
   if (next) return { flow: { ...flow, ...next, others }, text: request };
   if (flow.orUdp !== true || request.length > MAX_BYTES) return undefined;
-  const { listener, address, port } = flow;
-  return { flow: { listener, transport: 'UDP', address, port }, text: viaOver(request, 'UDP') };
+  const { listener, address, port, target = '' } = flow;
+  return { flow: flowTo({ listener, transport: 'UDP', peer: { address, port }, target }), text: viaOver(request, 'UDP') };
 }

@@ -31,10 +31,10 @@ export class ConnectionAliases {
     else this.#aliases.delete(connection);
   }
 
-  /** The connection that stands for a new one to this port of a domain. */
-  find(port: number, domain: string): MessageConnection | undefined {
+  /** The connection that stands for a new one to this port of one of the domains. */
+  find(port: number, domains: readonly string[]): MessageConnection | undefined {
     for (const [connection, alias] of this.#aliases)
-      if (alias.port === port && connection.isOpen && isForDomain(alias.certificate, domain))
+      if (alias.port === port && connection.isOpen && domains.some((each) => isForDomain(alias.certificate, each)))
         return connection;
     return undefined;
   }

@@ -14,6 +14,8 @@ export interface Flow {
   port: number;
   /** The pod that has the socket; this one if left out. */
   via?: string;
+  /** Name of the target whose settings hold there. Each has its own TLS connections and WebSockets. */
+  target?: string;
   /** Host of the URI that led there, if it was a name: a new TLS connection needs a certificate for it. */
   serverName?: string;
   /** Set for a new TCP connection: if it is refused, a request may go there over UDP. */
@@ -64,10 +66,12 @@ function networkOf(address: string): string {
 }
 
 /** The flow to one side of a call. */
-export function flowTo({ connectedTo = '', listener, transport, peer, serverName }: LegStart): Flow {
+export function flowTo(leg: LegStart): Flow {
+  const { connectedTo = '', listener, peer, serverName = '', target = '', transport } = leg;
   const flow: Flow = { listener, transport, address: peer.address, port: peer.port };
   if (connectedTo !== '') flow.via = connectedTo;
-  if (serverName !== undefined) flow.serverName = serverName;
+  if (target !== '') flow.target = target;
+  if (serverName !== '') flow.serverName = serverName;
   return flow;
 }
 

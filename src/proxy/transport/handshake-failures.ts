@@ -9,13 +9,13 @@ const REPORTED_MS = 300_000;
 /** A target chooses the ports in its Contacts, so the number of failures is bounded. */
 const MAX_FAILURES = 64;
 
-type Server = Pick<FarEnd, 'address' | 'port'>;
+type Server = Pick<FarEnd, 'address' | 'port' | 'target'>;
 
 /** Why the last TLS handshake with each server of a target has failed. */
 export class HandshakeFailures {
   readonly #nowMs: () => number;
-  /** By host:port, the oldest first. */
-  readonly #failures = new Map<string, { target: string; why: string; atMs: number }>();
+  /** By target and server, the oldest first. */
+  readonly #failures = new Map<string, TlsFailure & { atMs: number }>();
   readonly #open = new Map<string, ClientHandshake>();
 
   constructor(nowMs: () => number) {
@@ -26,17 +26,18 @@ export class HandshakeFailures {
   get reports(): TlsFailure[] {
     return [...this.#failures]
       .filter(([, { atMs }]) => this.#nowMs() - atMs <= REPORTED_MS)
-      .map(([address, { target, why }]) => ({ target, address, why }))
-      .sort((one, other) => (one.address < other.address ? -1 : 1));
+      .sort(([one], [other]) => (one < other ? -1 : 1))
+      .map(([, { target, address, why }]) => ({ target, address, why }));
   }
 
   /** Follows a new connection to a server of a target. */
-  watch(socket: TLSSocket, { address, port }: Server, target: string): void {
-    const key = formatHostPort(address, port);
+  watch(socket: TLSSocket, server: Server, target: string): void {
+    const key = keyOf({ ...server, target });
+    const address = formatHostPort(server.address, server.port);
     const handshake = new ClientHandshake(socket, this.#nowMs, (why) => {
       if (this.#open.get(key) === handshake) this.#open.delete(key);
       this.#failures.delete(key);
-      if (why !== undefined) this.#failures.set(key, { target, why, atMs: this.#nowMs() });
+      if (why !== undefined) this.#failures.set(key, { target, address, why, atMs: this.#nowMs() });
       const [oldest = ''] = this.#failures.keys();
       if (this.#failures.size > MAX_FAILURES) this.#failures.delete(oldest);
     });
@@ -44,8 +45,8 @@ export class HandshakeFailures {
   }
 
   /** Why a request to a server has got no answer, if TLS is the cause. Its handshake may still be open. */
-  failureAt({ address, port }: Server): string | undefined {
-    const key = formatHostPort(address, port);
+  failureAt(server: Server): string | undefined {
+    const key = keyOf(server);
     return this.#open.get(key)?.failure ?? this.#failures.get(key)?.why;
   }
 
@@ -53,4 +54,8 @@ export class HandshakeFailures {
   forget(isChanged: (target: string) => boolean): void {
     for (const [key, { target }] of this.#failures) if (isChanged(target)) this.#failures.delete(key);
   }
+}
+
+function keyOf({ address, port, target = '' }: Server): string {
+  return `${formatHostPort(address, port)} ${target}`;
 }

@@ -3,6 +3,7 @@ import { Backlog } from './backlog.ts';
 import { newDns } from './dns/domain-servers.ts';
 import { EndpointNames } from './dns/endpoint-names.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
+import { KnownTargets } from './known-targets.ts';
 import { Listeners } from './listeners.ts';
 import { NamedSources } from './named-sources.ts';
 import type { SipConnections, Sockets } from './sockets.ts';
@@ -12,6 +13,7 @@ import { Wire } from './wire.ts';
 export interface TransportLayer {
   readonly backlog: Backlog;
   readonly connections: SipConnections;
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly named: NamedSources;
   readonly names: EndpointNames;
@@ -32,6 +34,7 @@ export function newTransportLayer(
   return {
     backlog: new Backlog(runtime),
     connections: sockets,
+    knownTargets: new KnownTargets(targetHosts, config),
     listeners: new Listeners(config.listeners, runtime.random),
     named: new NamedSources(config.listeners, targetHosts),
     names: new EndpointNames(newDns(), runtime.monotonicMs, () => {

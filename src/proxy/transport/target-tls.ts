@@ -1,4 +1,4 @@
-import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { checkServerIdentity, connect, type ConnectionOptions, type PeerCertificate, type TLSSocket } from 'node:tls';
 import { isIP } from 'node:net';
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -14,6 +14,7 @@ import {
 } from './certificate-files.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import { HandshakeFailures } from './handshake-failures.ts';
+import { bestOf, KnownTargets } from './known-targets.ts';
 import type { FarEnd } from './tcp-connection.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 
@@ -55,10 +56,7 @@ class TargetCertificates {
   }
 }
 
-/** A target, as far as TLS is concerned. */
-type TlsTarget = Pick<TargetConfig, 'addresses' | 'name' | 'tls'>;
-
-/** Where a connection goes. `serverName` is the host in the URI that led there, if it was a name. */
+/** Where a connection goes. */
 type Server = Omit<FarEnd, 'transport'>;
 
 /** The client side of TLS: whom the pod trusts at the other end, and as whom it connects (RFC 5922). */
@@ -66,12 +64,13 @@ export class TargetTls {
   readonly #runtime: Runtime;
   readonly #hosts: TargetHosts;
   readonly #failures: HandshakeFailures;
-  #targets: readonly TlsTarget[] = [];
+  #targets: KnownTargets;
   #bySettings: ReadonlyMap<string, TargetCertificates> = new Map();
 
   constructor(runtime: Runtime, hosts: TargetHosts) {
     this.#runtime = runtime;
     this.#hosts = hosts;
+    this.#targets = new KnownTargets(hosts);
     this.#failures = new HandshakeFailures(runtime.monotonicMs);
   }
 
@@ -86,7 +85,7 @@ export class TargetTls {
   }
 
   /** Replaces the targets and their settings. Resolves when the certificates have been read. */
-  async replace(targets: readonly TlsTarget[]): Promise<void> {
+  async replace(targets: readonly TargetConfig[]): Promise<void> {
     const former = this.#bySettings;
     const bySettings = new Map<string, TargetCertificates>();
     for (const { tls } of targets) {
@@ -94,25 +93,55 @@ export class TargetTls {
       const key = JSON.stringify(tls);
       bySettings.set(key, bySettings.get(key) ?? former.get(key) ?? this.#newCertificates(tls));
     }
-    this.#failures.forget((name) => !isDeepStrictEqual(named(targets, name), named(this.#targets, name)));
-    this.#targets = targets;
+    const known = new KnownTargets(this.#hosts, { targets });
+    this.#failures.forget((name) => !isDeepStrictEqual(known.named(name), this.#targets.named(name)));
+    this.#targets = known;
     this.#bySettings = bySettings;
     for (const [key, certificates] of former) if (!bySettings.has(key)) certificates.stop();
     const added = [...bySettings].filter(([key]) => !former.has(key));
     await Promise.all(added.map(([, certificates]) => certificates.start()));
   }
 
-  /** The domain that the certificate of a server must have. */
-  domainOf(server: Server): string {
-    const { address, serverName = this.#hosts.nameAt(address) ?? address } = server;
-    const { host, target } = this.#targetAt(server) ?? {};
-    return target?.tls?.serverName ?? host ?? serverName;
+  /** The far end with the target and the name that count for it. Requests share a connection only if both are the same. */
+  identify(to: FarEnd): FarEnd {
+    const { address, port, transport } = to;
+    const target = to.target ?? this.#targetOf(to)?.name;
+    const serverName = this.#nameOf(to);
+    return {
+      transport,
+      address,
+      port,
+      ...(target !== undefined && { target }),
+      ...(serverName !== undefined && { serverName }),
+    };
+  }
+
+  /** The certificate of a server must be for one of these domains. The pod asks for the first. */
+  domainsOf(server: Server): [string, ...string[]] {
+    const target = this.#targetOf(server);
+    const name = this.#nameOf(server);
+    const hosts = target?.addresses.map(({ address }) => address) ?? [];
+    const isOwn = target !== undefined && this.#targets.hostsOf(target, server.address).length > 0;
+    const configured = target?.tls?.serverName;
+    // A dialog may name a further server of the target, which has a certificate of its own.
+    if (configured !== undefined)
+      return isOwn || name === undefined || hosts.includes(name) ? [configured] : [configured, name];
+    if (isOwn || name !== undefined) return [name ?? server.address];
+    const [first, ...others] = hosts.filter((host) => isIP(host) === 0);
+    return first === undefined ? [server.address] : [first, ...others, server.address];
+  }
+
+  /** Whether another target at the address of a server has other certificates, so that a connection of the server may be meant for either. */
+  isAmbiguous(server: Server): boolean {
+    const own = this.#targetOf(server)?.tls;
+    return this.#targets.at(server.address).some(({ tls }) => tls !== undefined && !isDeepStrictEqual(tls, own));
   }
 
   /** Opens a connection from a local address. */
   connect(server: Server, localAddress: string): TLSSocket {
-    const { target } = this.#targetAt(server) ?? {};
-    const domain = this.domainOf(server);
+    const target = this.#targetOf(server);
+    const domains = this.domainsOf(server);
+    const [domain] = domains;
     const where = { host: server.address, port: server.port, localAddress };
     const socket = connect({
       ...where,
@@ -120,49 +149,43 @@ export class TargetTls {
       ...(target?.tls && this.#bySettings.get(JSON.stringify(target.tls))?.options),
       // RFC 6066 §3: an address is not a server name.
       servername: isIP(domain) === 0 ? domain : '',
-      checkServerIdentity: (_host, certificate) => {
-        const isNamed = isIP(domain) === 0 && isForDomain(new X509Certificate(certificate.raw), domain);
-        return isNamed ? undefined : checkServerIdentity(domain, certificate);
-      },
+      checkServerIdentity: (_host, certificate) =>
+        domains.some((each) => isFor(certificate, each)) ? undefined : checkServerIdentity(domain, certificate),
     });
-    const reported = this.#targetsAt(server).find(({ isListed }) => isListed)?.target;
-    if (reported) this.#failures.watch(socket, server, reported.name);
+    if (target && this.#targets.lists(target, server)) this.#failures.watch(socket, server, target.name);
     return socket;
   }
 
-  #newCertificates(tls: NonNullable<TlsTarget['tls']>): TargetCertificates {
+  #newCertificates(tls: NonNullable<TargetConfig['tls']>): TargetCertificates {
     const changed = (): void => {
-      this.#failures.forget((name) => isDeepStrictEqual(named(this.#targets, name)?.tls, tls));
+      this.#failures.forget((name) => isDeepStrictEqual(this.#targets.named(name)?.tls, tls));
     };
     return new TargetCertificates(tls, changed, this.#runtime);
   }
 
-  /** The target whose `tls` counts for a server: the one that lists its port, or else any on its host. */
-  #targetAt(server: Server): TargetAtHost | undefined {
-    const secured = this.#targetsAt(server).filter(({ target }) => target.tls !== undefined);
-    return secured.find(({ isListed }) => isListed) ?? secured[0];
+  /**
+   * The target that a flow names. The address decides if it names none, as that of a response whose connection has closed, or if
+   * the config says nothing of that target and this server.
+   */
+  #targetOf(server: Server): TargetConfig | undefined {
+    const targets = this.#targets;
+    const named = targets.named(server.target);
+    if (named?.tls !== undefined) return named;
+    const there = targets.at(server.address);
+    if (named && there.includes(named)) return named;
+    return bestOf(there, [({ tls }) => tls !== undefined, (each) => targets.lists(each, server)]) ?? named;
   }
 
-  #targetsAt({ address, port }: Server): TargetAtHost[] {
-    return this.#hosts.hostsAt(address).flatMap((host) =>
-      this.#targets.flatMap((target) => {
-        const there = target.addresses.filter((each) => each.address === host);
-        const isListed = there.some((each) => each.port === port || each.byDns !== undefined);
-        return there.length === 0 ? [] : [{ target, host, isListed }];
-      }),
-    );
+  /** The name of a server: as its target has it, or else as in the URI that led there. Undefined if it is known by its address. */
+  #nameOf(server: Server): string | undefined {
+    const target = this.#targetOf(server);
+    const hosts = target ? this.#targets.hostsOf(target, server.address) : [];
+    const host = hosts.find((each) => each === server.serverName) ?? hosts[0] ?? server.serverName;
+    return host !== undefined && isIP(host) === 0 ? host : undefined;
   }
 }
 
-/** A target with an address on the host of a server. */
-interface TargetAtHost {
-  readonly target: TlsTarget;
-  /** The host as the config names it. */
-  readonly host: string;
-  /** Whether the target has the port of the server, too, or leaves it to DNS. */
-  readonly isListed: boolean;
-}
-
-function named(targets: readonly TlsTarget[], name: string): TlsTarget | undefined {
-  return targets.find((each) => each.name === name);
+function isFor(certificate: PeerCertificate, domain: string): boolean {
+  const isNamed = isIP(domain) === 0 && isForDomain(new X509Certificate(certificate.raw), domain);
+  return isNamed || checkServerIdentity(domain, certificate) === undefined;
 }

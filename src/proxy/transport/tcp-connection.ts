@@ -9,7 +9,8 @@ export interface FarEnd {
   readonly transport: StreamTransport;
   readonly address: string;
   readonly port: number;
-  /** As in `Flow`. */
+  /** Both as in `Flow`. */
+  readonly target?: string;
   readonly serverName?: string;
 }
 

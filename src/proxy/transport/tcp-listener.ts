@@ -1,3 +1,4 @@
+import type { WebSocket } from 'ws';
 import type { TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import type { X509Certificate } from 'node:crypto';
@@ -68,6 +69,7 @@ export class TcpListener {
   readonly #sockets = new Set<Socket>();
   readonly #all = new Map<MessageConnection, Slot>();
   readonly #accepted = new WeakSet<MessageConnection>();
+  /** By `endOf`, the last connection to each far end; by `keyOf`, that of each target there. */
   readonly #byFarEnd = new Map<string, MessageConnection>();
   /** Connections that were replaced by others to the same far end, one for each, and may still bring late responses. */
   readonly #replaced = new Map<string, MessageConnection>();
@@ -111,7 +113,10 @@ export class TcpListener {
 
   /** The live connection to this far end. */
   connectionTo(to: FarEnd): MessageConnection | undefined {
-    const connection = this.#byFarEnd.get(keyOf(to));
+    const last = this.#byFarEnd.get(endOf(to));
+    const isAccepted = last?.isOpen === true && this.#accepted.has(last);
+    const server = isAccepted ? undefined : this.#serverAt(to);
+    const connection = server?.target === undefined ? last : this.#byFarEnd.get(keyOf(server));
     return connection?.isOpen === true ? connection : undefined;
   }
 
@@ -146,17 +151,28 @@ export class TcpListener {
   /** The connection over which a message is about to be sent. */
   #connectionFor(to: FarEnd, text: string): MessageConnection | undefined {
     const group = text.startsWith('SIP/') ? this.#ofPeers : this.#forRequests;
-    return this.connectionTo(to) ?? this.#aliasOf(to) ?? this.#open(to, group);
+    return this.connectionTo(to) ?? this.#aliasOf(to) ?? this.#open(this.#serverAt(to), group);
+  }
+
+  /** What a connection of the pod's own is known by. Over plain TCP, no setting of a target matters, so all share one. */
+  #serverAt(to: FarEnd): FarEnd {
+    const { address, port, transport } = to;
+    const identified = transport === 'TCP' ? undefined : this.#binding.targetTls?.identify(to);
+    return identified ?? { transport, address, port };
   }
 
   /** A firewall or the far end has forgotten the connection without closing it, so the next request opens another one. */
   #replaceSilent(connection: MessageConnection, to: FarEnd): void {
     this.#events.drop('tcp_silent');
     const key = keyOf(to);
-    this.#byFarEnd.delete(key);
+    this.#unlist(connection, to);
     this.#replaced.get(key)?.close();
     this.#replaced.set(key, connection);
     this.#repeatUnanswered(connection);
+  }
+
+  #unlist(connection: MessageConnection, to: FarEnd): void {
+    for (const key of [endOf(to), keyOf(to)]) if (this.#byFarEnd.get(key) === connection) this.#byFarEnd.delete(key);
   }
 
   /** Sends unanswered requests again over another connection, once. A server that has them already sees retransmissions (RFC 3261 §17.2.3). */
@@ -193,8 +209,8 @@ export class TcpListener {
   /** A connection that the far end has opened and wants to be used (RFC 5923). */
   #aliasOf(to: FarEnd): MessageConnection | undefined {
     const { targetTls } = this.#binding;
-    if (to.transport !== 'TLS' || targetTls === undefined) return undefined;
-    return this.#aliases.find(to.port, targetTls.domainOf(to));
+    if (to.transport !== 'TLS' || targetTls === undefined || targetTls.isAmbiguous(to)) return undefined;
+    return this.#aliases.find(to.port, targetTls.domainsOf(to));
   }
 
   #accept(socket: Socket): void {
@@ -248,9 +264,9 @@ export class TcpListener {
       ? openTls(to, this.#binding, this.#events.unconnected.bind(this.#events, address))
       : connect({ host: address, port, localAddress: this.#binding.address });
     this.#occupy(slot, socket);
-    const webSocket = isWebSocket(transport) ? openWebSocket(socket, to, this.#limits.connectMs) : undefined;
+    const webSocket = isWebSocket(transport) ? this.#openWebSocket(socket, to) : undefined;
     const stream = { transport, socket, ...(webSocket && { webSocket }) };
-    const connection = this.#adopt(stream, { transport, address, port }, slot);
+    const connection = this.#adopt(stream, to, slot);
     if (!webSocket) {
       const silent = (): void => {
         this.#replaceSilent(connection, to);
@@ -264,6 +280,11 @@ export class TcpListener {
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
     });
     return connection;
+  }
+
+  #openWebSocket(socket: Socket, to: FarEnd): WebSocket {
+    const host = to.serverName ?? this.#binding.targetTls?.domainsOf(to)[0] ?? to.address;
+    return openWebSocket(socket, { ...to, host }, this.#limits.connectMs);
   }
 
   #adopt({ socket, webSocket }: ReadyStream, to: FarEnd, slot: Slot): MessageConnection {
@@ -284,8 +305,8 @@ export class TcpListener {
       closed: () => {
         this.#all.delete(connection);
         this.#room.buffers.forget(connection);
-        for (const connections of [this.#byFarEnd, this.#replaced])
-          if (connections.get(key) === connection) connections.delete(key);
+        this.#unlist(connection, to);
+        if (this.#replaced.get(key) === connection) this.#replaced.delete(key);
         // What could not be sent is reported first.
         setImmediate(() => {
           this.#repeatUnanswered(connection);
@@ -303,7 +324,7 @@ export class TcpListener {
       connection.close();
     });
     this.#all.set(connection, slot);
-    this.#byFarEnd.set(key, connection);
+    this.#byFarEnd.set(endOf(to), connection).set(key, connection);
     return connection;
   }
 }
@@ -314,8 +335,12 @@ function showsUse(text: string): boolean {
   return response instanceof SipMessage && !OPEN_TO_ALL.has(response.method);
 }
 
-function keyOf({ transport, address, port }: FarEnd): string {
+function endOf({ transport, address, port }: FarEnd): string {
   return `${transport} ${address} ${String(port)}`;
+}
+
+function keyOf(to: FarEnd): string {
+  return to.target === undefined ? endOf(to) : `${endOf(to)} ${to.target} ${to.serverName ?? ''}`;
 }
 
 /** The certificate of a client; undefined if it was not asked for one, or has shown none. */

@@ -2,9 +2,10 @@ import { WebSocket } from 'ws';
 import type { Socket } from 'node:net';
 import { isUtf8 } from 'node:buffer';
 import { formatHostPort } from '../../common/host-port.ts';
+import { defaultPort } from '../../common/transport.ts';
 import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
-import type { ConnectionEvents, ConnectionLimits, MessageConnection, SendResult } from './tcp-connection.ts';
+import type { ConnectionEvents, ConnectionLimits, FarEnd, MessageConnection, SendResult } from './tcp-connection.ts';
 import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
 
 const PING = '\r\n\r\n';
@@ -167,16 +168,21 @@ function heldBytes({ _receiver: receiver }: WebSocket): number {
   return bytes;
 }
 
+/** The far end of a new WebSocket. `host` is its name, by which an ingress finds it, or its address if it has none. */
+interface WebSocketServer extends FarEnd {
+  readonly host: string;
+}
+
 /** Asks the server at the other end of a new connection for a WebSocket. Asterisk takes them at this path only, others at any. */
-export function openWebSocket(
-  socket: Socket,
-  { address, port }: { address: string; port: number },
-  handshakeTimeout: number,
-): WebSocket {
-  const url = `ws://${formatHostPort(address, port)}/ws`;
-  return new WebSocket(url, SUBPROTOCOL, {
+export function openWebSocket(socket: Socket, server: WebSocketServer, handshakeTimeout: number): WebSocket {
+  const { address, host, port, transport } = server;
+  // RFC 6455 §4.1: Host leaves out the default port.
+  const hostPort = formatHostPort(host, port);
+  const named = port === defaultPort(transport) ? hostPort.slice(0, hostPort.lastIndexOf(':')) : hostPort;
+  return new WebSocket(`ws://${formatHostPort(address, port)}/ws`, SUBPROTOCOL, {
     ...FRAME_OPTIONS,
     handshakeTimeout,
+    headers: { Host: named },
     createConnection: () => socket,
   });
 }

@@ -16,6 +16,8 @@ const caller: Leg = {
   listener: 'public',
   transport: 'UDP',
   peer: { address: '192.0.2.10', port: 5062 },
+  target: '',
+  serverName: '',
   connectedTo: '',
   account: '',
   isDirect: false,

@@ -109,11 +109,6 @@ export class TargetHosts {
     return [address, ...names.map(([name]) => name)];
   }
 
-  /** The name by which the config has the target at this address; undefined if it has the address itself. */
-  nameAt(address: string): string | undefined {
-    return this.#literals.has(address) ? undefined : this.hostsAt(address)[1];
-  }
-
   /**
    * Where requests to an address of a target are sent, in this order: for a domain, its servers as DNS ranks them, and for any other
    * name, its addresses (RFC 3263 §4.2), of which each call has its own first.

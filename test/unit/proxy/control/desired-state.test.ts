@@ -69,6 +69,7 @@ describe('StateApplier', () => {
       limitedCalls: { replace: jest.fn() },
       targetRegistrations: replace(),
       targets: replace(),
+      knownTargets: { replace: jest.fn() },
       targetTls: { replace: jest.fn(() => Promise.resolve()) },
       handovers: { plan: jest.fn() },
       node: { adoptRoster: jest.fn(), setPeers: jest.fn(), setShards: jest.fn() },

@@ -43,7 +43,7 @@ function answerFrom(address: string, requestUri: string, realm?: string): Challe
   if (!(response instanceof SipMessage)) throw new Error('no message');
   const flow = { listener: 'public', transport: 'UDP' as const, address, port: 5060 };
   const text = `INVITE ${requestUri} SIP/2.0\r\n${HEAD}${REST}`;
-  return credentials.answer(response, { text, flow, target: 'trunk' });
+  return credentials.answer(response, { text, flow });
 }
 
 describe('a challenge', () => {

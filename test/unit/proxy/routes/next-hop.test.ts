@@ -31,6 +31,7 @@ const NAMES: NextHopParts['names'] = {
   },
 };
 const reconnections = { follow: (): boolean => false };
+const knownTargets = { named: (): undefined => undefined };
 const MESH = { pod: 'a', isAlive: (pod: string): boolean => pod === 'b' };
 const PODS = { has: (address: string) => address === OWN, isOtherCall: () => false };
 
@@ -42,6 +43,7 @@ function newHops(live = false, reach: Reach = 'Auto'): NextHops {
   return new NextHops({
     addresses: PODS,
     connections: { hasConnection: () => live },
+    knownTargets,
     limitReports: { refuseNextHop: () => undefined },
     listeners: { has: () => true, reachOf: () => reach },
     mesh: MESH,
@@ -210,6 +212,7 @@ describe('the transport of a request', () => {
     const hops = new NextHops({
       addresses: PODS,
       connections,
+      knownTargets,
       listeners,
       mesh: MESH,
       names: NAMES,

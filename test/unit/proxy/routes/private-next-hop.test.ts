@@ -32,6 +32,7 @@ function nextHop({
   let refusals = 0;
   const hops = new NextHops({
     addresses: { has: () => false },
+    knownTargets: { named: () => undefined },
     limitReports: { refuseNextHop: () => refusals++ },
     listeners: { has: () => true, reachOf: () => reach },
     mesh: { pod: 'a' },

@@ -114,7 +114,7 @@ describe('TargetHosts', () => {
 
     test('knows its servers as targets, and by that name', () => {
       expect(hosts.has('192.0.2.9')).toBe(true);
-      expect([hosts.nameAt('192.0.2.9'), hosts.nameAt('192.0.2.99')]).toEqual(['trunk.example', undefined]);
+      expect(hosts.hostsAt('192.0.2.9')).toEqual(['192.0.2.9', 'trunk.example']);
     });
 
     test('keeps its servers while no name server answers, and reports new ones', async () => {

@@ -1,0 +1,106 @@
+import { byName } from '../../common/by-name.ts';
+import { plainAddress } from '../../common/ip-address.ts';
+import { defaultPort, type Transport } from '../../common/transport.ts';
+import type { PeerAddress } from '../../dialog/record.ts';
+import type { RouteConfig, TargetConfig } from '../../schema/proxy-config.ts';
+import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import type { TargetHosts } from './dns/target-hosts.ts';
+import type { Flow } from './flow.ts';
+
+/** The targets, and the routes that lead to them. */
+interface Routing {
+  readonly routes?: readonly RouteConfig[];
+  readonly targets: readonly TargetConfig[];
+}
+
+/** Finds the target whose settings hold for a flow or a new call. Several targets may share an address. */
+export class KnownTargets {
+  readonly #hosts: TargetHosts;
+  #byName: ReadonlyMap<string | undefined, TargetConfig> = new Map();
+  /** By each host in their addresses, in the order of the config. */
+  readonly #byHost = new Map<string, TargetConfig[]>();
+  /** `listener target` for each listener that sends to a target. */
+  readonly #senders = new Set<string>();
+
+  constructor(hosts: TargetHosts, routing: Routing = { targets: [] }) {
+    this.#hosts = hosts;
+    this.replace(routing);
+  }
+
+  replace({ routes = [], targets: all }: Routing): void {
+    const targets = all.filter(({ mediaRelays }) => mediaRelays === undefined);
+    this.#byName = byName(targets);
+    this.#byHost.clear();
+    this.#senders.clear();
+    for (const target of targets) {
+      for (const host of new Set(target.addresses.map(({ address }) => plainAddress(address))))
+        this.#byHost.set(host, [...(this.#byHost.get(host) ?? []), target]);
+      if (target.register) this.#senders.add(`${target.register.via} ${target.name}`);
+    }
+    for (const { overflow = [], to, via } of routes)
+      for (const name of [to, ...overflow]) this.#senders.add(`${via} ${name}`);
+  }
+
+  named(name: string | undefined): TargetConfig | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** The targets that have this IP address, or a name that resolves to it. */
+  at(address: string): TargetConfig[] {
+    return this.#hosts.hostsAt(address).flatMap((host) => this.#byHost.get(plainAddress(host)) ?? []);
+  }
+
+  /** The hosts in the addresses of a target that stand for this IP address. */
+  hostsOf(target: TargetConfig, address: string): string[] {
+    return this.#hosts.hostsAt(address).filter((host) => this.#byHost.get(plainAddress(host))?.includes(target));
+  }
+
+  /** Whether a server is among the addresses of a target. Where DNS chooses the port, any counts. */
+  lists(target: TargetConfig, { address, port }: PeerAddress): boolean {
+    const hosts = this.hostsOf(target, address).map(plainAddress);
+    return target.addresses.some(
+      (each) => (each.port === port || each.byDns !== undefined) && hosts.includes(plainAddress(each.address)),
+    );
+  }
+
+  /** The target that has sent a request outside dialogs, by its source; undefined for anybody else. */
+  senderOf(request: SipMessage, flow: Flow): TargetConfig | undefined {
+    const named = this.named(flow.target);
+    if (named) return named;
+    const there = this.at(flow.address);
+    if (there.length < 2) return there[0];
+    const server = { address: flow.address, port: portOf(request, flow.transport) };
+    return bestOf(there, [
+      ({ register }) => register?.address.startsWith(`${request.target?.user ?? ''}@`) === true,
+      ({ name }) => this.#senders.has(`${flow.listener} ${name}`),
+      (target) => usesTransport(target, flow.transport),
+      (target) => this.lists(target, flow),
+      (target) => this.lists(target, server),
+      ({ tls }) => tls !== undefined,
+      ({ credentials }) => credentials !== undefined,
+    ]);
+  }
+}
+
+/** Whether the config gives a target this transport. */
+export function usesTransport({ addresses, tls }: TargetConfig, transport: Transport): boolean {
+  // A trunk that only calls in may have `tls` beside addresses without a transport.
+  if (transport === 'TLS' && tls !== undefined) return true;
+  return addresses.some((each) => each.byDns?.includes(transport) ?? each.transport === transport);
+}
+
+/** The first of the targets that remain if each test, in turn, rules out those that fail it, unless all do. */
+export function bestOf(
+  targets: readonly TargetConfig[],
+  tests: readonly ((target: TargetConfig) => boolean)[],
+): TargetConfig | undefined {
+  let remaining = targets;
+  for (const test of tests) if (remaining.some(test)) remaining = remaining.filter(test);
+  return remaining[0];
+}
+
+/** The port at which the sender of a request takes those of the dialog. */
+function portOf(request: SipMessage, transport: Transport): number {
+  const [next = request.get(H.Contact) ?? ''] = request.list(H.RecordRoute);
+  return parseUri(uriOf(next))?.port ?? defaultPort(transport);
+}
