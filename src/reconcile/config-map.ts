@@ -166,6 +166,7 @@ function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDoc
     origins,
     advertise: advertised(name, advertise, pod),
     ...(formerNames && { formerNames }),
+    ...(listener.proxyProtocol && { proxyProtocol: listener.proxyProtocol }),
     ...(tls && { tls: listenerTlsOfPods(tls) }),
   };
 }

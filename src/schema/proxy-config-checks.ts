@@ -9,7 +9,7 @@ import { checkRequestUriPatterns } from './request-uri-checks.ts';
 import type { Draft } from './schema.ts';
 import { numberedShards } from './shard-names.ts';
 import { checkRelays } from './relay-checks.ts';
-import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
+import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 
 type DraftDocument = Draft<ProxyDocument>;
 
@@ -162,6 +162,7 @@ function checkListeners({ role, listeners }: DraftDocument, root: DocumentPositi
     checkUnique(listener.transports ?? [], all.index(index).key('transports'));
     checkSockets(listener, sockets, all.index(index).key('port'));
     checkTls(listener, all.index(index));
+    checkProxyProtocol(listener, all.index(index));
     checkAdvertised(listener, all.index(index).key('advertise').key('address'));
   }
 }

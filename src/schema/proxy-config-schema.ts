@@ -25,6 +25,7 @@ import {
   replicationFields,
   sharedSettings,
   origins,
+  proxyProtocol,
   sources,
   targetCredentials,
   targetFields,
@@ -110,6 +111,7 @@ const listener = object({
   trusted,
   endpoints,
   origins,
+  proxyProtocol,
   tls: listenerTls,
   advertise: {
     schema: object({

@@ -8,7 +8,7 @@ import { registrations } from './registration-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, MAX_TABLE_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
-import { choice, flag, headerPattern, integer, line, name, origin, source } from './schema-value.ts';
+import { choice, flag, headerPattern, integer, line, name, network, origin, source } from './schema-value.ts';
 import { targetContact } from './target-contact.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
@@ -60,6 +60,18 @@ export const sources = {
 export const origins = {
   schema: list(origin, { minItems: 1, maxItems: MAX_ENTRIES }),
   doc: 'Origins of the web pages that may open a WebSocket, such as https://phone.example; others get 403. Clients other than browsers send none and may connect. Default: any.',
+  optional: true,
+} as const;
+
+/** The load balancers in front of a listener. */
+export const proxyProtocol = {
+  schema: object({
+    from: {
+      schema: list(network, { minItems: 1, maxItems: MAX_ENTRIES }),
+      doc: 'Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without one. Whoever is listed here can claim any address.',
+    },
+  }),
+  doc: 'Reads the address of each client from the header of the PROXY protocol, version 1 or 2, over TCP, TLS, WS and WSS. `sources`, bans, limits, CDRs and logs then see the client instead of the load balancer.',
   optional: true,
 } as const;
 

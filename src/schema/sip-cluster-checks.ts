@@ -10,7 +10,7 @@ import type { Draft } from './schema.ts';
 import { metadataKey } from './schema-value.ts';
 import type { ClusterListener, SipClusterDocument } from './sip-cluster-schema.ts';
 import { checkServiceContacts } from './target-contact.ts';
-import { checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
+import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from './transport-checks.ts';
 
 type DraftSpec = Draft<SipClusterDocument>;
 
@@ -115,6 +115,7 @@ function checkListeners({ listeners, replicas }: DraftSpec, list: DocumentPositi
     checkUnique(listener.transports ?? [], at.key('transports'));
     checkSockets(listener, taken, at.key('port'));
     checkTls(listener, at);
+    checkProxyProtocol(listener, at);
     checkAdvertise(listener.advertise, at.key('advertise'));
     checkMap(listener.advertise?.map, replicas, at.key('advertise').key('map'));
   }

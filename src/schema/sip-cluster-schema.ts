@@ -28,6 +28,7 @@ import {
   replicationFields,
   sharedSettings,
   origins,
+  proxyProtocol,
   sources,
   targetFields,
   transports,
@@ -77,6 +78,7 @@ const listener = object({
   trusted,
   endpoints,
   origins,
+  proxyProtocol,
   tls: clusterListenerTls,
   port: {
     schema: port,

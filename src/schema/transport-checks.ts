@@ -8,6 +8,7 @@ interface Listener {
   readonly name?: string | undefined;
   readonly transports?: Entries<Transport>;
   readonly tls?: object | undefined;
+  readonly proxyProtocol?: object | undefined;
 }
 
 interface Address {
@@ -121,6 +122,12 @@ export function checkTls({ tls, transports = [] }: Listener, listener: DocumentP
     at.problem('CONFIG_REQUIRED', 'is missing: WSS needs a certificate');
   else if (tls !== undefined && !transports.some((each) => each !== undefined && isSecure(each)))
     at.problem('CONFIG_CONFLICT', 'is only for listeners with TLS or WSS in their transports');
+}
+
+/** Reports a listener that expects the PROXY protocol, but takes no connections. */
+export function checkProxyProtocol({ proxyProtocol, transports }: Listener, listener: DocumentPosition): void {
+  if (proxyProtocol === undefined || listener.key('transports').hasProblem() || protocolsOf(transports).has('TCP')) return;
+  listener.key('proxyProtocol').problem('CONFIG_CONFLICT', 'is only for listeners with TCP, TLS, WS or WSS in their transports');
 }
 
 /** The protocols of the sockets that a listener needs. */

@@ -46,6 +46,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         name: 'public',
         transports: ['UDP', 'TCP', 'TLS', 'WSS'],
         origins: ['https://phone.example', 'http://localhost:3000'],
+        proxyProtocol: { from: ['10.0.8.0/24'] },
         tls: {
           secretNames: ['sip-tls'],
           clients: { secretName: 'trunk-ca', names: ['trunk.example'] },

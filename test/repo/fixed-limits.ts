@@ -51,6 +51,17 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       unit: 'bytes',
       beyond: 'The connection is closed.',
     },
+    {
+      what: 'a PROXY header of version 2, with its TLVs',
+      constant: ['proxy/transport/proxy-header.ts', 'MAX_BINARY_BYTES'],
+      unit: 'bytes',
+      beyond: 'The connection is closed.',
+    },
+    {
+      what: 'connections of a listener that wait for their PROXY header',
+      constant: ['proxy/transport/load-balancers.ts', 'MAX_WAITING'],
+      beyond: 'The oldest is closed.',
+    },
   ],
   'Calls and phones': [
     {

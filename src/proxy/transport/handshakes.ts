@@ -4,8 +4,8 @@ import type { StreamTransport, Transport } from '../../common/transport.ts';
 import { endsOf } from '../../runtime/connections.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { tlsHandshakeBytes, UPGRADE_BYTES } from './connection-bytes.ts';
-import type { ConnectionRoom, Slot } from './connection-room.ts';
-import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
+import type { ConnectionRoom } from './connection-room.ts';
+import type { Arrival, HandshakeEvents, ReadyStream, RefuseSocket } from './handshake-events.ts';
 import type { ListenerTls } from './listener-tls.ts';
 import { WebSocketUpgrades } from './web-socket-upgrades.ts';
 
@@ -42,7 +42,7 @@ export class Handshakes {
   readonly #events: HandshakeEvents;
   readonly #room: ConnectionRoom;
   /** The connections that are not ready yet, by their ends. */
-  readonly #pending = new Map<string, { deadline: NodeJS.Timeout; slot: Slot }>();
+  readonly #pending = new Map<string, Arrival & { deadline: NodeJS.Timeout }>();
 
   constructor(
     { origins, transports, tls }: HandshakeBinding,
@@ -59,9 +59,7 @@ export class Handshakes {
       open: (socket, webSocket) => {
         this.#finish({ transport: isEncrypted(socket) ? 'WSS' : 'WS', socket, webSocket });
       },
-      refused: (...cause) => {
-        events.refused(...cause);
-      },
+      refused: this.#report,
     });
   }
 
@@ -70,9 +68,7 @@ export class Handshakes {
       secure: (socket) => {
         this.#identify(socket);
       },
-      refused: (...cause) => {
-        this.#events.refused(...cause);
-      },
+      refused: this.#report,
     });
   }
 
@@ -80,24 +76,23 @@ export class Handshakes {
     this.#tls?.stop();
   }
 
-  accept(socket: Socket, slot: Slot): void {
-    socket.on('error', () => undefined);
+  accept(socket: Socket, arrival: Arrival): void {
     // A phone may open its connection long before it sends anything.
     if (this.#transports.length === 1 && this.#transports[0] === 'TCP') {
-      this.#events.ready({ transport: 'TCP', socket }, slot);
+      this.#events.ready({ transport: 'TCP', socket }, arrival);
       return;
     }
-    this.#limitTime(socket, slot);
+    this.#limitTime(socket, arrival);
     this.#identify(socket);
   }
 
   /** The timeouts of sockets start again with each byte, so this is a timer. */
-  #limitTime(socket: Socket, slot: Slot): void {
+  #limitTime(socket: Socket, { client, slot }: Arrival): void {
     const key = endsOf(socket);
     const deadline = setTimeout(() => {
       this.#refuse('handshake_timeout', socket);
     }, this.#limits.handshakeMs);
-    this.#pending.set(key, { deadline, slot });
+    this.#pending.set(key, { client, deadline, slot });
     socket.once('close', () => {
       clearTimeout(deadline);
       if (this.#pending.get(key)?.slot === slot) this.#pending.delete(key);
@@ -125,13 +120,14 @@ export class Handshakes {
       else if (this.#transports.includes(stream)) this.#finish({ transport: stream, socket });
       else this.#refuse('wrong_transport', socket);
     });
+    socket.resume();
   }
 
   /** A handshake takes about as much CPU time as a call, so each source has a limited rate. */
   #secure(socket: Socket, tls: ListenerTls, first: Buffer): void {
     const nowMs = performance.now();
     const rate = this.#rates.use(
-      socket.remoteAddress ?? '',
+      this.#sourceOf(socket),
       () => new TokenBucket(this.#limits.handshakesPerSecond, nowMs, BURST_MS),
     );
     if (rate.has(nowMs)) {
@@ -162,12 +158,20 @@ export class Handshakes {
     clearTimeout(pending.deadline);
     this.#pending.delete(key);
     this.#room.endHandshake(pending.slot);
-    this.#events.ready(stream, pending.slot);
+    this.#events.ready(stream, pending);
   }
 
   #refuse(reason: string, socket: Socket, error?: Error): void {
-    this.#events.refused(reason, socket.remoteAddress ?? '', error);
+    this.#report(reason, socket, error);
     socket.destroy();
+  }
+
+  readonly #report: RefuseSocket = (reason, socket, error) => {
+    this.#events.refused(reason, this.#sourceOf(socket), error);
+  };
+
+  #sourceOf(socket: Socket): string {
+    return this.#pending.get(endsOf(socket))?.client.address ?? socket.remoteAddress ?? '';
   }
 }
 

@@ -10,13 +10,14 @@ import {
   type CertificateFiles,
   type MissingCertificate,
 } from './certificate-files.ts';
-import type { HandshakeEvents } from './handshake-events.ts';
+import type { RefuseSocket } from './handshake-events.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 
 type TlsConfig = NonNullable<ListenerConfig['tls']>;
 
 /** The results of the TLS handshake on an accepted connection. */
-export interface TlsEvents extends Pick<HandshakeEvents, 'refused'> {
+export interface TlsEvents {
+  readonly refused: RefuseSocket;
   secure(socket: TLSSocket): void;
 }
 
@@ -64,12 +65,12 @@ export class ListenerTls {
         events.secure(socket);
         return;
       }
-      events.refused('tls_client', socket.remoteAddress ?? '', problem);
+      events.refused('tls_client', socket, problem);
       socket.destroy();
     });
-    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, { remoteAddress = '' }) => {
+    this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
       // Closed by either side, as by a health check, which is not a fault.
-      if (error.code !== 'ECONNRESET') events.refused('tls_handshake', remoteAddress, error);
+      if (error.code !== 'ECONNRESET') events.refused('tls_handshake', socket, error);
     });
     await Promise.all(this.#files.map((files) => files.start()));
   }

@@ -3,12 +3,14 @@ import type { TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import type { X509Certificate } from 'node:crypto';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
+import type { PeerAddress } from '../../dialog/record.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
 import { TLS_HANDSHAKE_BYTES } from './connection-bytes.ts';
 import { ConnectionGroup, type ConnectionRoom, type Slot } from './connection-room.ts';
-import type { HandshakeEvents, ReadyStream } from './handshake-events.ts';
+import type { Arrival, HandshakeEvents, ReadyStream } from './handshake-events.ts';
 import { Handshakes, type HandshakeBinding } from './handshakes.ts';
+import { LoadBalancers } from './load-balancers.ts';
 import { openTls } from './open-tls.ts';
 import type { TargetTls } from './target-tls.ts';
 import {
@@ -51,6 +53,7 @@ export interface TcpEvents extends TransportEvents {
 /** Where a TCP listener is bound, and what its connections carry. */
 export interface TcpBinding extends HandshakeBinding {
   readonly address: string;
+  readonly proxyProtocol?: { readonly from: readonly string[] } | undefined;
   readonly targetTls?: TargetTls | undefined;
 }
 
@@ -61,6 +64,7 @@ export class TcpListener {
   readonly #limits: TcpLimits;
   readonly #server: Server;
   readonly #handshakes: Handshakes;
+  readonly #balancers: LoadBalancers | undefined;
   readonly #room: ConnectionRoom;
   /** Anybody can make the pod connect, by closing a connection before its response. So those connections count as accepted ones. */
   readonly #ofPeers = new ConnectionGroup();
@@ -84,11 +88,13 @@ export class TcpListener {
     this.#limits = limits;
     this.#room = room;
     this.#handshakes = new Handshakes(binding, limits, room, {
-      ready: (stream, slot) => {
-        this.#startReading(stream, slot);
+      ready: (stream, arrival) => {
+        this.#startReading(stream, arrival);
       },
       refused: events.refused,
     });
+    const { proxyProtocol } = binding;
+    this.#balancers = proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events.refused);
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
     this.#server = createServer(keepAlive, (socket) => {
       this.#accept(socket);
@@ -214,35 +220,40 @@ export class TcpListener {
   }
 
   #accept(socket: Socket): void {
-    const { remoteAddress: address } = socket;
+    const { remoteAddress: address, remotePort: port } = socket;
     // A peer that has gone already has no address.
-    const slot = address === undefined ? undefined : this.#room.take(this.#ofPeers, address, 'TCP');
+    if (address === undefined || port === undefined) {
+      socket.destroy();
+      return;
+    }
+    this.#sockets.add(socket);
+    socket.on('error', () => undefined).once('close', () => this.#sockets.delete(socket));
+    if (this.#balancers) this.#balancers.findClient(socket, { address, port }, this.#admit.bind(this, socket));
+    else this.#admit(socket, { address, port });
+  }
+
+  #admit(socket: Socket, client: PeerAddress): void {
+    const slot = this.#room.take(this.#ofPeers, client.address, 'TCP');
     if (!slot) {
       socket.destroy();
       return;
     }
     this.#occupy(slot, socket);
-    this.#sockets.add(socket);
-    this.#handshakes.accept(socket, slot);
+    this.#handshakes.accept(socket, { client, slot });
   }
 
   #occupy(slot: Slot, socket: Socket): void {
     slot.close = socket.destroy.bind(socket);
     socket.once('close', () => {
-      this.#sockets.delete(socket);
       this.#room.free(slot);
     });
   }
 
   /** Reads messages from an accepted connection. */
-  #startReading(stream: ReadyStream, slot: Slot): void {
+  #startReading(stream: ReadyStream, { client, slot }: Arrival): void {
     const { transport, socket } = stream;
-    const { remoteAddress: address, remotePort: port } = socket;
-    if (address === undefined || port === undefined) {
-      socket.destroy();
-      return;
-    }
-    const connection = this.#adopt(stream, { transport, address, port }, slot);
+    if (socket.destroyed) return;
+    const connection = this.#adopt(stream, { transport, ...client }, slot);
     this.#accepted.add(connection);
     const certificate = transport === 'TLS' ? verifiedCertificate(socket as TLSSocket) : undefined;
     if (certificate) this.#aliases.add(connection, certificate);

@@ -23,7 +23,7 @@ const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::
 /** Where one listener is bound. */
 export interface BoundListener extends Pick<
   ListenerConfig,
-  'bind' | 'name' | 'origins' | 'port' | 'transports'
+  'bind' | 'name' | 'origins' | 'port' | 'proxyProtocol' | 'transports'
 > {
   tls?: ListenerTls | undefined;
   targetTls?: TargetTls | undefined;

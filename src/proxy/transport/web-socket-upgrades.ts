@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { IncomingMessage } from 'node:http';
 import { createHttpServer } from '../../runtime/http-server.ts';
 import { MAX_MESSAGE_LENGTH } from '../../sip/message.ts';
-import type { HandshakeEvents } from './handshake-events.ts';
+import type { RefuseSocket } from './handshake-events.ts';
 
 /** Name of SIP as a subprotocol (RFC 7118 §4). */
 export const SUBPROTOCOL = 'sip';
@@ -24,7 +24,8 @@ const MAX_HEADER_BYTES = 8 * 1024;
 const END_OF_HEAD = '\r\n\r\n';
 
 /** The results of the upgrade of an HTTP connection. */
-export interface UpgradeEvents extends Pick<HandshakeEvents, 'refused'> {
+export interface UpgradeEvents {
+  readonly refused: RefuseSocket;
   open(socket: Socket, webSocket: WebSocket): void;
 }
 
@@ -46,12 +47,12 @@ export class WebSocketUpgrades {
       const { origin } = request.headers;
       // Only browsers send an Origin, and only they need a check (RFC 6455 §10.2).
       if (origin !== undefined && origins?.includes(origin) === false) {
-        events.refused('ws_origin', socket.remoteAddress ?? '', new Error(`the origin is ${origin}`));
+        events.refused('ws_origin', socket, new Error(`the origin is ${origin}`));
         reject(socket, '403 Forbidden');
         return;
       }
       if (!offersSip(request)) {
-        events.refused('ws_subprotocol', socket.remoteAddress ?? '');
+        events.refused('ws_subprotocol', socket);
         reject(socket, '400 Bad Request');
         return;
       }
@@ -98,7 +99,7 @@ export class WebSocketUpgrades {
       socket.destroy();
       return;
     }
-    this.#events.refused('ws_request', socket.remoteAddress ?? '', error);
+    this.#events.refused('ws_request', socket, error);
     reject(socket, '400 Bad Request');
   };
 }
