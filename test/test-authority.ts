@@ -17,6 +17,13 @@ const ECDSA_WITH_SHA256 = Buffer.from('06082a8648ce3d040302', 'hex');
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
 const BASIC_CONSTRAINTS = Buffer.from('0603551d13', 'hex');
 const SUBJECT_ALT_NAME = Buffer.from('0603551d11', 'hex');
+const KEY_USAGE = Buffer.from('0603551d0f', 'hex');
+const EXTENDED_KEY_USAGE = Buffer.from('0603551d25', 'hex');
+const NAME_CONSTRAINTS = Buffer.from('0603551d1e', 'hex');
+const UNASSIGNED = Buffer.from('0603883701', 'hex');
+/** All but the last byte of a purpose, which is in `PURPOSES`. */
+const PURPOSE_PREFIX = Buffer.from('06082b060105050703', 'hex');
+const PURPOSES: Readonly<Record<string, number>> = { serverAuth: 1, clientAuth: 2, codeSigning: 3, sipDomain: 20 };
 const TRUE = Buffer.from('0101ff', 'hex');
 
 /** Tags of a GeneralName (RFC 5280 §4.2.1.6). */
@@ -27,34 +34,56 @@ type Validity = readonly [from: number, until: number];
 
 const VALID: Validity = [-1, 20];
 
+/** How a certificate differs from the usual one. */
+export interface CertificateOptions {
+  /** Of an authority: the one above it. Without one, it is a root. */
+  readonly issuer?: TestAuthority;
+  /** Those of a server come in addition to its names. An authority has only these, by default that it is one. */
+  readonly extensions?: readonly Buffer[];
+  readonly keys?: { privateKey: KeyObject; publicKey: KeyObject };
+}
+
+/** Extensions of certificates (RFC 5280 §4.2.1). */
+export const extensions = {
+  ca: (pathLength?: number): Buffer => {
+    const limit = pathLength === undefined ? [] : [der(INTEGER, Buffer.from([pathLength]))];
+    return extension(BASIC_CONSTRAINTS, der(SEQUENCE, TRUE, ...limit));
+  },
+  keyUsage: (bits: number): Buffer => extension(KEY_USAGE, der(BIT_STRING, Buffer.from([0, bits]))),
+  purpose: (name: string): Buffer =>
+    extension(EXTENDED_KEY_USAGE, der(SEQUENCE, PURPOSE_PREFIX, Buffer.from([PURPOSES[name] ?? 0]))),
+  permittedName: (domain: string): Buffer =>
+    extension(NAME_CONSTRAINTS, der(SEQUENCE, der(0xa0, der(SEQUENCE, generalName(`DNS:${domain}`))))),
+  unknownCritical: (): Buffer => der(SEQUENCE, UNASSIGNED, TRUE, der(OCTET_STRING, TRUE)),
+};
+
 /** A certificate authority in a folder of its own, with `ca.crt`. */
 export class TestAuthority {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'authority-'));
   readonly certificate: string;
   readonly #name: string;
   readonly #key: KeyObject;
+  /** The certificates from this one up to the root, without that. */
+  readonly #chain: string;
 
-  constructor(name = 'Test Authority', validity: Validity = VALID) {
-    const { privateKey, publicKey } = newKeys();
+  constructor(name = 'Test Authority', validity: Validity = VALID, options: CertificateOptions = {}) {
+    const { issuer, extensions: own = [extensions.ca()], keys = newKeys() } = options;
     this.#name = name;
-    this.#key = privateKey;
-    this.certificate = this.#certify(
-      name,
-      publicKey,
-      extension(BASIC_CONSTRAINTS, der(SEQUENCE, TRUE)),
-      validity,
-    );
+    this.#key = keys.privateKey;
+    this.certificate = (issuer ?? this).#certify(name, keys.publicKey, own, validity);
+    this.#chain = issuer ? this.certificate + issuer.#chain : '';
     writeFileSync(join(this.directory, 'ca.crt'), this.certificate);
   }
 
   /** Writes `tls.crt` and `tls.key` for these names, such as `DNS:a.example`, and returns their folder. */
-  issue(folder: string, names: string, validity: Validity = VALID): string {
+  issue(folder: string, names: string, validity: Validity = VALID, options: CertificateOptions = {}): string {
+    const { extensions: more = [], keys = newKeys() } = options;
     const directory = join(this.directory, folder);
-    const { privateKey, publicKey } = newKeys();
     const altNames = extension(SUBJECT_ALT_NAME, der(SEQUENCE, ...names.split(',').map(generalName)));
+    const certificate = this.#certify(folder, keys.publicKey, [altNames, ...more], validity);
     mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, 'tls.crt'), this.#certify(folder, publicKey, altNames, validity));
-    writeFileSync(join(directory, 'tls.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    writeFileSync(join(directory, 'tls.crt'), certificate + this.#chain);
+    writeFileSync(join(directory, 'tls.key'), keys.privateKey.export({ type: 'pkcs8', format: 'pem' }));
     return directory;
   }
 
@@ -63,7 +92,7 @@ export class TestAuthority {
   }
 
   /** A certificate (RFC 5280 §4.1) as PEM. */
-  #certify(subject: string, key: KeyObject, extensions: Buffer, [from, until]: Validity): string {
+  #certify(subject: string, key: KeyObject, all: readonly Buffer[], [from, until]: Validity): string {
     const algorithm = der(SEQUENCE, ECDSA_WITH_SHA256);
     const nowMs = Date.now();
     const content = der(
@@ -75,7 +104,7 @@ export class TestAuthority {
       der(SEQUENCE, utcTime(nowMs + from * DAY_MS), utcTime(nowMs + until * DAY_MS)),
       distinguishedName(subject),
       key.export({ type: 'spki', format: 'der' }),
-      der(0xa3, der(SEQUENCE, extensions)),
+      der(0xa3, der(SEQUENCE, ...all)),
     );
     const signature = der(BIT_STRING, Buffer.from([0]), sign('sha256', content, this.#key));
     const base64 = der(SEQUENCE, content, algorithm, signature).toString('base64');

@@ -1,6 +1,6 @@
 import { list, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
-import { host, line, objectName } from './schema-value.ts';
+import { choice, host, line, objectName } from './schema-value.ts';
 
 // Pods read certificates from directories; a SipCluster names the Secrets that are mounted there.
 
@@ -10,6 +10,14 @@ const MAX_NAMES = 256;
 const clientNames = {
   schema: list(host, { minItems: 1, maxItems: MAX_NAMES }),
   doc: 'Domains of clients. The certificate must have one of them, as a DNS name or SIP URI (RFC 5922). Default: any.',
+  optional: true,
+} as const;
+
+const otherPurpose = choice('serverAuth', 'sipDomain');
+
+const otherPurposes = {
+  schema: list(otherPurpose, { minItems: 1, maxItems: 2 }),
+  doc: 'Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none.',
   optional: true,
 } as const;
 
@@ -31,6 +39,7 @@ export const listenerTls = {
       schema: object({
         directory: { schema: line, doc: 'Directory with the CA certificates, as `ca.crt`.' },
         names: clientNames,
+        otherPurposes,
       }),
       doc: CLIENTS,
       optional: true,
@@ -54,6 +63,7 @@ export const clusterListenerTls = {
           doc: 'Name of a Secret in the same namespace with the CA certificates, under `ca.crt`.',
         },
         names: clientNames,
+        otherPurposes,
       }),
       doc: CLIENTS,
       optional: true,
@@ -111,6 +121,8 @@ export const clusterTargetTls = {
   optional: true,
 } as const;
 
+/** A purpose that a client certificate may have instead of clientAuth. */
+export type OtherPurpose = ValueOf<typeof otherPurpose>;
 /** The certificates of a listener, as a pod gets them. */
 export type ListenerTlsSettings = ValueOf<(typeof listenerTls)['schema']>;
 /** The certificates of a listener, as a SipCluster names them. */

@@ -49,7 +49,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         proxyProtocol: { from: ['10.0.8.0/24'] },
         tls: {
           secretNames: ['sip-tls'],
-          clients: { secretName: 'trunk-ca', names: ['trunk.example'] },
+          clients: { secretName: 'trunk-ca', names: ['trunk.example'], otherPurposes: ['serverAuth'] },
         },
         sources: ['any', '192.0.2.0/24', '2001:db8::1'],
         trusted: false,

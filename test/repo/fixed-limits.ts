@@ -62,6 +62,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       constant: ['proxy/transport/load-balancers.ts', 'MAX_WAITING'],
       beyond: 'The oldest is closed.',
     },
+    {
+      what: 'certificates in the chain of a client that needs `otherPurposes`, with the root',
+      constant: ['proxy/transport/client-purposes.ts', 'MAX_CHAIN'],
+      beyond: 'The connection is closed.',
+    },
   ],
   'Calls and phones': [
     {

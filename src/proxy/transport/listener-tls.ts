@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import { createSecureContext, createServer, type SecureContext, type Server, type TLSSocket } from 'node:tls';
+import { constants, type X509Certificate } from 'node:crypto';
+import { createSecureContext, createServer, type SecureContext, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CertificateAndKey } from './certificate-directory.ts';
@@ -10,10 +11,17 @@ import {
   type CertificateFiles,
   type MissingCertificate,
 } from './certificate-files.ts';
+import { ClientPurposes } from './client-purposes.ts';
 import type { RefuseSocket } from './handshake-events.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 
 type TlsConfig = NonNullable<ListenerConfig['tls']>;
+
+/** A resumed session has only the certificate of the client, and `ClientPurposes` needs its chain. */
+const WITHOUT_RESUMPTION: SecureContextOptions = {
+  ...TLS_SETTINGS,
+  secureOptions: (TLS_SETTINGS.secureOptions ?? 0) | constants.SSL_OP_NO_TICKET,
+};
 
 /** The results of the TLS handshake on an accepted connection. */
 export interface TlsEvents {
@@ -25,7 +33,8 @@ export interface TlsEvents {
 export class ListenerTls {
   readonly #identities: readonly CertificateFiles<CertificateAndKey>[];
   readonly #authorities: CertificateFiles<string> | undefined;
-  readonly #names: readonly string[] | undefined;
+  readonly #clients: TlsConfig['clients'];
+  #purposes: ClientPurposes | undefined;
   #contexts: readonly { identity: CertificateAndKey; context: SecureContext }[] = [];
   #server: Server | undefined;
 
@@ -35,7 +44,7 @@ export class ListenerTls {
     };
     this.#identities = directories.map((directory) => identityFiles(directory, changed, runtime));
     this.#authorities = clients && authorityFiles(clients.directory, changed, runtime);
-    this.#names = clients?.names;
+    this.#clients = clients;
   }
 
   /** Whether clients can connect. */
@@ -92,10 +101,13 @@ export class ListenerTls {
     const ca = this.#authorities?.value;
     // Nobody can be verified yet.
     if (this.#authorities && ca === undefined) return;
+    const others = this.#clients?.otherPurposes;
+    this.#purposes = others && ca !== undefined ? new ClientPurposes(others, ca) : undefined;
+    const settings = others ? WITHOUT_RESUMPTION : TLS_SETTINGS;
     const options = this.#identities.flatMap(({ value }) =>
       value === undefined
         ? []
-        : [{ identity: value, ...TLS_SETTINGS, cert: value.cert, key: value.key, ...(ca && { ca }) }],
+        : [{ identity: value, ...settings, cert: value.cert, key: value.key, ...(ca && { ca }) }],
     );
     this.#contexts = options.map(({ identity, ...each }) => ({
       identity,
@@ -115,8 +127,16 @@ export class ListenerTls {
     if (this.#authorities === undefined) return undefined;
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) return new Error('the client has no certificate');
-    if (!socket.authorized) return new Error(String(socket.authorizationError));
-    if (this.#names?.some((name) => isForDomain(certificate, name)) !== false) return undefined;
+    const problem = socket.authorized ? undefined : this.#chainProblem(String(socket.authorizationError), certificate);
+    if (problem !== undefined) return new Error(problem);
+    if (this.#clients?.names?.some((name) => isForDomain(certificate, name)) !== false) return undefined;
     return new Error(`the certificate is for ${certificate.subjectAltName ?? 'no name'}`);
+  }
+
+  /** What is wrong with a chain that OpenSSL has refused with this error; undefined if the listener accepts it anyway. */
+  #chainProblem(error: string, certificate: X509Certificate): string | undefined {
+    if (error !== 'INVALID_PURPOSE') return error;
+    if (this.#purposes) return this.#purposes.problemOf(certificate, Date.now());
+    return `${error}: the certificate is not for clientAuth; see tls.clients.otherPurposes`;
   }
 }

@@ -1,7 +1,6 @@
 import type { WebSocket } from 'ws';
 import type { TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
-import type { X509Certificate } from 'node:crypto';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
@@ -255,7 +254,8 @@ export class TcpListener {
     if (socket.destroyed) return;
     const connection = this.#adopt(stream, { transport, ...client }, slot);
     this.#accepted.add(connection);
-    const certificate = transport === 'TLS' ? verifiedCertificate(socket as TLSSocket) : undefined;
+    // A client is asked for a certificate only where it has to pass the check.
+    const certificate = transport === 'TLS' ? (socket as TLSSocket).getPeerX509Certificate() : undefined;
     if (certificate) this.#aliases.add(connection, certificate);
     socket.once('close', () => {
       this.#aliases.delete(connection);
@@ -352,9 +352,4 @@ function endOf({ transport, address, port }: FarEnd): string {
 
 function keyOf(to: FarEnd): string {
   return to.target === undefined ? endOf(to) : `${endOf(to)} ${to.target} ${to.serverName ?? ''}`;
-}
-
-/** The certificate of a client; undefined if it was not asked for one, or has shown none. */
-function verifiedCertificate(socket: TLSSocket): X509Certificate | undefined {
-  return socket.authorized ? socket.getPeerX509Certificate() : undefined;
 }
