@@ -286,6 +286,11 @@ export const targetFields = {
     doc: 'Which address is tried first. Ordered: the first one. CallId: one chosen by a hash of the Call-ID, which spreads the calls and sends a repeated INVITE to the same address.',
     optional: true,
   },
+  largeRequests: {
+    schema: choice('TryTCP', 'UDP'),
+    doc: 'How requests of more than 1,300 bytes go to a server of the target that is reached over UDP. TryTCP: over TCP at the same port, if the listener has TCP and the server takes it, and otherwise over UDP (RFC 3261, section 18.1.1). UDP: always over UDP, in fragments. Default: TryTCP.',
+    optional: true,
+  },
   probe: {
     schema: object({
       intervalSeconds: {

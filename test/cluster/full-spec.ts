@@ -117,6 +117,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       {
         name: 'pbx',
         service: { name: 'pbx', namespace: 'office', port: 'sip' },
+        largeRequests: 'UDP',
         rewrite: rewriteOf({ user: 'account' }),
       },
     ],

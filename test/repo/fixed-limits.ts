@@ -147,6 +147,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
   'Sources and names': [
     {
+      what: 'peers that a pod remembers as having no TCP for large requests',
+      constant: ['proxy/transactions/tcp-trials.ts', 'MAX_PEERS'],
+      beyond: 'The oldest is forgotten, and TCP is tried there again.',
+    },
+    {
       what: 'prefixes of one list that are copied with each call',
       constant: ['dialog/address-rewrite.ts', 'MAX_SHORT_PREFIXES'],
       beyond:

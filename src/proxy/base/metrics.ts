@@ -93,6 +93,11 @@ export class ProxyMetrics extends MetricSet {
     'rehome_forwarded_messages_total',
     'Requests forwarded to the pod that owns their shard, and responses forwarded to the pod that sent their request.',
   );
+  readonly largeRequests: Counter<'transport'> = this.counter(
+    'rehome_large_requests_total',
+    'Requests of more than 1,300 bytes to peers that are reached over UDP, by the transport that they took: TCP, UDP (in fragments). One that was sent over both counts twice.',
+    { transport: ['TCP', 'UDP'] },
+  );
   readonly drops: Counter<'reason'> = this.counter(
     'rehome_drops_total',
     'Messages, packets and connections dropped, by reason.',

@@ -113,7 +113,7 @@ export interface RecordCopy {
 /** Records keep the strings of a flow, which must not keep the SIP message that came with them. */
 const ownText: FieldType<string> = { ...text, read: (reader, kind) => flat(text.read(reader, kind)) };
 
-export const flowType: FieldType<Flow> = struct<Omit<Flow, 'orUdp' | 'others' | 'otherwise'>>({
+export const flowType: FieldType<Flow> = struct<Omit<Flow, 'orTcp' | 'orUdp' | 'others' | 'otherwise'>>({
   listener: [1, ownText],
   transport: [2, oneOf(...TRANSPORTS)],
   address: [3, ownText],

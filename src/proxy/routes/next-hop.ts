@@ -5,7 +5,7 @@ import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '
 import type { LegStart, TargetStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
-import { parseUri, uriTransport } from '../../sip/index.ts';
+import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -173,10 +173,19 @@ export class NextHops {
     return this.#parts.listeners.has(listener, toTransport) ? toTransport : transport;
   }
 
-  #flow({ listener, target }: Leg, transport: Transport, peer: PeerAddress, serverName: string): Flow {
+  #flow(leg: Leg, transport: Transport, peer: PeerAddress, serverName: string): Flow {
+    const { listener, target } = leg;
     const flow = flowTo({ listener, transport, peer, target, serverName });
     if (transport === 'TCP' && this.#parts.listeners.has(listener, 'UDP')) flow.orUdp = true;
+    if (transport === 'UDP' && this.#leadsToServer(leg)) flow.orTcp = true;
     return flow;
+  }
+
+  /** Whether the URI of the next hop is surely not that of a phone, which may have put the address of its NAT there (RFC 5626 §5.4). */
+  #leadsToServer({ account, listener, peer, remoteTarget, routeSet, target }: Leg): boolean {
+    if (routeSet.length > 0) return true;
+    const isPhone = account !== '' || uriParam(remoteTarget, 'ob') !== undefined;
+    return !isPhone && (target !== '' || this.#parts.named.has({ listener, address: peer.address }));
   }
 
   /** Whether an endpoint is reached by the source of its requests instead of the host in its Contact. */

@@ -1,9 +1,6 @@
 import { viaOver } from '../../dialog/hop.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 
-/** The longest request that may leave over UDP instead of TCP, in bytes (RFC 3261 §18.1.1). */
-const MAX_BYTES = 1300;
-
 /** How long a server may stay silent before the next one is tried, in ms. */
 export const SILENCE_LIMIT_MS = 4_000;
 
@@ -26,7 +23,7 @@ export function fallbackOf(flow: Flow, request: string): { flow: Flow; text: str
   if (otherwise) return { flow: otherwise, text: viaOver(request, otherwise.transport) };
   const [next, ...others] = flow.others ?? [];
   if (next) return { flow: { ...flow, ...next, others }, text: request };
-  if (flow.orUdp !== true || request.length > MAX_BYTES) return undefined;
+  if (flow.orUdp !== true) return undefined;
   const { listener, address, port, target = '' } = flow;
   return { flow: flowTo({ listener, transport: 'UDP', peer: { address, port }, target }), text: viaOver(request, 'UDP') };
 }

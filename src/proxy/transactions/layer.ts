@@ -3,11 +3,13 @@ import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Send } from '../transport/flow.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import { ConfirmedSources } from './confirmed-sources.ts';
+import { LargeRequests } from './large-requests.ts';
 import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
 
 /** Sends messages, and repeats them until they are answered (RFC 3261 §17). */
 export interface TransactionsLayer {
+  /** For what has no transaction: a stateless response, or the ACK of a 2xx. */
   readonly send: Send;
   readonly table: Transactions;
 }
@@ -26,8 +28,11 @@ export function newTransactionsLayer({ base, transport, cluster }: Below): Trans
     stalled: cluster.stalled,
     wire: transport.wire,
   });
+  const { connections, knownTargets, listeners } = transport;
+  const largeRequests = new LargeRequests(base.runtime, { connections, knownTargets, listeners, send });
   const table = new Transactions(base.runtime, {
     confirmed: new ConfirmedSources(transport.named, base.runtime.monotonicMs),
+    largeRequests,
     noteFailure: transport.names.noteFailure,
     send,
     timers: { t1, t2, t4 },
@@ -38,5 +43,11 @@ export function newTransactionsLayer({ base, transport, cluster }: Below): Trans
       table.unsent(key);
     });
   });
-  return { send, table };
+  return {
+    send: (flow, text, failed) => {
+      if (flow.transport === 'UDP' && text.startsWith('ACK ')) largeRequests.acknowledge(flow, text);
+      else send(flow, text, failed);
+    },
+    table,
+  };
 }

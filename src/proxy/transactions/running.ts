@@ -1,7 +1,15 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { TimerName } from '../../sip/index.ts';
+import type { SipMessage, TimerName } from '../../sip/index.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import type { TransactionAccount } from './transaction-bytes.ts';
+
+/** Chooses the way of a request each time that its transaction sends it. */
+export interface Transmitter {
+  /** `failed` is called if the request could not be sent. */
+  transmit(failed: () => void): void;
+  /** Sees each response before the transaction does. */
+  receive(response: SipMessage): void;
+}
 
 /** A transaction with its timers and its user. Most stay for 32 s after their final response, so they should refer to little else by then. */
 export interface Running {
@@ -11,6 +19,8 @@ export interface Running {
   /** Undefined for a received request, and after the final response to a sent one. */
   user: ClientUser | undefined;
   mayAct: (() => boolean) | undefined;
+  /** Until the final response, for a request that may leave its flow. */
+  transmitter: Transmitter | undefined;
   /** No more than two timers run at a time: one that repeats a message, and one that ends a state. */
   repeats: TimerEntry | undefined;
   ends: TimerEntry | undefined;
@@ -35,6 +45,7 @@ export function newRunning(
     handle,
     user: undefined,
     mayAct: undefined,
+    transmitter: undefined,
     repeats: undefined,
     ends: undefined,
     endTimer: undefined,

@@ -1,4 +1,3 @@
-import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import {
   cancelKey,
   clientKey,
@@ -14,7 +13,6 @@ import {
   type Input,
   type SipMessage,
   type TimerConfig,
-  type TimerName,
   type TransactionOptions,
 } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -23,9 +21,11 @@ import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import type { ConfirmedSources } from './confirmed-sources.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
+import type { LargeRequests } from './large-requests.ts';
 import { acceptsInvite, isValidResponse } from './responses.ts';
 import { isWithoutResponse, newRunning, type Running } from './running.ts';
 import { bytesOf, type TransactionAccount } from './transaction-bytes.ts';
+import { TransactionTimers } from './transaction-timers.ts';
 
 /** A request to send. */
 export interface ClientRequest {
@@ -47,12 +47,10 @@ export interface ClientRequest {
 /** The server asks to be left alone for a while (RFC 3261 §21.5.4). */
 const UNAVAILABLE = 503;
 
-/** The timers that send something and leave the transaction in its state. */
-const REPEATS: ReadonlySet<TimerName> = new Set<TimerName>(['A', 'E', 'G', 'Trying']);
-
 /** Dependencies of `Transactions`. */
 export interface TransactionParts {
   readonly confirmed: ConfirmedSources;
+  readonly largeRequests: LargeRequests;
   /** Called with the destination of each request that got no answer, or a 503. */
   readonly noteFailure: (flow: Flow) => void;
   readonly send: Send;
@@ -66,7 +64,8 @@ export class Transactions {
   /** The client transactions whose requests another pod sends. */
   readonly #overOtherPods = new Set<Running>();
   readonly #runtime: Runtime;
-  readonly #wheel: TimingWheel;
+  readonly #timers: TransactionTimers;
+  readonly #largeRequests: LargeRequests;
   readonly timers: TimerConfig;
   /** Shared by all transactions, of which there are many. */
   readonly #overDatagrams: TransactionOptions;
@@ -78,9 +77,12 @@ export class Transactions {
   readonly #nowMs: () => number;
   #bytes = 0;
 
-  constructor(runtime: Runtime, { confirmed, noteFailure, send, timers }: TransactionParts) {
+  constructor(runtime: Runtime, { confirmed, largeRequests, noteFailure, send, timers }: TransactionParts) {
     this.#runtime = runtime;
-    this.#wheel = runtime.wheel;
+    this.#timers = new TransactionTimers(runtime, (running, timer) => {
+      this.#apply(running, { type: 'timer', timer });
+    });
+    this.#largeRequests = largeRequests;
     this.timers = timers;
     this.#overDatagrams = { reliable: false, timers };
     this.#overStreams = { reliable: true, timers };
@@ -200,6 +202,8 @@ export class Transactions {
     const running = key === undefined ? undefined : this.#clients.get(key);
     if (!running) return false;
     this.#confirmed.noteAnswer(running.handle.flow);
+    running.transmitter?.receive(response);
+    if (response.status >= 200) running.transmitter = undefined;
     this.#apply(running, { type: 'response', status: response.status, message: response });
     return true;
   }
@@ -216,9 +220,14 @@ export class Transactions {
     running.mayAct = request.mayAct;
     this.#clients.set(handle.key, running);
     if (request.flow.via !== undefined) this.#overOtherPods.add(running);
-    this.#apply(running, { type: 'start' });
+    this.#startClient(running, handle);
     if (request.hasNext === true || hasFurtherServers(request.flow)) this.#limitSilence(running, handle);
     return handle;
+  }
+
+  #startClient(running: Running, handle: ClientHandle): void {
+    running.transmitter = this.#largeRequests.transmitterOf(running, handle);
+    this.#apply(running, { type: 'start' });
   }
 
   /** Tries the next server if this one has not answered at all (RFC 3263 §4.3). */
@@ -280,10 +289,10 @@ export class Transactions {
         running.user?.failed('transport');
         return;
       case 'setTimer':
-        this.#startTimer(running, effect.timer, effect.delayMs);
+        this.#timers.start(running, effect.timer, effect.delayMs);
         return;
       case 'clearTimer':
-        this.#stopTimer(running, effect.timer);
+        this.#timers.stop(running, effect.timer);
         return;
       case 'finished':
         this.#forget(running);
@@ -307,9 +316,11 @@ export class Transactions {
       if (running.handle.tx.kind === 'invite-server') this.#repeatToSentBy(running, text);
       return;
     }
-    this.#send(running.handle.flow, text, () => {
+    const failed = (): void => {
       this.#notSent(running);
-    });
+    };
+    if (running.transmitter) running.transmitter.transmit(failed);
+    else this.#send(running.handle.flow, text, failed);
   }
 
   /** Sends a repeated final response to the port of the Via, too. After a provisional response, nothing tells the pod that `rport` is stale. */
@@ -332,57 +343,18 @@ export class Transactions {
     const again = fallbackOf(handle.flow, handle.tx.request);
     if (!again) return false;
     const method = handle.tx.kind === 'invite-client' ? 'INVITE' : '';
-    this.#stopTimers(running);
+    this.#timers.stopAll(running);
     handle.flow = again.flow;
     handle.tx = this.#newClient({ ...again, method });
-    this.#apply(running, { type: 'start' });
+    this.#startClient(running, handle);
     if (hasFurtherServers(again.flow)) this.#limitSilence(running, handle);
     return true;
-  }
-
-  #startTimer(running: Running, timer: TimerName, delayMs: number): void {
-    this.#stopTimer(running, timer);
-    if (REPEATS.has(timer)) {
-      running.repeats = this.#wheel.set(delayMs, () => {
-        if (running.mayAct?.() === false) this.#startTimer(running, timer, delayMs);
-        else this.#apply(running, { type: 'timer', timer });
-      });
-    } else {
-      running.endTimer = timer;
-      running.ends = this.#wheel.set(delayMs, this.#endState, running);
-    }
-  }
-
-  readonly #endState = (running: Running): void => {
-    const { endTimer: timer } = running;
-    if (timer === 'B' || timer === 'F')
-      this.#runtime.lag.afterInput(this.#timeOut.bind(this, running, timer));
-    else if (timer) this.#apply(running, { type: 'timer', timer });
-  };
-
-  /** The response may have waited in a socket. A state that it has led to has no such timer. */
-  #timeOut(running: Running, timer: TimerName): void {
-    if (!running.isOver) this.#apply(running, { type: 'timer', timer });
-  }
-
-  #stopTimer(running: Running, timer: TimerName): void {
-    if (REPEATS.has(timer)) {
-      this.#wheel.clear(running.repeats);
-      running.repeats = undefined;
-    } else {
-      this.#wheel.clear(running.ends);
-    }
-  }
-
-  #stopTimers({ ends, repeats }: Running): void {
-    this.#wheel.clear(repeats);
-    this.#wheel.clear(ends);
   }
 
   #forget(running: Running): void {
     const { handle, table } = running;
     running.isOver = true;
-    this.#stopTimers(running);
+    this.#timers.stopAll(running);
     if (table.get(handle.key) === running) table.delete(handle.key);
     if (this.#overOtherPods.size > 0) this.#overOtherPods.delete(running);
     this.#measure(running);

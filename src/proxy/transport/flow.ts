@@ -20,6 +20,8 @@ export interface Flow {
   serverName?: string;
   /** Set for a new TCP connection: if it is refused, a request may go there over UDP. */
   orUdp?: true;
+  /** Set over UDP for a server that a dialog names: a large request may go there over TCP. */
+  orTcp?: true;
   /** Further servers of the same domain, for a request that cannot be sent there or has no answer (RFC 3263 §4.3). */
   others?: readonly PeerAddress[];
   /** Where a request goes if that pod has no such connection any more. */

@@ -1,5 +1,4 @@
-import { SocketAddress } from 'node:net';
-import { isIPv4, isIPv6, plainAddress } from '../../common/ip-address.ts';
+import { canonicalHost, isIPv4, isIPv6 } from '../../common/ip-address.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 
 // The PROXY protocol of HAProxy (doc/proxy-protocol.txt): §2.1 is version 1, a line of text, and §2.2 the binary version 2.
@@ -67,7 +66,7 @@ function parseLine(bytes: Buffer): ProxyHeader | Error | undefined {
   const isAddress = family === '4' ? isIPv4 : isIPv6;
   if (!isAddress(source) || !isAddress(destination) || ports.some((port) => Number(port) > MAX_PORT))
     return new Error('the PROXY header has an invalid address or port');
-  return { length, client: { address: asReceived(source), port: Number(ports[0]) } };
+  return { length, client: { address: canonicalHost(source), port: Number(ports[0]) } };
 }
 
 function parseBinary(bytes: Buffer): ProxyHeader | Error | undefined {
@@ -91,11 +90,5 @@ function clientIn(protocol: number, block: Buffer): PeerAddress | Error | undefi
   if (block.length < 2 * size + 4) return new Error('the PROXY header is too short for its addresses');
   const source = block.subarray(0, size);
   const address = size === 4 ? source.join('.') : source.toString('hex').replace(/.{4}(?!$)/g, '$&:');
-  return { address: asReceived(address), port: block.readUInt16BE(2 * size) };
-}
-
-/** An address as a socket of the pod would report it. A balancer that listens on both families maps IPv4 into IPv6. */
-function asReceived(address: string): string {
-  const plain = plainAddress(address);
-  return plain.includes(':') ? new SocketAddress({ address: plain, family: 'ipv6' }).address : plain;
+  return { address: canonicalHost(address), port: block.readUInt16BE(2 * size) };
 }

@@ -9,6 +9,8 @@ export interface SipConnections {
   connectionTo(flow: Flow): object | undefined;
   /** Whether there is a live connection for a flow. */
   hasConnection(flow: Flow): boolean;
+  /** Opens a connection for a flow, and tells `settled` later whether that has worked. */
+  open(flow: Flow, settled: (isOpen: boolean) => void): void;
   /** Whether the far end of a flow has a live connection that it opened itself. */
   isConnected(flow: Flow): boolean;
   /** Whether datagrams arrive at a listener faster than the pod reads them. */

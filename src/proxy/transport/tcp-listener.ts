@@ -141,6 +141,16 @@ export class TcpListener {
     } else this.#write(connection, text);
   }
 
+  /** Opens a connection for later requests, unless there is one. */
+  connect(to: FarEnd, settled: (isOpen: boolean) => void): void {
+    const connection = this.#connectionFor(to, '');
+    if (!connection) process.nextTick(settled, false);
+    // Even an empty write waits for the connection.
+    connection?.send('', (error) => {
+      settled(!error);
+    });
+  }
+
   close(): Promise<void> {
     this.#isClosed = true;
     this.#handshakes.stop();

@@ -117,6 +117,12 @@ export class Transports implements Sockets {
     return isStream(flow) ? this.#tcp.get(flow.listener)?.connectionTo(flow) : undefined;
   }
 
+  open(flow: Flow, settled: (isOpen: boolean) => void): void {
+    const listener = this.#tcp.get(flow.listener);
+    if (listener && isStream(flow) && isSendable(flow)) listener.connect(flow, settled);
+    else process.nextTick(settled, false);
+  }
+
   tlsFailureOf(flow: Flow): string | undefined {
     if (!isSecure(flow.transport)) return undefined;
     return this.#bindings.find(({ name }) => name === flow.listener)?.targetTls?.failures.failureAt(flow);

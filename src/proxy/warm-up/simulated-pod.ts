@@ -154,6 +154,7 @@ function simulatedSockets(send: Send): Sockets {
     hasConnection: () => false,
     isCongested: () => false,
     isConnected: () => false,
+    open: () => undefined,
     tlsFailureOf: () => undefined,
   };
 }

@@ -47,6 +47,9 @@ export class TestPod {
   readonly connections: Set<string> = new Set();
   /** Hosts that refuse TCP connections. */
   readonly refusing: Set<string> = new Set();
+  /** Hosts to which the pod has opened a connection ahead of a request, and how long that takes for the slow ones. */
+  readonly opened: string[] = [];
+  readonly connectMs: Map<string, number> = new Map();
   /** Whether datagrams arrive faster than the pod reads them. */
   isCongested = false;
   /** Datagrams that the pod handles when it closes its sockets. */
@@ -93,6 +96,16 @@ export class TestPod {
         hasConnection: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
         isCongested: () => this.isCongested,
         isConnected: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
+        open: ({ address, port }, settled) => {
+          const isOpen = !this.refusing.has(address);
+          const delayMs = this.connectMs.get(address) ?? 0;
+          this.opened.push(address);
+          if (delayMs === Infinity) return;
+          this.runtime.wheel.set(delayMs, () => {
+            if (isOpen) this.connections.add(`${address}:${String(port)}`);
+            settled(isOpen);
+          });
+        },
         tlsFailureOf: () => undefined,
         send: (flow, text, failed) => {
           const isRefused = flow.transport !== 'UDP' && this.refusing.has(flow.address);

@@ -55,6 +55,7 @@ beforeEach(() => {
   ({ metrics, wheel } = runtime);
   transactions = new Transactions(runtime, {
     confirmed: { has: () => true, noteAnswer: () => undefined },
+    largeRequests: { transmitterOf: () => undefined },
     noteFailure: () => undefined,
     send,
     timers: { t1: 500, t2: 4000, t4: 5000 },

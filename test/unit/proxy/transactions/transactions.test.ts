@@ -23,7 +23,8 @@ function newTransactions(): Transactions {
     failures.push(address);
   };
   const confirmed = { has: () => true, noteAck: () => undefined, noteAnswer: () => undefined };
-  return new Transactions(fakeRuntime(clock), { confirmed, noteFailure, send, timers });
+  const largeRequests = { transmitterOf: () => undefined };
+  return new Transactions(fakeRuntime(clock), { confirmed, largeRequests, noteFailure, send, timers });
 }
 
 function text(start: string, method: string): string {
@@ -148,8 +149,12 @@ describe('a request whose connection is refused', () => {
     expect(sent).toEqual([overTcp(), text('BYE sip:c@d SIP/2.0', 'BYE')]);
   });
 
-  it('fails if it is too large for UDP, or was for an open connection', () => {
-    expect(send(overTcp('x'.repeat(1300)), { orUdp: true })).toEqual(['transport']);
+  it('goes over UDP even if it is large', () => {
+    expect(send(overTcp('x'.repeat(1300)), { orUdp: true })).toEqual([]);
+    expect(sent.at(-1)).toContain('SIP/2.0/UDP');
+  });
+
+  it('fails if it was for an open connection', () => {
     expect(send(overTcp())).toEqual(['transport']);
   });
 });

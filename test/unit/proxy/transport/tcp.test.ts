@@ -308,3 +308,16 @@ it('close ends every connection and frees the port', async () => {
   await again.transports.close();
   expect(again.drops).toEqual([]);
 });
+
+it('a connection that is opened ahead of a request carries it, and a refusal is reported', async () => {
+  const pod = await startPod();
+  const peer = await startPeer();
+  const open = (port: number): Promise<boolean> =>
+    new Promise((resolve) => {
+      pod.transports.open(flowTo(port), resolve);
+    });
+  expect([await open(peer.port), await open(await freePort(PEER))]).toEqual([true, false]);
+  pod.send(flowTo(peer.port), request('one'));
+  await until(() => peer.received !== '', 'the request');
+  expect([peer.received, peer.sockets.length]).toEqual([request('one'), 1]);
+});

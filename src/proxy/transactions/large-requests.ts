@@ -1,0 +1,196 @@
+import { viaOver } from '../../dialog/hop.ts';
+import { parseMessage, SipMessage } from '../../sip/index.ts';
+import { RecentIds } from '../base/recent-ids.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Flow, Send } from '../transport/flow.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
+import type { ClientHandle } from './handles.ts';
+import { acceptsInvite } from './responses.ts';
+import { isWithoutResponse, type Running, type Transmitter } from './running.ts';
+import { TcpTrials } from './tcp-trials.ts';
+
+/** The longest request that leaves over UDP without trying TCP, in bytes (RFC 3261 §18.1.1). */
+const MAX_DATAGRAM_BYTES = 1_300;
+/** The answered INVITEs that are remembered for their ACKs. */
+const MAX_INVITES = 5_000;
+
+/** Dependencies of `LargeRequests`. */
+export interface LargeRequestParts {
+  readonly connections: SipConnections;
+  readonly knownTargets: KnownTargets;
+  readonly listeners: Listeners;
+  readonly send: Send;
+}
+
+/** Sends requests that a datagram would carry in fragments over TCP, where the peer has it (RFC 3261 §18.1.1). */
+export class LargeRequests {
+  readonly #runtime: Runtime;
+  readonly #parts: LargeRequestParts;
+  readonly #trials: TcpTrials;
+  /** The INVITEs that have got a 2xx over TCP. */
+  readonly #accepted = new RecentIds(MAX_INVITES);
+
+  constructor(runtime: Runtime, parts: LargeRequestParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#trials = new TcpTrials(runtime, parts.connections);
+  }
+
+  /** What sends the request of a new transaction; undefined if it simply takes its flow. */
+  transmitterOf(running: Running, handle: ClientHandle): Transmitter | undefined {
+    const { flow, tx } = handle;
+    if (flow.transport !== 'UDP' || !(isLarge(tx.request) || cancelsOverTcp(tx.request))) return undefined;
+    const tcp = this.#tcpBeside(flow);
+    if (!tcp) {
+      this.#count(tx.request, flow);
+      return undefined;
+    }
+    return new LargeRequest(running, handle, {
+      tcp,
+      trials: this.#trials,
+      send: this.#parts.send,
+      taken: this.#count.bind(this),
+      answered: (response) => {
+        if (acceptsInvite(response)) this.#accepted.add(inviteKey(response, flow));
+      },
+    });
+  }
+
+  /** Sends the ACK of a 2xx, which has no transaction: over TCP if it is large, or if its INVITE has gone there that way. */
+  acknowledge(flow: Flow, ack: string): void {
+    const send = (way: Flow): void => {
+      this.#count(ack, way);
+      this.#parts.send(way, viaOver(ack, way.transport));
+    };
+    const tcp = isLarge(ack) || this.#followsInvite(flow, ack) ? this.#tcpBeside(flow) : undefined;
+    if (!tcp) {
+      send(flow);
+      return;
+    }
+    this.#trials.ask(tcp, (hasTcp) => {
+      send(hasTcp ? tcp : flow);
+    });
+  }
+
+  #followsInvite(flow: Flow, text: string): boolean {
+    const ack = this.#parts.connections.hasConnection(overTcp(flow)) ? parseMessage(text) : undefined;
+    return ack instanceof SipMessage && this.#accepted.has(inviteKey(ack, flow));
+  }
+
+  /** The same way over TCP; undefined unless it leads to a server. The port of a phone behind NAT is open only for its datagrams. */
+  #tcpBeside(flow: Flow): Flow | undefined {
+    const { knownTargets, listeners } = this.#parts;
+    const target = knownTargets.named(flow.target);
+    if (flow.via !== undefined || target?.largeRequests === 'UDP' || !listeners.has(flow.listener, 'TCP')) return undefined;
+    const isServer = flow.orTcp ?? (target !== undefined && knownTargets.lists(target, flow));
+    return isServer ? overTcp(flow) : undefined;
+  }
+
+  #count(request: string, { transport }: Flow): void {
+    if (isLarge(request)) this.#runtime.metrics.largeRequests.inc({ transport });
+  }
+}
+
+/** What a `LargeRequest` works with, and what it reports. */
+interface Detour {
+  readonly tcp: Flow;
+  readonly trials: TcpTrials;
+  readonly send: Send;
+  /** The request takes a flow for the first time. */
+  readonly taken: (request: string, flow: Flow) => void;
+  /** A response has come to the request as it was sent over TCP. */
+  readonly answered: (response: SipMessage) => void;
+}
+
+/**
+ * The request of a transaction over UDP that tries TCP once. The transaction keeps its timers: a retransmission is the moment to give up on
+ * a silent connection, or to take one that has opened late. Its flow and request follow, and with them a CANCEL and the ACK of a rejection.
+ */
+class LargeRequest implements Transmitter {
+  readonly #running: Running;
+  readonly #handle: ClientHandle;
+  readonly #udp: Flow;
+  readonly #detour: Detour;
+  readonly #taken = new Set<Flow>();
+  #isWaiting = false;
+
+  constructor(running: Running, handle: ClientHandle, detour: Detour) {
+    this.#running = running;
+    this.#handle = handle;
+    this.#udp = handle.flow;
+    this.#detour = detour;
+  }
+
+  transmit(failed: () => void): void {
+    const { tcp, trials } = this.#detour;
+    const isOverTcp = this.#handle.flow === tcp;
+    if (!isWithoutResponse(this.#running.handle)) {
+      if (!isOverTcp) this.#take(this.#udp, failed);
+    } else if (this.#taken.has(tcp)) {
+      if (isOverTcp) trials.noteSilence(tcp);
+      this.#take(this.#udp, failed);
+    } else if (!this.#isWaiting) {
+      this.#ask(failed);
+    }
+  }
+
+  receive(response: SipMessage): void {
+    const { answered, tcp, trials } = this.#detour;
+    if (response.via?.transport !== 'TCP' || !this.#taken.has(tcp)) return;
+    trials.noteAnswer(tcp);
+    this.#follow(tcp);
+    answered(response);
+  }
+
+  #ask(failed: () => void): void {
+    const { tcp, trials } = this.#detour;
+    let hasWaited = false;
+    this.#isWaiting = true;
+    trials.ask(tcp, (hasTcp) => {
+      this.#isWaiting = false;
+      if (hasWaited && !this.#isStillDue) return;
+      // A connection that breaks is silent, too.
+      if (hasTcp) this.#take(tcp, undefined);
+      else this.#take(this.#udp, failed);
+    });
+    hasWaited = true;
+  }
+
+  /** Without the lease, nothing is sent (protocol §4): the next retransmission asks again. */
+  get #isStillDue(): boolean {
+    const { handle, isOver, mayAct, transmitter } = this.#running;
+    return !isOver && transmitter === this && isWithoutResponse(handle) && mayAct?.() !== false;
+  }
+
+  #take(flow: Flow, failed: (() => void) | undefined): void {
+    this.#follow(flow);
+    const { request } = this.#handle.tx;
+    if (!this.#taken.has(flow)) this.#detour.taken(request, flow);
+    this.#taken.add(flow);
+    this.#detour.send(flow, request, failed);
+  }
+
+  #follow(flow: Flow): void {
+    this.#handle.flow = flow;
+    this.#handle.tx.request = viaOver(this.#handle.tx.request, flow.transport);
+  }
+}
+
+function isLarge(request: string): boolean {
+  return request.length > MAX_DATAGRAM_BYTES;
+}
+
+/** The next owner of a ringing call has only the text of its CANCEL to tell which way the INVITE took. */
+function cancelsOverTcp(request: string): boolean {
+  return request.startsWith('CANCEL ') && request.includes('\r\nVia: SIP/2.0/TCP ');
+}
+
+function overTcp({ address, listener, port }: Flow): Flow {
+  return { listener, transport: 'TCP', address, port, orUdp: true };
+}
+
+function inviteKey({ callId, cseq }: SipMessage, { address, port }: Flow): string {
+  return `${address} ${String(port)} ${String(cseq)} ${callId}`;
+}
