@@ -23,7 +23,12 @@ const NAME_CONSTRAINTS = Buffer.from('0603551d1e', 'hex');
 const UNASSIGNED = Buffer.from('0603883701', 'hex');
 /** All but the last byte of a purpose, which is in `PURPOSES`. */
 const PURPOSE_PREFIX = Buffer.from('06082b060105050703', 'hex');
-const PURPOSES: Readonly<Record<string, number>> = { serverAuth: 1, clientAuth: 2, codeSigning: 3, sipDomain: 20 };
+const PURPOSES: Readonly<Record<string, number>> = {
+  serverAuth: 1,
+  clientAuth: 2,
+  codeSigning: 3,
+  sipDomain: 20,
+};
 const TRUE = Buffer.from('0101ff', 'hex');
 
 /** Tags of a GeneralName (RFC 5280 §4.2.1.6). */

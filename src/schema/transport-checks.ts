@@ -125,9 +125,19 @@ export function checkTls({ tls, transports = [] }: Listener, listener: DocumentP
 }
 
 /** Reports a listener that expects the PROXY protocol, but takes no connections. */
-export function checkProxyProtocol({ proxyProtocol, transports }: Listener, listener: DocumentPosition): void {
-  if (proxyProtocol === undefined || listener.key('transports').hasProblem() || protocolsOf(transports).has('TCP')) return;
-  listener.key('proxyProtocol').problem('CONFIG_CONFLICT', 'is only for listeners with TCP, TLS, WS or WSS in their transports');
+export function checkProxyProtocol(
+  { proxyProtocol, transports }: Listener,
+  listener: DocumentPosition,
+): void {
+  if (
+    proxyProtocol === undefined ||
+    listener.key('transports').hasProblem() ||
+    protocolsOf(transports).has('TCP')
+  )
+    return;
+  listener
+    .key('proxyProtocol')
+    .problem('CONFIG_CONFLICT', 'is only for listeners with TCP, TLS, WS or WSS in their transports');
 }
 
 /** The protocols of the sockets that a listener needs. */

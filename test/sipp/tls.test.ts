@@ -24,7 +24,8 @@ describe('calls between trunks with mutual TLS and further servers in the route,
     const openSocket = openTls({ ...pemIn(directory), ca: authority.certificate });
     const tls = { directories: [directory] };
     const edgeFiles = { ...pemIn(authority.issue('edge', 'DNS:trunk.example')), ca: authority.certificate };
-    const edgeOf = (host: number): Promise<TlsEdge> => startEdge(at(network, 250 + host, 5061), at(network, host, 5060), edgeFiles);
+    const edgeOf = (host: number): Promise<TlsEdge> =>
+      startEdge(at(network, 250 + host, 5061), at(network, host, 5060), edgeFiles);
     edges = [await edgeOf(1), await edgeOf(2)];
     const tlsAs = (account: string): object => ({
       caDirectory: authority.directory,

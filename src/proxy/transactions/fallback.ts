@@ -25,5 +25,8 @@ export function fallbackOf(flow: Flow, request: string): { flow: Flow; text: str
   if (next) return { flow: { ...flow, ...next, others }, text: request };
   if (flow.orUdp !== true) return undefined;
   const { listener, address, port, target = '' } = flow;
-  return { flow: flowTo({ listener, transport: 'UDP', peer: { address, port }, target }), text: viaOver(request, 'UDP') };
+  return {
+    flow: flowTo({ listener, transport: 'UDP', peer: { address, port }, target }),
+    text: viaOver(request, 'UDP'),
+  };
 }

@@ -83,7 +83,8 @@ export class LargeRequests {
   #tcpBeside(flow: Flow): Flow | undefined {
     const { knownTargets, listeners } = this.#parts;
     const target = knownTargets.named(flow.target);
-    if (flow.via !== undefined || target?.largeRequests === 'UDP' || !listeners.has(flow.listener, 'TCP')) return undefined;
+    if (flow.via !== undefined || target?.largeRequests === 'UDP' || !listeners.has(flow.listener, 'TCP'))
+      return undefined;
     const isServer = flow.orTcp ?? (target !== undefined && knownTargets.lists(target, flow));
     return isServer ? overTcp(flow) : undefined;
   }

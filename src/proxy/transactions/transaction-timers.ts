@@ -45,7 +45,8 @@ export class TransactionTimers {
 
   readonly #endState = (running: Running): void => {
     const { endTimer: timer } = running;
-    if (timer === 'B' || timer === 'F') this.#runtime.lag.afterInput(this.#timeOut.bind(this, running, timer));
+    if (timer === 'B' || timer === 'F')
+      this.#runtime.lag.afterInput(this.#timeOut.bind(this, running, timer));
     else if (timer) this.#fired(running, timer);
   };
 

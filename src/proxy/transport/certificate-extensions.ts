@@ -58,7 +58,7 @@ function membersOf(bytes: Buffer | undefined): DerValue[] {
 /** The values that follow each other in these bytes (X.690 §8.1). */
 function valuesIn(bytes: Buffer = Buffer.alloc(0)): DerValue[] {
   const values: DerValue[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes.readUInt8(at + 1);
     const lengthBytes = first < LONG_LENGTH ? 0 : first - LONG_LENGTH;
     const start = at + 2 + lengthBytes;

@@ -38,10 +38,15 @@ export class ClientPurposes {
     if (chain === undefined) return 'no valid chain leads from the certificate to a trusted CA';
     if ((client.publicKey.asymmetricKeyDetails?.modulusLength ?? Infinity) < MIN_RSA_BITS)
       return 'the key of the certificate is too short';
-    if (chain.every((each) => allows(each, [CLIENT_AUTH])) || !chain.every((each) => allows(each, this.#purposes)))
+    if (
+      chain.every((each) => allows(each, [CLIENT_AUTH])) ||
+      !chain.every((each) => allows(each, this.#purposes))
+    )
       return 'the certificate or one of its CAs is not for an accepted purpose';
     try {
-      return chain.every(keepsConstraints) ? undefined : 'the chain breaks a constraint of one of its certificates';
+      return chain.every(keepsConstraints)
+        ? undefined
+        : 'the chain breaks a constraint of one of its certificates';
     } catch {
       return 'the extensions of a certificate cannot be read';
     }
@@ -55,8 +60,11 @@ export class ClientPurposes {
     while (next !== undefined && chain.length < MAX_CHAIN && isValidAt(next, nowMs)) {
       const last: X509Certificate = next;
       chain.push(last);
-      if (isSelfIssued(last)) return this.#authorities.some(({ raw }) => raw.equals(last.raw)) ? chain : undefined;
-      const candidates = this.#authorities.includes(last) ? this.#authorities : [...this.#authorities, ...shown];
+      if (isSelfIssued(last))
+        return this.#authorities.some(({ raw }) => raw.equals(last.raw)) ? chain : undefined;
+      const candidates = this.#authorities.includes(last)
+        ? this.#authorities
+        : [...this.#authorities, ...shown];
       next = candidates.find((each) => last.checkIssued(each) && isValidAt(each, nowMs));
       if (next && !last.verify(next.publicKey)) return undefined;
     }

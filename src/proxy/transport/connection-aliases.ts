@@ -34,7 +34,11 @@ export class ConnectionAliases {
   /** The connection that stands for a new one to this port of one of the domains. */
   find(port: number, domains: readonly string[]): MessageConnection | undefined {
     for (const [connection, alias] of this.#aliases)
-      if (alias.port === port && connection.isOpen && domains.some((each) => isForDomain(alias.certificate, each)))
+      if (
+        alias.port === port &&
+        connection.isOpen &&
+        domains.some((each) => isForDomain(alias.certificate, each))
+      )
         return connection;
     return undefined;
   }

@@ -52,14 +52,17 @@ export class KnownTargets {
 
   /** The hosts in the addresses of a target that stand for this IP address. */
   hostsOf(target: TargetConfig, address: string): string[] {
-    return this.#hosts.hostsAt(address).filter((host) => this.#byHost.get(plainAddress(host))?.includes(target));
+    return this.#hosts
+      .hostsAt(address)
+      .filter((host) => this.#byHost.get(plainAddress(host))?.includes(target));
   }
 
   /** Whether a server is among the addresses of a target. Where DNS chooses the port, any counts. */
   lists(target: TargetConfig, { address, port }: PeerAddress): boolean {
     const hosts = this.hostsOf(target, address).map(plainAddress);
     return target.addresses.some(
-      (each) => (each.port === port || each.byDns !== undefined) && hosts.includes(plainAddress(each.address)),
+      (each) =>
+        (each.port === port || each.byDns !== undefined) && hosts.includes(plainAddress(each.address)),
     );
   }
 

@@ -1,6 +1,13 @@
 import type { Socket } from 'node:net';
 import { constants, type X509Certificate } from 'node:crypto';
-import { createSecureContext, createServer, type SecureContext, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import {
+  createSecureContext,
+  createServer,
+  type SecureContext,
+  type SecureContextOptions,
+  type Server,
+  type TLSSocket,
+} from 'node:tls';
 import type { ListenerConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CertificateAndKey } from './certificate-directory.ts';
@@ -127,7 +134,9 @@ export class ListenerTls {
     if (this.#authorities === undefined) return undefined;
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) return new Error('the client has no certificate');
-    const problem = socket.authorized ? undefined : this.#chainProblem(String(socket.authorizationError), certificate);
+    const problem = socket.authorized
+      ? undefined
+      : this.#chainProblem(String(socket.authorizationError), certificate);
     if (problem !== undefined) return new Error(problem);
     if (this.#clients?.names?.some((name) => isForDomain(certificate, name)) !== false) return undefined;
     return new Error(`the certificate is for ${certificate.subjectAltName ?? 'no name'}`);

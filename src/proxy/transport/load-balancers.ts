@@ -31,7 +31,11 @@ export class LoadBalancers {
     }
     socket.once('data', (bytes: Buffer) => {
       if (beginsProxyHeader(bytes))
-        this.#refuse(socket, peer.address, new Error('the source of the PROXY header is not in proxyProtocol.from'));
+        this.#refuse(
+          socket,
+          peer.address,
+          new Error('the source of the PROXY header is not in proxyProtocol.from'),
+        );
     });
     use(peer);
   }

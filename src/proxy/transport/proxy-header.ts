@@ -73,7 +73,8 @@ function parseBinary(bytes: Buffer): ProxyHeader | Error | undefined {
   if (bytes.length < ADDRESSES_AT) return undefined;
   const command = bytes.readUInt8(COMMAND_AT);
   const length = ADDRESSES_AT + bytes.readUInt16BE(LENGTH_AT);
-  if (command !== LOCAL && command !== PROXY) return new Error('the PROXY header has an unknown version or command');
+  if (command !== LOCAL && command !== PROXY)
+    return new Error('the PROXY header has an unknown version or command');
   if (length > MAX_BINARY_BYTES) return new Error('the PROXY header is too long');
   if (bytes.length < length) return undefined;
   if (command === LOCAL) return { length, client: undefined };

@@ -1,4 +1,10 @@
-import { checkServerIdentity, connect, type ConnectionOptions, type PeerCertificate, type TLSSocket } from 'node:tls';
+import {
+  checkServerIdentity,
+  connect,
+  type ConnectionOptions,
+  type PeerCertificate,
+  type TLSSocket,
+} from 'node:tls';
 import { isIP } from 'node:net';
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
@@ -134,7 +140,9 @@ export class TargetTls {
   /** Whether another target at the address of a server has other certificates, so that a connection of the server may be meant for either. */
   isAmbiguous(server: Server): boolean {
     const own = this.#targetOf(server)?.tls;
-    return this.#targets.at(server.address).some(({ tls }) => tls !== undefined && !isDeepStrictEqual(tls, own));
+    return this.#targets
+      .at(server.address)
+      .some(({ tls }) => tls !== undefined && !isDeepStrictEqual(tls, own));
   }
 
   /** Opens a connection from a local address. */
@@ -150,7 +158,9 @@ export class TargetTls {
       // RFC 6066 §3: an address is not a server name.
       servername: isIP(domain) === 0 ? domain : '',
       checkServerIdentity: (_host, certificate) =>
-        domains.some((each) => isFor(certificate, each)) ? undefined : checkServerIdentity(domain, certificate),
+        domains.some((each) => isFor(certificate, each))
+          ? undefined
+          : checkServerIdentity(domain, certificate),
     });
     if (target && this.#targets.lists(target, server)) this.#failures.watch(socket, server, target.name);
     return socket;

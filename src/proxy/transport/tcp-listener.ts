@@ -93,7 +93,8 @@ export class TcpListener {
       refused: events.refused,
     });
     const { proxyProtocol } = binding;
-    this.#balancers = proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events.refused);
+    this.#balancers =
+      proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events.refused);
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
     this.#server = createServer(keepAlive, (socket) => {
       this.#accept(socket);
@@ -187,7 +188,8 @@ export class TcpListener {
   }
 
   #unlist(connection: MessageConnection, to: FarEnd): void {
-    for (const key of [endOf(to), keyOf(to)]) if (this.#byFarEnd.get(key) === connection) this.#byFarEnd.delete(key);
+    for (const key of [endOf(to), keyOf(to)])
+      if (this.#byFarEnd.get(key) === connection) this.#byFarEnd.delete(key);
   }
 
   /** Sends unanswered requests again over another connection, once. A server that has them already sees retransmissions (RFC 3261 §17.2.3). */
@@ -237,7 +239,8 @@ export class TcpListener {
     }
     this.#sockets.add(socket);
     socket.on('error', () => undefined).once('close', () => this.#sockets.delete(socket));
-    if (this.#balancers) this.#balancers.findClient(socket, { address, port }, this.#admit.bind(this, socket));
+    if (this.#balancers)
+      this.#balancers.findClient(socket, { address, port }, this.#admit.bind(this, socket));
     else this.#admit(socket, { address, port });
   }
 

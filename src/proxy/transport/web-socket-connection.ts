@@ -5,7 +5,13 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { defaultPort } from '../../common/transport.ts';
 import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
-import type { ConnectionEvents, ConnectionLimits, FarEnd, MessageConnection, SendResult } from './tcp-connection.ts';
+import type {
+  ConnectionEvents,
+  ConnectionLimits,
+  FarEnd,
+  MessageConnection,
+  SendResult,
+} from './tcp-connection.ts';
 import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
 
 const PING = '\r\n\r\n';

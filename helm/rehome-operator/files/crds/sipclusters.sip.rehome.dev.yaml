@@ -386,6 +386,24 @@ spec:
                               message: must be an origin such as https://phone.example
                           maxLength: 300
                           type: string
+                      proxyProtocol:
+                        description: Reads the address of each client from the header of the PROXY protocol, version 1 or 2, over TCP, TLS, WS and WSS. `sources`, bans, limits, CDRs and logs then see the client instead of the load balancer.
+                        required:
+                          - from
+                        nullable: true
+                        type: object
+                        properties:
+                          from:
+                            description: Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without one. Whoever is listed here can claim any address.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$")
+                                  message: must be an address or a network such as 10.0.0.0/8
+                              maxLength: 49
+                              type: string
                       tls:
                         description: Certificates of the listener, for TLS and WSS. Renewed ones take effect without a restart. Without them, TLS only connects to targets.
                         required:
@@ -425,6 +443,17 @@ spec:
                                 type: array
                                 items:
                                   type: string
+                              otherPurposes:
+                                description: "Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none. Values: serverAuth, sipDomain."
+                                minItems: 1
+                                maxItems: 2
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 32
+                                  x-kubernetes-validations:
+                                    - rule: self.upperAscii() in ['SERVERAUTH', 'SIPDOMAIN']
+                                      message: must be one of serverAuth, sipDomain
                       port:
                         description: "Port on the address of the pod, for all transports of the listener. From 1 to 65535. Default: 5060."
                         minimum: 1
@@ -861,6 +890,13 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.upperAscii() in ['ORDERED', 'CALLID']
                             message: must be one of Ordered, CallId
+                      largeRequests:
+                        description: "How requests of more than 1,300 bytes go to a server of the target that is reached over UDP. TryTCP: over TCP at the same port, if the listener has TCP and the server takes it, and otherwise over UDP (RFC 3261, section 18.1.1). UDP: always over UDP, in fragments. Default: TryTCP. Values: TryTCP, UDP."
+                        type: string
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.upperAscii() in ['TRYTCP', 'UDP']
+                            message: must be one of TryTCP, UDP
                       probe:
                         description: Checks each address with OPTIONS. Addresses that are down are tried last.
                         nullable: true

@@ -44,7 +44,8 @@ function callTo(targets: object[], headers: [string, string][]): DialogRecord {
   const pod = newPod(targets);
   pod.receive(requestText('INVITE', 'sip:1@203.0.113.1'));
   const [invite] = pod.sentTo(CARRIER, 'INVITE');
-  if (invite) pod.receive(buildResponse(invite, 200, { toTag: 'far', headers }), { ...CALLER, listener: 'trunk' });
+  if (invite)
+    pod.receive(buildResponse(invite, 200, { toTag: 'far', headers }), { ...CALLER, listener: 'trunk' });
   return copyOfCall(pod);
 }
 
@@ -86,17 +87,21 @@ describe('at the next owner of a call, a server that its target does not list', 
   ])('of a target with %s and a URI with "%s" is reached over %s', (configured, named, transport, port) => {
     const carrier = [account('carrier', { addresses: [`${CARRIER};transport=${configured}`] })];
     const record = callTo(carrier, [['Record-Route', `<sip:${EDGE}${named};lr>`]]);
-    expect(hangUp(carrier, record, 1).flow).toMatchObject({ address: EDGE, port, transport, target: 'carrier' });
+    expect(hangUp(carrier, record, 1).flow).toMatchObject({
+      address: EDGE,
+      port,
+      transport,
+      target: 'carrier',
+    });
   });
 });
 
 describe('a call that a carrier begins', () => {
   const source: Flow = { ...CALLER, address: CARRIER, port: 40_000 };
   const pbx = { name: 'pbx', addresses: ['10.0.0.9'] };
-  const invite = requestText('INVITE', 'sip:4930@203.0.113.1').replace(
-    'Contact:',
-    `Record-Route: <sip:${EDGE}:5080;lr>\r\nContact:`,
-  );
+  const invite = requestText('INVITE', 'sip:4930@203.0.113.1')
+    .replace(';branch', ';rport$&')
+    .replace('Contact:', `Record-Route: <sip:${EDGE}:5080;lr>\r\nContact:`);
 
   test.each<[string, object, Partial<Flow>]>([
     ['the account that is called', { register: { address: '4930@carrier.example', via: 'trunk' } }, {}],

@@ -47,7 +47,9 @@ function calling(prepare: (pod: TestPod) => unknown = () => undefined): TestPod 
 }
 
 async function counts(pod: TestPod): Promise<number[]> {
-  return Promise.all(['TCP', 'UDP'].map((each) => pod.metric(`rehome_large_requests_total{transport="${each}"}`)));
+  return Promise.all(
+    ['TCP', 'UDP'].map((each) => pod.metric(`rehome_large_requests_total{transport="${each}"}`)),
+  );
 }
 
 describe('a large request to a target with TCP', () => {
@@ -82,7 +84,10 @@ describe('a large request to a target with TCP', () => {
     const flow = { ...CALLER, listener: 'trunk', address: PBX, target: 'pbx' };
     const pod = newPod();
     const ignore = (): undefined => undefined;
-    pod.pod.transactions.table.openClient({ text, method: 'CANCEL', branch: 'z9hG4bKCANCEL', flow }, { response: ignore, failed: ignore });
+    pod.pod.transactions.table.openClient(
+      { text, method: 'CANCEL', branch: 'z9hG4bKCANCEL', flow },
+      { response: ignore, failed: ignore },
+    );
     pod.clock.advance(20);
     expect(requests(pod)).toEqual(['CANCEL TCP']);
   });
@@ -93,7 +98,11 @@ describe('a large request to a target with TCP', () => {
       'the listener has no TCP',
       new TestPod(
         proxyConfig({
-          listeners: ['public', 'trunk'].map((name, at) => ({ name, bind: `10.0.0.${String(at + 1)}`, sources: ['any'] })),
+          listeners: ['public', 'trunk'].map((name, at) => ({
+            name,
+            bind: `10.0.0.${String(at + 1)}`,
+            sources: ['any'],
+          })),
         }),
       ),
     ],

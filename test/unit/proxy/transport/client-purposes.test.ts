@@ -41,7 +41,9 @@ interface Client {
 
 function identity(purpose: string, client: Client = {}): ConnectionOptions {
   const { by = root, keys, more = [], names = NAME, subject = 'client', validity = VALID } = client;
-  return pemIn(by.issue(subject, names, validity, { extensions: [extensions.purpose(purpose), ...more], keys }));
+  return pemIn(
+    by.issue(subject, names, validity, { extensions: [extensions.purpose(purpose), ...more], keys }),
+  );
 }
 
 async function startPod(otherPurposes?: OtherPurpose[]): Promise<Loopback & { port: number }> {
@@ -60,7 +62,13 @@ async function dial(
   options: ConnectionOptions,
 ): Promise<{ isHeard: boolean; session: Buffer | undefined }> {
   const [received, drops] = [pod.received.length, pod.drops.length];
-  const socket = connect({ host: POD, port: pod.port, ca: root.certificate, ciphers: 'DEFAULT@SECLEVEL=0', ...options });
+  const socket = connect({
+    host: POD,
+    port: pod.port,
+    ca: root.certificate,
+    ciphers: 'DEFAULT@SECLEVEL=0',
+    ...options,
+  });
   let session: Buffer | undefined;
   socket.on('error', () => undefined).on('session', (given: Buffer) => (session = given));
   socket.resume().end(request('hello'));
@@ -78,66 +86,91 @@ it.each<[string, OtherPurpose[] | undefined, boolean]>([
   ['sipDomain', ['sipDomain'], true],
   ['serverAuth', ['sipDomain'], false],
   ['codeSigning', ['serverAuth', 'sipDomain'], false],
-])('a client certificate for %s with the other purposes %j is accepted: %s', async (purpose, others, isHeard) => {
-  expect(await dial(await startPod(others), identity(purpose))).toMatchObject({ isHeard });
-});
+])(
+  'a client certificate for %s with the other purposes %j is accepted: %s',
+  async (purpose, others, isHeard) => {
+    expect(await dial(await startPod(others), identity(purpose))).toMatchObject({ isHeard });
+  },
+);
 
 // With clientAuth, the verdict is that of OpenSSL alone.
-describe.each(['clientAuth', 'serverAuth'])('a listener that accepts serverAuth, and a certificate for %s', (purpose) => {
-  const isHeard = async (client: Client): Promise<boolean> =>
-    (await dial(await startPod(['serverAuth']), identity(purpose, client))).isHeard;
+describe.each(['clientAuth', 'serverAuth'])(
+  'a listener that accepts serverAuth, and a certificate for %s',
+  (purpose) => {
+    const isHeard = async (client: Client): Promise<boolean> =>
+      (await dial(await startPod(['serverAuth']), identity(purpose, client))).isHeard;
 
-  it.each<[string, () => Client]>([
-    ['of an intermediate CA', () => ({ by: intermediate() })],
-    ['of a CA for that purpose', () => ({ by: intermediate(extensions.purpose(purpose)) })],
-    ['of a CA for its name', () => ({ by: intermediate(extensions.permittedName('trunk.example')) })],
-    ['of a CA that allows no further ones', () => ({ by: authority('Last', { issuer: root, extensions: [extensions.ca(0)] }) })],
-    ['whose key is for signatures', () => ({ more: [extensions.keyUsage(0x80)] })],
-  ])('accepts one %s', async (_, client) => {
-    expect(await isHeard(client())).toBe(true);
-  });
+    it.each<[string, () => Client]>([
+      ['of an intermediate CA', () => ({ by: intermediate() })],
+      ['of a CA for that purpose', () => ({ by: intermediate(extensions.purpose(purpose)) })],
+      ['of a CA for its name', () => ({ by: intermediate(extensions.permittedName('trunk.example')) })],
+      [
+        'of a CA that allows no further ones',
+        () => ({ by: authority('Last', { issuer: root, extensions: [extensions.ca(0)] }) }),
+      ],
+      ['whose key is for signatures', () => ({ more: [extensions.keyUsage(0x80)] })],
+    ])('accepts one %s', async (_, client) => {
+      expect(await isHeard(client())).toBe(true);
+    });
 
-  it.each<[string, () => Client]>([
-    ['that has expired', () => ({ validity: [-2, -1] })],
-    ['that is not yet valid', () => ({ validity: [1, 2] })],
-    ['for another name', () => ({ names: 'DNS:other.example' })],
-    ['of another CA', () => ({ by: authority('Other', {}) })],
-    ['of another CA with the same name', () => ({ by: authority('Test Authority', {}) })],
-    ['of an intermediate of another CA', () => ({ by: authority('Below', { issuer: authority('Other', {}) }) })],
-    ['of an expired CA', () => ({ by: authority('Expired', { issuer: root }, [-2, -1]) })],
-    ['of an issuer that is no CA', () => ({ by: authority('Server', { issuer: root, extensions: [extensions.purpose(purpose)] }) })],
-    ['of a CA that may not sign certificates', () => ({ by: intermediate(extensions.keyUsage(0x80)) })],
-    ['of a CA for code', () => ({ by: intermediate(extensions.purpose('codeSigning')) })],
-    ['of a CA for other names', () => ({ by: intermediate(extensions.permittedName('other.example')) })],
-    [
-      'of a CA for other names, whose own name it has in capitals',
-      () => ({ by: intermediate(extensions.permittedName('other.example')), subject: 'INTERMEDIATE' }),
-    ],
-    [
-      'whose chain is longer than a CA allows',
-      () => ({ by: authority('Below', { issuer: authority('Last', { issuer: root, extensions: [extensions.ca(0)] }) }) }),
-    ],
-    ['with an unknown critical extension', () => ({ more: [extensions.unknownCritical()] })],
-    ['of a CA with an unknown critical extension', () => ({ by: intermediate(extensions.unknownCritical()) })],
-    ['whose key is only for encryption', () => ({ more: [extensions.keyUsage(0x20)] })],
-    ['with a short key', () => ({ keys: generateKeyPairSync('rsa', { modulusLength: 768 }) })],
-  ])('refuses one %s', async (_, client) => {
-    expect(await isHeard(client())).toBe(false);
-  });
+    it.each<[string, () => Client]>([
+      ['that has expired', () => ({ validity: [-2, -1] })],
+      ['that is not yet valid', () => ({ validity: [1, 2] })],
+      ['for another name', () => ({ names: 'DNS:other.example' })],
+      ['of another CA', () => ({ by: authority('Other', {}) })],
+      ['of another CA with the same name', () => ({ by: authority('Test Authority', {}) })],
+      [
+        'of an intermediate of another CA',
+        () => ({ by: authority('Below', { issuer: authority('Other', {}) }) }),
+      ],
+      ['of an expired CA', () => ({ by: authority('Expired', { issuer: root }, [-2, -1]) })],
+      [
+        'of an issuer that is no CA',
+        () => ({ by: authority('Server', { issuer: root, extensions: [extensions.purpose(purpose)] }) }),
+      ],
+      ['of a CA that may not sign certificates', () => ({ by: intermediate(extensions.keyUsage(0x80)) })],
+      ['of a CA for code', () => ({ by: intermediate(extensions.purpose('codeSigning')) })],
+      ['of a CA for other names', () => ({ by: intermediate(extensions.permittedName('other.example')) })],
+      [
+        'of a CA for other names, whose own name it has in capitals',
+        () => ({ by: intermediate(extensions.permittedName('other.example')), subject: 'INTERMEDIATE' }),
+      ],
+      [
+        'whose chain is longer than a CA allows',
+        () => ({
+          by: authority('Below', {
+            issuer: authority('Last', { issuer: root, extensions: [extensions.ca(0)] }),
+          }),
+        }),
+      ],
+      ['with an unknown critical extension', () => ({ more: [extensions.unknownCritical()] })],
+      [
+        'of a CA with an unknown critical extension',
+        () => ({ by: intermediate(extensions.unknownCritical()) }),
+      ],
+      ['whose key is only for encryption', () => ({ more: [extensions.keyUsage(0x20)] })],
+      ['with a short key', () => ({ keys: generateKeyPairSync('rsa', { modulusLength: 768 }) })],
+    ])('refuses one %s', async (_, client) => {
+      expect(await isHeard(client())).toBe(false);
+    });
 
-  it('refuses one that is self-signed', async () => {
-    const keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-    expect(await isHeard({ by: authority('client', { keys }), keys })).toBe(false);
-  });
+    it('refuses one that is self-signed', async () => {
+      const keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+      expect(await isHeard({ by: authority('client', { keys }), keys })).toBe(false);
+    });
 
-  it.each(['TLSv1.2', 'TLSv1.3'] as const)('judges a client that offers its last session in the same way: %s', async (maxVersion) => {
-    const pod = await startPod(['serverAuth']);
-    const verdicts: boolean[] = [];
-    for (const by of [intermediate(), authority('Other', {})]) {
-      const options = { ...identity(purpose, { by }), maxVersion };
-      const first = await dial(pod, options);
-      verdicts.push(first.isHeard, (await dial(pod, { ...options, session: first.session })).isHeard);
-    }
-    expect(verdicts).toEqual([true, true, false, false]);
-  });
-});
+    it.each(['TLSv1.2', 'TLSv1.3'] as const)(
+      'judges a client that offers its last session in the same way: %s',
+      async (maxVersion) => {
+        const pod = await startPod(['serverAuth']);
+        const verdicts: boolean[] = [];
+        for (const by of [intermediate(), authority('Other', {})]) {
+          const options = { ...identity(purpose, { by }), maxVersion };
+          const first = await dial(pod, options);
+          verdicts.push(first.isHeard, (await dial(pod, { ...options, session: first.session })).isHeard);
+        }
+        expect(verdicts).toEqual([true, true, false, false]);
+      },
+    );
+  },
+);

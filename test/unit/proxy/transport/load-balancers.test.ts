@@ -85,20 +85,23 @@ function send(transport: string, port: number): string[] {
   return received;
 }
 
-describe.each(['TCP', 'TLS', 'WS', 'WSS'] as const)('a client behind a load balancer, over %s', (transport) => {
-  it.each([
-    ['before its first bytes', false],
-    ['together with its first bytes', true],
-  ])('is known by the header that comes %s, and gets the answer', async (_, isJoined) => {
-    const pod = await startPod({ transports: [transport] });
-    const received = send(transport, await startBalancer(pod, isJoined));
-    await until(() => pod.received.length === 1, 'the request');
-    expect(pod.flow).toEqual({ listener: 'public', transport, address: CLIENT, port: 40_000 });
-    pod.send(pod.flow, request('back'));
-    await until(() => received.length > 0, 'the answer');
-    expect(received).toEqual([request('back')]);
-  });
-});
+describe.each(['TCP', 'TLS', 'WS', 'WSS'] as const)(
+  'a client behind a load balancer, over %s',
+  (transport) => {
+    it.each([
+      ['before its first bytes', false],
+      ['together with its first bytes', true],
+    ])('is known by the header that comes %s, and gets the answer', async (_, isJoined) => {
+      const pod = await startPod({ transports: [transport] });
+      const received = send(transport, await startBalancer(pod, isJoined));
+      await until(() => pod.received.length === 1, 'the request');
+      expect(pod.flow).toEqual({ listener: 'public', transport, address: CLIENT, port: 40_000 });
+      pod.send(pod.flow, request('back'));
+      await until(() => received.length > 0, 'the answer');
+      expect(received).toEqual([request('back')]);
+    });
+  },
+);
 
 describe('a listener behind a load balancer', () => {
   it('reads a header that comes in pieces', async () => {
@@ -122,7 +125,9 @@ describe('a listener behind a load balancer', () => {
 
   it('closes and counts connections of the balancer with a bad header, none, or a late one', async () => {
     const pod = await startPod({}, { handshakeMs: 100 });
-    const sockets = [headerOf('nobody') + request('one'), request('two'), 'PROXY '].map((first) => dial(pod, first));
+    const sockets = [headerOf('nobody') + request('one'), request('two'), 'PROXY '].map((first) =>
+      dial(pod, first),
+    );
     await until(() => sockets.every(({ closed }) => closed), 'the end of all');
     expect([pod.received, pod.drops]).toEqual([[], new Array(3).fill('proxy_header')]);
     expect(new Set(pod.refused)).toEqual(new Set([BALANCER]));

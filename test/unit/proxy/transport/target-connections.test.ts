@@ -48,7 +48,9 @@ async function startPod(given: object[]): Promise<Loopback & { port: number }> {
   const directories = [authority.issue('pod', `IP:${POD}`)];
   const tls = new ListenerTls({ directories, clients: { directory: caDirectory } }, runtime);
   const port = await freePort(POD);
-  const pod = new Loopback([{ name: 'public', bind: POD, port, transports: ['TLS', 'WS', 'WSS'], tls, targetTls }]);
+  const pod = new Loopback([
+    { name: 'public', bind: POD, port, transports: ['TLS', 'WS', 'WSS'], tls, targetTls },
+  ]);
   await pod.start();
   closers.push(() => pod.transports.close());
   return Object.assign(pod, { port });
@@ -57,7 +59,11 @@ async function startPod(given: object[]): Promise<Loopback & { port: number }> {
 /** A server that echoes, and notes for each read the name in the client's certificate and the one that it asked for. */
 async function startServer(address: string, names: string): Promise<{ flow: Flow; seen: string[] }> {
   const seen: string[] = [];
-  const options = { ...pemIn(authority.issue('server', names)), ca: authority.certificate, requestCert: true };
+  const options = {
+    ...pemIn(authority.issue('server', names)),
+    ca: authority.certificate,
+    requestCert: true,
+  };
   const server = createServer(options, (socket) => {
     const who = `${String(socket.getPeerX509Certificate()?.subjectAltName)} for ${String(socket.servername)}`;
     socket.on('error', () => undefined);
@@ -66,7 +72,10 @@ async function startServer(address: string, names: string): Promise<{ flow: Flow
       socket.write(bytes);
     });
   });
-  return { flow: { listener: 'public', transport: 'TLS', address, port: await listen(server, address) }, seen };
+  return {
+    flow: { listener: 'public', transport: 'TLS', address, port: await listen(server, address) },
+    seen,
+  };
 }
 
 /** Whether the echo of a request comes back. */
@@ -85,7 +94,13 @@ describe('a server of a dialog that its target does not list', () => {
     ['the name of the target', 'DNS:carrier.example', undefined, undefined, 'carrier.example'],
     ['the name in its URI', 'DNS:edge.example', undefined, 'edge.example', 'edge.example'],
     ['the configured server name', 'DNS:sbc.example', 'sbc.example', undefined, 'sbc.example'],
-    ['the name in its URI, beside a configured one', 'DNS:edge.example', 'sbc.example', 'edge.example', 'sbc.example'],
+    [
+      'the name in its URI, beside a configured one',
+      'DNS:edge.example',
+      'sbc.example',
+      'edge.example',
+      'sbc.example',
+    ],
   ])('gets the client certificate if its own is for %s', async (_, names, configured, serverName, asked) => {
     const { flow, seen } = await startServer(EDGE, names);
     const tls = { ...tlsOf('account'), ...(configured && { serverName: configured }) };
@@ -150,19 +165,22 @@ describe('targets that share an address', () => {
   });
 });
 
-it.each(['WS', 'WSS'] as const)('each name behind an ingress gets its own WebSocket and Host: %s', async (transport) => {
-  const names = ['one.example', 'two.example'];
-  const identity = pemIn(authority.issue('ingress', 'DNS:one.example,DNS:two.example'));
-  const server = transport === 'WS' ? createHttpServer() : createHttpsServer(identity);
-  const hosts: unknown[] = [];
-  new WebSocketServer({ server }).on('connection', (socket, { headers }) => {
-    hosts.push(headers.host);
-    socket.on('message', (data) => socket.send(data));
-  });
-  const port = await listen(server, FRONT);
-  const addresses = names.map((name) => `${name}:${String(port)};transport=${transport}`);
-  const pod = await startPod([{ name: 'pbx', addresses, tls: { caDirectory } }]);
-  for (const serverName of [...names, undefined])
-    await reaches(pod, { listener: 'public', transport, address: FRONT, port, target: 'pbx', serverName });
-  expect(hosts).toEqual(names.map((name) => `${name}:${String(port)}`));
-});
+it.each(['WS', 'WSS'] as const)(
+  'each name behind an ingress gets its own WebSocket and Host: %s',
+  async (transport) => {
+    const names = ['one.example', 'two.example'];
+    const identity = pemIn(authority.issue('ingress', 'DNS:one.example,DNS:two.example'));
+    const server = transport === 'WS' ? createHttpServer() : createHttpsServer(identity);
+    const hosts: unknown[] = [];
+    new WebSocketServer({ server }).on('connection', (socket, { headers }) => {
+      hosts.push(headers.host);
+      socket.on('message', (data) => socket.send(data));
+    });
+    const port = await listen(server, FRONT);
+    const addresses = names.map((name) => `${name}:${String(port)};transport=${transport}`);
+    const pod = await startPod([{ name: 'pbx', addresses, tls: { caDirectory } }]);
+    for (const serverName of [...names, undefined])
+      await reaches(pod, { listener: 'public', transport, address: FRONT, port, target: 'pbx', serverName });
+    expect(hosts).toEqual(names.map((name) => `${name}:${String(port)}`));
+  },
+);
