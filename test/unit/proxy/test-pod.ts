@@ -47,8 +47,9 @@ export class TestPod {
   readonly connections: Set<string> = new Set();
   /** Hosts that refuse TCP connections. */
   readonly refusing: Set<string> = new Set();
-  /** Hosts to which the pod has opened a connection ahead of a request, and how long that takes for the slow ones. */
+  /** Hosts to which the pod has opened a connection ahead of a request. */
   readonly opened: string[] = [];
+  /** How long that takes, by host. Others refuse at once. */
   readonly connectMs: Map<string, number> = new Map();
   /** Whether datagrams arrive faster than the pod reads them. */
   isCongested = false;
@@ -97,13 +98,13 @@ export class TestPod {
         isCongested: () => this.isCongested,
         isConnected: ({ address, port }) => this.connections.has(`${address}:${String(port)}`),
         open: ({ address, port }, settled) => {
-          const isOpen = !this.refusing.has(address);
-          const delayMs = this.connectMs.get(address) ?? 0;
+          const delayMs = this.connectMs.get(address);
           this.opened.push(address);
-          if (delayMs === Infinity) return;
+          if (delayMs === undefined) settled(false);
+          if (delayMs === undefined || delayMs === Infinity) return;
           this.runtime.wheel.set(delayMs, () => {
-            if (isOpen) this.connections.add(`${address}:${String(port)}`);
-            settled(isOpen);
+            this.connections.add(`${address}:${String(port)}`);
+            settled(true);
           });
         },
         tlsFailureOf: () => undefined,

@@ -17,7 +17,9 @@ function invite(branch = 'one'): string {
 }
 
 function newPod(target: object = {}): TestPod {
-  return new TestPod(proxyConfig({ targets: [{ name: 'pbx', addresses: [PBX], ...target }] }));
+  const pod = new TestPod(proxyConfig({ targets: [{ name: 'pbx', addresses: [PBX], ...target }] }));
+  pod.connectMs.set(PBX, 0).set(ALICE, 0);
+  return pod;
 }
 
 /** Method and transport of each request to an address. Throws if a Via names another transport. */
@@ -115,7 +117,7 @@ describe('a large request to a target with TCP', () => {
 
 describe('a large request goes over UDP', () => {
   test('if the connection is refused, and so do CANCEL and ACK', () => {
-    const pod = calling(({ refusing }) => refusing.add(PBX));
+    const pod = calling(({ connectMs }) => connectMs.delete(PBX));
     respond(pod, 180);
     pod.receive(invite().replaceAll(/INVITE(?= sip|\r)/g, 'CANCEL'));
     respond(pod, 487);

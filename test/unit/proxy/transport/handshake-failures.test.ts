@@ -65,7 +65,7 @@ async function trunkTo(server: Server, tls: TargetConfig['tls']): Promise<Trunk>
   });
   await pod.start();
   closers.push(() => pod.transports.close());
-  return { clock, flow: { listener: 'public', ...address }, pod, targetTls };
+  return { clock, flow: { listener: 'public', ...address, target: 'carrier' }, pod, targetTls };
 }
 
 async function failureOf({ flow, pod, targetTls }: Trunk): Promise<string | undefined> {
