@@ -8,8 +8,13 @@ import {
 } from './introduction.ts';
 import { TlsRecords } from './tls-records.ts';
 
-/** Time limit from the first byte to the peer's introduction. */
-export const HANDSHAKE_TIMEOUT_MS = 2000;
+/** Time limit for the TCP connection. The kernel of a stalled pod accepts it at once. */
+const CONNECT_TIMEOUT_MS = 2000;
+/**
+ * Time limit from then to the peer's introduction. It is long, because pods that are short of CPU would otherwise use up their time on
+ * handshakes that they give up.
+ */
+export const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Unsent bytes after which a peer counts as too slow; it has to resume on a new stream. */
 const MAX_WAITING_BYTES = 8 * 1024 * 1024;
 const KEEP_ALIVE_MS = 5000;
@@ -52,7 +57,7 @@ export class Link {
   readonly #self: MeshIdentity;
   readonly #socket: TLSSocket;
   readonly #events: LinkEvents;
-  readonly #deadline: NodeJS.Timeout;
+  #deadline: NodeJS.Timeout | undefined;
   #unread: Buffer = Buffer.alloc(0);
   #unflushed: Uint8Array[] = [];
   #unflushedLength = 0;
@@ -63,12 +68,15 @@ export class Link {
     this.#socket = origin.socket;
     this.#events = events;
     this.dialled = origin.dialled;
-    this.#deadline = setTimeout(() => {
-      this.close('timeout');
-    }, HANDSHAKE_TIMEOUT_MS);
     this.#listen();
-    if (origin.dialled === undefined) this.#becomeSecure();
-    else origin.socket.once('secureConnect', this.#becomeSecure.bind(this));
+    if (origin.dialled === undefined) {
+      this.#giveUpAfter(HANDSHAKE_TIMEOUT_MS);
+      this.#becomeSecure();
+    } else {
+      this.#giveUpAfter(CONNECT_TIMEOUT_MS);
+      origin.socket.once('connect', this.#giveUpAfter.bind(this, HANDSHAKE_TIMEOUT_MS));
+      origin.socket.once('secureConnect', this.#becomeSecure.bind(this));
+    }
   }
 
   /** Bytes that are not sent yet. */
@@ -99,6 +107,11 @@ export class Link {
   /** Ends the stream. */
   close(how: LinkEnd): void {
     this.#end(how, '');
+  }
+
+  #giveUpAfter(delayMs: number): void {
+    clearTimeout(this.#deadline);
+    this.#deadline = setTimeout(this.close.bind(this, 'timeout'), delayMs);
   }
 
   #listen(): void {

@@ -1,4 +1,4 @@
-import { connect as connectTcp } from 'node:net';
+import { connect as connectTcp, createServer } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { AddressLookup } from '../../../src/runtime/address-lookup.ts';
@@ -231,6 +231,23 @@ describe('Links', () => {
     await until('rejection without an introduction', () => a.has('rejected  stranger'));
     await client(at);
     expect(await until('rejection of a silent client', () => a.has('rejected  timeout'))).toBe(true);
+  });
+
+  it('finishes a handshake that the peer continues after a stall', async () => {
+    const [at, behind] = [await place(), await place()];
+    await start({ pod: 'b', bind: behind, peers: {} });
+    const stalling = createServer((socket) => {
+      sockets.push(socket.on('error', () => undefined));
+      setTimeout(() => {
+        const onward = connectTcp(behind.port, behind.address).on('error', () => undefined);
+        sockets.push(onward);
+        socket.pipe(onward).pipe(socket);
+      }, 3_000);
+    }).listen(at.port, at.address);
+    sockets.push({ destroy: () => stalling.close() });
+    const a = await start({ pod: 'a', peers: { b: at } });
+    await until('an open stream', () => a.has('opened b boot-b'));
+    expect(a.events).toEqual(['opened b boot-b']);
   });
 
   it('closes the stream with a peer that does not read', async () => {
