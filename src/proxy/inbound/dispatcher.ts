@@ -307,6 +307,7 @@ export class Dispatcher {
 
   #cancel(invite: ServerEntry, cancel: SipMessage, flow: Flow): void {
     this.#parts.answers.answerInTransaction(cancel, flow, { status: 200 });
+    invite.isCancelled = true;
     invite.cancel?.(cancel);
   }
 

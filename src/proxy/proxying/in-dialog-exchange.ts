@@ -82,7 +82,6 @@ export class InDialogExchange {
   /** The CSeq with which the request was last sent, and how often it was sent. */
   #cseqOut = 0;
   #sendings = 0;
-  #isCancelled = false;
   /** The request has waited until its receiver connected again. */
   #wasHeld = false;
 
@@ -108,8 +107,9 @@ export class InDialogExchange {
     const { call, from, request, server } = this.#start;
     const { listeners, mesh } = this.#parts;
     const hop = listeners.newHop(onward.listener, onward.transport);
-    if (!hop) {
-      this.#parts.responder.respond(server, 503);
+    if (!hop || server.isCancelled) {
+      this.#parts.media.refused(call, request);
+      this.#refuse(503);
       return;
     }
     // Another phone may have rung while the next hop was looked up.
@@ -154,12 +154,9 @@ export class InDialogExchange {
     const client = { transactions, wheel: this.#runtime.wheel };
     const request = { text: sent.text, method, branch: sent.branch, flow, account: call.transactions };
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
-    const cancel = (message: SipMessage): void => {
-      this.#isCancelled = true;
-      if (invite) invite.cancel(message.all(H.Reason));
-    };
-    if (invite) server.cancel = cancel;
-    if (absent.isHolding(receiver)) user.failed('transport');
+    if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
+    if (server.isCancelled) this.#failed('transport');
+    else if (absent.isHolding(receiver)) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);
   }
@@ -174,7 +171,7 @@ export class InDialogExchange {
     const over = (isBack: boolean): void => {
       // Only that pod knows whether the endpoint has connected to it again from the same port.
       const mayBeBack = isBack || mesh.isAlive(call.record.legs[to].connectedTo);
-      if (!mayBeBack || this.#isCancelled || call.phase.name === 'ended') this.#failed('transport');
+      if (!mayBeBack || call.phase.name === 'ended') this.#failed('transport');
       else
         nextHops.ofLeg(call.record, to, (flow) => {
           this.#open({ ...sent, text: viaOver(sent.text, flow.transport) }, flow);
@@ -232,7 +229,7 @@ export class InDialogExchange {
     const { request } = server;
     if (
       step === 'repeat' &&
-      !this.#isCancelled &&
+      !server.isCancelled &&
       call.phase.name !== 'ended' &&
       entersDialog(call, from, request)
     ) {
@@ -243,7 +240,7 @@ export class InDialogExchange {
       this.#failed('transport');
     } else {
       this.#giveUp();
-      this.#parts.responder.respond(server, this.#isCancelled ? 487 : 403);
+      this.#refuse(403);
     }
   }
 
@@ -330,9 +327,13 @@ export class InDialogExchange {
       // RFC 4320 §4.2: no 408 to a non-INVITE request; its sender has given up by now.
       transactions.abandon(server);
     } else {
-      const status = cause === 'timeout' ? 408 : 503;
-      responder.respond(server, this.#isCancelled ? 487 : status);
+      this.#refuse(cause === 'timeout' ? 408 : 503);
     }
+  }
+
+  #refuse(status: number): void {
+    const { server } = this.#start;
+    this.#parts.responder.respond(server, server.isCancelled ? 487 : status);
   }
 
   /** Ends a call on both legs: one endpoint has changed the session, and the other one cannot be shown how. */

@@ -19,6 +19,8 @@ export interface ServerEntry {
   readonly tx: ServerTransaction;
   readonly key: string;
   readonly flow: Flow;
+  /** A CANCEL of this INVITE has come. Whoever has waited before passing the INVITE on checks this. */
+  isCancelled?: true;
   /** Runs on a CANCEL of this INVITE, with that CANCEL; set by its user. */
   cancel?: (cancel: SipMessage) => void;
 }

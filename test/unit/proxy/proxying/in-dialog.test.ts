@@ -145,6 +145,18 @@ test.each([
   expect(pod.sentTo(BOB, 'CANCEL').map(({ text }) => text)).toEqual([expect.stringContaining(reason)]);
 });
 
+test('a re-INVITE that is cancelled while its next hop is looked up gets 487, and is not passed on', async () => {
+  const resolve = jest.spyOn(Resolver.prototype, 'resolve4').mockResolvedValue([BOB]);
+  call.record.legs[1].routeSet = ['<sip:carrier.example:5070;lr>'];
+  const invite = callersRequest(call, 'INVITE', 200);
+  pod.receive(invite);
+  pod.receive(invite.replaceAll(/INVITE(?!200)/g, 'CANCEL'));
+  await new Promise(setImmediate);
+  resolve.mockRestore();
+  expect([finals(), pod.sentTo(BOB, 'INVITE')]).toEqual([[200, 487], []]);
+  expect(send('INVITE', 201)).toMatch(/^INVITE sip:bob/);
+});
+
 test.each(['INVITE', 'UPDATE'])(
   'of a flood of %ss, a call has ten open, and gets 491 for the others',
   (method) => {
