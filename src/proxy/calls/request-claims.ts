@@ -95,6 +95,12 @@ export class RequestClaims {
     this.#parts.remote.add(key, this.#parts.mesh.pod);
   }
 
+  /** Another pod carries out a request for this one. If it was reserved here, that pod must not lose a claim to it. */
+  passOn(key: string, pod: string): void {
+    const { mesh, remote } = this.#parts;
+    if (remote.podOf(key) === mesh.pod) remote.add(key, pod);
+  }
+
   /** Whether the callee has had the last word on an INVITE, which another pod may have passed on. */
   isFinishing(key: string): boolean {
     return this.#finishing.has(key);

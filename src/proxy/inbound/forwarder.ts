@@ -1,4 +1,4 @@
-import { buildResponse, type SipMessage } from '../../sip/index.ts';
+import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { copyOf } from '../calls/replicator.ts';
 import type { RequestClaims } from '../calls/request-claims.ts';
@@ -43,7 +43,7 @@ export class Forwarder {
 
   /** False if the pod cannot be reached now. */
   forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest, marks: Marks): boolean {
-    const { addresses, forwarded, peers } = this.#parts;
+    const { addresses, claims, forwarded, peers } = this.#parts;
     const { binding, call, pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
@@ -59,6 +59,7 @@ export class Forwarder {
     if (this.#mayBeRepeatedElsewhere(request, flow)) this.#sendForCaller(pod, request, message);
     else if (!peers.send(pod, message)) return false;
     this.#runtime.metrics.forwardedMessages.inc();
+    if (marks.isResumed) claims.passOn(serverKey(request) ?? '', pod);
     // If the owner dies, only the pod that the request reached first handles it again.
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
     return true;

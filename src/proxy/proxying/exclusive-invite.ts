@@ -1,4 +1,4 @@
-import type { SipMessage } from '../../sip/index.ts';
+import { clientKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RequestClaims, RequestClaim } from '../calls/request-claims.ts';
@@ -91,6 +91,10 @@ export class ExclusiveInvite {
       if (call.phase.name === 'ended' || server.tx.state !== 'proceeding') return;
       this.#winner = winner;
       this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
+      // The pod that has forwarded the INVITE would otherwise start it again when this one leaves.
+      const { via } = server.flow;
+      const key = clientKey(server.request) ?? '';
+      if (via !== undefined) this.#parts.peers.send(via, { kind: 'copied', key });
       withdraw();
     };
     this.#contest = new InviteContest(this.#runtime, this.#parts.claims, { ...claim, key: server.key }, lost);

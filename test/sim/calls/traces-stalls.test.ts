@@ -4,7 +4,7 @@ import { describeViolations } from './call-chaos.ts';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { alongPath } from './endpoints/phones.ts';
-import { addressOf, PHONES, SERVICE } from './sip-network.ts';
+import { addressOf, PHONES, podAt, SERVICE } from './sip-network.ts';
 
 let run: CallWorld;
 
@@ -66,6 +66,19 @@ describe('Trace 35: the callee picks up while the pod is away', () => {
 
   it('for 12 s, gets an ACK and a BYE, and is rung again; the old answer does not reach the caller', async () => {
     run.proxy('A').loop.stop(12_000);
+    await expectNoHarm();
+    expect(rings()).toBe(2);
+  });
+
+  it('for good, and is rung again by a third pod if the next owner stalls, too', async () => {
+    run.sip.conditions = { ...RELIABLE, delayMs: [50, 50] };
+    // The answer then leaves before a standby has it, so the third pod asks who else has the INVITE.
+    run.world.network.conditions = run.sip.conditions;
+    run.world.node('A').crash();
+    const cancel = () => run.sip.wire.find(({ message }) => message.method === 'CANCEL');
+    while (!cancel()) await run.run(10);
+    run.proxy(podAt(cancel().pod)).loop.stop(4_000);
+    run.world.node('A').start();
     await expectNoHarm();
     expect(rings()).toBe(2);
   });

@@ -45,6 +45,13 @@ test('a pod that has left an INVITE to another sends its retransmission there', 
   expect([rings(), pod.mesh.sent.at(-1)]).toMatchObject([0, { pod: 'b', message: { kind: 'handle' } }]);
 });
 
+test('a pod that loses a forwarded INVITE tells the pod that forwarded it not to start it again', () => {
+  pod.mesh.isFreshlyAwake = true;
+  pod.pod.inbound.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
+  pod.grantClaims(true);
+  expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'copied' } });
+});
+
 describe('an INVITE that a pod reads after a stall', () => {
   beforeEach(() => {
     pod.mesh.isFreshlyAwake = true;
