@@ -1,5 +1,6 @@
 import type { Fault } from './call-chaos.ts';
 import type { Violation, WireEntry } from './judge.ts';
+import { podAt } from './sip-network.ts';
 
 /** What has really happened, which the judge cannot see. */
 export interface Facts {
@@ -12,6 +13,8 @@ export interface Facts {
 /** The facts about one call. */
 interface CallFacts extends Facts {
   readonly violation: Violation;
+  /** The 200s that pods have sent to the REGISTERs of any account. */
+  readonly registrations: readonly WireEntry[];
 }
 
 /** The limits that docs/promises.md states, each with the narrowest test of whether it explains a violation. */
@@ -19,6 +22,9 @@ const LIMITS = {
   'a pod died before a standby had the call': diedDuringSetUp,
   'a pod died with a request': diedWithRequest,
   'a pod died as a call ended': diedAtEnd,
+  'a pod died before a standby had the registration': diedWithRegistration,
+  'a pod with a new call died while another one stalled with its INVITE': diedDuringStall,
+  'the refusal of an INVITE was lost': wasRefusalLost,
   'a lost response let a request be repeated to another pod': wasRepeatedElsewhere,
   'a BYE was lost': wasByeLost,
 } as const;
@@ -26,7 +32,10 @@ const LIMITS = {
 /** The stated limit that explains a violation; undefined if it is a fault. */
 export function limitOf(violation: Violation, { faults, lost, wire }: Facts): string | undefined {
   const isOwn = ({ message }: WireEntry): boolean => message.call === violation.call;
-  const facts = { faults, lost: lost.filter(isOwn), violation, wire: wire.filter(isOwn) };
+  const registrations = wire.filter(
+    ({ isSent, message }) => !isSent && message.method === 'REGISTER' && message.isSuccess,
+  );
+  const facts = { faults, lost: lost.filter(isOwn), registrations, violation, wire: wire.filter(isOwn) };
   return Object.entries(LIMITS).find(([, explains]) => explains(facts))?.[0];
 }
 
@@ -60,6 +69,33 @@ function diedAtEnd({ faults, violation: { rule }, wire }: CallFacts): boolean {
     ({ message }) => message.method === 'BYE' || (message.isInitial && message.status >= 300),
   );
   return end !== undefined && diedBetween(faults, end.atMs - 6_000, end.atMs + 6_000);
+}
+
+/** The phone is unknown until it registers again. */
+function diedWithRegistration({ faults, registrations, wire }: CallFacts): boolean {
+  const refusal = wire.find(({ message }) => message.isInitial && message.status === 480);
+  const isJustBeforeCrash = ({ atMs }: WireEntry): boolean =>
+    faults.some((fault) => fault.kind === 'crash' && Math.abs(fault.atMs - atMs) < 100);
+  return refusal !== undefined && registrations.some(isJustBeforeCrash);
+}
+
+/** The pod that had the INVITE first woke up when the one that had carried out its repeat was gone. */
+function diedDuringStall({ faults, violation: { rule }, wire }: CallFacts): boolean {
+  const [invite] = wire;
+  const ring = wire.find(({ isSent, message }) => !isSent && message.isRequest);
+  if (!invite || !ring || ring.pod === invite.pod || rule === 'no CSeq is used twice') return false;
+  const stall = faults.find(
+    ({ atMs, forMs, kind, pod }) =>
+      kind === 'pause' && pod === podAt(invite.pod) && atMs <= ring.atMs && ring.atMs <= atMs + forMs,
+  );
+  return stall !== undefined && diedBetween(faults, ring.atMs, stall.atMs + stall.forMs + 100);
+}
+
+/** The pod keeps no transaction for its own refusals, so it has handled the retransmission anew. */
+function wasRefusalLost({ lost, violation: { rule, text } }: CallFacts): boolean {
+  const isRefusal = ({ isSent, message }: WireEntry): boolean =>
+    !isSent && message.isInitial && message.status >= 400;
+  return rule === 'a call has one CDR' && text.includes('refused') && lost.some(isRefusal);
 }
 
 /** The Service has changed its pod just when the sender had missed all responses of the first one. */

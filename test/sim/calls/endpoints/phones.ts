@@ -35,6 +35,7 @@ export class Phones {
   readonly #dialogs = new Map<string, PhoneDialog>();
   /** INVITEs that were received, by branch. */
   readonly #invites = new Map<string, { toTag: string; finish: (status: number) => void }>();
+  readonly #registering = new Set<string>();
   #serial = 0;
 
   constructor(around: PhoneSurroundings, planOf: (call: string) => CalleePlan) {
@@ -80,13 +81,17 @@ export class Phones {
     });
   }
 
+  /** Does nothing while the last REGISTER of the account has no final response (RFC 3261 §10.2). */
   register(account: string, to: string): void {
+    if (this.#registering.has(account)) return;
+    this.#registering.add(account);
     const party = `<sip:${account}@callee.test>`;
     const local = `${party};tag=${this.#parts.newId()}`;
     const start = { callId: account, cseq: ++this.#serial, local, remote: party };
     const request = writeRequest(this.#parts, 'REGISTER sip:callee.test', start, {});
     this.registered.delete(account);
     this.#parts.transactions.request(request, to, (response) => {
+      if (response === undefined || response.status >= 200) this.#registering.delete(account);
       if (response?.isSuccess) this.registered.add(account);
     });
   }
