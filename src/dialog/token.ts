@@ -23,8 +23,9 @@ export type Sign = (text: string) => string;
 const VERSION = '1';
 const HASH_DIGITS = 8;
 /** 64 bits of the keyed hash. */
-const MAC_DIGITS = 16;
-const SIGNED_DIGITS = VERSION.length + HASH_DIGITS + RANDOM_DIGITS;
+export const MAC_DIGITS = 16;
+/** Length of the public part. */
+export const SIGNED_DIGITS = VERSION.length + HASH_DIGITS + RANDOM_DIGITS;
 const ID_DIGITS = SIGNED_DIGITS + MAC_DIGITS;
 /** Random digits after the letter: both endpoints know the id, but each one only the secret in its own token. */
 export const SECRET_DIGITS = 8;
