@@ -1,4 +1,12 @@
-import { H, headerParam, type HeaderId, type MessageEdit, type SipMessage } from '../sip/index.ts';
+import {
+  H,
+  headerParam,
+  uriHeader,
+  uriOf,
+  type HeaderId,
+  type MessageEdit,
+  type SipMessage,
+} from '../sip/index.ts';
 import type { LegHop } from './hop.ts';
 
 /** Headers with the identity of a caller, or of someone who diverted the call. */
@@ -6,7 +14,6 @@ const IDENTITIES: readonly HeaderId[] = [H.PAssertedIdentity, H.RemotePartyId, H
 
 /** The history of a request is withheld by this in Privacy, or in the URI of an entry (RFC 7044 §10.1). */
 const HISTORY = ['history', 'header'];
-const WITHHELD_ENTRY = /[?&]privacy=(history|header)\b/i;
 
 /**
  * Whether a header value must not leave the trust domain: the Privacy of its message withholds the identity (RFC 3325 §7),
@@ -16,7 +23,7 @@ export function isWithheld(value: string, privacy: string): boolean {
   return names(privacy, ['id']) || (headerParam(value, 'privacy') ?? 'off').toLowerCase() !== 'off';
 }
 
-/** Whether a Privacy header has one of these values. */
+/** Whether a Privacy header or another list has one of these values. */
 function names(privacy: string, values: readonly string[]): boolean {
   const parts = privacy.replaceAll(',', ';').split(';');
   return parts.some((part) => values.includes(part.trim().toLowerCase()));
@@ -31,8 +38,8 @@ export function hideIdentities(edit: MessageEdit, message: SipMessage, hop: LegH
   // The PASSporT in an Identity header repeats these numbers, and anyone can decode it (RFC 8225).
   if (names(privacy, ['id']) || withheld.some((id) => id !== H.Diversion)) edit.remove(H.Identity);
   else if (withheld.length > 0) edit.setAll(H.Identity, message.all(H.Identity).filter(signsNoDiversion));
-  if (names(privacy, HISTORY) || message.all(H.HistoryInfo).some((value) => WITHHELD_ENTRY.test(value)))
-    edit.remove(H.HistoryInfo);
+  const ofEntries = message.list(H.HistoryInfo).map((entry) => uriHeader(uriOf(entry), 'privacy') ?? '');
+  if (names([privacy, ...ofEntries].join(';'), HISTORY)) edit.remove(H.HistoryInfo);
 }
 
 /** The types `div` and `div-o` name the number from which a call was diverted (RFC 8946). */

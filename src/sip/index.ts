@@ -53,6 +53,8 @@ export {
   parseUri,
   uriHeader,
   uriParam,
+  uriParamName,
+  uriParams,
   uriPort,
   uriTransport,
   userAtHost,
@@ -60,10 +62,12 @@ export {
   withHostPort,
   withoutUriParam,
   withUriHeader,
+  withUriParam,
+  withUriParams,
   withUser,
   type SipUri,
 } from './uri.ts';
-export { isSameDestination, isSameUri } from './uri-equality.ts';
+export { isSameDestination, isSameHost, isSameUri } from './uri-equality.ts';
 export { parseVia, type Via } from './via.ts';
 export {
   step,

@@ -1,5 +1,5 @@
 import { expandedIPv6 } from '../common/ip-address.ts';
-import { parametersIn, parseUri, uriPort, uriTransport, type SipUri } from './uri.ts';
+import { parametersIn, parseUri, uriParams, uriPort, uriTransport, type SipUri } from './uri.ts';
 
 /** Parameters that make two SIP URIs differ even if only one of them has it. */
 const DECISIVE: readonly string[] = ['maddr', 'method', 'transport', 'ttl', 'user'];
@@ -16,7 +16,7 @@ export function isSameUri(one: string, other: string): boolean {
   if (!first || first.scheme !== second?.scheme) return false;
   return (
     userInfoOf(first) === userInfoOf(second) &&
-    hostOf(first) === hostOf(second) &&
+    isSameHost(first.host, second.host) &&
     first.port === second.port &&
     haveSameParameters(first, second) &&
     headersOf(first) === headersOf(second)
@@ -36,7 +36,7 @@ function destinationOf(text: string): string | undefined {
   const uri = parseUri(text);
   if (uri === undefined || uri.scheme === 'tel') return undefined;
   const user = withoutEscapes(uri.user).toLowerCase();
-  return [user, hostOf(uri), uriPort(uri), uriTransport(text) ?? 'UDP'].join(' ');
+  return [user, comparedHost(uri.host), uriPort(uri), uriTransport(text) ?? 'UDP'].join(' ');
 }
 
 /** User and password, whose case counts, or the number of a tel URI. */
@@ -46,8 +46,13 @@ function userInfoOf(uri: SipUri): string {
   return withoutEscapes(text.slice(scheme.length + 1, text.indexOf('@') + 1));
 }
 
+/** Whether two names or addresses, without brackets, are the same host of a URI. */
+export function isSameHost(one: string, other: string): boolean {
+  return comparedHost(one.toLowerCase()) === comparedHost(other.toLowerCase());
+}
+
 /** RFC 5954 §4.2: IPv6 addresses are compared by value. */
-function hostOf({ host }: SipUri): string {
+function comparedHost(host: string): string {
   return host.includes(':') ? expandedIPv6(host) : host;
 }
 
@@ -60,11 +65,7 @@ function haveSameParameters(one: SipUri, other: SipUri): boolean {
 }
 
 function parametersOf({ text }: SipUri): Map<string, string> {
-  const parameters = text
-    .slice(...parametersIn(text))
-    .split(';')
-    .slice(1);
-  return new Map(parameters.map((parameter) => nameAndValue(withoutEscapes(parameter).toLowerCase())));
+  return new Map(uriParams(text).map((parameter) => nameAndValue(withoutEscapes(parameter).toLowerCase())));
 }
 
 /** The header fields in one order, with their names in lower case. */

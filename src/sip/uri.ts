@@ -97,7 +97,7 @@ export function uriParam(uri: string, name: string): string | undefined {
   for (let at = start + 1; at <= end;) {
     const next = Math.min(indexOrEnd(uri, ';', at), end);
     const parameter = uri.slice(at, next);
-    if (paramName(parameter) === name) return unescape(parameter.slice(indexOrEnd(parameter, '=', 0) + 1));
+    if (uriParamName(parameter) === name) return unescape(parameter.slice(indexOrEnd(parameter, '=', 0) + 1));
     at = next + 1;
   }
   return undefined;
@@ -105,14 +105,14 @@ export function uriParam(uri: string, name: string): string | undefined {
 
 /** Value of a header field in a URI (`?name=value`), escapes resolved; undefined when it is absent. `name` is in lower case. */
 export function uriHeader(uri: string, name: string): string | undefined {
-  const field = headersIn(uri).find((text) => paramName(text) === name);
+  const field = headersIn(uri).find((text) => uriParamName(text) === name);
   return field === undefined ? undefined : unescape(field.slice(indexOrEnd(field, '=', 0) + 1));
 }
 
 /** The URI with another value of a header field that it has. */
 export function withUriHeader(uri: string, name: string, value: string): string {
   const fields = headersIn(uri).map((text) =>
-    paramName(text) === name ? `${text.slice(0, indexOrEnd(text, '=', 0))}=${escape(value)}` : text,
+    uriParamName(text) === name ? `${text.slice(0, indexOrEnd(text, '=', 0))}=${escape(value)}` : text,
   );
   return `${uri.slice(0, parametersIn(uri)[1])}?${fields.join('&')}`;
 }
@@ -122,13 +122,30 @@ export function asRequestUri(uri: string): string {
   return withoutUriParam(uri.slice(0, parametersIn(uri)[1]), 'method');
 }
 
+/** The parameters of a URI as written, each as `name` or `name=value`. */
+export function uriParams(uri: string): string[] {
+  return uri
+    .slice(...parametersIn(uri))
+    .split(';')
+    .slice(1);
+}
+
+/** The URI with these parameters instead of its own. */
+export function withUriParams(uri: string, parameters: readonly string[]): string {
+  const [start, end] = parametersIn(uri);
+  return [uri.slice(0, start), ...parameters].join(';') + uri.slice(end);
+}
+
+/** The URI with a parameter, written `name` or `name=value`, instead of those with its name. */
+export function withUriParam(uri: string, parameter: string): string {
+  const others = uriParams(withoutUriParam(uri, uriParamName(parameter)));
+  return withUriParams(uri, [...others, parameter]);
+}
+
 /** The URI without a parameter, however often it occurs. `name` is in lower case. */
 export function withoutUriParam(uri: string, name: string): string {
-  const [start, end] = parametersIn(uri);
-  const parameters = uri.slice(start, end).split(';');
-  return (
-    uri.slice(0, start) + parameters.filter((text) => paramName(text) !== name).join(';') + uri.slice(end)
-  );
+  const kept = uriParams(uri).filter((parameter) => uriParamName(parameter) !== name);
+  return withUriParams(uri, kept);
 }
 
 /** A SIP or SIPS URI with another host and port, written `host:port`. */
@@ -152,7 +169,8 @@ export function withDomain(uri: string, host: string): string {
   return `sip:${uri.slice(uri.indexOf(':') + 1)}@${bracketed(host)};user=phone`;
 }
 
-function paramName(parameter: string): string {
+/** The name of a parameter or header field of a URI, in lower case and with escapes resolved. */
+export function uriParamName(parameter: string): string {
   return unescape(parameter.slice(0, indexOrEnd(parameter, '=', 0))).toLowerCase();
 }
 

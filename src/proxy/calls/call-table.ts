@@ -2,7 +2,7 @@ import { Tally } from '../../common/tally.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import { parseReplaces, uriOf, type SipMessage } from '../../sip/index.ts';
+import { isSameUri, parseReplaces, uriOf, uriParams, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Call, type CallEvents } from './call.ts';
 import type { CallPhase, PhaseName } from './call-phase.ts';
@@ -134,9 +134,10 @@ export class CallTable {
     return asList(found).some(({ phase, record }) => {
       const [{ local, remoteCSeq, remoteTag }, callee] = record.legs;
       if (phase.name !== 'ringing' || callee.callId !== callId || record.route !== route) return false;
-      return (
-        remoteTag === fromTag && remoteCSeq === cseq && requestUri === (record.requestUri || uriOf(local))
-      );
+      if (remoteTag !== fromTag || remoteCSeq !== cseq) return false;
+      const first = record.requestUri || uriOf(local);
+      // A server that sends the call back with a further parameter, such as `cause`, has routed it anew.
+      return isSameUri(requestUri, first) && uriParams(requestUri).length === uriParams(first).length;
     });
   }
 

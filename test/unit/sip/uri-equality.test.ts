@@ -39,6 +39,31 @@ test.each([
 });
 
 test.each([
+  ['sip:%61lice@atlanta.com;transport=TCP', 'sip:alice@AtLanTa.CoM;Transport=tcp', true],
+  ['sip:carol@chicago.com', 'sip:carol@chicago.com;newparam=5', true],
+  ['sip:carol@chicago.com;security=on', 'sip:carol@chicago.com;newparam=5', true],
+  [
+    'sip:biloxi.com;transport=tcp;method=REGISTER?to=sip:bob%40biloxi.com',
+    'sip:biloxi.com;method=REGISTER;transport=tcp?to=sip:bob%40biloxi.com',
+    true,
+  ],
+  [
+    'sip:alice@atlanta.com?subject=project%20x&priority=urgent',
+    'sip:alice@atlanta.com?priority=urgent&subject=project%20x',
+    true,
+  ],
+  ['SIP:ALICE@AtLanTa.CoM;Transport=udp', 'sip:alice@AtLanTa.CoM;Transport=UDP', false],
+  ['sip:bob@biloxi.com', 'sip:bob@biloxi.com:5060', false],
+  ['sip:bob@biloxi.com', 'sip:bob@biloxi.com;transport=udp', false],
+  ['sip:bob@biloxi.com', 'sip:bob@biloxi.com:6000;transport=tcp', false],
+  ['sip:carol@chicago.com', 'sip:carol@chicago.com?Subject=next%20meeting', false],
+  ['sip:bob@phone21.boxesbybob.com', 'sip:bob@192.0.2.4', false],
+  ['sip:carol@chicago.com;security=on', 'sip:carol@chicago.com;security=off', false],
+])('%s and %s compare as in the examples of RFC 3261 §19.1.4', (one, other, isSame) => {
+  expect([isSameUri(one, other), isSameUri(other, one)]).toEqual([isSame, isSame]);
+});
+
+test.each([
   ['sip:ann@a', 'sip:ANN@a:5060;transport=UDP;user=phone', true],
   ['sip:+49@a', 'sip:%2B49@a', true],
   ['sips:ann@a', 'sip:ann@a:5061;transport=tls', true],
