@@ -87,10 +87,11 @@ export function oneOf<const T extends string | number>(first: T, ...others: T[])
 export function optional<T>(type: FieldType<T>): FieldType<T | undefined> {
   return {
     absent: undefined,
+    isList: type.isList === true,
     write: (id, value) => {
       if (value !== undefined) type.write(id, value);
     },
-    read: (reader, kind) => type.read(reader, kind),
+    read: (reader, kind, values) => type.read(reader, kind, values),
   };
 }
 

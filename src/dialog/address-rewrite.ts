@@ -4,10 +4,14 @@ import {
   isTelephoneNumber,
   parseNameAddr,
   parseUri,
+  uriParamName,
+  uriParams,
   withDomain,
   withoutUriParam,
   withQuotedName,
   withUri,
+  withUriParam,
+  withUriParams,
   withUser,
   type SipUri,
 } from '../sip/index.ts';
@@ -21,6 +25,10 @@ export interface AddressRewrite {
   readonly user?: string | undefined;
   /** Host name or address, an IPv6 address without brackets. */
   readonly domain?: string | undefined;
+  /** Names of URI parameters, or beginnings and an asterisk. */
+  readonly removeParameters?: readonly string[] | undefined;
+  /** URI parameters, as `name` or `name=value`. */
+  readonly setParameters?: readonly string[] | undefined;
 }
 
 /** The addresses of a request that have rules. */
@@ -85,7 +93,29 @@ function sipUriAfter(uri: UriParts, rule: AddressRewrite, which: Rewritten): str
     return rule.user === undefined || uri.user.toLowerCase() === 'anonymous' ? uri.text : ANONYMOUS_URI;
   const renamed = withUserOf(uri, rule);
   // RFC 3261 §19.1.1: `maddr` overrides the host.
-  return rule.domain === undefined ? renamed : withoutUriParam(withDomain(renamed, rule.domain), 'maddr');
+  const moved =
+    rule.domain === undefined ? renamed : withoutUriParam(withDomain(renamed, rule.domain), 'maddr');
+  return withParametersOf(moved, rule);
+}
+
+function withParametersOf(
+  uri: string,
+  { removeParameters = [], setParameters = [] }: AddressRewrite,
+): string {
+  if (removeParameters.length === 0 && setParameters.length === 0) return uri;
+  const kept = uriParams(uri).filter(
+    (parameter) => !removeParameters.some((pattern) => names(pattern, parameter)),
+  );
+  // RFC 3261 §19.1.1: `user` describes the user part of a SIP URI.
+  const fitting = setParameters.filter(
+    (parameter) => uriParamName(parameter) !== 'user' || uri.includes('@'),
+  );
+  return fitting.reduce(withUriParam, withUriParams(uri, kept));
+}
+
+function names(pattern: string, parameter: string): boolean {
+  const [name, lower] = [uriParamName(parameter), pattern.toLowerCase()];
+  return lower.endsWith('*') ? name.startsWith(lower.slice(0, -1)) : name === lower;
 }
 
 function withUserOf({ scheme, text, user: given }: UriParts, { prefixes, user }: AddressRewrite): string {
@@ -106,8 +136,10 @@ function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefi
 }
 
 /** A URI of another scheme has neither user nor domain: it can only be replaced as a whole. */
-function otherUriAfter(uri: string, { domain, user }: AddressRewrite, which: Rewritten): string | undefined {
-  if (user !== undefined && domain !== undefined) return `sip:${user}@${bracketed(domain)}`;
+function otherUriAfter(uri: string, rule: AddressRewrite, which: Rewritten): string | undefined {
+  const { domain, user } = rule;
+  if (user !== undefined && domain !== undefined)
+    return withParametersOf(`sip:${user}@${bracketed(domain)}`, rule);
   const isService = (which === 'requestUri' || which === 'to') && SERVICE_URN.test(uri);
   return isService || (user === undefined && domain === undefined) ? uri : undefined;
 }

@@ -49,6 +49,8 @@ const addressRewrite: FieldType<AddressRewrite> = struct<AddressRewrite>({
   user: [2, optional(text)],
   domain: [3, optional(text)],
   lacksPrefixes: [4, optional(flag)],
+  removeParameters: [5, optional(readonlyList(text))],
+  setParameters: [6, optional(readonlyList(text))],
 });
 
 const rewrite: FieldType<Rewrite> = struct<Rewrite>({

@@ -40,7 +40,10 @@ type Rewriting = { readonly rewrite?: Draft<RewriteConfig> | undefined } | undef
 export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: DocumentPosition): void {
   for (const [index, { rewrite } = {}] of (rewriting ?? []).entries()) {
     const at = all.index(index).key('rewrite');
-    for (const address of ADDRESSES) checkAddress(rewrite?.[address], at.key(address));
+    for (const address of ADDRESSES) {
+      checkAddress(rewrite?.[address], at.key(address));
+      checkParameters(rewrite?.[address]?.setParameters, at.key(address).key('setParameters'));
+    }
     for (const [position, header] of (rewrite?.setHeaders ?? []).entries())
       checkName(header?.name, at.key('setHeaders').index(position).key('name'));
   }
@@ -49,6 +52,16 @@ export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: 
 function checkName(name = '', at: DocumentPosition): void {
   const advice = OWN_HEADERS.get(name.toLowerCase());
   if (advice !== undefined) at.problem('CONFIG_CONFLICT', `${name} is written by the pod: ${advice}`);
+}
+
+function checkParameters(parameters: readonly (string | undefined)[] = [], list: DocumentPosition): void {
+  const names = parameters.map((parameter) => parameter?.split('=', 1)[0]?.toLowerCase());
+  for (const [position, name] of names.entries()) {
+    if (name === undefined) continue;
+    const at = list.index(position);
+    if (name === 'rh') at.problem('CONFIG_CONFLICT', 'rh is written by the pod: remove it');
+    else if (names.indexOf(name) < position) at.problem('CONFIG_DUPLICATE', `${name} is listed twice`);
+  }
 }
 
 function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: DocumentPosition): void {

@@ -1,8 +1,19 @@
 import { list, MAX_TABLE_ENTRIES, object, type ValueOf } from './schema.ts';
-import { headerPattern, host, line, matching, numberLike } from './schema-value.ts';
+import { headerPattern, host, line, matching, numberLike, withoutRule } from './schema-value.ts';
 
 /** Low enough for the API server to check every header in every route and target. */
 const MAX_HEADERS = 16;
+const MAX_PARAMETERS = 16;
+
+/** RFC 3261 §25.1, without escapes and the asterisk in a name. */
+const NAME = "[A-Za-z0-9_.!~'+-]";
+const VALUE = "([A-Za-z0-9_.!~*'()/:&+$\\[\\]-]|%[0-9A-Fa-f]{2})+";
+const parameterPattern = withoutRule(
+  matching('the name of a URI parameter, or its beginning and * as in x-*', `^(${NAME}+|${NAME}*\\*)$`, 64),
+);
+const parameter = withoutRule(
+  matching('a URI parameter without its semicolon, such as user=phone', `^${NAME}+(=${VALUE})?$`, 256),
+);
 
 /** Digits and signs of a dialled number. */
 export const DIALLED = '^[+*0-9]*$';
@@ -34,6 +45,16 @@ const address = object({
   domain: {
     schema: host,
     doc: 'Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.',
+    optional: true,
+  },
+  removeParameters: {
+    schema: list(parameterPattern, { maxItems: MAX_PARAMETERS }),
+    doc: 'Names of URI parameters that are removed, such as `user`. * at the end matches any rest.',
+    optional: true,
+  },
+  setParameters: {
+    schema: list(parameter, { maxItems: MAX_PARAMETERS }),
+    doc: 'URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.',
     optional: true,
   },
 });

@@ -54,6 +54,13 @@ export function matching(expected: string, pattern: string, maxLength: number): 
   return text({ expected, parse, json: { pattern, maxLength } });
 }
 
+/** The same text for a field that may occur so often that rules would exceed the cost limit: the API server checks its pattern itself. */
+export function withoutRule(schema: Schema<string>): Schema<string> {
+  const json = { ...schema.json };
+  delete json['x-kubernetes-validations'];
+  return { ...schema, json };
+}
+
 /** The rule of a text that YAML may have taken for a number. */
 export const NEEDS_QUOTES: ValidationRule = {
   // With `==`, Kubernetes up to 1.33 estimates the cost of comparing two strings of any length.

@@ -20,7 +20,8 @@ export interface StructuralSchema extends Omit<JsonSchema, Changed> {
 export function structural(json: JsonSchema): StructuralSchema {
   const { type, oneOf, items, properties, additionalProperties, ...plain } = json;
   if (oneOf !== undefined) return { ...plain, ...numberOrText(oneOf) };
-  if (plain['x-kubernetes-int-or-string'] !== true) delete plain.pattern;
+  const hasRule = plain['x-kubernetes-validations'] !== undefined;
+  if (hasRule && plain['x-kubernetes-int-or-string'] !== true) delete plain.pattern;
   return {
     ...plain,
     // An IntOrString has no type.

@@ -55,6 +55,21 @@ describe('rewriteUri', () => {
     expect(uriAfter(uri, rules)).toBe(expected);
   });
 
+  test.each([
+    ['sip:1@pod', { setParameters: ['user=phone', 'npdi'] }, 'sip:1@pod;user=phone;npdi'],
+    ['sip:1;user=x@pod;USER=ip;a', { setParameters: ['user=phone'] }, 'sip:1;user=x@pod;a;user=phone'],
+    ['sip:pod', { setParameters: ['user=phone', 'a=1'] }, 'sip:pod;a=1'],
+    ['tel:+1', { setParameters: ['user=phone', 'npdi'] }, 'tel:+1;npdi'],
+    ['sip:1@pod;%55ser=phone;users;user', { removeParameters: ['User'] }, 'sip:1@pod;users'],
+    ['sip:1@pod;x-a=1;b;X-c', { removeParameters: ['x-*'] }, 'sip:1@pod;b'],
+    ['sip:1@pod;a;b', { removeParameters: ['*'], setParameters: ['c'] }, 'sip:1@pod;c'],
+    ['tel:+1', { domain: 'c', removeParameters: ['user'] }, 'sip:+1@c'],
+    ['urn:x:1', { user: '1', domain: 'c', setParameters: ['a'] }, 'sip:1@c;a'],
+    ['urn:service:sos', { setParameters: ['a'] }, 'urn:service:sos'],
+  ])('changes the parameters of %s by %j', (uri, rules, expected) => {
+    expect(uriAfter(uri, rules)).toBe(expected);
+  });
+
   test('gives a tel URI the user of the route and the domain of the target', () => {
     const rules = [{ user: 'trunk' }, { domain: 'c' }].map((rule): Rewrite => ({
       ...NONE,
@@ -152,4 +167,12 @@ describe('a call to a target with rules', () => {
     expect(reinvite.text).toContain('\r\nX-Account: 17\r\n');
     expect(reinvite.body).toBe('v=0');
   });
+});
+
+test('rules for parameters survive a takeover, and put a bare URI in brackets', () => {
+  const from = { prefixes: [], removeParameters: ['a', 'b'], setParameters: ['user=phone', 'c'] };
+  const record = startCall({ ...callStart(), rewrites: [{ ...NONE, from }] });
+  const { rewrites = [] } = decodeRecord(encodeRecord(record)) ?? {};
+  expect(rewriteAddress('<sip:1@pbx;a;b>', rewrites, 'from')).toBe('<sip:1@pbx;user=phone;c>');
+  expect(rewriteAddress('sip:1@pbx;tag=2', rewrites, 'from')).toBe('<sip:1@pbx;user=phone;c>;tag=2');
 });

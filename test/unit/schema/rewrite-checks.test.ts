@@ -24,6 +24,11 @@ describe('rewriting rules that cannot work', () => {
       { setHeaders: [{ name: 'f', value: '<sip:a@b>' }] },
       'setHeaders[0].name f is written by the pod: set rewrite.from',
     ],
+    [{ to: { setParameters: ['user=phone', 'User=ip'] } }, 'to.setParameters[1] user is listed twice'],
+    [{ requestUri: { setParameters: ['rh=1'] } }, 'requestUri.setParameters[0] rh is written by the pod'],
+    [{ from: { setParameters: [';user=phone'] } }, 'a URI parameter without its semicolon'],
+    [{ from: { setParameters: ['a=b>c'] } }, 'a URI parameter without its semicolon'],
+    [{ from: { removeParameters: ['user=phone'] } }, 'the name of a URI parameter'],
   ])('are reported: %j', (rewrite, problem) => {
     expect(problems(rewrite)).toEqual([expect.stringContaining(problem)]);
   });
