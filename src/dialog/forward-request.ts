@@ -123,7 +123,7 @@ function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedR
   if (cseqOut !== request.cseq) edit.set(H.CSeq, `${String(cseqOut)} ${request.method}`);
   // RFC 3261 §8.1.1.8: every request that creates a dialog has a Contact, even if the received one had none (RFC 2543).
   if (request.has(H.Contact) || CREATES_DIALOG.has(request.method))
-    edit.set(H.Contact, contactOf(record, to, hop, request.contactParams));
+    edit.set(H.Contact, contactOf(record, to, hop, request));
   hideIdentities(edit, request, hop);
   if (request.method === 'PRACK') mapRAck(record, numbered, edit);
   if (record.refers.length > 0) noteReport(record, numbered, edit);

@@ -39,7 +39,7 @@ export function forwardResponse(
   if (response.cseq !== request.cseq) edit.set(H.CSeq, `${String(request.cseq)} ${request.method}`);
   // RFC 3261 §12.1.1: a response that creates a dialog repeats the Record-Route of the request.
   edit.setAll(H.RecordRoute, createsDialog(exchange) ? request.list(H.RecordRoute) : []);
-  if (needsOwnContact(response)) edit.set(H.Contact, contactOf(record, to, hop, response.contactParams));
+  if (needsOwnContact(response)) edit.set(H.Contact, contactOf(record, to, hop, response));
   hideIdentities(edit, response, hop);
   return edit.toString();
 }

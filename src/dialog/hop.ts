@@ -1,5 +1,6 @@
 import { isSecure, type Transport } from '../common/transport.ts';
-import { H, isSips, MessageEdit, parseMessage, SipMessage } from '../sip/index.ts';
+import { H, isSips, MessageEdit, parseMessage, SipMessage, type NameAddr } from '../sip/index.ts';
+import { endpointParameters } from './endpoint-parameters.ts';
 import { otherLeg, type AddedCredentials, type DialogRecord, type LegIndex } from './record.ts';
 
 /** The pod's addresses on one listener, as an endpoint sees them. */
@@ -58,11 +59,17 @@ export function viaOver(request: string, transport: Transport): string {
   return new MessageEdit(message).setAll(H.Via, vias).toString();
 }
 
+/** The Contact of an endpoint: in a message, or as its leg has it. */
+export interface FarContact {
+  readonly contact?: NameAddr | undefined;
+  readonly contactParams: string;
+}
+
 /**
  * The pod's Contact towards the endpoint of leg `shownTo`: the user of the far endpoint at this pod's address or the
- * leg's stable one, with the token of the dialog and the header parameters `params` of the far endpoint.
+ * leg's stable one, with the token of the dialog and the parameters of the far endpoint's Contact.
  */
-export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, params: string): string {
+export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, far: FarContact): string {
   const { contactUser, stableContact } = record.legs[shownTo];
   const user = contactUser === '' ? '' : `${contactUser}@`;
   const side = shownTo === 0 ? 'b' : 'a';
@@ -71,5 +78,6 @@ export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, 
   const isSecured = isSecure(hop.transport) && isSips(record.legs[shownTo].remoteTarget);
   const scheme = isSecured ? 'sips' : 'sip';
   const transport = isSecured && hop.transport === 'TLS' ? '' : transportParameter(hop.transport);
-  return `<${scheme}:${user}${stableContact || hop.contact}${transport};rh=${token}>${params}`;
+  const parameters = endpointParameters(far.contact?.uri ?? record.legs[otherLeg(shownTo)].remoteTarget);
+  return `<${scheme}:${user}${stableContact || hop.contact}${transport}${parameters};rh=${token}>${far.contactParams}`;
 }

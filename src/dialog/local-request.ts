@@ -46,7 +46,7 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
 /** Adds the header fields of a target refresh: Contact, and the capabilities and identity of the far endpoint. */
 function addTargetHeaders(headers: HeaderLine[], record: DialogRecord, index: LegIndex, hop: Hop): void {
   const far = record.legs[otherLeg(index)];
-  headers.push([H.Contact, contactOf(record, index, hop, far.contactParams)]);
+  headers.push([H.Contact, contactOf(record, index, hop, far)]);
   if (far.allow !== '') headers.push([H.Allow, far.allow]);
   const supported = supportedBy(far, record.legs[index]);
   if (supported !== '') headers.push([H.Supported, supported]);

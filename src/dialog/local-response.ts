@@ -40,6 +40,6 @@ export function repeatAnswer(record: DialogRecord, open: OpenRequest, hop: LegHo
   const answer = parseMessage(open.answer);
   if (!(answer instanceof SipMessage)) return undefined;
   const edit = new MessageEdit(answer);
-  edit.setAll(H.Contact, [contactOf(record, open.from, hop, answer.contactParams)]);
+  edit.setAll(H.Contact, [contactOf(record, open.from, hop, answer)]);
   return edit.toString();
 }

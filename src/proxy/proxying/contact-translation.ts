@@ -1,5 +1,6 @@
 import { isSecure } from '../../common/transport.ts';
 import { contactUser } from '../../dialog/contact-uri.ts';
+import { endpointParameters } from '../../dialog/endpoint-parameters.ts';
 import { namesOtherAgents } from '../../dialog/forward-response.ts';
 import { transportParameter, type LegHop } from '../../dialog/hop.ts';
 import { H, isSips, type MessageEdit, type SipMessage } from '../../sip/index.ts';
@@ -31,12 +32,13 @@ export class ContactTranslation implements Translation {
     else edit.remove(H.Contact);
   }
 
-  /** The user and the header parameters of the message's Contact, at this pod. No dialog exists that a token could name. */
+  /** The user and the parameters of the message's Contact, at this pod. No dialog exists that a token could name. */
   #contactFor(message: SipMessage, { contact, transport }: LegHop): string {
     const user = contactUser(message) ?? '';
     // RFC 3261 §8.1.1.8: a request for a SIPS URI has one in Contact, too.
     const isSecured = isSecure(transport) && isSips(this.#request.requestUri);
     const parameter = isSecured && transport === 'TLS' ? '' : transportParameter(transport);
-    return `<${isSecured ? 'sips' : 'sip'}:${user && `${user}@`}${contact}${parameter}>${message.contactParams}`;
+    const uri = `${isSecured ? 'sips' : 'sip'}:${user && `${user}@`}${contact}${parameter}`;
+    return `<${uri}${endpointParameters(message.contact?.uri ?? '')}>${message.contactParams}`;
   }
 }
