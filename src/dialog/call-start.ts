@@ -8,14 +8,12 @@ import { noteCapabilities } from './peer-capabilities.ts';
 
 /** What the target of a route gets. */
 export interface TargetStart {
-  /** Request-URI of the INVITE to the callee. */
-  requestUri: string;
   /** Name of the target that the route leads to, '' for an endpoint of another call. */
   target: string;
   /** Key of the route, by which its calls are counted. */
   route?: string;
-  /** The pod has credentials for its challenges. */
-  hasCredentials?: boolean;
+  /** The pod may have to send the request again, with credentials or after a redirect. */
+  mayRepeat?: boolean;
   /** `host:port` in the Contact that the callee gets, if not that of the pod. */
   stableContact?: string;
   /** Rules of the route and of the target, in this order. */
@@ -39,6 +37,12 @@ export interface LegStart {
   account?: string;
 }
 
+/** One address at which the callee is tried. */
+export interface CalleeStart extends LegStart {
+  /** The Request-URI there. */
+  requestUri: string;
+}
+
 /** Input for the record of a new call. */
 export interface CallStart extends TargetStart {
   invite: SipMessage;
@@ -51,6 +55,8 @@ export interface CallStart extends TargetStart {
   pod: string;
   callerLeg: LegStart;
   calleeLeg: LegStart;
+  /** Request-URI of the INVITE to the callee. */
+  requestUri: string;
   nowMs: number;
   /** Call-ID and From tag towards the callee, if the caller's must be hidden. */
   mask?: { callId: string; tag: string } | undefined;
@@ -85,14 +91,14 @@ export function startCall(start: CallStart): DialogRecord {
   record.createdMs = start.nowMs;
   if (invite.requestUri !== uriOf(invite.to)) record.requestUri = flat(invite.requestUri);
   record.route = start.route ?? '';
-  retargetCall(record, start, start.calleeLeg);
+  retargetCall(record, start, { ...start.calleeLeg, requestUri: start.requestUri });
   return record;
 }
 
 /** Directs an unanswered call to a target. What an earlier one said about its early dialogs does not count there. */
-export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg: LegStart): void {
+export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg: CalleeStart): void {
   const [caller, callee] = record.legs;
-  const { requestUri, rewrites, target } = start;
+  const { rewrites, target } = start;
   record.target = target;
   record.rewrites = rewrites;
   callee.local = rewriteAddress(caller.remote, rewrites, 'from');
@@ -100,7 +106,7 @@ export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg
   callee.remoteTag = '';
   callee.routeSet = [];
   callee.stableContact = start.stableContact ?? '';
-  callee.remoteTarget = flat(requestUri);
+  callee.remoteTarget = flat(calleeLeg.requestUri);
   reachAt(callee, calleeLeg);
 }
 

@@ -131,8 +131,9 @@ function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
     routes: spec.routes
       .filter(({ to, media = to }) => isKnown(to) && isKnown(media))
       .map((route) => ({ ...route, ...(route.overflow && { overflow: route.overflow.filter(isKnown) }) })),
-    targets: targets.map(({ credentials, tls, ...target }) => ({
+    targets: targets.map(({ credentials, redirects, tls, ...target }) => ({
       ...target,
+      ...(redirects?.to.some(isKnown) === true && { redirects: { to: redirects.to.filter(isKnown) } }),
       ...(tls && { tls: targetTlsOfPods(tls) }),
       ...(credentials && { credentials: credentialsOfPods(credentials) }),
     })),

@@ -1,9 +1,10 @@
 import type { V1Service } from '@kubernetes/client-node';
 import { formatHostPort } from '../common/host-port.ts';
 import { SIP_PORT } from '../common/transport.ts';
+import { listenersByTarget } from '../schema/called-targets.ts';
 import type { Resource } from '../schema/object-type.ts';
 import type { ClusterTarget } from '../schema/sip-cluster.ts';
-import { listenersTo, OWN_SERVICE } from '../schema/target-contact.ts';
+import { OWN_SERVICE } from '../schema/target-contact.ts';
 import type { World } from './world.ts';
 
 type Service = Resource<'Service', V1Service, 'spec'>;
@@ -11,8 +12,8 @@ type Service = Resource<'Service', V1Service, 'spec'>;
 /** A target whose `contact` is an address: that of the cluster's Service, if it names the Service. */
 export function withContactAddress(target: ClusterTarget, world: World): ClusterTarget {
   if (target.contact !== OWN_SERVICE) return target;
-  const { listeners, routes } = world.spec;
-  const [via] = listenersTo(target.name, routes);
+  const { listeners } = world.spec;
+  const [via] = listenersByTarget(world.spec).get(target.name) ?? [];
   const port = listeners.find(({ name }) => name === via)?.port ?? SIP_PORT;
   return { ...target, contact: formatHostPort(hostOfService(world), port) };
 }

@@ -72,7 +72,7 @@ export const cdrSchema = object({
   listener: { schema: anyText, doc: 'Listener that received the INVITE: `from` of the route.' },
   target: {
     schema: anyText,
-    doc: 'Target of the call: `to` of the route. Empty for a call to the endpoint of another call, as in an attended transfer.',
+    doc: 'Target that got the call last: `to` of the route, one in its `overflow`, or one to which the call was redirected. Empty for a call to the endpoint of another call, as in an attended transfer.',
   },
   via: { schema: anyText, doc: 'Listener that sent the INVITE: `via` of the route.' },
   shard: { schema: anyText, doc: 'Shard of the call; empty if the pod refused it.' },

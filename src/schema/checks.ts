@@ -9,6 +9,7 @@ type Named = { readonly name?: string | undefined } | undefined;
 interface Target {
   readonly name?: string | undefined;
   readonly mediaRelays?: unknown;
+  readonly redirects?: { readonly to?: readonly (string | undefined)[] | undefined } | undefined;
   readonly register?: { readonly via?: string | undefined } | undefined;
   readonly rewrite?: Draft<RewriteConfig> | undefined;
 }
@@ -40,6 +41,7 @@ export function checkRouting({ listeners, routes, targets }: Routed, document: D
     if (targetNames) checkTargetsOf(route, targetNames, at);
   }
   if (listenerNames) checkRegistering(targets, listenerNames, document.key('targets'));
+  if (targetNames) checkRedirects(targets, targetNames, document.key('targets'));
 }
 
 /** Reports a `body` for requests that have none, or one of their own. */
@@ -87,20 +89,32 @@ function checkListenersOf(
 
 function checkTargetsOf(
   route: Draft<RouteConfig> | undefined,
-  { ofCalls, relays }: TargetNames,
+  names: TargetNames,
   at: DocumentPosition,
 ): void {
-  const others = (route?.overflow ?? []).map(
-    (name, index) => [name, at.key('overflow').index(index)] as const,
-  );
-  for (const [name, place] of [[route?.to, at.key('to')] as const, ...others]) {
-    if (name !== undefined && relays.has(name))
-      place.problem('CONFIG_REFERENCE', `target ${name} has media relays, which only media can name`);
-    else checkReference(name, ofCalls, 'target', place);
-  }
+  const { ofCalls, relays } = names;
+  checkCalled(route?.to, names, at.key('to'));
+  for (const [index, name] of (route?.overflow ?? []).entries())
+    checkCalled(name, names, at.key('overflow').index(index));
   if (route?.media !== undefined && ofCalls.has(route.media))
     at.key('media').problem('CONFIG_REFERENCE', `target ${route.media} has no mediaRelays`);
   else checkReference(route?.media, relays, 'target with mediaRelays', at.key('media'));
+}
+
+/** Reports a name that is not that of a target that takes requests. */
+function checkCalled(name: string | undefined, { ofCalls, relays }: TargetNames, at: DocumentPosition): void {
+  if (name !== undefined && relays.has(name))
+    at.problem('CONFIG_REFERENCE', `target ${name} has media relays, which only media can name`);
+  else checkReference(name, ofCalls, 'target', at);
+}
+
+function checkRedirects(targets: Routed['targets'], names: TargetNames, list: DocumentPosition): void {
+  for (const [index, { mediaRelays, redirects } = {}] of (targets ?? []).entries()) {
+    const at = list.index(index).key('redirects');
+    if (redirects && mediaRelays !== undefined) at.problem('CONFIG_CONFLICT', 'is not for media relays');
+    for (const [position, name] of (redirects?.to ?? []).entries())
+      checkCalled(name, names, at.key('to').index(position));
+  }
 }
 
 function checkRegistering(targets: Routed['targets'], listeners: Names, at: DocumentPosition): void {

@@ -2,6 +2,7 @@ import { byName } from '../common/by-name.ts';
 import { MAX_PORT } from '../common/host-port.ts';
 import { MAX_LEASE_SHARE } from '../common/mesh-limits.ts';
 import { ipFamily, isWildcard, parseAdvertised } from './address.ts';
+import { calledTargets } from './called-targets.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from './checks.ts';
 import type { DocumentPosition } from './document-position.ts';
 import type { ListenerDocument, MemberConfig, ProxyDocument, TargetConfig } from './proxy-config-schema.ts';
@@ -208,11 +209,12 @@ function checkFamilies({ managed, listeners, routes, targets }: DraftDocument, r
   if (managed === true) return;
   const listenersByName = byName(listeners);
   const families = new Map([...byName(targets)].map(([name, target]) => [name, familiesOf(target)]));
-  for (const [index, { overflow = [], to, via } = {}] of (routes ?? []).entries()) {
-    const family = ipFamily(listenersByName.get(via)?.bind ?? '');
-    for (const name of [to, ...overflow]) {
+  const calledBy = calledTargets(targets);
+  for (const [index, route = {}] of (routes ?? []).entries()) {
+    const family = ipFamily(listenersByName.get(route.via)?.bind ?? '');
+    for (const name of calledBy(route)) {
       if (reaches(family, families.get(name))) continue;
-      const message = `sends by IPv${family}, but target ${name ?? ''} has no such address`;
+      const message = `sends by IPv${family}, but target ${name} has no such address`;
       root.key('routes').index(index).key('via').problem('CONFIG_CONFLICT', message);
     }
   }

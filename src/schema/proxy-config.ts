@@ -15,7 +15,7 @@ import { numberedShards } from './shard-names.ts';
 export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.ts';
 export type { RouteConfig } from './route-settings.ts';
 export { formatTarget, type TargetAddress } from './target-address.ts';
-export { listenersTo } from './target-contact.ts';
+export { calledTargets, listenersByTarget } from './called-targets.ts';
 export type { EndpointMedia, Reach, RelayEngineName, TargetBalance, TargetProbe } from './shared-settings.ts';
 
 /** A listener with the address that it advertises. */

@@ -8,7 +8,19 @@ import { registrations } from './registration-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, MAX_TABLE_ENTRIES, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
-import { choice, flag, headerPattern, integer, line, name, network, origin, source } from './schema-value.ts';
+import {
+  choice,
+  flag,
+  headerPattern,
+  integer,
+  line,
+  name,
+  network,
+  origin,
+  source,
+  targetName,
+  withoutRule,
+} from './schema-value.ts';
 import { targetContact } from './target-contact.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
@@ -318,6 +330,16 @@ export const targetFields = {
     optional: true,
   },
   contact: targetContact,
+  redirects: {
+    schema: object({
+      to: {
+        schema: list(withoutRule(targetName), { minItems: 1, maxItems: MAX_ENTRIES }),
+        doc: 'Names of the targets, which may include this one. A Contact must name an address of one of them, or its host name as the config has it.',
+      },
+    }),
+    doc: 'Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.',
+    optional: true,
+  },
   register,
   rewrite,
   ...targetLimits,

@@ -1,5 +1,6 @@
 import { hostPortKey } from '../common/host-port.ts';
 import { isWildcard, parseHostPort } from './address.ts';
+import { listenersByTarget, type Redirecting, type Routing } from './called-targets.ts';
 import type { DocumentPosition } from './document-position.ts';
 import type { Schema } from './schema.ts';
 import { text } from './schema-value.ts';
@@ -42,31 +43,13 @@ function parseContact(given: string): string | undefined {
   return hostPortKey(at.address, at.port);
 }
 
-/** What a route says about the way to its targets. */
-interface RouteEnds {
-  readonly to?: string | undefined;
-  readonly overflow?: readonly (string | undefined)[] | undefined;
-  readonly via?: string | undefined;
-}
-
-/** Names of the listeners through which routes lead to a target, each once. */
-export function listenersTo(
-  target: string | undefined,
-  routes: readonly (RouteEnds | undefined)[],
-): string[] {
-  const leading = routes.filter((route) => route?.to === target || route?.overflow?.includes(target));
-  return [...new Set(leading.flatMap((route) => route?.via ?? []))];
-}
-
 /** The parts of a SipCluster that decide which port of its Service a target uses. */
-interface ServedSpec {
-  readonly routes?: readonly (RouteEnds | undefined)[] | undefined;
+interface ServedSpec extends Routing {
   readonly service?:
     | { readonly enabled?: boolean | undefined; readonly listeners?: readonly unknown[] | undefined }
     | undefined;
   readonly targets?:
-    | readonly ({ readonly name?: string | undefined; readonly contact?: string | undefined } | undefined)[]
-    | undefined;
+    readonly ((Redirecting & { readonly contact?: string | undefined }) | undefined)[] | undefined;
 }
 
 /** Reports targets whose `contact` is the cluster's Service, if that has no port for them. */
@@ -78,9 +61,9 @@ export function checkServiceContacts(spec: ServedSpec, targets: DocumentPosition
   }
 }
 
-function whyNotServed(target: string | undefined, { routes = [], service }: ServedSpec): string | undefined {
-  const { enabled, listeners: exposed = [] } = service ?? {};
-  const [listener, ...others] = listenersTo(target, routes);
+function whyNotServed(target: string | undefined, spec: ServedSpec): string | undefined {
+  const { enabled, listeners: exposed = [] } = spec.service ?? {};
+  const [listener, ...others] = listenersByTarget(spec).get(target) ?? [];
   if (enabled === false) return 'service.enabled is false';
   if (listener === undefined) return 'no route leads to the target, so its port is unknown: write host:port';
   if (others.length > 0) return 'routes lead to the target through several listeners: write host:port';

@@ -1,5 +1,6 @@
 import { byName } from '../common/by-name.ts';
 import { isSecure, socketProtocol, type Transport } from '../common/transport.ts';
+import { calledTargets, listenersByTarget, type Redirecting } from './called-targets.ts';
 import type { DocumentPosition } from './document-position.ts';
 
 type Entries<T> = readonly (T | undefined)[] | undefined;
@@ -17,8 +18,7 @@ interface Address {
 }
 
 /** What is known of a target. */
-export interface Target {
-  readonly name?: string | undefined;
+export interface Target extends Redirecting {
   readonly addresses?: Entries<Address>;
   readonly service?: object | undefined;
   readonly mediaRelays?: object | undefined;
@@ -49,14 +49,16 @@ export function checkTransports(document: Transported, root: DocumentPosition): 
 function checkRoutes({ listeners, routes, targets }: Transported, list: DocumentPosition): void {
   const listenersByName = byName(listeners);
   const needs = new Map([...byName(targets)].map(([name, target]) => [name, transportsTo(target)]));
-  for (const [index, { to, overflow = [], via } = {}] of (routes ?? []).entries()) {
+  const calledBy = calledTargets(targets);
+  for (const [index, route = {}] of (routes ?? []).entries()) {
+    const { via } = route;
     const transports = listenersByName.get(via)?.transports;
     if (via === undefined || transports === undefined) continue;
-    for (const name of [to, ...overflow]) {
+    for (const name of calledBy(route)) {
       const needed = needs.get(name) ?? [];
       // Every listener can open TLS connections.
       const missing = needed.find((transport) => transport !== 'TLS' && !transports.includes(transport));
-      if (missing === undefined || name === undefined) continue;
+      if (missing === undefined) continue;
       const message = `is ${via}, which has no ${missing}, but target ${name} has an address with ${missing}`;
       list.index(index).key('via').problem('CONFIG_CONFLICT', message);
     }
@@ -77,11 +79,8 @@ export function isChosenByDns(address: Address | undefined): boolean {
 }
 
 /** Returns a function that names the listeners that send requests to a target. */
-export function sendersIn({ routes = [] }: Transported): (target: Target) => (string | undefined)[] {
-  const byTarget = new Map<string | undefined, Set<string | undefined>>();
-  for (const { to, overflow = [], via } of routes.filter((route) => route !== undefined))
-    for (const name of [to, ...overflow])
-      byTarget.set(name, (byTarget.get(name) ?? new Set<string>()).add(via));
+export function sendersIn(document: Transported): (target: Target) => (string | undefined)[] {
+  const byTarget = listenersByTarget(document);
   return ({ name, register }) => [...(byTarget.get(name) ?? []), ...(register ? [register.via] : [])];
 }
 

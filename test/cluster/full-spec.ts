@@ -1,4 +1,5 @@
-function rewriteOf(address: object): object {
+function rewriteOf(rules: object): object {
+  const address = { ...rules, removeParameters: ['x-*'], setParameters: ['user=phone'] };
   return {
     requestUri: address,
     from: address,
@@ -100,6 +101,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       {
         name: 'media',
         balance: 'CallId',
+        redirects: { to: ['media'] },
         addresses: [
           '10.0.3.10:5061;transport=tls',
           'media.example;transport=tls',

@@ -72,11 +72,14 @@ export class CallLimits {
    * further target; the route itself has counted the request already. The request counts towards the rate of the target.
    */
   enterFurther(method: string, ofRoute: readonly CallMeter[]): boolean {
-    const nowMs = this.#nowMs();
-    const meters = ofRoute.filter(({ reason }) => LIMITED.has(method) && reason === 'target_call_limit');
-    if (!meters.every((meter) => this.#hasRoom(meter, method, nowMs))) return false;
-    for (const meter of meters) meter.spend(nowMs);
+    if (!this.hasRoomFurther(method, ofRoute)) return false;
+    for (const meter of ofTarget(method, ofRoute)) meter.spend(this.#nowMs());
     return true;
+  }
+
+  /** Whether {@link enterFurther} would succeed now. */
+  hasRoomFurther(method: string, ofRoute: readonly CallMeter[]): boolean {
+    return ofTarget(method, ofRoute).every((meter) => this.#hasRoom(meter, method, this.#nowMs()));
   }
 
   /** Whether a request that has entered these meters still has room: other calls may have begun while it waited. */
@@ -104,4 +107,9 @@ export class CallLimits {
     if (this.#named.isNamed(flow)) return [];
     return [this.#sources.use(flow.address, () => new CallMeter('source_call_limit', this.#limit))];
   }
+}
+
+/** Of the meters of a route, those of its target that count such a request. */
+function ofTarget(method: string, ofRoute: readonly CallMeter[]): CallMeter[] {
+  return ofRoute.filter(({ reason }) => LIMITED.has(method) && reason === 'target_call_limit');
 }

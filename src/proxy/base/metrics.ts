@@ -140,6 +140,16 @@ export class ProxyMetrics extends MetricSet {
     'Whether a probed address of a target is available (1) or not (0).',
     ['target', 'address'],
   );
+  readonly targetPaused: Gauge<'address'> = this.gauge(
+    'rehome_target_paused',
+    'Is 1 while an address of a target is tried last because it has answered 503 with Retry-After, and absent otherwise.',
+    ['address'],
+  );
+  readonly redirects: Counter<'target' | 'result'> = this.counter(
+    'rehome_redirects_total',
+    'Redirects of targets with `redirects`, by result: `followed`, `unlisted` (no Contact names a target in `redirects.to`) or `loop`.',
+    ['target', 'result'],
+  );
 
   readonly dnsFailures: Counter<'of'> = this.counter(
     'rehome_dns_failures_total',

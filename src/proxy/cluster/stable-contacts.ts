@@ -1,5 +1,5 @@
 import type { LegStart } from '../../dialog/call-start.ts';
-import { listenersTo, type ProxyConfig, type TargetAddress } from '../../schema/proxy-config.ts';
+import { listenersByTarget, type ProxyConfig, type TargetAddress } from '../../schema/proxy-config.ts';
 import type { TargetHosts } from '../transport/dns/target-hosts.ts';
 
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
@@ -28,9 +28,10 @@ export class StableContacts {
   replace({ routes, targets }: Routing): void {
     this.#addresses = new Set(targets.flatMap(({ contact }) => contact ?? []));
     const calling = this.#addresses.size === 0 ? [] : targets.filter(({ mediaRelays }) => !mediaRelays);
+    const listeners = listenersByTarget({ routes, targets: calling });
     this.#targets = calling.map(({ addresses, contact = '', name }) => ({
       addresses,
-      listeners: listenersTo(name, routes),
+      listeners: [...(listeners.get(name) ?? [])],
       contact,
     }));
   }

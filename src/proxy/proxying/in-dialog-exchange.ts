@@ -5,6 +5,7 @@ import { noteHangUp } from '../../dialog/hang-up.ts';
 import { viaOver, type LegHop } from '../../dialog/hop.ts';
 import { endsCall } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { connectionOf, type AbsentEndpoints } from '../calls/absent-endpoints.ts';
@@ -212,7 +213,7 @@ export class InDialogExchange {
     // Another phone may have rung since the request was sent.
     entersDialog(call, from, server.request);
     this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
-      this.#deliver(translated);
+      this.#deliver(asRelayed(translated));
     });
     if (call.phase.name === 'ended') this.#acceptLate(response);
     if (response.method === 'BYE' && call.phase.name === 'ending') {

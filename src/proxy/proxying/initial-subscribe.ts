@@ -1,9 +1,10 @@
 import { applyRequest, applyResponse } from '../../dialog/apply.ts';
-import { retargetCall, type LegStart } from '../../dialog/call-start.ts';
+import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { confirmSubscription, newSubscription } from '../../dialog/subscription.ts';
+import { asRelayed } from '../../dialog/unavailable.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
@@ -76,7 +77,7 @@ export class InitialSubscribe {
     return this.#call.record.state === 'early';
   }
 
-  #send(target: LegStart, logIn: LogIn): void {
+  #send(target: CalleeStart, logIn: LogIn): void {
     const hop = this.#parts.listeners.newHop(target.listener, target.transport);
     if (!hop) {
       this.#tryNext();
@@ -89,7 +90,7 @@ export class InitialSubscribe {
     const forwarded = forwardInvite(record, request, {
       ...hop,
       credentials: logIn.credentials,
-      mayRepeat: targets.current.hasCredentials,
+      mayRepeat: targets.current.mayRepeat,
     });
     applyRequest(record, 0, request, { ...forwarded, vias: [], peer: record.legs[0].peer });
     const { branch, text } = forwarded;
@@ -111,7 +112,7 @@ export class InitialSubscribe {
   #receive(
     response: SipMessage,
     sent: SentRequest,
-    { logIn, target }: { logIn: LogIn; target: LegStart },
+    { logIn, target }: { logIn: LogIn; target: CalleeStart },
   ): void {
     const { record } = this.#call;
     const step = logIn.next(response, sent);
@@ -120,11 +121,17 @@ export class InitialSubscribe {
       this.#send(target, logIn);
     } else if (step === 'refused') {
       this.#tryNext(403);
-    } else if (this.#mayGoOn && this.#start.targets.goesOnAfter(response.status)) {
-      this.#tryNext(response.status);
     } else {
-      this.#answer(response);
+      this.#goOnAfter(response);
     }
+  }
+
+  #goOnAfter(response: SipMessage): void {
+    const { record } = this.#call;
+    const status = this.#mayGoOn ? this.#start.targets.after(response) : undefined;
+    if (status !== undefined && response.status < 400) takeCSeq(record.legs[1], record.epoch);
+    if (status === undefined) this.#answer(asRelayed(response));
+    else this.#tryNext(status);
   }
 
   /** Nobody has a copy before a NOTIFY has come. */

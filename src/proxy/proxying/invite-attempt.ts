@@ -1,4 +1,5 @@
-import type { LegStart } from '../../dialog/call-start.ts';
+import type { CalleeStart } from '../../dialog/call-start.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
@@ -8,7 +9,7 @@ import type { ClientRequest, Transactions } from '../transactions/transactions.t
 
 /** What an attempt sends where. */
 export interface AttemptStart {
-  readonly target: LegStart;
+  readonly address: CalleeStart;
   readonly logIn: LogIn;
   readonly sent: ClientRequest;
   /** Called when the attempt was abandoned because the target sent nothing in time. */
@@ -26,6 +27,8 @@ export class InviteAttempt {
   readonly start: AttemptStart;
   readonly invite: OutgoingInvite;
   isAbandoned = false;
+  /** The record as it was for this address, once the call has gone on. A late answer from there is ended by it. */
+  formerRecord: DialogRecord | undefined;
   readonly #runtime: Runtime;
   readonly #stalled: StalledPods;
   #silence: SilenceTimer | undefined;
@@ -37,11 +40,14 @@ export class InviteAttempt {
     this.invite = new OutgoingInvite({ transactions, wheel: runtime.wheel }, start.sent);
   }
 
-  /** Abandons the attempt if the target sends nothing for `limitMs`. Its response may still wait at a pod that has its connection. */
-  watch(limitMs: number): void {
+  /**
+   * Abandons the attempt if the target sends nothing for `limitMs`, and that `isWorthwhile` by then. Its response may still wait at a
+   * pod that has its connection.
+   */
+  watch(limitMs: number, isWorthwhile?: () => boolean): void {
     const { via } = this.start.sent.flow;
     const giveUp = (): void => {
-      if (this.#silence !== silence) return;
+      if (this.#silence !== silence || isWorthwhile?.() === false) return;
       this.abandon();
       this.start.silent();
     };

@@ -63,6 +63,7 @@ export function newRecord(
     pod: mesh.pod,
     callerLeg,
     calleeLeg: destination.hops[0] ?? callerLeg,
+    requestUri: destination.hops[0]?.requestUri ?? request.requestUri,
     nowMs: wallMs(),
     mask: isMasked ? newMask(random) : undefined,
   });

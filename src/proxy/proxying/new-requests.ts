@@ -95,7 +95,17 @@ export class NewRequests {
     const parts = this.#parts;
     const { request } = server;
     const { addressee } = start;
+    let isCancelled = false;
+    // The name of an endpoint may have to be looked up. Once the call has begun, it takes the CANCEL itself.
+    if (request.method === 'INVITE')
+      server.cancel = (): void => {
+        if (isCancelled) return;
+        isCancelled = true;
+        parts.choices.refuse(server, { status: 487 });
+        entry.left();
+      };
     parts.destinations.find(addressee, request, (destination) => {
+      if (isCancelled) return;
       const targets = new RequestTargets(
         parts,
         request,

@@ -1,32 +1,42 @@
-import type { LegStart } from '../../dialog/call-start.ts';
+import type { CalleeStart } from '../../dialog/call-start.ts';
+import { relayedStatus } from '../../dialog/unavailable.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
-import type { Addressee, Destinations } from '../routes/destinations.ts';
+import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
+import { mayFollow, Redirects, type RedirectParts } from './redirects.ts';
 
 /** Dependencies of `RequestTargets`. */
-export interface RequestTargetParts {
+export interface RequestTargetParts extends RedirectParts {
   readonly callLimits: CallLimits;
-  readonly destinations: Destinations;
   readonly limitReports: LimitReports;
+}
+
+/** A destination, and the route to its target; a phone or the endpoint of a call has none. */
+interface Stop {
+  readonly route: Route | undefined;
+  readonly destination: Destination;
 }
 
 /**
  * Where a request outside dialogs is sent: the addresses of its target in order, then the further targets of its route, each
- * once. Those that are down come last.
+ * once. Those that are down come last. The Contacts of a redirect take the place of the target that has sent it.
  */
 export class RequestTargets {
   readonly #parts: RequestTargetParts;
   readonly #request: SipMessage;
-  readonly #down: Destination[] = [];
+  readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
   readonly #untilMs: number;
+  /** The last of the route's own targets that was looked at. */
   #route: Route | undefined;
-  #current: Destination;
+  #current: Stop;
   #nextAddress = 0;
+  #redirects: Redirects | undefined;
+  #hasRung = false;
 
   constructor(
     parts: RequestTargetParts,
@@ -39,25 +49,41 @@ export class RequestTargets {
     this.#parts = parts;
     this.#request = request;
     this.#route = addressee.kind === 'route' ? addressee.route : undefined;
-    this.#current = destination;
+    this.#current = { route: this.#route, destination };
   }
 
   get current(): Destination {
-    return this.#current;
+    return this.#current.destination;
   }
 
-  /** Whether there is another address, or a target that may have room. */
+  /** Whether a callee has rung, who must not ring again after a timeout, or at another target. */
+  get hasRung(): boolean {
+    return this.#hasRung;
+  }
+
+  noteRinging(): void {
+    this.#hasRung = true;
+  }
+
+  /** Whether the request could go elsewhere now. Only then is a silent address given up before its transaction ends. */
   get hasNext(): boolean {
-    return this.#hasAddress || this.#down.length > 0 || this.#route?.next !== undefined;
+    if (this.#hasRung) return false;
+    if (this.#hasAddress || this.#down.some(({ destination }) => destination.hops.length > 0)) return true;
+    const isOpen = ({ destination, route }: RoutedDestination): boolean =>
+      destination.hops.length > 0 && this.#hasRoom(route);
+    if (this.#redirects?.waiting.some(isOpen) === true) return true;
+    for (let route = this.#route?.next; route; route = route.next)
+      if (isOpen({ route, destination: this.#parts.destinations.atRoute(route, this.#request) })) return true;
+    return false;
   }
 
   get #hasAddress(): boolean {
-    return this.#nextAddress < this.#current.hops.length;
+    return this.#nextAddress < this.current.hops.length;
   }
 
   /** Undefined if this target has no other address, or the sender has given up. */
-  nextAddress(): LegStart | undefined {
-    return this.#isOver ? undefined : this.#current.hops[this.#nextAddress++];
+  nextAddress(): CalleeStart | undefined {
+    return this.#isOver ? undefined : this.current.hops[this.#nextAddress++];
   }
 
   get #isOver(): boolean {
@@ -66,41 +92,87 @@ export class RequestTargets {
 
   /** Leaves the first target for later if it is down. */
   avoidDown(): void {
-    if (this.#current.isDown !== true) return;
+    if (this.current.isDown !== true) return;
     this.#down.push(this.#current);
     this.turn();
   }
 
-  /** Turns to the next target; false if there is none. */
+  /** Turns to the next Contact of a redirect, or else to the next target; false if there is none. */
   turn(): boolean {
-    if (this.#isOver) return false;
-    let next = this.#further();
-    for (; next?.isDown === true; next = this.#further()) this.#down.push(next);
-    next ??= this.#down.shift();
+    if (this.#isOver || this.#hasRung) return false;
+    return this.#turnTo(this.#nextContact() ?? this.#nextTarget());
+  }
+
+  /**
+   * Decides whether the request goes on after a final response: to the next address after a 408 or 503, to the next Contact of
+   * a redirect after any 4xx or 5xx, and to the next target after a 408 or 5xx. If so, it returns the status that the sender
+   * gets if nothing else answers. Undefined if the response is for the sender.
+   */
+  after(response: SipMessage): number | undefined {
+    const { status } = response;
+    const { route } = this.#current;
+    if (route && mayFollow(response, route)) return this.#follow(response, route);
+    return status >= 400 && status < 600 && this.#goesOnAfter(status) ? relayedStatus(status) : undefined;
+  }
+
+  #goesOnAfter(status: number): boolean {
+    if (this.#hasAddress && (status === 503 || (status === 408 && !this.#hasRung))) return true;
+    if (status === 408 || status >= 500) return this.turn();
+    return !this.#hasRung && this.#turnTo(this.#nextContact());
+  }
+
+  #follow(response: SipMessage, from: Route): number | undefined {
+    this.#redirects ??= new Redirects(this.#parts, this.#request);
+    const result = this.#redirects.add(response, from);
+    if (result === 'unlisted' && this.#redirects.waiting.length === 0) return undefined;
+    // The other addresses of the target would say the same.
+    this.#nextAddress = Infinity;
+    // A callee that has rung and then redirects the call wants another phone to ring.
+    if (this.#turnTo(this.#nextContact())) this.#hasRung = false;
+    return result === 'loop' ? 482 : 503;
+  }
+
+  #turnTo(next: Stop | undefined): boolean {
     if (!next) return false;
     this.#current = next;
     this.#nextAddress = 0;
     return true;
   }
 
-  /**
-   * Whether the request goes on after this final response: to the next address after a 408 or 503, and to the next target
-   * after any 5xx. `hasRung`: a callee has rung, who must not ring again after a 408, or at another target.
-   */
-  goesOnAfter(status: number, hasRung = false): boolean {
-    const isTimeout = status === 408 && !hasRung;
-    if ((isTimeout || status === 503) && this.#hasAddress) return true;
-    return (isTimeout || (status >= 500 && status < 600 && !hasRung)) && this.turn();
+  /** The next Contact of a redirect whose target has room. */
+  #nextContact(): Stop | undefined {
+    let next = this.#redirects?.take();
+    while (next && !this.#enter(next.route)) next = this.#redirects?.take();
+    return next;
+  }
+
+  #nextTarget(): Stop | undefined {
+    let next = this.#further();
+    for (; next?.destination.isDown === true; next = this.#further()) this.#down.push(next);
+    return next ?? this.#down.shift();
   }
 
   /** The next target of the route that has room. */
-  #further(): Destination | undefined {
-    const { callLimits, destinations, limitReports } = this.#parts;
+  #further(): Stop | undefined {
+    const { destinations, limitReports } = this.#parts;
     const former = this.#route;
     let route = former?.next;
-    while (route && !callLimits.enterFurther(this.#request.method, route.meters)) route = route.next;
+    while (route && !this.#enter(route)) route = route.next;
     if (former && route) limitReports.targetFailed(former.target, route.target);
     this.#route = route;
-    return route && destinations.atRoute(route, this.#request);
+    return route && { route, destination: destinations.atRoute(route, this.#request) };
+  }
+
+  /** The current target has counted the request already. */
+  #hasRoom({ meters, target }: Route): boolean {
+    return (
+      target === this.current.target || this.#parts.callLimits.hasRoomFurther(this.#request.method, meters)
+    );
+  }
+
+  #enter({ meters, target }: Route): boolean {
+    return (
+      target === this.current.target || this.#parts.callLimits.enterFurther(this.#request.method, meters)
+    );
   }
 }

@@ -1,8 +1,9 @@
-import type { LegStart } from '../../dialog/call-start.ts';
+import type { CalleeStart } from '../../dialog/call-start.ts';
 import { initialCSeq } from '../../dialog/epoch-cseq.ts';
 import { addCredentials, nextMaxForwards } from '../../dialog/forward-request.ts';
 import { viaOf, type Hop } from '../../dialog/hop.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from '../../dialog/rewrite.ts';
+import { asRelayed } from '../../dialog/unavailable.ts';
 import { hideIdentities } from '../../dialog/withheld-identity.ts';
 import { H, MessageEdit, withParam, withTag, type SipMessage } from '../../sip/index.ts';
 import type { Credentials, SentRequest } from '../routes/credentials.ts';
@@ -40,7 +41,7 @@ export interface StandaloneStart {
 
 /** An address that gets the request, and the credentials for it. */
 interface Attempt {
-  address: LegStart;
+  address: CalleeStart;
   logIn: LogIn;
 }
 
@@ -51,7 +52,7 @@ export class StandaloneRequest {
   readonly #targets: RequestTargets;
   readonly #translation: Translation;
   readonly #mask: StandaloneStart['mask'];
-  /** How often the request was sent again with credentials. */
+  /** How often the request was sent again, with credentials or after a redirect. */
   #repeats = 0;
 
   constructor(parts: StandaloneRequestParts, server: ServerHandle, start: StandaloneStart) {
@@ -82,7 +83,7 @@ export class StandaloneRequest {
       this.#tryNext(status);
       return;
     }
-    const text = this.#forward({ ...hop, credentials: logIn.credentials });
+    const text = this.#forward(address, { ...hop, credentials: logIn.credentials });
     const sent = { text, flow: flowTo(address), target: this.#targets.current.target };
     const { method } = this.#server.request;
     this.#parts.transactions.openClient(
@@ -98,8 +99,8 @@ export class StandaloneRequest {
     );
   }
 
-  #forward(hop: Hop): string {
-    const { hasCredentials, requestUri, rewrites } = this.#targets.current;
+  #forward({ requestUri }: CalleeStart, hop: Hop): string {
+    const { rewrites } = this.#targets.current;
     const request = withoutRemoved(this.#server.request, rewrites);
     const edit = new MessageEdit(request);
     rewriteHeaders(edit, request, rewrites);
@@ -113,7 +114,7 @@ export class StandaloneRequest {
     for (const header of [H.RecordRoute, H.Route, H.ProxyRequire]) edit.remove(header);
     this.#translation.request(edit, hop);
     hideIdentities(edit, request, hop);
-    const mayRepeat = hasCredentials === true && logsIn(request);
+    const mayRepeat = this.#targets.current.mayRepeat === true && logsIn(request);
     const cseq = (mayRepeat ? initialCSeq(request.cseq, true) : request.cseq) + this.#repeats;
     if (cseq !== request.cseq) edit.set(H.CSeq, `${String(cseq)} ${request.method}`);
     if (hop.credentials) addCredentials(edit, hop.credentials);
@@ -128,11 +129,16 @@ export class StandaloneRequest {
       this.#send(attempt, 503);
     } else if (step === 'refused') {
       this.#tryNext(403);
-    } else if (this.#targets.goesOnAfter(response.status)) {
-      this.#tryNext(response.status);
     } else {
-      this.#answer(response);
+      this.#goOnAfter(response);
     }
+  }
+
+  #goOnAfter(response: SipMessage): void {
+    const status = this.#targets.after(response);
+    if (status !== undefined && response.status < 400 && logsIn(response)) this.#repeats++;
+    if (status === undefined) this.#answer(asRelayed(response));
+    else this.#tryNext(status);
   }
 
   #answer(response: SipMessage): void {

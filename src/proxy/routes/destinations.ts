@@ -1,18 +1,25 @@
-import { formatHostPort } from '../../common/host-port.ts';
 import { isSecure } from '../../common/transport.ts';
-import type { LegStart } from '../../dialog/call-start.ts';
+import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
 import { rewriteUri, unrewritablePart, type Rewrite } from '../../dialog/rewrite.ts';
-import { tokenOfUri } from '../../dialog/token.ts';
-import { H, isSips, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
+import { H, isSips, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Binding } from '../phones/binding.ts';
+import type { PausedServers } from '../transactions/paused-servers.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import { legAt } from '../transport/flow.ts';
 import type { Destination, NextHops } from './next-hop.ts';
+import { serversNamedBy } from './redirect-contacts.ts';
+import { uriAtEndpoint, uriAtPhone, uriAtServer } from './request-uris.ts';
 import type { Route } from './routes.ts';
 import type { Targets } from './targets.ts';
+
+/** A target, and what it gets of a request. */
+export interface RoutedDestination {
+  readonly route: Route;
+  readonly destination: Destination;
+}
 
 /** Whom a new request is for. */
 export type Addressee =
@@ -28,21 +35,18 @@ export function rewritesFor(addressee: Addressee): readonly Rewrite[] {
   return addressee.kind === 'endpoint' && addressee.leg === 1 ? addressee.record.rewrites : [];
 }
 
-/** The registrar names the phone's Contact, or the pod in its place. */
-function atPhone({ aor, contact, flow, id, media, pod }: Binding, { requestUri }: SipMessage): Destination {
-  return {
-    requestUri: tokenOfUri(requestUri)?.id === id ? contact : requestUri,
-    target: '',
-    media,
-    rewrites: [],
-    hops: [{ ...legAt(flow, pod), ...(flow.via && { connectedTo: flow.via }), isDirect: true, account: aor }],
-  };
+function atPhone(binding: Binding, request: SipMessage): Destination {
+  const { aor, flow, media, pod } = binding;
+  const requestUri = uriAtPhone(binding, request.requestUri);
+  const leg = { ...legAt(flow, pod), ...(flow.via && { connectedTo: flow.via }) };
+  return { target: '', media, rewrites: [], hops: [{ ...leg, isDirect: true, account: aor, requestUri }] };
 }
 
 /** Dependencies of `Destinations`. A preview has these without a pod. */
 export interface DestinationParts {
   readonly addresses: Pick<ClusterAddresses, 'isNamedBy'>;
   readonly nextHops: Pick<NextHops, 'ofLeg'>;
+  readonly paused: Pick<PausedServers, 'has'>;
   readonly targets: Pick<Targets, 'inOrder' | 'isDown'>;
 }
 
@@ -67,35 +71,64 @@ export class Destinations {
 
   /** The destination of a request that takes this route. */
   atRoute(route: Route, request: SipMessage): Destination {
-    const { hasCredentials, key, media, rewrites, stableContact, target, via } = route;
-    const inOrder = this.#parts.targets.inOrder(route, request);
+    const { addresses, targets } = this.#parts;
+    return this.#atServers(route, request, targets.inOrder(route, request), (server) => {
+      const uri = uriAtServer(request, server, addresses);
+      return rewriteUri(uri, route.rewrites, 'requestUri') ?? uri;
+    });
+  }
+
+  /** Where a request goes that the target of `from` has redirected to this URI; undefined if that names none of the allowed targets. */
+  atContact(
+    uri: SipUri,
+    request: SipMessage,
+    { from, allowed }: { from: Route; allowed: readonly Route[] },
+  ): RoutedDestination | undefined {
+    for (const route of allowed) {
+      const servers = serversNamedBy(uri, this.#parts.targets.inOrder(route, request));
+      if (servers.length === 0) continue;
+      // The Contact answers a Request-URI to which the other rules have been applied.
+      const rewrites = route.rewrites.filter((rewrite) => !from.rewrites.includes(rewrite));
+      const requestUri = rewriteUri(uri.text, rewrites, 'requestUri') ?? uri.text;
+      return { route, destination: this.#atServers(route, request, servers, () => requestUri) };
+    }
+    return undefined;
+  }
+
+  #atServers(
+    route: Route,
+    request: SipMessage,
+    servers: readonly TargetServer[],
+    uriAt: (server: TargetServer) => string,
+  ): Destination {
+    const { key, mayRepeat, media, rewrites, stableContact, target, via } = route;
+    const inOrder = this.#pausedLast(target, servers);
     // RFC 3261 §26.2.2: a SIPS URI is reached only over TLS.
     const usable = isSips(request.requestUri)
       ? inOrder.filter(({ transport }) => isSecure(transport))
       : inOrder;
-    const hops = usable.map(({ address, port, serverName, transport }): LegStart => {
-      const hop = { listener: via, transport, peer: { address, port }, target };
+    const hops = usable.map((server): CalleeStart => {
+      const { address, port, serverName, transport } = server;
+      const hop = { listener: via, transport, peer: { address, port }, target, requestUri: uriAt(server) };
       return serverName === undefined ? hop : { ...hop, serverName };
     });
-    // Those that are down come last.
-    const isDown = inOrder[0] !== undefined && this.#parts.targets.isDown(target, inOrder[0]);
+    const isDown = inOrder[0] !== undefined && this.#rank(target, inOrder[0]) > 0;
     const isInsecure = usable.length === 0 && inOrder.length > 0;
-    const given = this.#requestUri(request, inOrder[0]);
-    const requestUri = rewriteUri(given, rewrites, 'requestUri') ?? given;
-    const destination = {
-      requestUri,
-      route: key,
-      target,
-      hasCredentials,
-      stableContact,
-      rewrites,
-      hops,
-      media,
-      isDown,
-    };
+    const destination = { route: key, target, mayRepeat, stableContact, rewrites, hops, media, isDown };
     // A further target of the route may have stricter rules than the first.
     if (unrewritablePart(request, rewrites) !== undefined) return { ...destination, hops: [], refusal: 400 };
     return isInsecure ? { ...destination, refusal: 480 } : destination;
+  }
+
+  /** A pause only changes the order, so that the 503 for one callee does not take the whole target away. */
+  #pausedLast(target: string, servers: readonly TargetServer[]): readonly TargetServer[] {
+    if (!servers.some((server) => this.#parts.paused.has(server))) return servers;
+    return servers.toSorted((one, other) => this.#rank(target, one) - this.#rank(target, other));
+  }
+
+  /** 0 for a server that is available, 1 for a paused one, 2 for one whose probes fail. */
+  #rank(target: string, server: TargetServer): number {
+    return this.#parts.targets.isDown(target, server) ? 2 : Number(this.#parts.paused.has(server));
   }
 
   #findEndpoint(
@@ -106,20 +139,22 @@ export class Destinations {
     const { leg, record } = addressee;
     const rewrites = rewritesFor(addressee);
     const { remoteTarget, stableContact } = record.legs[leg];
+    const called = rewriteUri(request.requestUri, rewrites, 'requestUri') ?? '';
+    const requestUri = uriAtEndpoint(remoteTarget, called);
     const replaces = request.get(H.Replaces);
     const replaced = replaces === undefined ? undefined : findReplaced(replaces, record);
     this.#parts.nextHops.ofLeg(record, leg, ({ address, others = [], port, via = '', ...flow }) => {
       const { listener, serverName, target = '', transport } = flow;
-      const hops = [{ address, port }, ...others].map((peer): LegStart => ({
+      const hops = [{ address, port }, ...others].map((peer): CalleeStart => ({
         listener,
         transport,
         peer,
         target,
         connectedTo: via,
+        requestUri,
         ...(serverName !== undefined && { serverName }),
       }));
       use({
-        requestUri: withCalledUser(remoteTarget, request, rewrites),
         target: '',
         stableContact,
         rewrites,
@@ -129,17 +164,4 @@ export class Destinations {
       });
     });
   }
-
-  /** The far end must not see an address of the cluster: the target's replaces it. */
-  #requestUri(request: SipMessage, to: TargetServer | undefined): string {
-    if (!to || !this.#parts.addresses.isNamedBy(request.target)) return request.requestUri;
-    const { scheme = 'sip', user = '' } = request.target ?? {};
-    return `${scheme}:${user && `${user}@`}${to.uriHost ?? formatHostPort(to.address, to.port)}`;
-  }
-}
-
-/** A PBX whose Contact has no user, such as Asterisk, looks for the one that was called, as for any new call. */
-function withCalledUser(remoteTarget: string, request: SipMessage, rewrites: readonly Rewrite[]): string {
-  const user = parseUri(rewriteUri(request.requestUri, rewrites, 'requestUri') ?? '')?.user ?? '';
-  return user === '' || parseUri(remoteTarget)?.user !== '' ? remoteTarget : withUser(remoteTarget, user);
 }

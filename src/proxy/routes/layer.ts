@@ -52,7 +52,7 @@ export function newRoutesLayer(
   return {
     chooser,
     credentials,
-    destinations: new Destinations({ addresses, nextHops, targets }),
+    destinations: new Destinations({ addresses, nextHops, paused: transactions.paused, targets }),
     nextHops,
     table: new RouteTable(config),
     targetRegistrations: new TargetRegistrations(runtime, {

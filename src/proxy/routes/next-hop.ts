@@ -2,7 +2,7 @@ import { isIP, isIPv6 } from 'node:net';
 import type { HostPort } from '../../common/host-port.ts';
 import { canonicalHost, isPrivateAddress, scopeOf } from '../../common/ip-address.ts';
 import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
-import type { LegStart, TargetStart } from '../../dialog/call-start.ts';
+import type { CalleeStart, TargetStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
@@ -27,10 +27,10 @@ const NOWHERE = 0;
 /** Where a new request goes. */
 export interface Destination extends TargetStart {
   /** The addresses to try, in this order. */
-  hops: readonly LegStart[];
+  hops: readonly CalleeStart[];
   /** Name of the target with the media relays of the call; '' for none. */
   media: string;
-  /** The probes of all these addresses fail. */
+  /** All these addresses are paused, or their probes fail. */
   isDown?: boolean;
   /** Response to the request if there is no address to try; 503 by default. */
   refusal?: number;

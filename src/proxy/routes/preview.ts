@@ -46,6 +46,7 @@ export function previewInvite(
     // A tel URI names no host.
     addresses: { isNamedBy: (uri) => uri?.scheme !== 'tel' },
     nextHops: { ofLeg: () => undefined },
+    paused: { has: () => false },
     targets: {
       isDown: () => false,
       inOrder: ({ addresses }) =>
@@ -56,14 +57,15 @@ export function previewInvite(
   destinations.find({ kind: 'route', route }, invite, (destination) => {
     const legs = { callerLeg: ENDPOINT, calleeLeg: destination.hops[0] ?? ENDPOINT };
     const call = { ...legs, id: 'token', shard: '', epoch: 0, pod: '', nowMs: 0 };
-    const record = startCall({ ...destination, ...call, invite });
+    const { requestUri } = destination.hops[0] ?? invite;
+    const record = startCall({ ...destination, ...call, invite, requestUri });
     const { transport } = legs.calleeLeg;
     const hop = {
       transport,
       sentBy: POD,
       contact: POD,
       branch: 'z9hG4bKpreview',
-      mayRepeat: destination.hasCredentials,
+      mayRepeat: destination.mayRepeat,
     };
     preview = { target: destination.target, invite: forwardInvite(record, invite, hop).text };
   });

@@ -12,8 +12,10 @@ export interface Route {
   /** From `routeKey`: its calls are counted by this. */
   key: string;
   target: string;
-  /** The pod has credentials for the challenges of the target. */
-  hasCredentials: boolean;
+  /** This target or a further one may get a request again, with credentials or after a redirect. */
+  mayRepeat: boolean;
+  /** Names of the targets to which the pod follows the redirects of this one. */
+  redirects: readonly string[];
   /** `host:port` in the Contact that the target gets; '' for that of the pod. */
   stableContact: string;
   /** The listener that sends. */
@@ -122,21 +124,32 @@ export class RouteTable {
     return first === undefined ? undefined : this.#lead(origin, first, others);
   }
 
+  /** The route with each target to which its own may redirect. One without `redirects` may redirect to the same ones. */
+  redirectsOf({ origin, redirects }: Route): Route[] {
+    return redirects.map((name) => {
+      const route = this.#lead(origin, name, []);
+      return route.redirects.length > 0 ? route : { ...route, mayRepeat: true, redirects };
+    });
+  }
+
   #lead(origin: RouteOrigin, to: string, [next, ...others]: readonly string[]): Route {
     const { config, key, meter } = origin;
     const target = this.#targets.get(to);
+    const further = next === undefined ? undefined : this.#lead(origin, next, others);
+    const { addresses = [], contact = '', credentials, redirects, rewrite } = target?.config ?? {};
     return {
       key,
       target: to,
       via: config.via,
       group: config.shardGroup ?? '',
       media: config.media ?? '',
-      addresses: target?.config.addresses ?? [],
-      hasCredentials: target?.config.credentials !== undefined,
-      stableContact: target?.config.contact ?? '',
-      rewrites: [config.rewrite, target?.config.rewrite].filter((rewrite) => rewrite !== undefined),
+      addresses,
+      mayRepeat: credentials !== undefined || redirects !== undefined || further?.mayRepeat === true,
+      redirects: redirects?.to ?? [],
+      rewrites: [config.rewrite, rewrite].filter((each) => each !== undefined),
+      stableContact: contact,
       meters: target ? [meter, target.meter] : [meter],
-      next: next === undefined ? undefined : this.#lead(origin, next, others),
+      next: further,
       origin,
     };
   }

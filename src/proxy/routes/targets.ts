@@ -1,6 +1,7 @@
 import { orderForCall } from '../../common/rendezvous.ts';
 import { isSecure, type Transport } from '../../common/transport.ts';
 import {
+  calledTargets,
   formatTarget,
   type ProxyConfig,
   type RouteConfig,
@@ -127,8 +128,9 @@ export class Targets {
   #addressesIn({ routes, targets }: Routed): ProbedAddress[] {
     const { listeners } = this.#parts;
     const senders = new Map<string, Map<string, RouteConfig>>();
+    const calledBy = calledTargets(targets);
     for (const route of routes)
-      for (const name of [route.to, ...(route.overflow ?? [])]) {
+      for (const name of calledBy(route)) {
         const byListener = senders.get(name) ?? new Map<string, RouteConfig>();
         if (!byListener.has(route.via)) senders.set(name, byListener.set(route.via, route));
       }

@@ -4,11 +4,13 @@ import type { Send } from '../transport/flow.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import { ConfirmedSources } from './confirmed-sources.ts';
 import { LargeRequests } from './large-requests.ts';
+import { PausedServers } from './paused-servers.ts';
 import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
 
 /** Sends messages, and repeats them until they are answered (RFC 3261 §17). */
 export interface TransactionsLayer {
+  readonly paused: PausedServers;
   /** For what has no transaction: a stateless response, or the ACK of a 2xx. */
   readonly send: Send;
   readonly table: Transactions;
@@ -28,12 +30,16 @@ export function newTransactionsLayer({ base, transport, cluster }: Below): Trans
     stalled: cluster.stalled,
     wire: transport.wire,
   });
+  const paused = new PausedServers(base.runtime, transport.targetHosts);
   const { connections, knownTargets, listeners } = transport;
   const largeRequests = new LargeRequests(base.runtime, { connections, knownTargets, listeners, send });
   const table = new Transactions(base.runtime, {
     confirmed: new ConfirmedSources(transport.named, base.runtime.monotonicMs),
     largeRequests,
-    noteFailure: transport.names.noteFailure,
+    noteFailure: (flow, unavailable) => {
+      transport.names.noteFailure(flow);
+      if (unavailable) paused.note(flow, unavailable);
+    },
     send,
     timers: { t1, t2, t4 },
   });
@@ -44,6 +50,7 @@ export function newTransactionsLayer({ base, transport, cluster }: Below): Trans
     });
   });
   return {
+    paused,
     send: (flow, text, failed) => {
       if (flow.transport === 'UDP' && text.startsWith('ACK ')) largeRequests.acknowledge(flow, text);
       else send(flow, text, failed);

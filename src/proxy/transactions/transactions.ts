@@ -51,8 +51,8 @@ const UNAVAILABLE = 503;
 export interface TransactionParts {
   readonly confirmed: ConfirmedSources;
   readonly largeRequests: LargeRequests;
-  /** Called with the destination of each request that got no answer, or a 503. */
-  readonly noteFailure: (flow: Flow) => void;
+  /** Called with the destination of each request that got no answer, or this 503. */
+  readonly noteFailure: (flow: Flow, unavailable?: SipMessage) => void;
   readonly send: Send;
   readonly timers: TimerConfig;
 }
@@ -73,7 +73,7 @@ export class Transactions {
   readonly #fromStrangers: TransactionOptions;
   readonly #confirmed: ConfirmedSources;
   readonly #send: Send;
-  readonly #noteFailure: (flow: Flow) => void;
+  readonly #noteFailure: TransactionParts['noteFailure'];
   readonly #nowMs: () => number;
   #bytes = 0;
 
@@ -303,7 +303,7 @@ export class Transactions {
   #deliver(running: Running, response: SipMessage): void {
     const { handle, user } = running;
     if (handle.tx.state === 'completed') running.user = undefined;
-    if (response.status === UNAVAILABLE) this.#noteFailure(handle.flow);
+    if (response.status === UNAVAILABLE) this.#noteFailure(handle.flow, response);
     if (!acceptsInvite(response) || isValidResponse(response)) user?.response(response);
     else if (user?.unusable) user.unusable(response);
     else user?.failed('transport');

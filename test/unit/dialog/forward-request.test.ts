@@ -75,8 +75,9 @@ describe('forwardInvite', () => {
     forwardInvite(record, callersInvite(), TO_CALLEE);
     retargetCall(
       record,
-      { requestUri: 'sip:bob@192.0.2.30', target: '', rewrites: [] },
+      { target: '', rewrites: [] },
       {
+        requestUri: 'sip:bob@192.0.2.30',
         listener: 'public',
         transport: 'UDP',
         peer: { address: '192.0.2.30', port: 5060 },

@@ -129,7 +129,7 @@ describe('the config of the pods', () => {
 
   it('names no target whose addresses are not known yet', () => {
     const targets = [
-      { name: 'trunk', addresses: ['192.0.2.9'] },
+      { name: 'trunk', addresses: ['192.0.2.9'], redirects: { to: ['media', 'trunk'] } },
       { name: 'media', service: { name: 'media', port: 'sip' } },
       { name: 'relays', service: { name: 'relays', port: 'ng' }, mediaRelays: {} },
     ];
@@ -140,7 +140,10 @@ describe('the config of the pods', () => {
       { ...route, to: 'trunk', overflow: ['media'] },
     ];
     expect(configOf(specOf({ routes, targets }))).toMatchObject({
-      value: { routes: [{ to: 'trunk', overflow: [] }], targets: [{ name: 'trunk' }] },
+      value: {
+        routes: [{ to: 'trunk', overflow: [] }],
+        targets: [{ name: 'trunk', redirects: { to: ['trunk'] } }],
+      },
     });
   });
 

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
+import { EndpointNames } from '../../../../src/proxy/transport/dns/endpoint-names.ts';
 import { buildResponse, H, type HeaderLine } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
@@ -122,7 +123,7 @@ describe('a target that fails, with a further one in `overflow` of the route,', 
     expect(pod.sentTo(SECOND, 'INVITE')[0]?.to).toBe('<sip:c@second>');
     expect(['first', 'second'].map((name) => pod.pod.calls.table.countOf(name))).toEqual([0, 1]);
     answer(SECOND, status);
-    expect(finals()).toEqual([status]);
+    expect(finals()).toEqual([Math.min(status, 500)]);
     expect(pod.pod.calls.table.countOf('second')).toBe(0);
   });
 
@@ -150,7 +151,7 @@ describe('a target that fails, with a further one in `overflow` of the route,', 
     );
     pod.answer(pod.sentTo(FIRST, 'INVITE')[1], 486);
     expect(pod.sentTo(SECOND, 'INVITE')).toEqual([]);
-    expect(finals()).toEqual([503, 486]);
+    expect(finals()).toEqual([500, 486]);
   });
 });
 
@@ -166,6 +167,20 @@ describe('a CANCEL of the caller', () => {
     answer(FIRST, 180);
     pod.receive(CANCEL);
     expect(pod.sentTo(FIRST, 'CANCEL').map(({ text }) => text)).toEqual([expect.stringContaining(REASON)]);
+  });
+
+  test('ends a call to an endpoint whose name is still being looked up', () => {
+    const { record } = pod.addCall();
+    record.legs[1].remoteTarget = 'sip:bob@bob.example';
+    const find = jest.spyOn(EndpointNames.prototype, 'find').mockImplementation(() => undefined);
+    pod.receive(requestText('INVITE', `sip:bob@203.0.113.1;rh=${record.id}b${record.legs[1].secret}`));
+    pod.receive(CANCEL);
+    expect(find).toHaveBeenCalledTimes(1);
+    find.mock.calls[0]?.[2]([{ address: '198.51.100.7', port: 5060 }]);
+    find.mockRestore();
+    expect(finals()).toEqual([200, 487]);
+    expect(pod.sentTo('198.51.100.7')).toEqual([]);
+    expect(pod.cdrs).toMatchObject([{ cause: 'cancelled' }]);
   });
 
   test('keeps its Reason if it has to wait for the first provisional response', () => {
@@ -258,6 +273,15 @@ test('an INVITE that a target sends back gets 482, but not one for someone else 
   expect(finals()).toEqual([482]);
   pod.receive(again.replace('sip:c@', 'sip:d@').replace('again', 'other'));
   expect(pod.sentTo(FIRST, 'INVITE')).toHaveLength(2);
+});
+
+test.each([
+  ['sip:%63@203.0.113.1', [482]],
+  ['sip:c@203.0.113.1;cause=302', []],
+])('an INVITE that a target sends back as %s gets %j', (uri, expected) => {
+  pod.receive(INVITE);
+  pod.receive(requestText('INVITE', uri, { branch: 'again' }));
+  expect(finals()).toEqual(expected);
 });
 
 test('an INVITE that a target sends back over another route is a new call', () => {

@@ -38,7 +38,7 @@ describe('a MESSAGE outside any dialog', () => {
     answer(FIRST, 503);
     expect(finals()).toEqual([]);
     answer(SECOND, 503);
-    expect(finals()).toEqual([503]);
+    expect(finals()).toEqual([500]);
   });
 
   test('goes to the next target if the first one is silent', () => {
@@ -116,7 +116,7 @@ describe('a route with further targets in `overflow`', () => {
         pod.clock.advance(4_100);
         pod.answer(pod.sentTo(THIRD)[0], 503);
         expect(requestsTo(FIRST, SECOND, THIRD)).toEqual([1, 1, 1]);
-        expect(finals()).toEqual([503]);
+        expect(finals()).toEqual([500]);
         expect(await pod.metric('rehome_target_failed_total{target="first"}')).toBe(1);
       });
 

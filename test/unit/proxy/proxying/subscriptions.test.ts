@@ -179,7 +179,7 @@ describe('a subscription', () => {
     pod.acknowledge();
     pod.answer(pod.lastTo(PBX, 'SUBSCRIBE'), 503);
     expect(pod.sentTo(SECOND_PBX)).toEqual([]);
-    expect(pod.lastTo(PHONE, 'SIP/2.0 ').status).toBe(503);
+    expect(pod.lastTo(PHONE, 'SIP/2.0 ').status).toBe(500);
     expect(pod.records).toEqual([]);
   });
 

@@ -26,6 +26,17 @@ test('shows what the target gets, also for a file with the line ends of an edito
   expect(preview.invite).toContain('\r\nFrom: <sip:account@b>;tag=1\r\n');
 });
 
+test('shows the parameters that stay, and those that the rules set or remove', () => {
+  const requestUri = { removeParameters: ['x-*'], setParameters: ['user=phone'] };
+  const routing = proxyConfig({
+    targets: [{ name: 'pbx', addresses: ['10.0.0.9'], rewrite: { requestUri } }],
+  });
+  const invite = requestText('INVITE', 'sip:1@edge.example;transport=tcp;cause=302;x-a=1');
+  expect(previewInvite(invite, routing, { listener: 'public', address: '192.0.2.1' })).toMatchObject({
+    invite: expect.stringContaining('INVITE sip:1@10.0.0.9:5060;cause=302;user=phone SIP/2.0'),
+  });
+});
+
 test('leaves the tel URI of an INVITE as it is, or turns it into a SIP URI for a target with a domain', () => {
   const invite = requestText('INVITE', 'tel:+4930123');
   const from = { listener: 'public', address: '192.0.2.1' };

@@ -68,7 +68,7 @@ describe('the CDR of a call without an answer', () => {
 
   test('says that no target answered', () => {
     pod.receive(INVITE);
-    pod.clock.advance(5_000);
+    pod.clock.advance(33_000);
     expect(ends()).toEqual([{ cause: 'unanswered', endedBy: 'pod', reason: '', status: 408 }]);
   });
 

@@ -1,0 +1,210 @@
+import { applyRequest } from '../../dialog/apply.ts';
+import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
+import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { forwardInvite } from '../../dialog/forward-request.ts';
+import type { Hop } from '../../dialog/hop.ts';
+import type { CdrCause } from '../../schema/cdr.ts';
+import { H, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
+import { withHeader } from '../calls/replaced-calls.ts';
+import type { RingingCopies } from '../calls/ringing-copies.ts';
+import type { Credentials } from '../routes/credentials.ts';
+import { LogIn } from '../routes/log-in.ts';
+import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
+import type { ClientRequest } from '../transactions/transactions.ts';
+import { flowTo } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { ExclusiveInvite } from './exclusive-invite.ts';
+import type { Forks } from './forks.ts';
+import { InviteAttempt, type AttemptParts } from './invite-attempt.ts';
+import type { RequestTargets } from './request-targets.ts';
+
+/** Dependencies of `CalleeSearch`. */
+export interface CalleeSearchParts extends AttemptParts {
+  readonly calls: CallTable;
+  readonly credentials: Credentials;
+  readonly listeners: Listeners;
+  readonly ringing: RingingCopies;
+}
+
+/** The caller's side of a new call, which is told how the search goes. */
+export interface SearchUser {
+  /** A provisional response other than 100, or a 2xx. */
+  progressed(response: SipMessage): void;
+  /** A final response that is for the caller. */
+  refused(response: SipMessage): void;
+  /** The search has ended without a response for the caller. */
+  giveUp(status: number, cause: CdrCause): void;
+  /** Another pod goes on with the call. */
+  withdraw(): void;
+}
+
+/** The call whose callee is sought. */
+export interface SearchStart {
+  readonly call: Call;
+  readonly targets: RequestTargets;
+  readonly exclusive: ExclusiveInvite;
+  readonly forks: Forks;
+  readonly user: SearchUser;
+  /** The INVITE for the callee, without what differs between addresses. */
+  readonly invite: SipMessage;
+}
+
+/** Sends the INVITE of a new call to one address after the other, and answers their challenges, until one takes or refuses it. */
+export class CalleeSearch {
+  readonly #runtime: Runtime;
+  readonly #parts: CalleeSearchParts;
+  readonly #start: SearchStart;
+  #current: InviteAttempt | undefined;
+  #invitesSent = 0;
+
+  constructor(runtime: Runtime, parts: CalleeSearchParts, start: SearchStart) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#start = start;
+  }
+
+  /** The last INVITE that was sent. */
+  get current(): InviteAttempt | undefined {
+    return this.#current;
+  }
+
+  get invitesSent(): number {
+    return this.#invitesSent;
+  }
+
+  start(): void {
+    this.#tryNext(this.#start.targets.current.refusal ?? 503);
+  }
+
+  /** The caller gets `status` if there is no other address. */
+  #tryNext(status: number): void {
+    const { call, targets, user } = this.#start;
+    if (isHungUp(call)) {
+      user.giveUp(487, 'cancelled');
+      return;
+    }
+    const { record } = call;
+    if (this.#current)
+      this.#current.formerRecord ??= { ...record, legs: [record.legs[0], { ...record.legs[1] }] };
+    countWithTarget(this.#parts.calls, call, targets);
+    // Nobody has answered, and nobody should have to hear the same call ring again.
+    const address = status === 408 && targets.hasRung ? undefined : targets.nextAddress();
+    if (address) this.#send(address, new LogIn(this.#parts.credentials), status);
+    else if (targets.turn()) this.#tryNext(status);
+    else user.giveUp(status, 'unanswered');
+  }
+
+  /** Goes on with `status` if the pod has no listener for the address. */
+  #send(address: CalleeStart, logIn: LogIn, status: number): void {
+    const { call, exclusive, forks, targets } = this.#start;
+    const hop = this.#parts.listeners.newHop(address.listener, address.transport);
+    if (!hop) {
+      this.#tryNext(status);
+      return;
+    }
+    hop.credentials = logIn.credentials;
+    const sent = this.#writeInvite(address, hop);
+    const silent = this.#tryNext.bind(this, 408);
+    const attempt = new InviteAttempt(this.#runtime, this.#parts, { address, logIn, sent, silent });
+    this.#current = attempt;
+    this.#invitesSent++;
+    attempt.watch(SILENCE_LIMIT_MS, () => targets.hasNext);
+    attempt.invite.send({
+      response: (message) => {
+        attempt.stopWatch();
+        if (message.status < 200) this.#receive(attempt, message);
+        else exclusive.beforeFinal(message, this.#receive.bind(this, attempt, message));
+      },
+      failed: (cause) => {
+        this.#failed(attempt, cause);
+      },
+      unusable: (success) => {
+        forks.end(attempt.formerRecord ?? call.record, success);
+        this.#failed(attempt, 'transport');
+        attempt.isAbandoned = true;
+      },
+    });
+  }
+
+  #writeInvite(address: CalleeStart, hop: Hop): ClientRequest {
+    const { call, invite, targets } = this.#start;
+    const { record } = call;
+    const { mayRepeat, replaces } = targets.current;
+    record.open = [];
+    retargetCall(record, targets.current, address);
+    hop.mayRepeat = mayRepeat;
+    const forwarded = forwardInvite(record, invite, hop);
+    applyRequest(record, 0, invite, { ...forwarded, vias: invite.vias, peer: record.legs[0].peer });
+    return {
+      text: replaces === undefined ? forwarded.text : withHeader(forwarded.text, H.Replaces, replaces),
+      method: 'INVITE',
+      branch: forwarded.branch,
+      flow: flowTo(address),
+    };
+  }
+
+  #receive(attempt: InviteAttempt, response: SipMessage): void {
+    const { call, forks, user } = this.#start;
+    const { status } = response;
+    if (attempt.isAbandoned) {
+      if (status >= 200 && status < 300) forks.end(attempt.formerRecord ?? call.record, response);
+    } else if (status < 300) {
+      if (status < 200) attempt.watch(TIMER_C_MS);
+      if (status > 100) user.progressed(response);
+    } else {
+      this.#failure(attempt, response);
+    }
+  }
+
+  #failure({ start: { address, logIn, sent } }: InviteAttempt, response: SipMessage): void {
+    const { call, targets } = this.#start;
+    const step = logIn.next(response, { text: sent.text, flow: sent.flow, target: targets.current.target });
+    if (step === 'relay') {
+      this.#refused(response);
+    } else if (step === 'refused' || isHungUp(call)) {
+      this.#tryNext(403);
+    } else {
+      // RFC 3261 §22.2: with the next CSeq number.
+      takeCSeq(call.record.legs[1], call.record.epoch);
+      this.#send(address, logIn, 403);
+    }
+  }
+
+  #refused(response: SipMessage): void {
+    const { call, targets, user } = this.#start;
+    const isRedirect = response.status < 400;
+    if (isHungUp(call)) {
+      // Nobody should follow the redirect of a call that is over.
+      if (isRedirect) user.giveUp(487, 'cancelled');
+      else user.refused(response);
+    } else if (response.status === 487 && this.#parts.ringing.isTakenOver(call)) {
+      // The pod that took the call over has cancelled this INVITE, and answers the caller.
+      user.withdraw();
+    } else {
+      const status = targets.after(response);
+      // A server that redirects to itself would take the same number for a loop (RFC 3261 §8.2.2.2).
+      if (status !== undefined && isRedirect) takeCSeq(call.record.legs[1], call.record.epoch);
+      if (status === undefined) user.refused(response);
+      else this.#tryNext(status);
+    }
+  }
+
+  #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport'): void {
+    attempt.stopWatch();
+    if (!attempt.isAbandoned) this.#tryNext(cause === 'timeout' ? 408 : 503);
+  }
+}
+
+/** Whether the caller has sent a CANCEL, or a BYE in an early dialog. */
+export function isHungUp({ record }: Call): boolean {
+  return record.hangUp?.by === 0;
+}
+
+/** Counts a call with the target that it is sent to. */
+export function countWithTarget(calls: CallTable, call: Call, { current }: RequestTargets): void {
+  if (current.target !== call.record.target) calls.retarget(call, current.target);
+}

@@ -1,0 +1,75 @@
+import { isSameUri, type SipMessage } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Destinations, RoutedDestination } from '../routes/destinations.ts';
+import { redirectUris } from '../routes/redirect-contacts.ts';
+import type { Route, RouteTable } from '../routes/routes.ts';
+
+/** Contacts that count, in all 3xx to one request together. */
+const MAX_CONTACTS = 16;
+/** The Contacts of a 305 are proxies, and a 380 offers another service (RFC 3261 §21.3). */
+const FOLLOWED: ReadonlySet<number> = new Set([300, 301, 302]);
+
+/** Dependencies of `Redirects`. */
+export interface RedirectParts {
+  readonly destinations: Destinations;
+  readonly metrics: Runtime['metrics'];
+  readonly routes: RouteTable;
+}
+
+/** `loop`: the request has been everywhere that the 3xx names, or at too many Contacts. `unlisted`: the 3xx names no allowed target. */
+export type RedirectResult = 'followed' | 'loop' | 'unlisted';
+
+/** Whether a response of a target is a redirect that the pod may follow. */
+export function mayFollow({ status }: SipMessage, { redirects }: Route): boolean {
+  return FOLLOWED.has(status) && redirects.length > 0;
+}
+
+/** The Contacts to which targets have redirected one request, each of which is tried once (RFC 3261 §8.1.3.4). */
+export class Redirects {
+  readonly #parts: RedirectParts;
+  readonly #request: SipMessage;
+  readonly #known: string[] = [];
+  #waiting: RoutedDestination[] = [];
+  #room = MAX_CONTACTS;
+
+  constructor(parts: RedirectParts, request: SipMessage) {
+    this.#parts = parts;
+    this.#request = request;
+  }
+
+  /** The Contacts that have not been tried, the next one first. */
+  get waiting(): readonly RoutedDestination[] {
+    return this.#waiting;
+  }
+
+  take(): RoutedDestination | undefined {
+    return this.#waiting.shift();
+  }
+
+  /** Takes the 3xx of the target of a route. Its Contacts come before those of earlier ones. */
+  add(response: SipMessage, from: Route): RedirectResult {
+    const result = this.#room === 0 ? 'loop' : this.#add(response, from);
+    this.#parts.metrics.redirects.inc({ target: from.target, result });
+    return result;
+  }
+
+  #add(response: SipMessage, from: Route): RedirectResult {
+    const { destinations, routes } = this.#parts;
+    const uris = redirectUris(response, this.#room);
+    this.#room -= uris.length;
+    const allowed = routes.redirectsOf(from);
+    const found: RoutedDestination[] = [];
+    let isListed = false;
+    for (const uri of uris) {
+      const next = destinations.atContact(uri, this.#request, { from, allowed });
+      isListed ||= next !== undefined;
+      if (!next || this.#known.some((known) => isSameUri(known, uri.text))) continue;
+      this.#known.push(uri.text);
+      found.push(next);
+    }
+    const isDown = ({ destination }: RoutedDestination): number => Number(destination.isDown === true);
+    this.#waiting = [...found, ...this.#waiting].sort((one, other) => isDown(one) - isDown(other));
+    if (found.length > 0) return 'followed';
+    return isListed ? 'loop' : 'unlisted';
+  }
+}
