@@ -340,9 +340,9 @@ spec:
                         maxItems: 10000
                         type: array
                         items:
+                          pattern: ^([Aa][Nn][Yy]|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$
                           maxLength: 49
                           type: string
-                          pattern: ^([Aa][Nn][Yy]|[0-9A-Fa-f:.]+(/[0-9]{1,3})?)$
                       trusted:
                         description: "Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: true."
                         default: true
@@ -559,9 +559,9 @@ spec:
                             maxItems: 10000
                             type: array
                             items:
+                              pattern: ^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$
                               maxLength: 49
                               type: string
-                              pattern: ^[0-9A-Fa-f:.]+(/[0-9]{1,3})?$
                       to:
                         description: Name of the target that the request is sent to.
                         x-kubernetes-validations:
@@ -618,16 +618,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -639,6 +639,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           from:
                             description: Changes to the URI in From. An anonymous one (RFC 3323) stays.
                             type: object
@@ -653,16 +669,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -674,6 +690,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           to:
                             description: Changes to the URI in To.
                             type: object
@@ -688,16 +720,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -709,6 +741,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           assertedIdentity:
                             description: Changes to the URIs in P-Asserted-Identity, if the request has any.
                             type: object
@@ -723,16 +771,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -744,6 +792,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           diversion:
                             description: Changes to the URIs in Diversion, if the request has any.
                             type: object
@@ -758,16 +822,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -779,6 +843,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           removeHeaders:
                             description: Headers that are removed. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.
                             maxItems: 16
@@ -934,6 +1014,22 @@ spec:
                         description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of a pod. It must lead to any living pod, as a load balancer does. A change affects only new calls."
                         maxLength: 270
                         type: string
+                      redirects:
+                        description: Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.
+                        required:
+                          - to
+                        nullable: true
+                        type: object
+                        properties:
+                          to:
+                            description: Names of the targets, which may include this one. A Contact must name an address of one of them, or its host name as the config has it.
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              pattern: ^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$
+                              maxLength: 63
+                              type: string
                       register:
                         description: Registers at the target, for carriers that send calls to where a REGISTER came from. One pod does so, the owner of a shard; if the shard moves, its next owner registers at once. `credentials` answer the challenge.
                         required:
@@ -982,16 +1078,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1003,6 +1099,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           from:
                             description: Changes to the URI in From. An anonymous one (RFC 3323) stays.
                             type: object
@@ -1017,16 +1129,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1038,6 +1150,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           to:
                             description: Changes to the URI in To.
                             type: object
@@ -1052,16 +1180,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1073,6 +1201,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           assertedIdentity:
                             description: Changes to the URIs in P-Asserted-Identity, if the request has any.
                             type: object
@@ -1087,16 +1231,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1108,6 +1252,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           diversion:
                             description: Changes to the URIs in Diversion, if the request has any.
                             type: object
@@ -1122,16 +1282,16 @@ spec:
                                   properties:
                                     strip:
                                       description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                                     add:
                                       description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
                                       maxLength: 32
                                       default: ""
                                       type: string
-                                      pattern: ^[+*0-9]*$
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1143,6 +1303,22 @@ spec:
                               domain:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
+                              removeParameters:
+                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
                           removeHeaders:
                             description: Headers that are removed. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.
                             maxItems: 16
