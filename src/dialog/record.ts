@@ -58,7 +58,7 @@ export interface Leg {
   target: string;
   /** The name that led to `peer`, '' for none. */
   serverName: string;
-  /** The pod with the connection that the endpoint has opened and sent its last request over; '' for none. */
+  /** The pod with the connection of the endpoint's last request, or with the flow of a registered phone over UDP; '' for none. */
   connectedTo: string;
   /** Address of record by which a phone was called that has registered through the pods; '' for all others. */
   account: string;

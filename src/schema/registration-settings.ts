@@ -1,7 +1,10 @@
-import { DAY_MS, MINUTE_MS } from '../common/time-units.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../common/time-units.ts';
 import { duration } from './duration-schema.ts';
 import { object } from './schema.ts';
 import { choice, hostPort } from './schema-value.ts';
+
+/** Many NATs forget a flow over UDP after 30 s. */
+export const DEFAULT_KEEP_ALIVE_MS: number = 20 * SECOND_MS;
 
 /** Registrations of phones. */
 export const registrations = {
@@ -17,8 +20,13 @@ export const registrations = {
       optional: true,
     },
     expiresMs: {
-      schema: duration(MINUTE_MS / 2, DAY_MS),
-      doc: 'How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that NATs stay open without load on the registrar. Without it, a phone gets what the registrar grants.',
+      schema: duration(20 * SECOND_MS, DAY_MS),
+      doc: 'How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that phones notice a dead pod soon, without load on the registrar. Without it, a phone gets what the registrar grants.',
+      optional: true,
+    },
+    keepAliveMs: {
+      schema: duration(0, HOUR_MS),
+      doc: 'Time between the OPTIONS that keep the NAT of a phone over UDP open; 20s if left out. 0 turns them off.',
       optional: true,
     },
     registrarExpiresMs: {

@@ -170,6 +170,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       header: 'Contact',
       address: 'sip.example.com:5060',
       expires: '1m',
+      keepAlive: '15s',
       registrarExpires: '2h',
     },
   };

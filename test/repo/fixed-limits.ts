@@ -117,6 +117,21 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The REGISTER gets 400.',
     },
     {
+      what: 'Contacts of a REGISTER',
+      constant: ['proxy/inbound/locate-phone.ts', 'MAX_CONTACTS'],
+      beyond: 'The REGISTER gets 400.',
+    },
+    {
+      what: 'phones per second that get a keep-alive from the owner of their bindings',
+      constant: ['proxy/phones/nat-keep-alive.ts', 'MAX_PER_SECOND'],
+      beyond: 'The others wait for their turn.',
+    },
+    {
+      what: 'STUN keep-alives per second of one source',
+      constant: ['proxy/inbound/stun-keep-alives.ts', 'MAX_PER_SECOND'],
+      beyond: 'The others get no answer.',
+    },
+    {
       what: "a registrar's response that a pod keeps to answer refreshes",
       constant: ['proxy/proxying/register-translation.ts', 'MAX_RESPONSE'],
       unit: 'bytes',

@@ -70,6 +70,10 @@ export class ProxyMetrics extends MetricSet {
     'rehome_registrations',
     'Registered phones in the shards of this pod.',
   );
+  readonly silentPhones: Gauge = this.gauge(
+    'rehome_registrations_silent',
+    'Registered phones behind NAT that have stopped answering keep-alives.',
+  );
   readonly subscriptions: Gauge = this.gauge(
     'rehome_subscriptions',
     'Subscriptions (SUBSCRIBE) in the shards of this pod.',

@@ -154,9 +154,10 @@ export class AbsentEndpoints {
     return connectionOf(leg) !== connection || this.#reopened.has(connection) || this.#isConnected(leg);
   }
 
-  /** Whether an endpoint has a connection to this pod from the port that the call knows. */
+  /** Whether an endpoint has a connection to this pod from the port that the call knows. A flow over UDP lives as long as its pod. */
   #isConnected(leg: Leg): boolean {
     const { connections, mesh } = this.#parts;
+    if (leg.transport === 'UDP') return mesh.isUp(leg.connectedTo);
     return leg.connectedTo === mesh.pod && connections.isConnected(flowTo(leg));
   }
 
@@ -165,7 +166,7 @@ export class AbsentEndpoints {
   }
 }
 
-/** The connection that an endpoint has opened; '' over UDP. */
+/** The connection that an endpoint has opened; over UDP, the pod that its NAT lets in. */
 export function connectionOf(leg: Leg): string {
-  return leg.transport === 'UDP' ? '' : keyOf(flowTo(leg));
+  return leg.transport === 'UDP' ? leg.connectedTo : keyOf(flowTo(leg));
 }

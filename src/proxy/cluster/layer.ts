@@ -52,7 +52,7 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     mesh,
     peers,
     placement: new NewCallPlacement(shards, mesh, runtime.monotonicMs),
-    reconnections: new Reconnections(peers, runtime.monotonicMs),
+    reconnections: new Reconnections(mesh, peers, runtime.monotonicMs),
     records: new RecordKinds(),
     remote: new RemoteTransactions(runtime.monotonicMs),
     shards,

@@ -49,6 +49,9 @@ import type { Flow } from '../transport/flow.ts';
  *   `level` is the sender's {@link MESSAGE_LEVEL}.
  * - `limitedCalls`: how many calls the sender has of each route and target with a limit.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
+ * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
+ *   sends `reconnected` to all.
+ * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
  * - `cannotVote`: the sender cannot write its voter file.
  * - `leaving`: the sender is stopping and takes nothing over any more. It needs the receiver's vote while it still has calls.
  */
@@ -72,6 +75,8 @@ export type PodMessage =
   | { kind: 'connected'; flow: Flow }
   | { kind: 'copied'; key: string }
   | { kind: 'reconnected'; aor: string; from: Flow; to: Flow }
+  | { kind: 'findPhone'; aor: string; contact: string; flow: Flow }
+  | { kind: 'openNat'; contact: string; flow: Flow }
   | { kind: 'adopt'; record: RecordCopy }
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
@@ -173,6 +178,8 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   catchUp: [21, { question: [1, uint] }],
   caughtUp: [22, { question: [1, uint] }],
   cannotVote: [24, {}],
+  findPhone: [30, { aor: [1, text], contact: [2, text], flow: [3, flowType] }],
+  openNat: [31, { contact: [1, text], flow: [2, flowType] }],
 });
 
 /** Encodes a message for `Mesh.send`. */

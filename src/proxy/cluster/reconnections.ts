@@ -2,6 +2,7 @@ import { Tally } from '../../common/tally.ts';
 import type { Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
+import type { MeshView } from './mesh-view.ts';
 import type { Peers } from './peers.ts';
 
 /** How long the new connection of a phone is remembered for calls that began over the old one, in ms. */
@@ -23,6 +24,7 @@ export interface Reconnection {
  * accepted gets the requests of its calls over another connection.
  */
 export class Reconnections {
+  readonly #mesh: MeshView;
   readonly #peers: Peers;
   readonly #monotonicMs: () => number;
   /** By the old connection; the oldest come first. */
@@ -30,7 +32,8 @@ export class Reconnections {
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
 
-  constructor(peers: Peers, monotonicMs: () => number) {
+  constructor(mesh: MeshView, peers: Peers, monotonicMs: () => number) {
+    this.#mesh = mesh;
     this.#peers = peers;
     this.#monotonicMs = monotonicMs;
   }
@@ -64,27 +67,23 @@ export class Reconnections {
       const next = this.#nextOf(leg);
       if (next === undefined) return changes > 0;
       const { address, port, transport, via = '' } = next;
-      leg.firstPeer ??= leg.peer;
+      if (address !== leg.peer.address || port !== leg.peer.port) leg.firstPeer ??= leg.peer;
       Object.assign(leg, { connectedTo: via, peer: { address, port }, transport } satisfies Partial<Leg>);
     }
     return true;
   }
 
-  /**
-   * The connection that has replaced the one of a leg. Over UDP, a phone that registers at another pod is still reached from
-   * here, unless its NAT lets in no other: once a request of this pod had no answer.
-   */
+  /** The connection that has replaced the one of a leg. Over UDP, that may be the same address at another pod. */
   #nextOf(leg: Leg): Flow | undefined {
     if (this.#known.size === 0 || this.#byAddress.countOf(leg.peer.address) === 0) return undefined;
     const key = keyOf(flowTo(leg));
     const next = this.#known.get(key);
     if (next === undefined) return undefined;
     // Behind a NAT, another phone may have got the port of the old connection.
-    if (next.aor !== accountOf(leg) || next.to.listener !== leg.listener) return undefined;
+    if (next.aor !== aorOf(leg) || next.to.listener !== leg.listener) return undefined;
     const isThere = keyOf(next.to) === key && leg.connectedTo === next.to.via;
-    const isSamePod = next.from.via === next.to.via;
-    const isReached = leg.transport === 'UDP' && !isSamePod && leg.rehomeResult.state !== 'unreached';
-    return isThere || isReached ? undefined : next.to;
+    const isLost = leg.transport === 'UDP' && !this.#mesh.isUp(next.to.via);
+    return isThere || isLost ? undefined : next.to;
   }
 
   #forget(key: string): void {
@@ -100,6 +99,6 @@ export function keyOf({ address, port, transport, via = '' }: Flow): string {
 }
 
 /** The address of record that a leg belongs to. */
-function accountOf({ account, remote }: Leg): string {
+export function aorOf({ account, remote }: Leg): string {
   return account || userAtHost(uriOf(remote)).toLowerCase();
 }

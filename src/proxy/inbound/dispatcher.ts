@@ -12,6 +12,7 @@ import type { SharedConnections } from '../cluster/shared-connections.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { FlowProbes } from '../phones/flow-probes.ts';
 import type { Phones } from '../phones/phones.ts';
+import type { Refreshes } from '../phones/refreshes.ts';
 import type { NewRequests, NewRequest } from '../proxying/new-requests.ts';
 import { acknowledgesStateless, type Responder } from '../proxying/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
@@ -19,6 +20,7 @@ import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { Answers } from './answers.ts';
 import { type CallRequestParts, CallRequests } from './call-requests.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
@@ -27,6 +29,7 @@ import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
 import { mayBeInCall, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
+import type { StunKeepAlives } from './stun-keep-alives.ts';
 
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts extends CallRequestParts {
@@ -39,15 +42,18 @@ export interface DispatcherParts extends CallRequestParts {
   readonly flowProbes: FlowProbes;
   readonly sharedConnections: SharedConnections;
   readonly limitReports: LimitReports;
+  readonly listeners: Listeners;
   readonly locator: RequestLocator;
   readonly misrouted: MisroutedResponses;
   readonly newRequests: NewRequests;
   readonly peers: Peers;
   readonly phones: Phones;
+  readonly refreshes: Refreshes;
   readonly remote: RemoteTransactions;
   readonly replaced: ReplacedCalls;
   readonly responder: Responder;
   readonly stalled: StalledPods;
+  readonly stun: StunKeepAlives;
   readonly transactions: Transactions;
   readonly trustBoundary: TrustBoundary;
 }
@@ -88,10 +94,13 @@ export class Dispatcher {
   /** A message from a socket of this pod. */
   readonly receive = (text: string, flow: Flow): void => {
     this.#guard(() => {
-      if (this.#parts.floodGuard.drops(text, flow)) return;
+      const { floodGuard, listeners, stun } = this.#parts;
+      if (stun.receive(text, flow) || floodGuard.drops(text, flow)) return;
       const message = this.#parse(text, flow);
       if (!message || (!message.isRequest && this.#parts.sharedConnections.passBack(message, flow))) return;
-      const replyFlow = message.isRequest ? responseFlow(message, flow) : flow;
+      const replyFlow = message.isRequest
+        ? responseFlow(message, flow, listeners.reachOf(flow.listener))
+        : flow;
       if (this.#parts.backlog.isEmpty) this.#dispatch(message, replyFlow);
       else this.#dispatchInOrder(message, replyFlow);
     });
@@ -252,6 +261,7 @@ export class Dispatcher {
         return;
       case 'respond':
         if (location.limit) this.#parts.limitReports.add(location.limit, flow.address);
+        this.#parts.refreshes.flowFailed(location.failed);
         this.#parts.answers.answer(request, flow, location.answer);
         return;
       case 'refuse':
@@ -262,11 +272,14 @@ export class Dispatcher {
     }
   }
 
-  /** A pod that has forwarded only a retransmission sees no response, and must not take the request for unanswered. */
+  /**
+   * A pod that has forwarded only a retransmission sees no response, and must not take the request for unanswered. Nor does one that was
+   * passed over as stalled when the 2xx left.
+   */
   #receiveAgain(server: ServerEntry, request: SipMessage, { via }: Flow): void {
     const { peers, transactions } = this.#parts;
     transactions.receiveAgain(server, request);
-    if (via !== undefined && via !== server.flow.via)
+    if (via !== undefined && (via !== server.flow.via || server.tx.state === 'accepted'))
       peers.send(via, { kind: 'copied', key: clientKey(request) ?? '' });
   }
 

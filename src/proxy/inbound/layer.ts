@@ -17,6 +17,7 @@ import { RequestLocator, type LocatorParts } from './locate-request.ts';
 import { MisroutedResponses } from './misrouted-responses.ts';
 import { RequestLimits } from './request-limits.ts';
 import { RequestMarks } from './request-marks.ts';
+import { StunKeepAlives } from './stun-keep-alives.ts';
 
 /** Takes every SIP message that reaches the pod, and decides whom it belongs to. */
 export interface InboundLayer {
@@ -58,8 +59,9 @@ export function newInboundLayer(below: Below): InboundLayer {
 function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher {
   const { base, transport, cluster, transactions, phones, calls, admission, proxying } = below;
   const { limitReports, runtime } = base;
+  const { wire } = transport;
   const { addresses, mesh, peers, sharedConnections } = cluster;
-  const { callLimits, floodGuard, subscriptionLimits, transactionLimits, trustBoundary } = admission;
+  const { callLimits, floodGuard, sources, subscriptionLimits, transactionLimits, trustBoundary } = admission;
   const { inDialog, newRequests, responder } = proxying;
   const answers = new Answers({
     held,
@@ -74,18 +76,12 @@ function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher
     floodGuard,
     flowProbes: phones.flowProbes,
     forwarded,
-    forwarder: new Forwarder(runtime, {
-      answers,
-      addresses,
-      claims: calls.claims,
-      forwarded,
-      peers,
-      wire: transport.wire,
-    }),
+    forwarder: new Forwarder(runtime, { answers, addresses, claims: calls.claims, forwarded, peers, wire }),
     held,
     inDialog,
     limitReports,
     limits: new RequestLimits({ answers, callLimits, limitReports, subscriptionLimits, transactionLimits }),
+    listeners: transport.listeners,
     locator: buildLocator(below, { forwarded, held }),
     marks: new RequestMarks(held, runtime.monotonicMs),
     mesh,
@@ -93,12 +89,14 @@ function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher
     newRequests,
     peers,
     phones: phones.finder,
+    refreshes: phones.refreshes,
     remote: cluster.remote,
     replaced: calls.replaced,
     replicator: calls.replicator,
     responder,
     sharedConnections,
     stalled: cluster.stalled,
+    stun: new StunKeepAlives({ floodGuard, limitReports, sources, wire }, runtime.monotonicMs),
     transactions: transactions.table,
     trustBoundary,
   });

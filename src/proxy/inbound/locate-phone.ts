@@ -6,10 +6,12 @@ import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
-import { accountOf, isRemoval, phoneOf, registeredContact, type Binding } from '../phones/binding.ts';
+import { accountOf, type Binding } from '../phones/binding.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
+import { isForFlow, lacksOutboundHop } from '../phones/outbound.ts';
 import type { Phones } from '../phones/phones.ts';
 import type { Refreshes } from '../phones/refreshes.ts';
+import { ALL_PHONES, registeredContacts, type RegisteredContact } from '../phones/registered-contact.ts';
 import type { RegistrationRoom } from '../phones/registration-room.ts';
 import { type Registrations, bindingKey } from '../phones/registrations.ts';
 import type { Addressee } from '../routes/destinations.ts';
@@ -35,12 +37,19 @@ export interface PhoneLocatorParts {
 
 /** RFC 3261 §21.4.18. */
 const UNREGISTERED: RequestLocation = { kind: 'respond', answer: { status: 480 } };
+/** RFC 5626 §5.3.1, §6. */
+const FORGED_TOKEN: RequestLocation = { kind: 'refuse', reason: 'forged_token', answer: { status: 403 } };
+const NO_OUTBOUND: RequestLocation = { kind: 'respond', answer: { status: 439 } };
 const BAD_CONTACT: RequestLocation = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
 /** What registrars send to phones outside dialogs, besides calls: the number of voice messages, for example. */
 const TO_PHONES: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH']);
 
 /** Longest Contact, Call-ID and address of record of a phone, together. */
 const MAX_NAMES = 1_000;
+/** Maximum number of Contacts in one REGISTER. */
+const MAX_CONTACTS = 50;
+/** How long a request for one flow of a phone over UDP waits for another pod to reach it, in ms. */
+const PROBE_WAIT_MS = 1_000;
 
 /** Decides where registrations, and requests for registered phones, are handled. Changes nothing. */
 export class PhoneLocator {
@@ -58,36 +67,45 @@ export class PhoneLocator {
    * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
    */
   register(request: SipMessage, flow: Flow): RequestLocation {
-    const { mesh, refreshes, registrations, shards } = this.#parts;
+    const { mesh, registrations, shards } = this.#parts;
     const route = this.#parts.routes.find(request, flow);
     if (!route) return NOT_ALLOWED;
     const account = accountOf(request);
-    const contact = registeredContact(request) ?? '';
-    if (contact.length + request.callId.length + account.length > MAX_NAMES) return BAD_CONTACT;
+    const contacts = registeredContacts(request);
+    if (!areAcceptable(contacts, MAX_NAMES - request.callId.length - account.length)) return BAD_CONTACT;
+    if (lacksOutboundHop(request, contacts)) return NO_OUTBOUND;
     const group = shards.inGroup(route.group).sort();
     const shard = group[fnv1a(account.toLowerCase()) % group.length];
     if (shard === undefined) return UNAVAILABLE;
     if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
-    const known = registrations.find(shard, account, phoneOf(contact));
-    const limit = known ? undefined : this.#limitFor(request, account, contact);
+    const known = contacts
+      .filter(({ seconds }) => seconds > 0)
+      .map((each) => registrations.find(shard, account, each));
+    const limit = known.includes(undefined) ? this.#limitFor(request, account) : undefined;
     if (limit) return beyond(limit);
-    const isRefresh = known !== undefined && refreshes.covers(known, request, flow);
-    const register = { shard, media: route.media, ...(isRefresh && { refreshes: known }) };
+    const refreshed = known.find((each) => each && this.#isRefresh(each, request, flow));
+    const register = { shard, media: route.media, ...(refreshed && { refreshes: refreshed }) };
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
   }
 
-  /** Queries and removals need no room, and a phone with a new Contact may take the place of its old one. */
-  #limitFor(request: SipMessage, account: string, contact: string): string | undefined {
+  /** A phone whose token has lost its key needs another one, which the registrar has to know. */
+  #isRefresh(known: Binding, request: SipMessage, flow: Flow): boolean {
+    const { refreshes, tokens } = this.#parts;
+    return refreshes.covers(known, request, flow) && tokens.keyOf(known.id) !== undefined;
+  }
+
+  /** A phone with a new Contact may take the place of its old one. */
+  #limitFor(request: SipMessage, account: string): string | undefined {
     const { registrationRoom, registrations } = this.#parts;
-    if (contact === '' || isRemoval(contact, request)) return undefined;
     const isBack = registrations.ofAccount(account).some(({ callId }) => callId === request.callId);
     return isBack ? undefined : registrationRoom.limitFor(account);
   }
 
   /** A request of the registrar for a phone: the pod with the phone's flow relays it. */
   locate(request: SipMessage, flow: Flow, { id, shardHash }: ParsedToken): RequestLocation {
-    const { held, phones, shards, tokens } = this.#parts;
-    const shard = tokens.keyOf(id) === undefined ? undefined : shards.find(shardHash);
+    const { phones, shards, tokens } = this.#parts;
+    if (tokens.keyOf(id) === undefined) return FORGED_TOKEN;
+    const shard = shards.find(shardHash);
     if (shard === undefined) return UNREGISTERED;
     const location = phones.find(request, id, shard);
     switch (location.kind) {
@@ -105,13 +123,23 @@ export class PhoneLocator {
         const owner = this.#pods.atOwner(request, flow, shard);
         return owner.kind === 'pod' ? { ...owner, binding: location.ended } : owner;
       }
-      case 'lost': {
-        const hasWaited = held.waitedMs(request, this.#monotonicMs()) > PHONE_WAIT_MS;
-        return hasWaited ? UNREGISTERED : { kind: 'hold', shard, lost: location.binding };
-      }
+      case 'lost':
+        return this.#afterLoss(request, shard, location.binding);
+      case 'gone':
+        return unreachable(request, location.binding);
       case 'unregistered':
-        return this.#pods.untilGiven(request, shard, bindingKey({ id }), SENDER_TIMEOUT_MS) ?? UNREGISTERED;
+        return (
+          this.#pods.untilGiven(request, shard, bindingKey({ id }), SENDER_TIMEOUT_MS) ?? unreachable(request)
+        );
     }
+  }
+
+  /** The request waits for the phone to register again, unless the registrar may have another flow to try. */
+  #afterLoss(request: SipMessage, shard: string, lost: Binding): RequestLocation {
+    const probeMs = lost.flow.transport === 'UDP' ? PROBE_WAIT_MS : 0;
+    const waitMs = isForFlow(request) ? probeMs : PHONE_WAIT_MS;
+    const hasWaited = this.#parts.held.waitedMs(request, this.#monotonicMs()) >= waitMs;
+    return hasWaited ? unreachable(request, lost) : { kind: 'hold', shard, lost };
   }
 
   #atPhone(request: SipMessage, flow: Flow, binding: Binding): RequestLocation {
@@ -120,4 +148,17 @@ export class PhoneLocator {
       return this.#pods.newCallHere(flow, addressee);
     return TO_PHONES.has(request.method) ? { kind: 'standalone', addressee } : NOT_ALLOWED;
   }
+}
+
+/** RFC 5626 §5.3.1: only after a 430 does a registrar try the other flows of a phone. */
+function unreachable(request: SipMessage, failed?: Binding): RequestLocation {
+  return isForFlow(request) ? { kind: 'respond', answer: { status: 430 }, failed } : UNREGISTERED;
+}
+
+/** `room`: the longest Contact that is kept. RFC 3261 §10.3, step 6: `*` stands alone. */
+function areAcceptable(contacts: readonly RegisteredContact[], room: number): boolean {
+  if (room < 0 || contacts.length > MAX_CONTACTS) return false;
+  return contacts.every(
+    ({ value }) => value.length <= room && (value !== ALL_PHONES || contacts.length === 1),
+  );
 }

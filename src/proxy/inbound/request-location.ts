@@ -29,12 +29,12 @@ export type RequestLocation =
   | { kind: 'offer'; isTransfer?: false }
   /** An INVITE that replaces a call which is not here. When the other pods have been asked for it, it is located again. */
   | { kind: 'offer'; isTransfer: true }
-  /** `limit`: the reason under which a refusal for lack of room is counted and logged. */
-  | { kind: 'respond'; answer: Answer; limit?: string }
+  /** `limit`: the reason under which a refusal for lack of room is counted and logged. `failed`: the binding that a 430 is about. */
+  | { kind: 'respond'; answer: Answer; limit?: string; failed?: Binding | undefined }
   /** Malformed, unsupported, or from an address that may not send it: counted, and answered without a transaction. */
   | {
       kind: 'refuse';
-      reason: 'forbidden_source' | 'invalid_request' | 'unknown_source' | 'unrewritable';
+      reason: 'forbidden_source' | 'forged_token' | 'invalid_request' | 'unknown_source' | 'unrewritable';
       answer: Answer;
     }
   | { kind: 'drop'; reason: 'pod_stalled' | 'stray_ack' | 'unknown_forwarded' };

@@ -2,6 +2,7 @@ import { clockReading, type ClockReading } from '../../common/clock-reading.ts';
 import {
   decode,
   encode,
+  flag,
   optional,
   record,
   struct,
@@ -10,47 +11,37 @@ import {
   type MessageType,
 } from '../../common/codec.ts';
 import { fnv1a } from '../../common/fnv.ts';
-import {
-  digestIdentity,
-  flat,
-  H,
-  headerParam,
-  parseDeltaSeconds,
-  uriOf,
-  userAtHost,
-  type SipMessage,
-} from '../../sip/index.ts';
+import { digestIdentity, flat, H, uriOf, userAtHost, type SipMessage } from '../../sip/index.ts';
 import { flowType } from '../cluster/pod-message.ts';
+import { keyOf } from '../cluster/reconnections.ts';
 import type { Flow } from '../transport/flow.ts';
+import { instanceOf, isSameBinding, type PhoneName } from './registered-contact.ts';
 
 /** A phone may be late by the time that a REGISTER takes when its first packets are lost, in ms. */
 export const GRACE_MS = 32_000;
 
-/** The Contact that stands for all phones of an address of record. */
-export const ALL_PHONES = '*';
-
 /** A phone that a registrar has accepted, and the way to it. */
-export interface Binding {
+export interface Binding extends PhoneName {
   /** The token that names it towards the registrar, without its last letter. */
   id: string;
+  /** Another token that the registrar may have in its Path, such as that of another Contact of the same REGISTER; '' for none. */
+  pathId: string;
   shard: string;
   version: number;
   /** Address of record, as user@host in lower case. */
   aor: string;
   /** The same with the user's own case, which tells accounts apart (RFC 3261 §19.1.4); '' if a release without it wrote the binding. */
   account: string;
-  /** What tells the phones of one address of record apart. */
-  phone: string;
   /** Call-ID of its REGISTER. */
   callId: string;
   /** {@link loginOf} its REGISTER. */
   login: number;
-  /** URI in the phone's Contact, as registered. */
-  contact: string;
   /** The flow over which the accepted REGISTER came, as `pod` knows it. */
   flow: Flow;
   /** The pod with that socket or connection. */
   pod: string;
+  /** Whether the flow is over UDP, and passes a NAT. */
+  isBehindNat: boolean;
   /** Name of the target with the media relays of its calls; '' for none. */
   media: string;
   /** When the phone counts as gone, in ms since 1970. */
@@ -104,6 +95,8 @@ const binding: MessageType<Binding> = record<Binding>({
   login: [13, uint],
   clock: [14, optional(clockReading)],
   account: [15, text],
+  pathId: [16, text],
+  isBehindNat: [17, flag],
 });
 
 /** Encodes a binding for other pods. */
@@ -138,33 +131,21 @@ export function loginOf(register: SipMessage): number {
   return given.length === 0 ? 0 : fnv1a(given.map(digestIdentity).join());
 }
 
-/** The phone that a Contact stands for: its instance and flow (RFC 5626 §4.1), or else its URI. */
-export function phoneOf(contact: string): string {
-  const instance = headerParam(contact, '+sip.instance');
-  if (instance === undefined) return flat(uriOf(contact));
-  return flat(`${instance} ${headerParam(contact, 'reg-id') ?? ''}`);
-}
-
 /**
  * Whether two registrations of one address of record are those of one phone. Without an instance, its Call-ID tells (RFC 3261
  * §10.2): the Contacts of phones behind different NATs may be the same.
  */
 export function isSamePhone(one: NewBinding, other: NewBinding): boolean {
-  const hasInstance = one.phone !== one.contact && other.phone !== other.contact;
-  return hasInstance ? one.phone === other.phone : one.callId === other.callId;
+  const hasInstance = instanceOf(one) !== undefined && instanceOf(other) !== undefined;
+  return hasInstance ? isSameBinding(one, other) : one.callId === other.callId;
 }
 
-/** The Contact of a REGISTER; undefined if it has none, as a query (RFC 3261 §10.2.3). */
-export function registeredContact(register: SipMessage): string | undefined {
-  return register.list(H.Contact)[0];
+/** The flow of a binding, as every pod can use it. */
+export function flowOf({ flow, pod }: NewBinding): Flow {
+  return { ...flow, via: pod };
 }
 
-/** Seconds until a Contact expires, by itself or by its message; undefined if neither says so. */
-export function expiresIn(contact: string, message: SipMessage): number | undefined {
-  return parseDeltaSeconds(headerParam(contact, 'expires') ?? message.get(H.Expires) ?? '');
-}
-
-/** Whether a REGISTER with this Contact ends one registration, or all of its account (RFC 3261 §10.2.2). */
-export function isRemoval(contact: string, register: SipMessage): boolean {
-  return contact === ALL_PHONES || expiresIn(contact, register) === 0;
+/** Whether a binding has this flow, whose `via` names its pod. */
+export function hasFlow(binding: Binding, flow: Flow): boolean {
+  return binding.pod === flow.via && keyOf(flowOf(binding)) === keyOf(flow);
 }

@@ -1,30 +1,34 @@
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import { writeOptions } from '../transactions/options-request.ts';
-import type { Transactions } from '../transactions/transactions.ts';
+import type { Reconnections } from '../cluster/reconnections.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import type { Binding } from './binding.ts';
+import { flowOf, type Binding } from './binding.ts';
+import type { PhonePings } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
+import { sparePodOf } from './spare-pod.ts';
 
 /** How long requests wait for a phone whose flow has ended, in ms. */
 export const PHONE_WAIT_MS = 10_000;
+/** Shortest time between two probes of one phone, in ms. */
+const PAUSE_MS = 4_000;
 
 /** Dependencies of `FlowProbes`. */
 export interface FlowProbeParts {
   readonly listeners: Listeners;
   readonly mesh: MeshView;
+  readonly pings: PhonePings;
+  readonly reconnections: Reconnections;
   readonly registrations: Registrations;
-  readonly transactions: Transactions;
 }
 
 /**
- * Tries whether a phone that registered over UDP at a pod that has died can be reached from here: a NAT or firewall may let
- * in only that pod. If the phone answers, its flow is this pod's.
+ * Tries whether a phone over UDP whose flow has ended can be reached from this pod, or from its spare pod: a NAT or firewall may let
+ * in neither. The first one that the phone answers has its flow from then on.
  */
 export class FlowProbes {
   readonly #runtime: Runtime;
   readonly #parts: FlowProbeParts;
-  /** Ids of the bindings that were probed in the last 10 s. */
+  /** Ids of the bindings that were probed a moment ago. */
   readonly #probed = new Set<string>();
 
   constructor(runtime: Runtime, parts: FlowProbeParts) {
@@ -32,29 +36,25 @@ export class FlowProbes {
     this.#parts = parts;
   }
 
-  /** Sends an OPTIONS to a phone that a request waits for, unless it has got one already. */
+  /** Sends OPTIONS to a phone, unless it has just got them. */
   start(lost: Binding | undefined): void {
     if (lost?.flow.transport !== 'UDP' || this.#probed.has(lost.id)) return;
-    const { contact, id, version } = lost;
-    const { listeners, mesh, registrations, transactions } = this.#parts;
-    const flow = { ...lost.flow, listener: listeners.nameOf(lost.flow.listener) };
-    const hop = listeners.newHop(flow.listener, flow.transport);
-    if (!hop) return;
-    this.#probed.add(id);
-    const text = writeOptions(contact, hop, this.#runtime.random);
-    const probe = transactions.openClient(
-      { text, method: 'OPTIONS', branch: hop.branch, flow },
-      {
-        response: () => {
-          const known = registrations.get(id);
-          if (known?.version === version) registrations.save({ ...known, flow, pod: mesh.pod });
-        },
-        failed: () => undefined,
-      },
-    );
-    this.#runtime.wheel.set(PHONE_WAIT_MS, () => {
-      this.#probed.delete(id);
-      transactions.giveUp(probe);
-    });
+    const { mesh, pings } = this.#parts;
+    this.#probed.add(lost.id);
+    this.#runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
+    for (const via of new Set([mesh.pod, sparePodOf(lost, mesh) ?? mesh.pod]))
+      pings.ping(lost.contact, { ...lost.flow, via }, (isAnswered) => {
+        if (isAnswered) this.#move(lost, via);
+      });
+  }
+
+  #move(lost: Binding, pod: string): void {
+    const { listeners, reconnections, registrations } = this.#parts;
+    const known = registrations.get(lost.id);
+    // The phone may have registered again meanwhile, or answered the other pod.
+    if (known?.flow !== lost.flow || known.pod === pod) return;
+    const moved = { ...known, flow: { ...known.flow, listener: listeners.nameOf(known.flow.listener) }, pod };
+    registrations.save(moved);
+    reconnections.announce({ aor: known.aor, from: flowOf(known), to: flowOf(moved) });
   }
 }

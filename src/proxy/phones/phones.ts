@@ -5,6 +5,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 import { decodeBinding, type Binding } from './binding.ts';
+import type { NatKeepAlive } from './nat-keep-alive.ts';
 import type { Registrations } from './registrations.ts';
 
 /** Where the flow of a registered phone is, as one pod sees it. */
@@ -15,6 +16,8 @@ export type PhoneLocation =
   | { kind: 'pod'; binding: Binding }
   /** No pod has the flow any more. The phone may register again. */
   | { kind: 'lost'; binding: Binding }
+  /** The phone has stopped answering keep-alives. */
+  | { kind: 'gone'; binding: Binding }
   /** The owner of the shard knows. `ended`: the binding that it sent along, whose flow has ended. */
   | { kind: 'owner'; ended: Binding | undefined }
   | { kind: 'unregistered' };
@@ -22,6 +25,7 @@ export type PhoneLocation =
 /** Dependencies of `Phones`. */
 export interface PhoneParts {
   readonly connections: SipConnections;
+  readonly keepAlive: NatKeepAlive;
   readonly mesh: MeshView;
   readonly registrations: Registrations;
   readonly shards: ShardTable;
@@ -47,12 +51,13 @@ export class Phones {
   }
 
   find(request: SipMessage, id: string, shard: string): PhoneLocation {
-    const { mesh, registrations } = this.#parts;
+    const { keepAlive, mesh, registrations } = this.#parts;
     const forwarded = this.#forwarded.get(request);
     if (forwarded && this.#isOpen(forwarded)) return { kind: 'here', binding: forwarded };
     if (!mesh.isReady(shard)) return { kind: 'owner', ended: forwarded };
-    const binding = registrations.get(id);
+    const binding = registrations.reachedBy(id);
     if (binding === undefined || binding.untilMs <= this.#runtime.wallMs()) return { kind: 'unregistered' };
+    if (keepAlive.isGone(binding)) return { kind: 'gone', binding };
     if (binding.pod === mesh.pod) return { kind: this.#isOpen(binding) ? 'here' : 'lost', binding };
     if (!mesh.isAlive(binding.pod)) return { kind: 'lost', binding };
     if (this.#hasShard(binding.pod, shard)) return { kind: 'pod', binding };

@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto';
-import { digestIdentity, H, MessageEdit, parseMessage, SipMessage, withoutParam } from '../../sip/index.ts';
+import { H, MessageEdit, parseMessage, SipMessage, withoutParam } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
-import { expiresIn, GRACE_MS, registeredContact, type Binding } from './binding.ts';
+import { GRACE_MS, hasFlow, loginOf, type Binding } from './binding.ts';
+import { registeredContacts } from './registered-contact.ts';
 import type { Registrations } from './registrations.ts';
 
 /** Dependencies of `Refreshes`. */
@@ -23,19 +24,23 @@ export class Refreshes {
   }
 
   /**
-   * Whether a REGISTER changes nothing: it comes over the flow of the accepted one, with its credentials, and the registrar
-   * keeps the phone until after the next refresh.
+   * Whether a REGISTER changes nothing: it repeats the accepted one over the same flow, and the registrar keeps the phone until after the
+   * next refresh. It gains nothing that the registrar has not granted to that flow, so it needs no credentials. Other ones are for the
+   * registrar to judge.
    */
-  covers({ accepted, flow, pod }: Binding, request: SipMessage, by: Flow): boolean {
+  covers(binding: Binding, request: SipMessage, by: Flow): boolean {
+    const { accepted, flow, login } = binding;
     if (accepted === undefined || request.cseq <= accepted.cseq) return false;
+    if (request.has(H.Authorization) && loginOf(request) !== login) return false;
     const isSameFlow =
-      pod === (by.via ?? this.#parts.mesh.pod) &&
-      flow.listener === by.listener &&
-      flow.transport === by.transport &&
-      flow.address === by.address &&
-      flow.port === by.port;
+      flow.listener === by.listener && hasFlow(binding, { via: this.#parts.mesh.pod, ...by });
     const nextMs = this.#runtime.wallMs() + accepted.seconds * 1000 + GRACE_MS;
     return isSameFlow && nextMs <= accepted.registrarUntilMs && proofOf(request) === accepted.proof;
+  }
+
+  /** The registrar has been told that the flow of a phone has failed, and forgets it (RFC 5626 §7). So it has to get the next refresh. */
+  flowFailed(binding: Binding | undefined): void {
+    if (binding?.accepted) this.#parts.registrations.save({ ...binding, accepted: undefined });
   }
 
   /** Notes that the phone is there, and returns the response to its REGISTER. */
@@ -54,18 +59,11 @@ export class Refreshes {
   }
 }
 
-/**
- * Hash of what the refreshes of a phone have in common: Call-ID, Contact, lifetime, user and nonce. The registrar has checked
- * the password for that nonce.
- */
+/** Hash of what the refreshes of a phone have in common: Call-ID, Contact and lifetime. */
 export function proofOf(request: SipMessage): string {
-  const contact = registeredContact(request) ?? '';
-  const parts = [
-    request.callId,
-    request.count(H.Contact),
-    withoutParam(contact, 'expires'),
-    expiresIn(contact, request),
-    ...request.all(H.Authorization).map(digestIdentity),
-  ];
-  return hash('sha256', JSON.stringify(parts));
+  const contacts = registeredContacts(request).map(({ seconds, value }) => [
+    withoutParam(value, 'expires'),
+    seconds,
+  ]);
+  return hash('sha256', JSON.stringify([request.callId, contacts]));
 }

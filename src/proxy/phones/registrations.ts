@@ -6,6 +6,8 @@ import type { Peers } from '../cluster/peers.ts';
 import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
 import { decodeBinding, encodeBinding, withShiftedTimes, type Binding, type NewBinding } from './binding.ts';
 import { bindingBytes } from './binding-bytes.ts';
+import { BindingIndex } from './binding-index.ts';
+import { isSameBinding, type PhoneName } from './registered-contact.ts';
 
 /** How the keys of these records start; no token does. */
 const KEY_PREFIX = 'phone:';
@@ -21,6 +23,9 @@ export interface RegistrationParts {
   readonly records: RecordKinds;
 }
 
+/** Told of each binding that is stored; `binding` is undefined if it has ended, or left with its shard. */
+type BindingListener = (id: string, binding: Binding | undefined) => void;
+
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations implements RecordKind {
   readonly keyPrefix: string = KEY_PREFIX;
@@ -29,7 +34,9 @@ export class Registrations implements RecordKind {
   readonly #mesh: MeshView;
   readonly #peers: Peers;
   readonly #byId = new Map<string, Binding>();
-  readonly #byAor = new Map<string, Set<Binding>>();
+  readonly #byAor = new BindingIndex();
+  readonly #byPath = new BindingIndex();
+  readonly #listeners: BindingListener[] = [];
   readonly #copies: number;
   #bytes = 0;
 
@@ -63,9 +70,20 @@ export class Registrations implements RecordKind {
     return this.#byId.get(id);
   }
 
-  /** The binding of one phone in a shard; see `phoneOf`. */
-  find(shard: string, account: string, phone: string): Binding | undefined {
-    return this.ofAccount(account).find((binding) => binding.phone === phone && binding.shard === shard);
+  /** The binding that a token leads to: its own, or else one that was registered with the same Path. */
+  reachedBy(id: string): Binding | undefined {
+    return this.#byId.get(id) ?? this.#byPath.get(id)[0];
+  }
+
+  /** The binding of one phone in a shard. */
+  find(shard: string, account: string, phone: PhoneName): Binding | undefined {
+    return this.ofAccount(account).find(
+      (binding) => binding.shard === shard && isSameBinding(binding, phone),
+    );
+  }
+
+  onChange(listener: BindingListener): void {
+    this.#listeners.push(listener);
   }
 
   /** All phones of an account; the one that was heard longest ago comes first. */
@@ -77,7 +95,7 @@ export class Registrations implements RecordKind {
 
   /** All phones of the accounts that are this address of record in lower case. */
   ofAor(aor: string): Binding[] {
-    return [...(this.#byAor.get(aor) ?? [])];
+    return this.#byAor.get(aor);
   }
 
   /** Stores a binding instead of the one with its id, and replicates it. If the shard has moved meanwhile, its owner gets it. */
@@ -155,23 +173,31 @@ export class Registrations implements RecordKind {
 
   #add(binding: Binding): void {
     const known = this.#byId.get(binding.id);
-    if (known) this.#remove(known);
+    if (known) this.#unlist(known);
     this.#byId.set(binding.id, binding);
     this.#bytes += this.bytesOf(binding);
-    const others = this.#byAor.get(binding.aor) ?? new Set();
-    this.#byAor.set(binding.aor, others.add(binding));
-    this.#runtime.metrics.registrations.set(this.size);
+    this.#byAor.add(binding.aor, binding);
+    if (binding.pathId !== '') this.#byPath.add(binding.pathId, binding);
+    this.#changed(binding.id, binding);
     this.#expiry.wake();
   }
 
   #remove(binding: Binding): void {
     if (this.#byId.get(binding.id) !== binding) return;
+    this.#unlist(binding);
+    this.#changed(binding.id, undefined);
+  }
+
+  #unlist(binding: Binding): void {
     this.#byId.delete(binding.id);
     this.#bytes -= this.bytesOf(binding);
-    const others = this.#byAor.get(binding.aor);
-    others?.delete(binding);
-    if (others?.size === 0) this.#byAor.delete(binding.aor);
+    this.#byAor.delete(binding.aor, binding);
+    this.#byPath.delete(binding.pathId, binding);
+  }
+
+  #changed(id: string, binding: Binding | undefined): void {
     this.#runtime.metrics.registrations.set(this.size);
+    for (const listener of this.#listeners) listener(id, binding);
   }
 }
 

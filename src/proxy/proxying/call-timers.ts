@@ -17,6 +17,7 @@ import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../routes/next-hop.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
+import type { PhoneLegs } from './phone-legs.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
@@ -47,6 +48,7 @@ export interface CallTimerParts {
   readonly closer: CallCloser;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
+  readonly phoneLegs: PhoneLegs;
   readonly reconnections: Reconnections;
   readonly rehoming: Rehoming;
   readonly replicator: Replicator;
@@ -152,8 +154,9 @@ export class CallTimers {
   }
 
   #check(call: Call, nowMs: number): void {
-    const { mesh } = this.#parts;
+    const { mesh, phoneLegs } = this.#parts;
     const { phase, record } = call;
+    phoneLegs.check(record);
     if (!this.#mayBeDue(record, nowMs)) return;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next one.
@@ -177,13 +180,14 @@ export class CallTimers {
 
   /** The next owner may have started after the phone had connected again, or the system clock was set, so it learns that from the record. */
   #follow(call: Call): void {
-    const { reconnections, replicator } = this.#parts;
+    const { reconnections, rehoming, replicator } = this.#parts;
     const { clock } = this.#runtime;
-    const moved = call.record.legs.filter((leg) => reconnections.follow(leg));
+    const moved = BOTH_LEGS.filter((leg) => reconnections.follow(call.record.legs[leg]));
     if (moved.length === 0 && call.record.clock === clock.stamp) return;
     clock.adopt(call.record);
     call.record.version++;
     replicator.replicate(call, false);
+    for (const leg of moved) rehoming.moved(call, leg);
   }
 
   #endSubscription(call: Call): void {

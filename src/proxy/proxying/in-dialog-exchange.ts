@@ -120,7 +120,7 @@ export class InDialogExchange {
     this.#cseqOut = forwarded.cseqOut;
     this.#sendings++;
     if (request.method === 'BYE') noteHangUp(call.record, from, request, this.#runtime.wallMs());
-    const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh.pod);
+    const { connectedTo, peer, transport } = sourceOf(server.flow, call.record.legs[from], mesh);
     const vias = request.vias;
     const context = { ...forwarded, vias, connectedTo, peer, transport };
     const applied = applyRequest(call.record, from, request, context);

@@ -11,6 +11,7 @@ import type { TransportLayer } from '../transport/layer.ts';
 import { CallTimers } from './call-timers.ts';
 import { InDialogRequests } from './in-dialog.ts';
 import { NewRequests } from './new-requests.ts';
+import { PhoneLegs } from './phone-legs.ts';
 import { Responder } from './responder.ts';
 import { TargetChoices } from './target-choices.ts';
 
@@ -37,7 +38,7 @@ interface Below {
 }
 
 export function newProxyingLayer(below: Below): ProxyingLayer {
-  const { base, cluster, transactions, routes, calls, rehoming, admission } = below;
+  const { base, cluster, transactions, phones, routes, calls, rehoming, admission } = below;
   const responder = new Responder({
     random: base.runtime.random,
     refusedCalls: calls.refused,
@@ -51,6 +52,10 @@ export function newProxyingLayer(below: Below): ProxyingLayer {
     responder,
     routes: routes.table,
   });
+  const phoneLegs = new PhoneLegs(
+    { calls: calls.table, flowSearch: phones.flowSearch, mesh: cluster.mesh, routes: routes.table },
+    base.runtime.monotonicMs,
+  );
   return {
     choices,
     inDialog: buildInDialogRequests(below, responder),
@@ -62,6 +67,7 @@ export function newProxyingLayer(below: Below): ProxyingLayer {
       config: base.config,
       mesh: cluster.mesh,
       nextHops: routes.nextHops,
+      phoneLegs,
       reconnections: cluster.reconnections,
       rehoming: rehoming.jobs,
       replicator: calls.replicator,

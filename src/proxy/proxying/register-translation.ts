@@ -1,64 +1,57 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
+import { tokenOfUri } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import {
   flat,
   H,
   headerParam,
   isSameUri,
-  parseUri,
+  parseDeltaSeconds,
   uriOf,
   withParam,
   withUri,
   type MessageEdit,
   type SipMessage,
 } from '../../sip/index.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
+import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { localFlow } from '../cluster/peers.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
-import {
-  accountOf,
-  ALL_PHONES,
-  expiresIn,
-  GRACE_MS,
-  isSamePhone,
-  loginOf,
-  phoneOf,
-  registeredContact,
-  type AcceptedRegister,
-  type Binding,
-  type NewBinding,
-} from '../phones/binding.ts';
-import { reconnectionsOf } from '../phones/changed-flows.ts';
-import { listedForPhone } from '../phones/listed-contact.ts';
+import { applyAccepted, type AcceptedContactParts } from '../phones/accepted-contacts.ts';
+import { isBehindNat } from '../phones/behind-nat.ts';
+import { accountOf, GRACE_MS, loginOf, type AcceptedRegister, type NewBinding } from '../phones/binding.ts';
+import { isFirstHop, namesFlow, setFlowTimer } from '../phones/outbound.ts';
 import { proofOf } from '../phones/refreshes.ts';
-import { displaced, type RegistrationRoom } from '../phones/registration-room.ts';
-import type { Registrations } from '../phones/registrations.ts';
+import {
+  ALL_PHONES,
+  isSameBinding,
+  registeredContacts,
+  type RegisteredContact,
+} from '../phones/registered-contact.ts';
+import { grantOf, shownContacts, type Grant } from '../phones/shown-contacts.ts';
+import { tokenContact } from '../phones/token-contact.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Listeners } from '../transport/listeners.ts';
 import type { Translation } from './standalone-request.ts';
 
-/** How long a registration lasts if neither side says so, in seconds (RFC 3261 §10.2.1.1). */
-const DEFAULT_EXPIRES_SECONDS = 3600;
 /** Longest response that is kept to answer refreshes. */
 const MAX_RESPONSE = 2_000;
-/** Stands for a Contact that a response lacks, for which its Expires header counts. */
-const NOT_LISTED = '';
 
 /** Dependencies of `RegisterTranslation`. */
-export interface RegisterParts {
+export interface RegisterParts extends AcceptedContactParts {
   readonly config: Pick<ProxyConfig, 'registrations'>;
-  readonly limitReports: LimitReports;
+  readonly listeners: Listeners;
   readonly mesh: MeshView;
-  readonly reconnections: Reconnections;
-  readonly registrationRoom: RegistrationRoom;
-  readonly registrations: Registrations;
+  readonly tokens: TokenKeys;
 }
 
+/** A Contact of the REGISTER, and the token of its binding; '' if it removes one that has none. */
+type NamedContact = RegisteredContact & { readonly id: string };
+
 /**
- * Puts the way back to a phone into its REGISTER, and stores it when the registrar accepts. Nothing else makes or moves a
- * binding, so nobody gets the calls of a phone without its credentials.
+ * Puts the way back to a phone into its REGISTER, and stores it when the registrar accepts. Nothing else makes a binding or gives
+ * it another address, so nobody gets the calls of a phone without its credentials.
  */
 export class RegisterTranslation implements Translation {
   isRefused = false;
@@ -68,9 +61,10 @@ export class RegisterTranslation implements Translation {
   readonly #shard: string;
   readonly #media: string;
   readonly #account: string;
-  /** The Contact of the phone; undefined in a query. */
-  readonly #contact: string | undefined;
-  readonly #id: string;
+  /** None in a query. */
+  readonly #contacts: NamedContact[] = [];
+  /** The token in the Path, which stands for all Contacts of the request. */
+  readonly #pathId: string;
 
   /** `newId` makes the token of a phone that has none. */
   constructor(
@@ -85,59 +79,102 @@ export class RegisterTranslation implements Translation {
     this.#shard = shard;
     this.#media = media;
     this.#account = accountOf(server.request);
-    this.#contact = registeredContact(server.request);
-    this.#id = flat(this.#known()?.id ?? newId());
+    for (const contact of registeredContacts(server.request))
+      this.#contacts.push({ ...contact, id: this.#idOf(contact, newId) });
+    const first = this.#contacts.find(({ seconds }) => seconds > 0) ?? this.#contacts[0];
+    this.#pathId = first === undefined || first.value === ALL_PHONES ? '' : first.id || newId();
   }
 
   request(edit: MessageEdit, hop: Hop): void {
-    const { request } = this.#server;
     if (this.#isBorrowed()) edit.remove(H.Authorization);
-    if (this.#contact === undefined || this.#contact === ALL_PHONES) return;
-    const { header } = this.#parts.config.registrations;
-    const contact = this.#prolong(edit, this.#contact);
-    if (header === 'Contact') {
-      const user = parseUri(uriOf(contact))?.user ?? '';
-      // RFC 3261 §19.1.4: without `user=ip`, this would equal the Contact of a pod that registers the same account itself.
-      const uri = `sip:${user && `${user}@`}${this.#hostOf(hop)};user=ip;rh=${this.#id}c`;
-      edit.setAll(H.Contact, [withUri(contact, uri)]);
+    if (this.#pathId === '') return;
+    const contacts = this.#prolong(edit);
+    if (this.#parts.config.registrations.header === 'Contact') {
+      edit.setAll(H.Contact, this.#withTokens(contacts, hop));
       return;
     }
-    if (contact !== this.#contact) edit.setAll(H.Contact, [contact, ...request.list(H.Contact).slice(1)]);
+    const values = contacts.map(({ value }) => value);
+    if (values.some((value, at) => value !== this.#contacts[at]?.value)) edit.setAll(H.Contact, values);
+    this.#addPath(edit, hop);
+  }
+
+  response(edit: MessageEdit, response: SipMessage): void {
+    edit.remove(H.Path);
+    if (response.status >= 300) return;
+    const { config, registrations } = this.#parts;
+    const { expiresMs } = config.registrations;
+    const longest = expiresMs === undefined ? undefined : Math.round(expiresMs / 1000);
+    const grants = this.#contacts.map((each) => ({
+      ...grantOf(each, each.id, response, longest),
+      id: each.id,
+    }));
+    const listed = response.list(H.Contact);
+    const shown = shownContacts(response, grants, registrations.ofAccount(this.#account), longest);
+    if (shown.some((value, at) => value !== listed[at])) edit.setAll(H.Contact, shown);
+    const shortened = grants
+      .filter(({ granted, seconds }) => seconds < granted)
+      .map(({ seconds }) => seconds);
+    if (shortened.length > 0 && response.has(H.Expires)) edit.set(H.Expires, String(Math.min(...shortened)));
+    if (isFirstHop(this.#server.request)) setFlowTimer(edit, response, this.#server.flow);
+    const bindings = (isWanted: (grant: Grant) => boolean): NewBinding[] =>
+      grants.filter(isWanted).map((each) => this.#newBinding(each, each.id, edit));
+    this.isRefused = !applyAccepted(this.#parts, {
+      account: this.#account,
+      added: bindings(({ seconds }) => seconds > 0),
+      removed: bindings(({ seconds }) => seconds === 0),
+      listed,
+    });
+  }
+
+  /** A phone keeps its token for as long as the pods have the key that made it. */
+  #idOf(contact: RegisteredContact, newId: () => string): string {
+    const { registrations, tokens } = this.#parts;
+    const earlier = this.#contacts.find((each) => each.id !== '' && isSameBinding(each, contact));
+    const id = (earlier ?? registrations.find(this.#shard, this.#account, contact))?.id;
+    if (contact.seconds === 0) return id ?? tokenOfUri(contact.contact)?.id ?? '';
+    return id !== undefined && tokens.keyOf(id) !== undefined ? id : flat(newId());
+  }
+
+  /** Asks the registrar for longer registrations than the phone does, if the pod answers its refreshes. Returns the Contacts for that. */
+  #prolong(edit: MessageEdit): readonly NamedContact[] {
+    const { expiresMs, registrarExpiresMs } = this.#parts.config.registrations;
+    if (expiresMs === undefined || this.#contacts.every(({ seconds }) => seconds === 0))
+      return this.#contacts;
+    const prolonged = (seconds: number): string =>
+      String(Math.max(seconds, Math.round(registrarExpiresMs / 1000)));
+    const inHeader = parseDeltaSeconds(this.#server.request.get(H.Expires) ?? '');
+    // With 0, the header removes each Contact that has no lifetime of its own.
+    if (inHeader !== 0) edit.set(H.Expires, prolonged(inHeader ?? 0));
+    return this.#contacts.map((contact) => {
+      const { seconds, value } = contact;
+      const hasOwn = seconds > 0 && headerParam(value, 'expires') !== undefined;
+      return hasOwn ? { ...contact, value: withParam(value, 'expires', prolonged(seconds)) } : contact;
+    });
+  }
+
+  /** The Contact values with the pod in the place of the phone. An instance that replaces its Contact must not remove the new one. */
+  #withTokens(contacts: readonly NamedContact[], hop: Hop): string[] {
+    const translated = contacts.map(({ contact, id, seconds, value }) => {
+      const isOwn = id !== '' && tokenOfUri(contact)?.id !== id;
+      const uri = tokenContact(contact, this.#hostOf(hop), transportParameter(hop.transport), id);
+      return { seconds, value: isOwn ? withUri(value, uri) : value };
+    });
+    const added = translated.filter(({ seconds }) => seconds > 0).map(({ value }) => uriOf(value));
+    return translated
+      .filter(({ seconds, value }) => seconds > 0 || !added.some((uri) => isSameUri(uri, uriOf(value))))
+      .map(({ value }) => value);
+  }
+
+  #addPath(edit: MessageEdit, hop: Hop): void {
+    const { request } = this.#server;
     // RFC 5626 §5.1: `ob` says that this is the phone's first hop, which keeps its flow.
-    const isFirstHop = headerParam(contact, 'reg-id') !== undefined && request.vias.length === 1;
-    const path = `<sip:${this.#id}c@${this.#hostOf(hop)};lr${isFirstHop ? ';ob' : ''}>`;
+    const ob = isFirstHop(request) && this.#contacts.some(namesFlow) ? ';ob' : '';
+    const path = `<sip:${this.#pathId}c@${this.#hostOf(hop)}${transportParameter(hop.transport)};lr${ob}>`;
     edit.setAll(H.Path, [path, ...request.list(H.Path)]);
     // RFC 3327 §5.1: registrars refuse a Path without it.
     const supported = request.list(H.Supported);
     if (!supported.some((tag) => tag.toLowerCase() === 'path'))
       edit.setAll(H.Supported, [...supported, 'path']);
-  }
-
-  response(edit: MessageEdit, response: SipMessage): void {
-    edit.remove(H.Path);
-    if (response.status >= 300 || this.#contact === undefined) return;
-    const contacts = response.list(H.Contact);
-    const own = listedForPhone(contacts, this.#contact, this.#id);
-    const granted = this.#grantedSeconds(response, own === undefined ? [NOT_LISTED, ...contacts] : [own]);
-    // The binding must last as long as the phone is told, and the phone may take any Contact for its own.
-    const canTell = own !== undefined || (contacts.length === 0 && response.has(H.Expires));
-    const seconds = canTell ? this.#shortened(granted) : granted;
-    if (own !== undefined) {
-      const shown = this.#shownContact(own, seconds < granted ? seconds : undefined);
-      if (shown !== own) edit.setAll(H.Contact, contacts.with(contacts.indexOf(own), shown));
-    }
-    if (seconds < granted && response.get(H.Expires) !== undefined) edit.set(H.Expires, String(seconds));
-    this.#apply(seconds, granted, edit, contacts);
-  }
-
-  /** Asks the registrar for a longer registration than the phone does, if the pod answers its refreshes. */
-  #prolong(edit: MessageEdit, contact: string): string {
-    const { expiresMs, registrarExpiresMs } = this.#parts.config.registrations;
-    const asked = this.#askedSeconds();
-    if (expiresMs === undefined || asked === 0) return contact;
-    const seconds = String(Math.max(asked, Math.round(registrarExpiresMs / 1000)));
-    edit.set(H.Expires, seconds);
-    return headerParam(contact, 'expires') === undefined ? contact : withParam(contact, 'expires', seconds);
   }
 
   /**
@@ -153,81 +190,46 @@ export class RegisterTranslation implements Translation {
 
   #hostOf(hop: Hop): string {
     const { address } = this.#parts.config.registrations;
-    const host = address ? formatHostPort(address.address, address.port) : hop.contact;
-    return `${host}${transportParameter(hop.transport)}`;
+    return address ? formatHostPort(address.address, address.port) : hop.contact;
   }
 
-  /** The phone's Contact in the response, as the phone has to see it. */
-  #shownContact(listed: string, seconds: number | undefined): string {
-    const uri = uriOf(this.#contact ?? '');
-    const contact = isSameUri(uriOf(listed), uri) ? listed : withUri(listed, uri);
-    return seconds === undefined ? contact : withParam(contact, 'expires', String(seconds));
+  /** `shown`: the response for the phone. */
+  #newBinding(grant: Grant, id: string, shown: MessageEdit): NewBinding {
+    const { config, listeners, mesh } = this.#parts;
+    const { flow, request } = this.#server;
+    const { contact, phone } = grant.contact;
+    return {
+      id,
+      pathId: config.registrations.header === 'Path' ? this.#otherToken(grant.contact, id) : '',
+      shard: this.#shard,
+      aor: this.#account.toLowerCase(),
+      account: this.#account,
+      phone,
+      callId: flat(request.callId),
+      login: loginOf(request),
+      contact,
+      flow: localFlow(flow),
+      isBehindNat: isBehindNat(request, contact, flow, listeners.reachOf(flow.listener)),
+      media: this.#media,
+      pod: flow.via ?? mesh.pod,
+      untilMs: this.#runtime.wallMs() + grant.seconds * 1000 + GRACE_MS,
+      accepted: this.#accepted(grant, shown),
+    };
   }
 
-  #known(): Binding | undefined {
-    return this.#contact === undefined
-      ? undefined
-      : this.#parts.registrations.find(this.#shard, this.#account, phoneOf(this.#contact));
+  /** If two first REGISTERs of a phone were open at once, the registrar may have kept the Path of either. */
+  #otherToken(contact: RegisteredContact, id: string): string {
+    const known = this.#parts.registrations.find(this.#shard, this.#account, contact);
+    return [this.#pathId, known?.id].find((each) => each !== id) ?? '';
   }
 
-  /** The registrar has accepted, for `granted` seconds, of which the phone sees `seconds`. */
-  #apply(seconds: number, granted: number, edit: MessageEdit, listed: readonly string[]): void {
-    const { reconnections, registrationRoom, registrations } = this.#parts;
-    const contact = this.#contact;
-    if (contact === undefined) return;
-    const before = registrations.ofAccount(this.#account);
-    const known = this.#known();
-    // In a full pod, the registrar answers each refresh of a further phone.
-    const isKept = seconds < granted && (known?.accepted !== undefined || registrationRoom.hasMemory());
-    const accepted = isKept ? this.#accepted(seconds, granted, edit.toString()) : undefined;
-    const binding = { ...this.#newBinding(contact, seconds), accepted };
-    if (contact === ALL_PHONES) for (const each of before) registrations.end(each);
-    else if (seconds > 0) this.#save(binding, known, before, listed);
-    else if (known) registrations.end(known);
-    if (this.isRefused) return;
-    // Many phones unregister first when they have connected again.
-    for (const reconnection of reconnectionsOf(binding, before)) reconnections.announce(reconnection);
-  }
-
-  /** Stores a binding in the place of those that it replaces, if there is room. */
-  #save(
-    binding: NewBinding,
-    known: Binding | undefined,
-    before: readonly Binding[],
-    listed: readonly string[],
-  ): void {
-    const { limitReports, registrationRoom, registrations } = this.#parts;
-    const ended = known ? [known] : displaced(before, listed, (each) => isSamePhone(each, binding));
-    const limit = registrationRoom.limitForAccepted(binding, ended);
-    if (limit) {
-      limitReports.add(limit, binding.flow.address);
-      this.isRefused = true;
-      return;
-    }
-    // The phone has another token if two of its first requests were open at once.
-    for (const each of ended) if (each.id !== binding.id) registrations.end(each);
-    registrations.save(binding);
-  }
-
-  #askedSeconds(): number {
-    return expiresIn(this.#contact ?? '', this.#server.request) ?? DEFAULT_EXPIRES_SECONDS;
-  }
-
-  /** RFC 3261 §10.2.4: what the registrar grants counts. Of several Contacts that may be the phone's, the longest does. */
-  #grantedSeconds(response: SipMessage, contacts: readonly string[]): number {
-    const asked = this.#askedSeconds();
-    if (asked === 0) return 0;
-    return contacts.reduce((most, each) => Math.max(most, expiresIn(each, response) ?? asked), 0);
-  }
-
-  #shortened(granted: number): number {
-    const { expiresMs } = this.#parts.config.registrations;
-    if (expiresMs === undefined) return granted;
-    return Math.min(granted, this.#askedSeconds(), Math.round(expiresMs / 1000));
-  }
-
-  /** Undefined if it is too long to keep: then the registrar answers each refresh. */
-  #accepted(seconds: number, granted: number, response: string): AcceptedRegister | undefined {
+  /** Undefined if the registrar has to answer each refresh: of several Contacts, of a further phone in a full pod, or with a long response. */
+  #accepted({ contact, granted, seconds }: Grant, shown: MessageEdit): AcceptedRegister | undefined {
+    const { registrationRoom, registrations } = this.#parts;
+    if (seconds === granted || this.#contacts.length > 1) return undefined;
+    const known = registrations.find(this.#shard, this.#account, contact);
+    if (known?.accepted === undefined && !registrationRoom.hasMemory()) return undefined;
+    const response = shown.toString();
     if (response.length > MAX_RESPONSE) return undefined;
     const { request } = this.#server;
     const registrarUntilMs = this.#runtime.wallMs() + granted * 1000;
@@ -237,24 +239,6 @@ export class RegisterTranslation implements Translation {
       response: flat(response),
       seconds,
       registrarUntilMs,
-    };
-  }
-
-  #newBinding(contact: string, seconds: number): Omit<NewBinding, 'accepted'> {
-    const { flow } = this.#server;
-    return {
-      id: this.#id,
-      shard: this.#shard,
-      aor: this.#account.toLowerCase(),
-      account: this.#account,
-      phone: phoneOf(contact),
-      callId: flat(this.#server.request.callId),
-      login: loginOf(this.#server.request),
-      contact: flat(uriOf(contact)),
-      flow: localFlow(flow),
-      media: this.#media,
-      pod: flow.via ?? this.#parts.mesh.pod,
-      untilMs: this.#runtime.wallMs() + seconds * 1000 + GRACE_MS,
     };
   }
 }

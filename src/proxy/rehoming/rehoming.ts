@@ -230,6 +230,16 @@ export class Rehoming {
     this.#notify(call, { type: 'proved', leg });
   }
 
+  /** The phone of this leg has another flow. A request that has had no response along the former one is followed by the next at once. */
+  moved(call: Call, leg: LegIndex): void {
+    const progress = this.#work.get(call)?.job.legs[leg];
+    // The requests that wait for an absent endpoint have to leave first.
+    if (!progress || this.isAwaiting(call, leg)) return;
+    if (progress.boundMs === Infinity)
+      this.#notify(call, { type: 'silence', leg, cseq: progress.cseq, othersReached: false });
+    if (progress.silences > 0) this.#notify(call, { type: 'awaited', leg, isBack: true });
+  }
+
   #hopsOf({ legs }: DialogRecord): NewOwner['hops'] | undefined {
     const { listeners } = this.#parts;
     const caller = listeners.hop(legs[0].listener, legs[0].transport);

@@ -73,7 +73,7 @@ export class NextHops {
     reconnections.follow(leg);
     const connection = flowTo(leg);
     const { transport, via = mesh.pod } = connection;
-    // A phone over UDP is `connectedTo` a pod only if its NAT lets in no other.
+    // Over UDP, only a registered phone is `connectedTo` a pod.
     const isBound = transport !== 'UDP' || leg.connectedTo !== '';
     if (isBound && via === mesh.pod && (transport === 'UDP' || connections.hasConnection(connection))) {
       use(connection);
@@ -81,14 +81,16 @@ export class NextHops {
     }
     this.#findByUri(leg, (flow) => {
       const isLoop = addresses.has(flow.address, flow.port) && !addresses.isOtherCall(leg.remoteTarget, id);
-      const otherwise = isLoop ? { ...flow, address: '' } : flow;
+      const isShut = transport === 'UDP' && this.isAwaited(leg);
+      const otherwise = isLoop || isShut ? { ...flow, address: '' } : flow;
       use(isBound && mesh.isAlive(via) ? { ...connection, otherwise } : otherwise);
     });
   }
 
-  /** Whether a request that could not be sent to an endpoint has to wait until the endpoint connects again. */
+  /** Whether a request that could not be sent to an endpoint has to wait until the endpoint connects again, or its NAT lets in another pod. */
   isAwaited(leg: Leg): boolean {
-    return leg.transport !== 'UDP' && this.#isAtSource(leg, hostPortOf(leg.remoteTarget).host);
+    const hasFlow = leg.transport !== 'UDP' || leg.connectedTo !== '';
+    return hasFlow && this.#isAtSource(leg, hostPortOf(leg.remoteTarget).host);
   }
 
   /** Whether an endpoint has to connect again because the pod with its connection has died. */

@@ -61,6 +61,8 @@ export class RouteTable {
   #routes: readonly CompiledRoute[] = [];
   /** Of several routes with one key, the first. */
   #byKey: ReadonlyMap<string, Route> = new Map();
+  /** The listeners at which phones may register. */
+  #forPhones: ReadonlySet<string> = new Set();
   /** By name. */
   #targets: ReadonlyMap<string, Metered<TargetConfig>> = new Map();
   /** By what they limit. */
@@ -92,7 +94,15 @@ export class RouteTable {
       return compileRoute(config, this.#lead(origin, ...namesOf(config)));
     });
     this.#byKey = new Map(this.#routes.map(({ route }) => [route.key, route] as const).reverse());
+    this.#forPhones = new Set(
+      this.#routes.filter(({ methods }) => methods.includes('REGISTER')).map(({ from }) => from),
+    );
     this.#meters = meters;
+  }
+
+  /** Whether a route takes REGISTER from this listener. */
+  takesRegister(listener: string): boolean {
+    return this.#forPhones.has(listener);
   }
 
   /** Name of the target with the media relays of a route, by the key of the route; '' for none. */

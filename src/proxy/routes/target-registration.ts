@@ -6,7 +6,7 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { expiresIn } from '../phones/binding.ts';
+import { expiresIn } from '../phones/registered-contact.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';

@@ -1,9 +1,13 @@
 import { isIP } from 'node:net';
-import { isPrivateAddress, subscriberOf } from '../../common/ip-address.ts';
+import { isPrivateAddress, plainAddress, subscriberOf } from '../../common/ip-address.ts';
 import { SIP_PORT, type Transport } from '../../common/transport.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { Leg, PeerAddress } from '../../dialog/record.ts';
+import type { Reach } from '../../schema/proxy-config.ts';
 import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
+
+/** RFC 2606 §2, RFC 6762 §3. Kubernetes has its own DNS for names with more labels before `local`. */
+const UNKNOWN_TO_DNS = /\.invalid$|^[^.]+\.local$/;
 
 /** Where a message came from and how to answer it: a listener's socket or connection, of this pod or of `via`. Messages may share this object, so do not change it. */
 export interface Flow {
@@ -32,15 +36,22 @@ export interface Flow {
 export type Send = (flow: Flow, text: string, failed?: () => void) => void;
 
 /**
- * Where responses to a request go: over UDP to its maddr, or to the port of its sent-by unless it has rport (RFC 3261
- * §18.2.2).
+ * Where responses to a request go: over UDP to its maddr, or to the port of its sent-by (RFC 3261 §18.2.2). They go to its source port
+ * if it has rport (RFC 3581), or its sender is behind a NAT. `reach` is that of the listener.
  */
-export function responseFlow({ via }: SipMessage, flow: Flow): Flow {
+export function responseFlow({ via }: SipMessage, flow: Flow, reach: Reach): Flow {
   if (flow.transport !== 'UDP' || !via) return flow;
   const address = hasUsableMaddr(via, flow) ? via.maddr : flow.address;
-  if (address === flow.address && via.rport !== undefined) return flow;
   const port = via.port ?? SIP_PORT;
-  return port === flow.port && address === flow.address ? flow : { ...flow, address, port };
+  if (address !== flow.address) return { ...flow, address, port };
+  if (via.rport !== undefined || port === flow.port) return flow;
+  const isTranslated = reach === 'Auto' ? isOtherHost(via.host, address) : reach === 'Source';
+  return isTranslated ? flow : { ...flow, port };
+}
+
+/** Whether the host of a Via is not the source of its request. A name may stand for the source, unless DNS cannot know it. */
+function isOtherHost(host: string, source: string): boolean {
+  return isIP(host) === 0 ? UNKNOWN_TO_DNS.test(host) : plainAddress(host) !== plainAddress(source);
 }
 
 /**
@@ -83,12 +94,20 @@ export function legAt(flow: Flow, self: string): LegStart & { connectedTo: strin
   return { listener, transport, peer: { address, port }, connectedTo: transport === 'UDP' ? '' : via };
 }
 
-/** The source of a request that pod `self` received over this flow, as the leg of its sender stores it. */
+/** The source of a request that this pod has got over a flow, as the leg of its sender stores it. */
 export function sourceOf(
   flow: Flow,
-  leg: Pick<LegStart, 'listener'>,
-  self: string,
+  leg: Leg,
+  mesh: { readonly pod: string; isUp(pod: string): boolean },
 ): Pick<LegStart, 'peer'> & { connectedTo: string; transport?: Transport } {
-  const { connectedTo, listener, peer, transport } = legAt(flow, self);
-  return listener === leg.listener ? { connectedTo, peer, transport } : { connectedTo: '', peer };
+  const { connectedTo, listener, peer, transport } = legAt(flow, mesh.pod);
+  if (listener !== leg.listener) return { connectedTo: '', peer };
+  const staysBound = mesh.isUp(leg.connectedTo) && isOverSameFlow(flow, leg, flow.via ?? mesh.pod);
+  return { connectedTo: staysBound ? leg.connectedTo : connectedTo, peer, transport };
+}
+
+/** A phone over UDP sends to any pod, while its NAT is kept open only for one. That one is the first to see a new port. */
+function isOverSameFlow({ address, port, transport }: Flow, leg: Leg, receiver: string): boolean {
+  if (transport !== 'UDP' || leg.transport !== 'UDP') return false;
+  return receiver === leg.connectedTo || (address === leg.peer.address && port === leg.peer.port);
 }

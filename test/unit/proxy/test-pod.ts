@@ -109,7 +109,8 @@ export class TestPod {
         },
         tlsFailureOf: () => undefined,
         send: (flow, text, failed) => {
-          const isRefused = flow.transport !== 'UDP' && this.refusing.has(flow.address);
+          const isRefused =
+            flow.address === '' || (flow.transport !== 'UDP' && this.refusing.has(flow.address));
           if (isRefused && failed) this.runtime.wheel.set(0, failed);
           else this.sent.push({ flow, text });
         },

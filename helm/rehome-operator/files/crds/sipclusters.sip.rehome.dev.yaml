@@ -1992,11 +1992,18 @@ spec:
                       description: The address in that header, as host:port. Any pod can take the calls that come there, so name a load balancer, or a name that resolves to all pods. Without it, the header has the address of the pod that relayed the REGISTER.
                       type: string
                     expires:
-                      description: How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that NATs stay open without load on the registrar. Without it, a phone gets what the registrar grants. A duration from 30s to 24h.
+                      description: How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that phones notice a dead pod soon, without load on the registrar. Without it, a phone gets what the registrar grants. A duration from 20s to 24h.
                       pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
                       maxLength: 40
-                      minimum: 30
+                      minimum: 20
                       maximum: 86400
+                      x-kubernetes-preserve-unknown-fields: true
+                    keepAlive:
+                      description: Time between the OPTIONS that keep the NAT of a phone over UDP open; 20s if left out. 0 turns them off. A duration from 0s to 1h.
+                      pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                      maxLength: 40
+                      minimum: 0
+                      maximum: 3600
                       x-kubernetes-preserve-unknown-fields: true
                     registrarExpires:
                       description: "With `expires`, how long a registration shall last at the registrar. A duration from 1m to 24h. Default: 1h."

@@ -90,24 +90,6 @@ test('a phone that returns to its first connection gets the requests of its call
   expect(pod.sentTo(FIRST.address, 'INFO')).toHaveLength(1);
 });
 
-test('a phone whose NAT lets in only the pod at which it registers gets the requests of its call through that pod', () => {
-  const byUdp = newPhonePod();
-  byUdp.mesh.setAlive('b');
-  byUdp.call(byUdp.registered(PHONE));
-  byUdp.answer(byUdp.lastTo(PHONE.address, 'INVITE'), 200);
-  const [talking] = [...byUdp.pod.calls.table.values()];
-  if (!talking) throw new Error('no call');
-  byUdp.registered({ ...PHONE, via: 'b' });
-  const sendByOther = (cseq: number): number => {
-    byUdp.receive(endpointsRequest(talking, 0, 'INFO', cseq), FROM_REGISTRAR);
-    return byUdp.mesh.sent.filter(({ message }) => message.kind === 'emit' && message.text.startsWith('INFO'))
-      .length;
-  };
-  expect(sendByOther(200)).toBe(0);
-  talking.record.legs[1].rehomeResult = { state: 'unreached', status: 408, sinceMs: 0, attempts: 1 };
-  expect(sendByOther(201)).toBe(1);
-});
-
 test('a phone over UDP whose NAT has given it another port gets the requests of its call there', () => {
   const byUdp = newPhonePod();
   byUdp.call(byUdp.registered(PHONE));

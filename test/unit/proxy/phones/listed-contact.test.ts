@@ -37,7 +37,8 @@ describe('a phone is told the short lifetime of its binding', () => {
       `<${URI}>;+sip.instance="<urn:uuid:ab>";reg-id=2;expires=900`,
     ];
     const own = `<sip:alice@198.51.100.7:40000>${FLOW};expires=3599`;
-    const shown = [...others, `<${URI}>${FLOW};expires=30`];
+    // A phone may take any Contact with its address for its own.
+    const shown = [...others.map((each) => each.replace('900', '30')), `<${URI}>${FLOW};expires=30`];
     expect(outcome(`<${URI}>${FLOW}`, [...others, own].join(', '))).toEqual({ shown, seconds: 30 });
   });
 
@@ -45,7 +46,7 @@ describe('a phone is told the short lifetime of its binding', () => {
     const former = `<${CONTACT};rinstance=00;transport=UDP>${FLOW};expires=900`;
     const own = `<${CONTACT};transport=UDP;rinstance=ab>${FLOW}`;
     const { shown } = outcome(`<${URI}>${FLOW}`, `${former}, ${own};expires=3599`);
-    expect(shown).toEqual([former, `${own};expires=30`]);
+    expect(shown).toEqual([former.replace('900', '30'), `${own};expires=30`]);
   });
 });
 

@@ -3,7 +3,7 @@ import type { Binding } from '../../../../src/proxy/phones/binding.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { buildResponse, H, uriOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
-import { requestText, TestPod } from '../test-pod.ts';
+import { message, requestText, TestPod } from '../test-pod.ts';
 
 export const REGISTRAR = '10.0.0.9';
 export const FROM_REGISTRAR: Flow = { listener: 'trunk', transport: 'UDP', address: REGISTRAR, port: 5060 };
@@ -80,6 +80,15 @@ export class PhonePod extends TestPod {
     if (!call) throw new Error('no call');
     this.connections.clear();
     return call;
+  }
+
+  /** The requests of this method that other pods were asked to send. */
+  emitted(method: string): { pod: string; flow: Flow; request: SipMessage }[] {
+    return this.mesh.sent.flatMap(({ message: sent, pod }) =>
+      sent.kind === 'emit' && sent.text.startsWith(`${method} `)
+        ? [{ pod, flow: sent.flow, request: message(sent.text) }]
+        : [],
+    );
   }
 
   /** Status codes of the final responses to the registrar. */

@@ -51,10 +51,37 @@ describe('with registrations.expires', () => {
     ['another flow', OTHER, NONCE],
     ['another nonce', PHONE, NONCE.replace('n1', 'n2')],
     ['another user', PHONE, NONCE.replace('username="alice"', 'username="eve"')],
-    ['no credentials', PHONE, ''],
+    ['no credentials over another flow', OTHER, ''],
+    ['no credentials at another pod', { ...PHONE, via: 'b' }, ''],
   ])('the registrar answers a refresh with %s', (_what, flow, headers) => {
     refresh(flow, headers);
     expect(relayed()).toBe(2);
+  });
+
+  test('the pod answers a refresh without credentials, which gains nothing beyond what the registrar has granted', () => {
+    for (let minute = 1; minute <= 59; minute++) {
+      expect(relayed()).toBe(1);
+      pod.clock.advance(60_000);
+      refresh(PHONE, '');
+    }
+    expect(relayed()).toBe(2);
+  });
+
+  test.each([
+    ['Call-ID', { callId: 'y' }],
+    ['Contact', { contact: `<${CONTACT};line=2>` }],
+    ['lifetime', { expires: 60 }],
+    ['number of Contacts', { contact: `<${CONTACT}>, <sip:alice@192.168.1.9>` }],
+  ])('the registrar answers a REGISTER without credentials that has another %s', (_what, registration) => {
+    pod.register(PHONE, registration);
+    expect(relayed()).toBe(2);
+  });
+
+  test('a phone gets a new token, and the registrar learns it, when the key of its token is gone', () => {
+    const path = pod.lastTo(REGISTRAR, 'REGISTER').get(H.Path);
+    pod.tokens.replace([{ id: 'next', secret: 'next' }]);
+    refresh();
+    expect(pod.lastTo(REGISTRAR, 'REGISTER').get(H.Path)).not.toBe(path);
   });
 
   test('the registrar learns that a phone unregisters', () => {

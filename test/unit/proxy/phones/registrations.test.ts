@@ -112,13 +112,15 @@ describe('a REGISTER', () => {
     expect(pod.sentTo(OTHER.address, 'SIP/2.0 ').map(({ status }) => status)).toEqual([200, 503]);
   });
 
-  test('replaces the binding of another first REGISTER that was open at the same time', () => {
+  test('replaces the binding of another first REGISTER that was open at the same time, whose Path stays valid', () => {
     pod.register();
     const first = pod.lastTo(REGISTRAR, 'REGISTER');
     const path = pod.registered();
     pod.receive(buildResponse(first, 200, { toTag: 'r' }), FROM_REGISTRAR);
     expect(pod.bindings()).toHaveLength(1);
     expect(path).not.toContain(pod.bindings()[0]?.id);
+    pod.call(path);
+    expect(pod.sentTo(PHONE.address, 'INVITE ')).toHaveLength(1);
   });
 
   test('gets 400 if its Contact is too long to keep', () => {
@@ -131,7 +133,7 @@ describe('a request for a registered phone', () => {
   test('is sent over the flow of the phone, to the Contact that it registered', () => {
     pod.call(pod.registered());
     const invite = pod.sent.find(({ text }) => text.startsWith(`INVITE ${CONTACT} `));
-    expect(invite?.flow).toEqual(PHONE);
+    expect(invite?.flow).toMatchObject(PHONE);
     expect(invite?.text).not.toContain('Route:');
   });
 
@@ -170,12 +172,12 @@ describe('a request for a registered phone', () => {
     expect(pod.pod.calls.table.size).toBe(1);
   });
 
-  test('gets 480 if the phone is not registered, or nobody has made the token', () => {
+  test('gets 403 if nobody has made the token, and 480 if the phone is not registered', () => {
     const path = pod.registered();
     pod.call(path.replace('00000', '00001'));
     pod.registered(PHONE, { expires: 0 });
     pod.call(path);
-    expect(pod.finals()).toEqual([480, 480]);
+    expect(pod.finals()).toEqual([403, 480]);
   });
 
   test('gets 403 if its source may not begin calls', () => {

@@ -16,11 +16,33 @@ describe('the response to a request (RFC 3261 §18.2.2)', () => {
     ['its source if the maddr would be this machine', '192.0.2.1;maddr=127.0.0.1;rport', FLOW],
   ])('goes over UDP to %s', (_title, sentBy, flow) => {
     const request = requestText('OPTIONS', 'sip:a@b').replace('UDP 192.0.2.1', `UDP ${sentBy}`);
-    expect(responseFlow(message(request), FLOW)).toEqual(flow);
+    expect(responseFlow(message(request), FLOW, 'Auto')).toEqual(flow);
+  });
+
+  test.each([
+    ['Auto', '192.168.6.103:5060', FLOW.port],
+    ['Auto', '198.51.100.7', FLOW.port],
+    ['Auto', 'x7k.invalid', FLOW.port],
+    ['Auto', 'laptop.local:5070', FLOW.port],
+    ['Auto', 'pbx.example.com:5070', 5070],
+    ['Auto', 'pbx.voice.svc.cluster.local:5070', 5070],
+    ['Source', '192.0.2.1:5070', FLOW.port],
+    ['Contact', '192.168.6.103:5070', 5070],
+  ] as const)(
+    'goes, without rport and with reach %s, for the sent-by %s to port %d',
+    (reach, sentBy, port) => {
+      const request = requestText('OPTIONS', 'sip:a@b').replace('UDP 192.0.2.1', `UDP ${sentBy}`);
+      expect(responseFlow(message(request), FLOW, reach)).toEqual({ ...FLOW, port });
+    },
+  );
+
+  test('goes to the port of a sent-by that is another spelling of its IPv6 source', () => {
+    const request = requestText('OPTIONS', 'sip:a@b').replace('192.0.2.1', '[2001:DB8:0::1]:5070');
+    expect(responseFlow(message(request), { ...FLOW, address: '2001:db8::1' }, 'Auto').port).toBe(5070);
   });
 
   test('goes over TCP on the connection of the request', () => {
     const tcp: Flow = { ...FLOW, transport: 'TCP' };
-    expect(responseFlow(message(requestText('OPTIONS', 'sip:a@b')), tcp)).toBe(tcp);
+    expect(responseFlow(message(requestText('OPTIONS', 'sip:a@b')), tcp, 'Auto')).toBe(tcp);
   });
 });

@@ -1,0 +1,17 @@
+import { plainAddress } from '../../common/ip-address.ts';
+import { SIP_PORT } from '../../common/transport.ts';
+import type { Reach } from '../../schema/proxy-config.ts';
+import { parseUri, type SipMessage } from '../../sip/index.ts';
+import type { Flow } from '../transport/flow.ts';
+import { isFirstHop } from './outbound.ts';
+
+/** Whether a phone has registered over UDP from behind a NAT: the listener says so, or its Via or Contact is not where it has sent from. */
+export function isBehindNat(register: SipMessage, contact: string, flow: Flow, reach: Reach): boolean {
+  if (flow.transport !== 'UDP' || !isFirstHop(register)) return false;
+  return reach === 'Source' || !isSourceOf(flow, register.via) || !isSourceOf(flow, parseUri(contact));
+}
+
+function isSourceOf(flow: Flow, named: { host: string; port: number | undefined } | undefined): boolean {
+  const { host = '', port = SIP_PORT } = named ?? {};
+  return port === flow.port && plainAddress(host) === plainAddress(flow.address);
+}

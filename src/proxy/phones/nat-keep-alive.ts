@@ -1,0 +1,146 @@
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { DEFAULT_KEEP_ALIVE_MS } from '../../schema/registration-settings.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { MeshView } from '../cluster/mesh-view.ts';
+import type { Peers } from '../cluster/peers.ts';
+import { flowOf, hasFlow, type Binding } from './binding.ts';
+import type { FlowProbes } from './flow-probes.ts';
+import type { PhonePings } from './phone-pings.ts';
+import type { Registrations } from './registrations.ts';
+import { sparePodOf } from './spare-pod.ts';
+
+/** When a phone with a new flow, or with a new owner of its binding, gets its first keep-alive, in ms. */
+const FIRST_MS = 2_000;
+/** Phones that get a keep-alive in a second, at most. */
+const MAX_PER_SECOND = 1_500;
+const STEPS_PER_SECOND = 20;
+/** A phone counts as gone after this many keep-alives in a row without an answer. */
+const MAX_MISSES = 2;
+
+/** Dependencies of `NatKeepAlive`. */
+export interface NatKeepAliveParts {
+  readonly config: Pick<ProxyConfig, 'registrations'>;
+  readonly flowProbes: FlowProbes;
+  readonly mesh: MeshView;
+  readonly peers: Peers;
+  readonly pings: PhonePings;
+  readonly registrations: Registrations;
+}
+
+/** A phone behind NAT. */
+interface Watched {
+  binding: Binding;
+  timer: TimerEntry | undefined;
+  /** Some phones ignore OPTIONS, so the silence of one that has never answered means nothing. */
+  hasAnswered: boolean;
+  misses: number;
+}
+
+/** Keeps the NATs of this pod's phones over UDP open, for the pod with the flow and for a spare one, and notices phones that have gone. */
+export class NatKeepAlive {
+  readonly #runtime: Runtime;
+  readonly #parts: NatKeepAliveParts;
+  readonly #intervalMs: number;
+  /** By the id of the binding. */
+  readonly #watched = new Map<string, Watched>();
+  /** Those that wait for their turn, in order. */
+  readonly #due = new Set<Watched>();
+  readonly #gone = new Set<string>();
+  readonly #steps: RepeatedTask;
+
+  constructor(runtime: Runtime, parts: NatKeepAliveParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#intervalMs = parts.config.registrations.keepAliveMs ?? DEFAULT_KEEP_ALIVE_MS;
+    this.#steps = new RepeatedTask(runtime.wheel, 1_000 / STEPS_PER_SECOND, this.#step.bind(this));
+    if (this.#intervalMs > 0) parts.registrations.onChange(this.#update.bind(this));
+  }
+
+  /** Whether a phone has stopped answering, and has not registered since. */
+  isGone({ id }: Binding): boolean {
+    return this.#gone.has(id);
+  }
+
+  #update(id: string, binding: Binding | undefined): void {
+    const watched = this.#watched.get(id);
+    if (watched && binding?.isBehindNat && hasFlow(watched.binding, flowOf(binding))) {
+      if (binding.untilMs > watched.binding.untilMs) this.#setMisses(watched, 0);
+      watched.binding = binding;
+      return;
+    }
+    if (watched) this.#forget(watched);
+    if (!binding?.isBehindNat) return;
+    const added = { binding, timer: undefined, hasAnswered: watched?.hasAnswered ?? false, misses: 0 };
+    this.#watched.set(id, added);
+    this.#schedule(added, Math.min(FIRST_MS, this.#intervalMs));
+  }
+
+  #forget(watched: Watched): void {
+    this.#runtime.wheel.clear(watched.timer);
+    this.#setMisses(watched, 0);
+    this.#due.delete(watched);
+    this.#watched.delete(watched.binding.id);
+  }
+
+  #schedule(watched: Watched, delayMs: number): void {
+    watched.timer = this.#runtime.wheel.set(delayMs, this.#enqueue, watched);
+  }
+
+  readonly #enqueue = (watched: Watched): void => {
+    this.#due.add(watched);
+    this.#steps.wake();
+  };
+
+  /** Returns whether more phones wait. */
+  #step(): boolean {
+    let left = MAX_PER_SECOND / STEPS_PER_SECOND;
+    for (const watched of this.#due) {
+      if (left-- === 0) return true;
+      this.#due.delete(watched);
+      this.#schedule(watched, this.#intervalMs);
+      this.#ping(watched);
+    }
+    return false;
+  }
+
+  #ping(watched: Watched): void {
+    const { flowProbes, mesh, pings } = this.#parts;
+    const { binding } = watched;
+    if (!mesh.isUp(binding.pod)) {
+      flowProbes.start(binding);
+      return;
+    }
+    pings.ping(binding.contact, flowOf(binding), (isAnswered) => {
+      if (this.#watched.get(binding.id) !== watched) return;
+      if (isAnswered) this.#answered(watched);
+      else if (watched.hasAnswered) this.#missed(watched);
+    });
+  }
+
+  #answered(watched: Watched): void {
+    const { mesh, peers, pings } = this.#parts;
+    const { binding } = watched;
+    watched.hasAnswered = true;
+    this.#setMisses(watched, 0);
+    const spare = sparePodOf(binding, mesh);
+    if (spare === mesh.pod) pings.openNat(binding.contact, flowOf(binding));
+    else if (spare !== undefined && !peers.isOutdated(spare))
+      peers.send(spare, { kind: 'openNat', contact: binding.contact, flow: flowOf(binding) });
+  }
+
+  #missed(watched: Watched): void {
+    this.#setMisses(watched, watched.misses + 1);
+    // The pod with the flow may have come back at another address.
+    if (watched.misses === 1) this.#parts.flowProbes.start(watched.binding);
+  }
+
+  #setMisses(watched: Watched, misses: number): void {
+    if (misses === watched.misses) return;
+    watched.misses = misses;
+    if (misses >= MAX_MISSES) this.#gone.add(watched.binding.id);
+    else this.#gone.delete(watched.binding.id);
+    this.#runtime.metrics.silentPhones.set(this.#gone.size);
+  }
+}
