@@ -16,7 +16,7 @@ const [SERVER_FAILURE, NO_SUCH_NAME] = [2, 3];
  */
 export type Zone = Record<string, readonly string[] | 'fails'>;
 
-/** A DNS server on the loopback interface, over UDP. */
+/** A DNS server over UDP, by default on the loopback interface. */
 export class DnsServer {
   readonly #socket: Socket = createSocket('udp4');
   zone: Zone;
@@ -25,13 +25,13 @@ export class DnsServer {
     this.zone = zone;
   }
 
-  static async open(zone: Zone = {}): Promise<DnsServer> {
+  static async open(zone: Zone = {}, at = { address: '127.0.0.1', port: 0 }): Promise<DnsServer> {
     const server = new DnsServer(zone);
     const socket = server.#socket;
     socket.on('message', (query, { address, port }) => {
       socket.send(server.#answer(query), port, address);
     });
-    socket.bind(0, '127.0.0.1');
+    socket.bind(at);
     await once(socket, 'listening');
     return server;
   }

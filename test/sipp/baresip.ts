@@ -8,7 +8,8 @@ import process from 'node:process';
 import { hostPort, type SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { until } from '../../workbench/until.ts';
 
-const CONTROL_PORT = 4444;
+/** The TCP port at which baresip takes commands. */
+export const CONTROL_PORT = 4444;
 const WITHIN_MS = 30_000;
 
 /** Whether this machine has baresip; throws in CI if it has not. */
@@ -19,6 +20,14 @@ export function isBaresipThere(): boolean {
   return false;
 }
 
+/** What a baresip has besides its address. */
+export interface BaresipOptions {
+  /** A line of its file `accounts`; by default one that does not register. */
+  account?: string;
+  /** It runs in this network namespace, behind a router that forwards {@link CONTROL_PORT}. */
+  nat?: { namespace: string; router: string; nameServer: SocketAddress };
+}
+
 /** baresip on this machine (Debian package `baresip-core`): a phone that talks all the time. */
 export class Baresip {
   readonly #control: SocketAddress;
@@ -26,11 +35,11 @@ export class Baresip {
   readonly #child: ChildProcess;
   #output = '';
 
-  private constructor(control: SocketAddress, folder: string) {
+  private constructor(control: SocketAddress, folder: string, command: readonly string[]) {
     this.#control = control;
     this.#folder = folder;
-    const options = ['-n', control.address, '-f', folder];
-    this.#child = spawn('baresip', options, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const [program, ...options] = command;
+    this.#child = spawn(program, options, { stdio: ['ignore', 'pipe', 'pipe'] });
     for (const output of [this.#child.stdout, this.#child.stderr]) {
       output?.on('data', (piece) => {
         this.#output += String(piece);
@@ -39,7 +48,7 @@ export class Baresip {
   }
 
   /** Starts the phone at an address of its own. */
-  static async start(at: SocketAddress): Promise<Baresip> {
+  static async start(at: SocketAddress, { account, nat }: BaresipOptions = {}): Promise<Baresip> {
     const control = { ...at, port: CONTROL_PORT };
     const folder = mkdtempSync(join(tmpdir(), 'rehome-baresip-'));
     const modules = ['g711', 'aufile', 'aubridge', 'ctrl_tcp'].map((name) => `module ${name}.so`);
@@ -52,13 +61,17 @@ export class Baresip {
       'audio_alert aubridge,alert',
       'rtp_stats yes',
       'module_path /usr/lib/baresip/modules',
+      ...(nat ? [`dns_server ${hostPort(nat.nameServer)}`] : []),
       ...modules,
       ...apps,
     ];
     writeFileSync(join(folder, 'config'), `${config.join('\n')}\n`);
-    writeFileSync(join(folder, 'accounts'), `<sip:baresip@${hostPort(at)}>;regint=0;audio_codecs=PCMA\n`);
+    const line = account ?? `<sip:baresip@${hostPort(at)}>;regint=0`;
+    writeFileSync(join(folder, 'accounts'), `${line};audio_codecs=PCMA\n`);
     writeFileSync(join(folder, 'voice.wav'), waveOf(1000));
-    const phone = new Baresip(control, folder);
+    const entry = nat ? ['ip', 'netns', 'exec', nat.namespace] : [];
+    const command = [...entry, 'baresip', '-n', at.address, '-f', folder];
+    const phone = new Baresip({ ...control, address: nat?.router ?? at.address }, folder, command);
     await until(() => phone.#output.includes('baresip is ready'), WITHIN_MS, 'baresip');
     return phone;
   }
@@ -70,6 +83,11 @@ export class Baresip {
     socket.write(`${String(text.length)}:${text},`);
     await once(socket, 'data');
     socket.destroy();
+  }
+
+  /** What it has printed. */
+  get output(): string {
+    return this.#output;
   }
 
   /** The number of packets that it heard in its call; undefined before the end. */

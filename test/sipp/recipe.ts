@@ -6,12 +6,24 @@ interface Target {
   [setting: string]: unknown;
 }
 
-/** A target of the SipCluster on a page of docs/recipes. */
-export function targetOfRecipe(page: string, name: string): Target {
+/** The parts of a SipCluster that a config file has, too. */
+interface Spec {
+  listeners: object[];
+  routes: object[];
+  targets: Target[];
+  registrations?: object;
+}
+
+/** The spec of the SipCluster on a page of docs/recipes. */
+export function specOfRecipe(page: string): Spec {
   const text = readFileSync(new URL(`../../docs/recipes/${page}.md`, import.meta.url), 'utf8');
   const [, yaml = ''] = /^```yaml\n([\s\S]*?)^```$/m.exec(text) ?? [];
-  const { spec } = parse(yaml) as { spec: { targets: Target[] } };
-  const target = spec.targets.find((each) => each.name === name);
+  return (parse(yaml) as { spec: Spec }).spec;
+}
+
+/** A target of that SipCluster. */
+export function targetOfRecipe(page: string, name: string): Target {
+  const target = specOfRecipe(page).targets.find((each) => each.name === name);
   if (!target) throw new Error(`${page} has no target ${name}`);
   return target;
 }
