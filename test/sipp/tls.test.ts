@@ -54,6 +54,8 @@ describe('calls between trunks with mutual TLS and further servers in the route,
       },
     });
     calls = await fleet.hold(CALLS, fleet.pod(0));
+    // An edge leads only inwards.
+    for (const { caller } of calls) caller.dialog.routeSet = [];
     fleet.pod(0).signal('SIGKILL');
     await fleet.allRehomed(calls);
   }, TIMEOUT_MS);
