@@ -13,6 +13,7 @@ import { checkSecuredTargets, securedTarget } from './secured-target.ts';
 import { numberedShards } from './shard-names.ts';
 
 export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.ts';
+export type { OtherPurpose } from './tls-settings.ts';
 export type { RouteConfig } from './route-settings.ts';
 export { formatTarget, type TargetAddress } from './target-address.ts';
 export { calledTargets, listenersByTarget } from './called-targets.ts';

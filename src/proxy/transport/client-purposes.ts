@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import type { OtherPurpose } from '../../schema/tls-settings.ts';
+import type { OtherPurpose } from '../../schema/proxy-config.ts';
 import { extensionsOf } from './certificate-extensions.ts';
 import { certificatesIn } from './pem.ts';
 
@@ -90,7 +90,7 @@ function isSelfIssued(certificate: X509Certificate): boolean {
   const plain = (name: object = {}): string =>
     Object.values(name)
       .flat()
-      .map((value) => String(value).toLowerCase().replace(/\s/g, ''))
+      .map((value) => String(value).toLowerCase().replace(/[^\p{L}\p{N}]/gu, ''))
       .sort()
       .join();
   return plain(issuer) === plain(subject);

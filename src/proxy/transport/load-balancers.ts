@@ -12,15 +12,15 @@ const MAX_WAITING = 1_000;
 export class LoadBalancers {
   readonly #networks: NetworkList;
   readonly #headerMs: number;
-  readonly #refused: HandshakeEvents['refused'];
+  readonly #events: Pick<HandshakeEvents, 'refused'>;
   /** With the address of the balancer; the oldest come first. */
   readonly #waiting = new Map<Socket, string>();
 
   /** `headerMs`: how long a header may take to arrive. */
-  constructor(networks: readonly string[], headerMs: number, refused: HandshakeEvents['refused']) {
+  constructor(networks: readonly string[], headerMs: number, events: Pick<HandshakeEvents, 'refused'>) {
     this.#networks = new NetworkList(networks);
     this.#headerMs = headerMs;
-    this.#refused = refused;
+    this.#events = events;
   }
 
   /** Calls `use` with the client of a new connection from `peer`, unless it is refused. The bytes of the client are unread then. */
@@ -76,7 +76,7 @@ export class LoadBalancers {
 
   #refuse(socket: Socket, address: string, error: Error): void {
     this.#waiting.delete(socket);
-    this.#refused('proxy_header', address, error);
+    this.#events.refused('proxy_header', address, error);
     socket.destroy();
   }
 }

@@ -126,15 +126,8 @@ export class TargetTls {
   domainsOf(server: Server): [string, ...string[]] {
     const target = this.#targetOf(server);
     const name = this.#nameOf(server);
-    const hosts = target?.addresses.map(({ address }) => address) ?? [];
-    const isOwn = target !== undefined && this.#targets.hostsOf(target, server.address).length > 0;
-    const configured = target?.tls?.serverName;
-    // A dialog may name a further server of the target, which has a certificate of its own.
-    if (configured !== undefined)
-      return isOwn || name === undefined || hosts.includes(name) ? [configured] : [configured, name];
-    if (isOwn || name !== undefined) return [name ?? server.address];
-    const [first, ...others] = hosts.filter((host) => isIP(host) === 0);
-    return first === undefined ? [server.address] : [first, ...others, server.address];
+    if (target && this.#targets.hostsOf(target, server.address).length === 0) return furtherDomains(target, server.address, name);
+    return [target?.tls?.serverName ?? name ?? server.address];
   }
 
   /** Whether another target at the address of a server has other certificates, so that a connection of the server may be meant for either. */
@@ -193,6 +186,15 @@ export class TargetTls {
     const host = hosts.find((each) => each === server.serverName) ?? hosts[0] ?? server.serverName;
     return host !== undefined && isIP(host) === 0 ? host : undefined;
   }
+}
+
+/** The domains for a server that a dialog names, and its target does not. `name` is the host in its URI, unless that is its address. */
+function furtherDomains({ addresses, tls }: TargetConfig, address: string, name: string | undefined): [string, ...string[]] {
+  const names = addresses.map((each) => each.address).filter((host) => isIP(host) === 0);
+  if (tls?.serverName !== undefined) return name === undefined || names.includes(name) ? [tls.serverName] : [tls.serverName, name];
+  if (name !== undefined) return [name];
+  const [first, ...others] = names;
+  return first === undefined ? [address] : [first, ...others, address];
 }
 
 function isFor(certificate: PeerCertificate, domain: string): boolean {

@@ -94,7 +94,7 @@ export class TcpListener {
     });
     const { proxyProtocol } = binding;
     this.#balancers =
-      proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events.refused);
+      proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events);
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
     this.#server = createServer(keepAlive, (socket) => {
       this.#accept(socket);

@@ -1,8 +1,10 @@
 import { WebSocket } from 'ws';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { PassThrough } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
+import { LoadBalancers } from '../../../../src/proxy/transport/load-balancers.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
 import type { BoundListener } from '../../../../src/proxy/transport/transports.ts';
 import { pause } from '../../../../workbench/until.ts';
@@ -168,4 +170,16 @@ describe('a listener behind a load balancer', () => {
     expect(pod.drops).toEqual(['tls_handshake', 'tls_rate_limit', 'tls_handshake', 'ws_request']);
     expect(pod.refused).toEqual(attempts.map(([client]) => client));
   });
+});
+
+it('the oldest connection gives way if 1,000 wait for their header', () => {
+  const refusals: string[] = [];
+  const balancers = new LoadBalancers([BALANCER], 10_000, { refused: (reason) => refusals.push(reason) });
+  const sockets = Array.from({ length: 1_001 }, () => new PassThrough());
+  for (const socket of sockets) {
+    closers.push(() => socket.destroy());
+    balancers.findClient(socket, { address: BALANCER, port: 1 }, () => undefined);
+  }
+  expect(sockets.filter(({ destroyed }) => destroyed)).toEqual([sockets[0]]);
+  expect(refusals).toEqual(['proxy_header']);
 });

@@ -90,23 +90,17 @@ describe('a server of a dialog that its target does not list', () => {
   const addresses = ['carrier.example:5061;transport=tls'];
 
   it.each([
-    ['its address', `IP:${EDGE}`, undefined, undefined, 'carrier.example'],
-    ['the name of the target', 'DNS:carrier.example', undefined, undefined, 'carrier.example'],
-    ['the name in its URI', 'DNS:edge.example', undefined, 'edge.example', 'edge.example'],
-    ['the configured server name', 'DNS:sbc.example', 'sbc.example', undefined, 'sbc.example'],
-    [
-      'the name in its URI, beside a configured one',
-      'DNS:edge.example',
-      'sbc.example',
-      'edge.example',
-      'sbc.example',
-    ],
-  ])('gets the client certificate if its own is for %s', async (_, names, configured, serverName, asked) => {
+    ['its address', `IP:${EDGE}`, undefined, undefined],
+    ['the name of the target', 'DNS:carrier.example', undefined, undefined],
+    ['the name in its URI', 'DNS:edge.example', undefined, 'edge.example'],
+    ['the configured server name', 'DNS:sbc.example', 'sbc.example', undefined],
+    ['the name in its URI, beside a configured one', 'DNS:edge.example', 'sbc.example', 'edge.example'],
+  ])('gets the client certificate if its own is for %s', async (_, names, configured, serverName) => {
     const { flow, seen } = await startServer(EDGE, names);
     const tls = { ...tlsOf('account'), ...(configured && { serverName: configured }) };
     const pod = await startPod([{ name: 'carrier', addresses, tls }]);
     expect(await reaches(pod, { ...flow, target: 'carrier', serverName })).toBe(true);
-    expect(seen).toEqual([`DNS:account for ${asked}`]);
+    expect(seen).toEqual([`DNS:account for ${configured ?? serverName ?? 'carrier.example'}`]);
   });
 
   it.each([
