@@ -159,10 +159,10 @@ export class OwnRequests {
     this.hangUp(fork, 1, { done });
   }
 
-  #openAt(flow: Flow, { shard, target }: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
+  #openAt(flow: Flow, { shard }: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
     const { credentials, mesh, transactions } = this.#parts;
     const response = (message: SipMessage): void => {
-      const answer = credentials.answer(message, { text: request.text, flow, target });
+      const answer = credentials.answer(message, { text: request.text, flow });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
     };
     const { branch, method, text } = request;

@@ -161,8 +161,8 @@ export class CalleeSearch {
   }
 
   #failure({ start: { address, logIn, sent } }: InviteAttempt, response: SipMessage): void {
-    const { call, targets } = this.#start;
-    const step = logIn.next(response, { text: sent.text, flow: sent.flow, target: targets.current.target });
+    const { call } = this.#start;
+    const step = logIn.next(response, sent);
     if (step === 'relay') {
       this.#refused(response);
     } else if (step === 'refused' || isHungUp(call)) {

@@ -140,7 +140,7 @@ export class InDialogExchange {
     const connection = connectionOf(receiver);
     const user = {
       response: (message: SipMessage): void => {
-        const answered = { text: sent.text, flow, target: call.record.target };
+        const answered = { text: sent.text, flow };
         if (message.status === 481) this.#receiveUnknown(message, answered);
         else this.#receiveResponse(message, answered);
       },

@@ -99,7 +99,7 @@ export class InitialSubscribe {
       { text, method: request.method, branch, flow, hasNext: targets.hasNext },
       {
         response: (response) => {
-          const sent = { text, flow, target: record.target };
+          const sent = { text, flow };
           if (response.status >= 200) this.#receive(response, sent, { logIn, target });
         },
         failed: () => {

@@ -84,7 +84,7 @@ export class StandaloneRequest {
       return;
     }
     const text = this.#forward(address, { ...hop, credentials: logIn.credentials });
-    const sent = { text, flow: flowTo(address), target: this.#targets.current.target };
+    const sent = { text, flow: flowTo(address) };
     const { method } = this.#server.request;
     this.#parts.transactions.openClient(
       { ...sent, method, branch: hop.branch, hasNext: this.#targets.hasNext },

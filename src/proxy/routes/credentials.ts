@@ -44,8 +44,6 @@ interface ChallengingTarget {
 export interface SentRequest {
   text: string;
   flow: Flow;
-  /** Name of the target of its call. */
-  target: string;
 }
 
 /**

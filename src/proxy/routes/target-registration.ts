@@ -184,7 +184,7 @@ export class TargetRegistration {
       return;
     }
     const { attempt } = sent;
-    const step = attempt.logIn.next(response, { ...sent, target: this.#target.name });
+    const step = attempt.logIn.next(response, sent);
     if (step === 'repeat') this.#send(attempt);
     else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.removed, true);
     else if (step === 'refused')

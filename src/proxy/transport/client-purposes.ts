@@ -90,7 +90,11 @@ function isSelfIssued(certificate: X509Certificate): boolean {
   const plain = (name: object = {}): string =>
     Object.values(name)
       .flat()
-      .map((value) => String(value).toLowerCase().replace(/[^\p{L}\p{N}]/gu, ''))
+      .map((value) =>
+        String(value)
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N}]/gu, ''),
+      )
       .sort()
       .join();
   return plain(issuer) === plain(subject);

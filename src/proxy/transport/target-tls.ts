@@ -126,7 +126,8 @@ export class TargetTls {
   domainsOf(server: Server): [string, ...string[]] {
     const target = this.#targetOf(server);
     const name = this.#nameOf(server);
-    if (target && this.#targets.hostsOf(target, server.address).length === 0) return furtherDomains(target, server.address, name);
+    if (target && this.#targets.hostsOf(target, server.address).length === 0)
+      return furtherDomains(target, server.address, name);
     return [target?.tls?.serverName ?? name ?? server.address];
   }
 
@@ -189,9 +190,14 @@ export class TargetTls {
 }
 
 /** The domains for a server that a dialog names, and its target does not. `name` is the host in its URI, unless that is its address. */
-function furtherDomains({ addresses, tls }: TargetConfig, address: string, name: string | undefined): [string, ...string[]] {
+function furtherDomains(
+  { addresses, tls }: TargetConfig,
+  address: string,
+  name: string | undefined,
+): [string, ...string[]] {
   const names = addresses.map((each) => each.address).filter((host) => isIP(host) === 0);
-  if (tls?.serverName !== undefined) return name === undefined || names.includes(name) ? [tls.serverName] : [tls.serverName, name];
+  if (tls?.serverName !== undefined)
+    return name === undefined || names.includes(name) ? [tls.serverName] : [tls.serverName, name];
   if (name !== undefined) return [name];
   const [first, ...others] = names;
   return first === undefined ? [address] : [first, ...others, address];

@@ -93,8 +93,7 @@ export class TcpListener {
       refused: events.refused,
     });
     const { proxyProtocol } = binding;
-    this.#balancers =
-      proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events);
+    this.#balancers = proxyProtocol && new LoadBalancers(proxyProtocol.from, limits.handshakeMs, events);
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
     this.#server = createServer(keepAlive, (socket) => {
       this.#accept(socket);
