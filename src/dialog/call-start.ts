@@ -41,6 +41,8 @@ export interface LegStart {
 export interface CalleeStart extends LegStart {
   /** The Request-URI there. */
   requestUri: string;
+  /** Values of Route, until a response brings the route set of the dialog (RFC 3261 §8.1.1.1). */
+  routeSet?: string[] | undefined;
 }
 
 /** Input for the record of a new call. */
@@ -104,7 +106,7 @@ export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg
   callee.local = rewriteAddress(caller.remote, rewrites, 'from');
   callee.remote = rewriteAddress(caller.local, rewrites, 'to');
   callee.remoteTag = '';
-  callee.routeSet = [];
+  callee.routeSet = calleeLeg.routeSet ?? [];
   callee.stableContact = start.stableContact ?? '';
   callee.remoteTarget = flat(calleeLeg.requestUri);
   reachAt(callee, calleeLeg);

@@ -8,7 +8,7 @@ export interface RoutedTarget {
 }
 
 /** Request-URI and Route values of a request to a leg's endpoint (RFC 3261 §12.2.1.1). */
-export function routedTarget(leg: Leg): RoutedTarget {
+export function routedTarget(leg: Pick<Leg, 'remoteTarget' | 'routeSet'>): RoutedTarget {
   const [first] = leg.routeSet;
   if (first === undefined || uriParam(uriOf(first), 'lr') !== undefined)
     return { requestUri: leg.remoteTarget, routes: leg.routeSet };

@@ -95,6 +95,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The others get no credentials.',
     },
     {
+      what: 'the Service-Route of a target',
+      constant: ['proxy/routes/service-route.ts', 'MAX_BYTES'],
+      unit: 'bytes',
+      beyond: 'It is ignored.',
+    },
+    {
       what: 'challenges that a pod answers for a new call',
       constant: ['proxy/routes/log-in.ts', 'MAX_CHALLENGES'],
       beyond: 'The credentials count as refused.',

@@ -8,6 +8,7 @@ import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
 import { Reconnections } from './reconnections.ts';
 import { RecordKinds } from './record-kinds.ts';
+import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
 import { StableContacts } from './stable-contacts.ts';
@@ -24,6 +25,7 @@ export interface ClusterLayer {
   readonly placement: NewCallPlacement;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
+  readonly registered: RegisteredServers;
   readonly remote: RemoteTransactions;
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
@@ -54,6 +56,7 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     placement: new NewCallPlacement(shards, mesh, runtime.monotonicMs),
     reconnections: new Reconnections(mesh, peers, runtime.monotonicMs),
     records: new RecordKinds(),
+    registered: new RegisteredServers({ mesh, monotonicMs: runtime.monotonicMs, peers }),
     remote: new RemoteTransactions(runtime.monotonicMs),
     shards,
     sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
@@ -66,7 +69,7 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
 }
 
 function handlePodMessages(layer: ClusterLayer): void {
-  const { addresses, inbox, leaving, peers, reconnections, stalled, unwritable } = layer;
+  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable } = layer;
   inbox.on('accept', (from, { offerId, replaces }) => {
     peers.accepted(from, offerId, replaces);
   });
@@ -76,6 +79,11 @@ function handlePodMessages(layer: ClusterLayer): void {
   inbox.on('addresses', (from, message) => {
     addresses.learn(from, message);
     peers.noteLevel(from, message.level);
+    // Only the regular announcements have a clock.
+    if (message.clock) registered.repeatTo(from);
+  });
+  inbox.on('registered', (_from, message) => {
+    registered.learn(message);
   });
   inbox.on('catchUp', (from, { question }) => {
     stalled.asked(from, question);

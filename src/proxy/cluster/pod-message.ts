@@ -52,6 +52,7 @@ import type { Flow } from '../transport/flow.ts';
  * - `findPhone`: a call of the sender has an endpoint at `flow`. If that is a registered phone with another flow, the owner of its binding
  *   sends `reconnected` to all.
  * - `openNat`: the receiver sends an OPTIONS along the flow of a phone, whose response opens the phone's NAT for the receiver.
+ * - `registered`: the sender has registered `account` at this server of `target`, for `leftMs` more; 0 if the registrar has refused it.
  * - `cannotVote`: the sender cannot write its voter file.
  * - `leaving`: the sender is stopping and takes nothing over any more. It needs the receiver's vote while it still has calls.
  */
@@ -81,6 +82,7 @@ export type PodMessage =
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
   | { kind: 'cannotVote' }
+  | { kind: 'registered'; target: string; account: string; address: string; port: number; serviceRoute: string[]; leftMs: number }
   | { kind: 'written'; id: string; isRefused: boolean }
   | { kind: 'claim'; key: string; isRinging: boolean }
   | { kind: 'claimed'; key: string; isTaken: boolean }
@@ -180,6 +182,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   cannotVote: [24, {}],
   findPhone: [30, { aor: [1, text], contact: [2, text], flow: [3, flowType] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
+  registered: [32, { target: [1, ownText], account: [2, ownText], address: [3, ownText], port: [4, uint], serviceRoute: [5, list(ownText)], leftMs: [6, uint] }],
 });
 
 /** Encodes a message for `Mesh.send`. */

@@ -3,6 +3,7 @@ import { initialCSeq } from '../../dialog/epoch-cseq.ts';
 import { addCredentials, nextMaxForwards } from '../../dialog/forward-request.ts';
 import { viaOf, type Hop } from '../../dialog/hop.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from '../../dialog/rewrite.ts';
+import { routedTarget } from '../../dialog/route-set.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { hideIdentities } from '../../dialog/withheld-identity.ts';
 import { H, MessageEdit, withParam, withTag, type SipMessage } from '../../sip/index.ts';
@@ -99,7 +100,8 @@ export class StandaloneRequest {
     );
   }
 
-  #forward({ requestUri }: CalleeStart, hop: Hop): string {
+  #forward({ requestUri: remoteTarget, routeSet = [] }: CalleeStart, hop: Hop): string {
+    const { requestUri, routes } = routedTarget({ remoteTarget, routeSet });
     const { rewrites } = this.#targets.current;
     const request = withoutRemoved(this.#server.request, rewrites);
     const edit = new MessageEdit(request);
@@ -111,7 +113,8 @@ export class StandaloneRequest {
     edit.set(H.To, rewriteAddress(request.to, rewrites, 'to'));
     edit.setAll(H.Via, [viaOf(hop)]);
     edit.set(H.MaxForwards, String(nextMaxForwards(request)));
-    for (const header of [H.RecordRoute, H.Route, H.ProxyRequire]) edit.remove(header);
+    edit.setAll(H.Route, routes);
+    for (const header of [H.RecordRoute, H.ProxyRequire]) edit.remove(header);
     this.#translation.request(edit, hop);
     hideIdentities(edit, request, hop);
     const mayRepeat = this.#targets.current.mayRepeat === true && logsIn(request);

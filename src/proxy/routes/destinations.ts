@@ -7,13 +7,12 @@ import { H, isSips, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
-import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import { legAt } from '../transport/flow.ts';
 import type { Destination, NextHops } from './next-hop.ts';
 import { serversNamedBy } from './redirect-contacts.ts';
 import { uriAtEndpoint, uriAtPhone, uriAtServer } from './request-uris.ts';
 import type { Route } from './routes.ts';
-import type { Targets } from './targets.ts';
+import type { RoutedServer, Targets } from './targets.ts';
 
 /** A target, and what it gets of a request. */
 export interface RoutedDestination {
@@ -98,8 +97,8 @@ export class Destinations {
   #atServers(
     route: Route,
     request: SipMessage,
-    servers: readonly TargetServer[],
-    uriAt: (server: TargetServer) => string,
+    servers: readonly RoutedServer[],
+    uriAt: (server: RoutedServer) => string,
   ): Destination {
     const { key, mayRepeat, media, rewrites, stableContact, target, via } = route;
     const inOrder = this.#pausedLast(target, servers);
@@ -108,8 +107,8 @@ export class Destinations {
       ? inOrder.filter(({ transport }) => isSecure(transport))
       : inOrder;
     const hops = usable.map((server): CalleeStart => {
-      const { address, port, serverName, transport } = server;
-      const hop = { listener: via, transport, peer: { address, port }, target, requestUri: uriAt(server) };
+      const { address, port, routeSet, serverName, transport } = server;
+      const hop = { listener: via, transport, peer: { address, port }, target, requestUri: uriAt(server), routeSet };
       return serverName === undefined ? hop : { ...hop, serverName };
     });
     const isDown = inOrder[0] !== undefined && this.#rank(target, inOrder[0]) > 0;
@@ -121,13 +120,13 @@ export class Destinations {
   }
 
   /** A pause only changes the order, so that the 503 for one callee does not take the whole target away. */
-  #pausedLast(target: string, servers: readonly TargetServer[]): readonly TargetServer[] {
+  #pausedLast(target: string, servers: readonly RoutedServer[]): readonly RoutedServer[] {
     if (!servers.some((server) => this.#parts.paused.has(server))) return servers;
     return servers.toSorted((one, other) => this.#rank(target, one) - this.#rank(target, other));
   }
 
   /** 0 for a server that is available, 1 for a paused one, 2 for one whose probes fail. */
-  #rank(target: string, server: TargetServer): number {
+  #rank(target: string, server: RoutedServer): number {
     return this.#parts.targets.isDown(target, server) ? 2 : Number(this.#parts.paused.has(server));
   }
 

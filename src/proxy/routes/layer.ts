@@ -34,7 +34,7 @@ export function newRoutesLayer(
 ): RoutesLayer {
   const { config, limitReports, runtime, touchReport } = base;
   const { connections, knownTargets, listeners, named, names, targetHosts } = transport;
-  const { addresses, mesh, reconnections, shards } = cluster;
+  const { addresses, mesh, reconnections, registered, shards } = cluster;
   const credentials = new Credentials(runtime, config.targets, targetHosts);
   const nextHops = new NextHops({
     addresses,
@@ -48,7 +48,7 @@ export function newRoutesLayer(
     reconnections,
     targetHosts,
   });
-  const targets = new Targets(runtime, { listeners, targetHosts, transactions: transactions.table });
+  const targets = new Targets(runtime, { listeners, registered, targetHosts, transactions: transactions.table });
   return {
     chooser,
     credentials,
@@ -62,6 +62,7 @@ export function newRoutesLayer(
       credentials,
       listeners,
       mesh,
+      registered,
       shards,
       targetHosts,
       touchReport,

@@ -1,11 +1,13 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import type { Hop } from '../../dialog/hop.ts';
+import type { PeerAddress } from '../../dialog/record.ts';
 import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetConfig } from '../../schema/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { RegisteredServers, TargetAccount } from '../cluster/registered-servers.ts';
 import { expiresIn } from '../phones/registered-contact.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
@@ -16,6 +18,8 @@ import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
 import { registeredContacts, type KnownAddresses } from './registered-contacts.ts';
+import { beginningWith } from './server-order.ts';
+import { serviceRouteIn } from './service-route.ts';
 
 /** A target that wants a REGISTER. */
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
@@ -24,6 +28,7 @@ export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'regi
 export interface RegistrationParts extends KnownAddresses {
   readonly connections: SipConnections;
   readonly credentials: Credentials;
+  readonly registered: RegisteredServers;
   readonly targetHosts: TargetHosts;
   readonly transactions: Transactions;
 }
@@ -79,8 +84,11 @@ export class TargetRegistration {
   readonly #parts: RegistrationParts;
   readonly #target: RegisteringTarget;
   readonly #user: RegistrationUser;
+  readonly #account: TargetAccount;
   readonly #ids: { callId: string; fromTag: string };
   #expiresSeconds: number;
+  /** The server that last had the registration of the cluster. It is tried first. */
+  #server: PeerAddress | undefined;
   #cseq = 0;
   #failures = 0;
   #untilMs = -Infinity;
@@ -96,6 +104,8 @@ export class TargetRegistration {
     this.#parts = parts;
     this.#target = target;
     this.#user = user;
+    this.#account = { target: target.name, account: target.register.address };
+    this.#server = parts.registered.of(this.#account);
     this.#ids = { callId: runtime.random.hex(32), fromTag: runtime.random.hex(16) };
     this.#expiresSeconds = target.register.expiresSeconds;
   }
@@ -117,6 +127,7 @@ export class TargetRegistration {
   /** Leaves the registration to the next owner of the shard, which removes this pod's Contact. */
   stop(): void {
     this.#isStopped = true;
+    this.#parts.registered.leave(this.#target.name);
     if (this.#timer) this.#runtime.wheel.clear(this.#timer);
     if (this.#client) this.#parts.transactions.giveUp(this.#client);
     this.#runtime.metrics.targetRegistered.remove({ target: this.#target.name });
@@ -164,7 +175,7 @@ export class TargetRegistration {
     const { addresses, register } = this.#target;
     const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
     const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
-    return addresses.flatMap((each) => targetHosts.serversAt(each, choice));
+    return beginningWith(this.#server, addresses.flatMap((each) => targetHosts.serversAt(each, choice)));
   }
 
   #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
@@ -187,13 +198,19 @@ export class TargetRegistration {
     const step = attempt.logIn.next(response, sent);
     if (step === 'repeat') this.#send(attempt);
     else if (!attempt.isLonger && this.#isTooBrief(response)) this.#begin(attempt.removed, true);
-    else if (step === 'refused')
-      this.#fail('it refuses the credentials', { firstMs: FIRST_DELAY_MS.refused });
-    else {
-      const firstMs = UNAVAILABLE.has(status) ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused;
-      const atLeastMs = 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0);
-      this.#fail(`it answers ${String(status)} ${reasonPhrase(status)}`, { firstMs, atLeastMs });
-    }
+    else this.#rejected(response, step === 'refused');
+  }
+
+  #rejected(response: SipMessage, isForCredentials: boolean): void {
+    const { status } = response;
+    const isUnavailable = UNAVAILABLE.has(status);
+    // RFC 3608 §6.1: a refusal ends the Service-Route.
+    if (!isUnavailable) this.#parts.registered.end(this.#account);
+    const why = isForCredentials ? 'it refuses the credentials' : `it answers ${String(status)} ${reasonPhrase(status)}`;
+    this.#fail(why, {
+      firstMs: isUnavailable ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused,
+      atLeastMs: 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0),
+    });
   }
 
   /** Whether the registrar wants a longer registration, which it then gets (RFC 3261 §10.2.8). */
@@ -217,15 +234,26 @@ export class TargetRegistration {
       log.info('registered at target', { code: 'REGISTERED', target: this.#target.name });
     this.#untilMs = monotonicMs() + grantedMs;
     this.#failures = 0;
+    this.#share(response, flow, grantedMs);
     this.#settle('');
     this.#renew(flow, monotonicMs() + grantedMs * (0.5 + 0.4 * random.next()));
     if (attempt.removed.length === 0 && this.#removesOthers && stale.length > 0)
       this.#begin(stale.slice(0, MAX_REMOVED));
   }
 
+  /** Lets all pods send their requests to this server, along its Service-Route. */
+  #share(response: SipMessage, { address, port }: Flow, grantedMs: number): void {
+    const { target } = this.#account;
+    const serviceRoute = serviceRouteIn(response);
+    if (!serviceRoute) this.#runtime.log.warn('unusable Service-Route; sending no Route', { code: 'SERVICE_ROUTE_IGNORED', target });
+    this.#server = { address, port };
+    this.#parts.registered.set(this.#account, { address, port, serviceRoute: serviceRoute ?? [] }, grantedMs);
+  }
+
   /** A 2xx lists all bindings (RFC 3261 §10.3), so the pod has none. */
   #unlisted({ removed }: Attempt, grantedMs: number): void {
     this.#untilMs = -Infinity;
+    this.#parts.registered.end(this.#account);
     if (removed.length > 0) {
       this.#removesOthers = false;
       this.#fail('it lists no Contact of this pod after the removal of others');

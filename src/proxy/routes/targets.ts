@@ -9,8 +9,10 @@ import {
 } from '../../schema/proxy-config.ts';
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { RegisteredServers } from '../cluster/registered-servers.ts';
 import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import { AddressProber, type ProbedAddress, type ProberParts } from './address-prober.ts';
+import { beginningWith } from './server-order.ts';
 
 /** The probes follow changes in DNS at most this often, in ms. */
 const NAMES_PAUSE_MS = 250;
@@ -31,7 +33,14 @@ export interface ListenerTarget {
 
 /** Dependencies of `Targets`. */
 export interface TargetParts extends ProberParts {
+  readonly registered: RegisteredServers;
   readonly targetHosts: TargetHosts;
+}
+
+/** A server that a request may be sent to. */
+export interface RoutedServer extends TargetServer {
+  /** The Service-Route that the registrar of the target has named. */
+  routeSet?: string[];
 }
 
 /** The order in which the servers of a target are tried. Probes those that have a probe, and puts unavailable ones last. */
@@ -42,6 +51,8 @@ export class Targets {
   readonly #probed = new Map<string, { prober: AddressProber; labels: Labels }>();
   /** Names of the targets that are balanced by Call-ID. */
   #balanced: ReadonlySet<string> = new Set();
+  /** The addresses of record that are registered, by target. */
+  #accounts: ReadonlyMap<string, string> = new Map();
   #routed: Routed | undefined;
   #names: 'quiet' | 'changed' | 'changed again' = 'quiet';
 
@@ -71,13 +82,23 @@ export class Targets {
   /** The servers in the order in which they are tried for a request. */
   inOrder(
     { addresses, target, via }: ListenerTarget,
-    { callId, requestUri }: Pick<SipMessage, 'callId' | 'requestUri'>,
-  ): readonly TargetServer[] {
+    { callId, method, requestUri }: Pick<SipMessage, 'callId' | 'method' | 'requestUri'>,
+  ): readonly RoutedServer[] {
     const balanced = this.#balanced.has(target) ? byCallId(addresses, callId) : addresses;
-    const servers = this.#serversAt(balanced, via, callId, isSips(requestUri));
+    const all = this.#serversAt(balanced, via, callId, isSips(requestUri));
+    // A phone that registers has an account of its own.
+    const servers = method === 'REGISTER' ? all : this.#asRegistered(target, all);
     if (this.#probed.size === 0) return servers;
     const down = servers.filter((server) => this.isDown(target, server));
     return down.length === 0 ? servers : [...servers.filter((server) => !down.includes(server)), ...down];
+  }
+
+  /** Carriers take requests only at the server that has the registration, and along its Service-Route (RFC 3608 §6.1). */
+  #asRegistered(target: string, servers: readonly TargetServer[]): readonly RoutedServer[] {
+    const account = this.#accounts.get(target);
+    const registered = account === undefined ? undefined : this.#parts.registered.of({ target, account });
+    if (!registered) return servers;
+    return beginningWith(registered, servers).map((server) => ({ ...server, routeSet: registered.serviceRoute }));
   }
 
   /** Whether the probes of a server fail. */
@@ -110,6 +131,7 @@ export class Targets {
     this.#routed = routed;
     const balanced = routed.targets.filter(({ balance }) => balance === 'CallId');
     this.#balanced = new Set(balanced.map(({ name }) => name));
+    this.#accounts = new Map(routed.targets.flatMap(({ name, register }) => (register ? [[name, register.address]] : [])));
     const wanted = new Map(this.#addressesIn(routed).map((each) => [keyOf(each.target, each.address), each]));
     for (const [key, { prober, labels }] of this.#probed) {
       if (wanted.has(key)) continue;

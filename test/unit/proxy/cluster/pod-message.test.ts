@@ -35,6 +35,7 @@ const message: fc.Arbitrary<PodMessage> = fc.oneof(
   fc.record({ kind: fc.constant('accept' as const), offerId: fc.nat() }),
   fc.record({ kind: fc.constant('emit' as const), flow, text }),
   fc.record({ kind: fc.constant('connected' as const), flow }),
+  fc.record({ kind: fc.constant('registered' as const), target: fc.string(), account: fc.string(), address: fc.string(), port: fc.nat(65_535), serviceRoute: fc.array(text), leftMs: fc.nat() }),
   fc.record({ kind: fc.constant('copied' as const), key: text }),
   fc.record({ kind: fc.constant('adopt' as const), record }),
   fc.record({ kind: fc.constant('ended' as const), shard: fc.string(), id: fc.string(), line: text }),

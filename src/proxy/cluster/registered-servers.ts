@@ -1,0 +1,90 @@
+import type { PeerAddress } from '../../dialog/record.ts';
+import type { MeshLinks, Peers } from './peers.ts';
+import type { PodMessage } from './pod-message.ts';
+
+/** An account at a target. */
+export interface TargetAccount {
+  /** Name of the target. */
+  readonly target: string;
+  /** Address of record, as user@domain. */
+  readonly account: string;
+}
+
+/** Where an account is registered. */
+export interface RegisteredServer extends PeerAddress {
+  /** Values of Route for its requests (RFC 3608). */
+  readonly serviceRoute: string[];
+}
+
+/** A registration, and when it expires on the monotonic clock. */
+interface Registration extends TargetAccount, RegisteredServer {
+  readonly untilMs: number;
+}
+
+/** Dependencies of `RegisteredServers`. */
+export interface RegisteredServerParts {
+  readonly mesh: Pick<MeshLinks, 'alivePods'>;
+  readonly monotonicMs: () => number;
+  readonly peers: Peers;
+}
+
+/**
+ * The servers at which the cluster is registered. One pod registers at a target and all send calls there, so it tells the
+ * others. They keep what it has said until the registration expires, even if that pod dies.
+ */
+export class RegisteredServers {
+  readonly #parts: RegisteredServerParts;
+  /** By target: those that this pod keeps up, and those of other pods. */
+  readonly #own = new Map<string, Registration>();
+  readonly #heard = new Map<string, Registration>();
+
+  constructor(parts: RegisteredServerParts) {
+    this.#parts = parts;
+  }
+
+  /** Undefined if the account is not registered. */
+  of({ account, target }: TargetAccount): RegisteredServer | undefined {
+    const known = this.#own.get(target) ?? this.#heard.get(target);
+    return known?.account === account && known.untilMs > this.#parts.monotonicMs() ? known : undefined;
+  }
+
+  /** This pod has registered the account for this time. */
+  set(account: TargetAccount, server: RegisteredServer, lastsMs: number): void {
+    const { mesh, monotonicMs } = this.#parts;
+    const registration = { ...account, ...server, untilMs: monotonicMs() + lastsMs };
+    this.#own.set(account.target, registration);
+    for (const pod of mesh.alivePods()) this.#send(pod, registration);
+  }
+
+  /** The registrar has refused the account. */
+  end(account: TargetAccount): void {
+    const known = this.of(account);
+    if (known) this.set(account, known, 0);
+  }
+
+  /** This pod no longer registers at the target. Its registration counts until another pod reports one. */
+  leave(target: string): void {
+    const own = this.#own.get(target);
+    if (own) this.#heard.set(target, own);
+    this.#own.delete(target);
+  }
+
+  /** Repeats the registrations of this pod to another one, which may be new or have missed them. */
+  repeatTo(pod: string): void {
+    for (const registration of this.#own.values()) this.#send(pod, registration);
+    const nowMs = this.#parts.monotonicMs();
+    for (const [target, { untilMs }] of this.#heard) if (untilMs <= nowMs) this.#heard.delete(target);
+  }
+
+  /** Takes the report of another pod. */
+  learn({ account, address, leftMs, port, serviceRoute, target }: PodMessage & { kind: 'registered' }): void {
+    const untilMs = this.#parts.monotonicMs() + leftMs;
+    this.#heard.set(target, { target, account, address, port, serviceRoute, untilMs });
+  }
+
+  #send(pod: string, { untilMs, ...registration }: Registration): void {
+    const { monotonicMs, peers } = this.#parts;
+    const leftMs = Math.max(0, Math.floor(untilMs - monotonicMs()));
+    if (!peers.isOutdated(pod)) peers.send(pod, { kind: 'registered', ...registration, leftMs });
+  }
+}

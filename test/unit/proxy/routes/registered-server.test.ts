@@ -1,0 +1,157 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
+import { buildResponse, H, type HeaderLine, type SipMessage } from '../../../../src/sip/index.ts';
+import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
+import { CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
+
+const [FIRST, SECOND] = ['198.51.100.1', '198.51.100.2'];
+const ROUTE = ['<sip:orig@edge.carrier.example;lr>', '<sip:core.carrier.example;lr;token=7>', '<sip:as.carrier.example;lr>'];
+const SERVICE_ROUTE: HeaderLine[] = [
+  [H.ServiceRoute, ROUTE.slice(0, 2).join(', ')],
+  [H.ServiceRoute, ROUTE[2] ?? ''],
+];
+const GRANTED_MS = 60_000;
+
+/** It registers. */
+let owner: TestPod;
+
+function newPod(account = 'account@carrier.example'): TestPod {
+  const methods = ['INVITE', 'MESSAGE', 'OPTIONS', 'SUBSCRIBE', 'REGISTER'];
+  const config = proxyConfig({
+    routes: [{ from: 'public', match: { methods }, to: 'carrier', via: 'trunk' }],
+    targets: [{ name: 'carrier', addresses: [FIRST, SECOND], register: { address: account, via: 'trunk' } }],
+  });
+  const pod = new TestPod(config);
+  pod.mesh.setAlive('b');
+  pod.pod.routes.targets.start(config);
+  return pod;
+}
+
+function answerRegister(address: string, status: number, headers: HeaderLine[] = []): void {
+  const register = owner.sentTo(address, 'REGISTER').at(-1);
+  if (!register) throw new Error(`${address} has got no REGISTER`);
+  const contact: HeaderLine = [H.Contact, '<sip:account@10.0.0.1:5060>;expires=60'];
+  owner.receive(buildResponse(register, status, { headers: [contact, ...headers], toTag: 'r' }));
+}
+
+/** Gives a pod what the owner has reported since the last time. */
+function hear(pod: TestPod): TestPod {
+  for (const { message } of owner.mesh.sent.splice(0))
+    if (message.kind === 'registered') pod.pod.cluster.inbox.receive('b', encodePodMessage(message));
+  return pod;
+}
+
+/** The server that a pod sends a new request to, and its Route. */
+function wayOf(pod: TestPod, method = 'INVITE'): [string, string[]] | undefined {
+  pod.sent.length = 0;
+  const text = requestText(method, 'sip:100@carrier.example', { branch: pod.runtime.random.hex(8) });
+  pod.receive(text.replace('Call-ID: x', `Call-ID: ${pod.runtime.random.hex(8)}\r\nEvent: dialog`));
+  const [way] = [FIRST, SECOND].flatMap((address) =>
+    pod.sentTo(address, method).map((request): [string, string[]] => [address, request.list(H.Route)]),
+  );
+  return way;
+}
+
+function renew(status: number, headers: HeaderLine[] = []): void {
+  const count = owner.sentTo(SECOND, 'REGISTER').length;
+  for (let ms = 0; ms < GRANTED_MS && owner.sentTo(SECOND, 'REGISTER').length === count; ms += 1_000) owner.clock.advance(1_000);
+  answerRegister(SECOND, status, headers);
+}
+
+beforeEach(() => {
+  owner = newPod();
+  owner.pod.routes.targetRegistrations.start();
+  answerRegister(FIRST, 503);
+  owner.clock.advance(1_000);
+  answerRegister(SECOND, 200, SERVICE_ROUTE);
+});
+
+describe('the server at which a pod has registered', () => {
+  test.each(['INVITE', 'MESSAGE', 'OPTIONS', 'SUBSCRIBE'])('gets each %s of each pod, with the Service-Route', (method) => {
+    expect([wayOf(owner, method), wayOf(hear(newPod()), method)]).toEqual([[SECOND, ROUTE], [SECOND, ROUTE]]);
+  });
+
+  test('means nothing for the REGISTER of a phone, or for another account', () => {
+    expect(wayOf(owner, 'REGISTER')).toEqual([FIRST, []]);
+    expect(wayOf(hear(newPod('other@carrier.example')))).toEqual([FIRST, []]);
+  });
+
+  test('is followed by the other servers if it fails', () => {
+    wayOf(owner);
+    owner.answer(owner.sentTo(SECOND, 'INVITE')[0], 503);
+    expect(owner.sentTo(SECOND, 'ACK')[0]?.list(H.Route)).toEqual(ROUTE);
+    expect(owner.sentTo(FIRST, 'INVITE')).toHaveLength(1);
+  });
+
+  test('gets the requests within a call along the route set of that call', () => {
+    wayOf(owner);
+    const invite = owner.sentTo(SECOND, 'INVITE')[0] as SipMessage;
+    const headers: HeaderLine[] = [[H.Contact, `<sip:${SECOND}>`]];
+    owner.receive(buildResponse(invite, 200, { headers, toTag: 'far' }), { ...CALLER, listener: 'trunk' });
+    for (const call of owner.pod.calls.table.values()) owner.receive(callersRequest(call, 'ACK', 1));
+    expect(owner.sentTo(SECOND, 'ACK').map((ack) => ack.list(H.Route))).toEqual([[]]);
+  });
+
+  test('gets the renewal, whose 200 replaces the route', () => {
+    renew(200);
+    expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(1);
+    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([[SECOND, []], [SECOND, []]]);
+  });
+
+  test.each([
+    [403, [FIRST, []]],
+    [500, [SECOND, ROUTE]],
+  ])('after a renewal that gets %i is %j', (status, way) => {
+    renew(status);
+    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([way, way]);
+  });
+
+  test.each(['<tel:+4930123>', '<sip:a;lr', `<sip:${'a'.repeat(2_000)}@b;lr>`])('gets no Route if the Service-Route has %.20s', (value) => {
+    renew(200, [...SERVICE_ROUTE, [H.ServiceRoute, value]]);
+    expect(wayOf(owner)).toEqual([SECOND, []]);
+  });
+});
+
+describe('another pod', () => {
+  function announce(level?: number): void {
+    const clock = owner.runtime.clock.read();
+    owner.pod.cluster.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, level });
+  }
+
+  test('keeps the server and the route until the registration expires, though it hears no more', () => {
+    const other = hear(newPod());
+    other.clock.advance(GRANTED_MS - 1);
+    expect(wayOf(other)).toEqual([SECOND, ROUTE]);
+    other.clock.advance(1);
+    expect(wayOf(other)).toEqual([FIRST, []]);
+  });
+
+  test('that takes over the shard registers at the same server', () => {
+    const other = hear(newPod());
+    other.mesh.lose(SHARD, 'b');
+    other.pod.routes.targetRegistrations.start();
+    other.mesh.owners.set(SHARD, 'a');
+    other.events.dispatch(takenOver([]));
+    expect([FIRST, SECOND].map((address) => other.sentTo(address, 'REGISTER').length)).toEqual([0, 1]);
+  });
+
+  test('that starts later is told as soon as it announces itself', () => {
+    owner.mesh.sent.length = 0;
+    announce(1);
+    expect(wayOf(hear(newPod()))).toEqual([SECOND, ROUTE]);
+  });
+
+  test('of a release without the message does not get it', () => {
+    owner.mesh.sent.length = 0;
+    announce();
+    renew(200, SERVICE_ROUTE);
+    expect(owner.mesh.sent.filter(({ message }) => message.kind === 'registered')).toEqual([]);
+  });
+
+  test('hears nothing more from a former owner, which itself goes on using the route', () => {
+    owner.pod.routes.targetRegistrations.stop();
+    owner.mesh.sent.length = 0;
+    announce(1);
+    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([[SECOND, ROUTE], [FIRST, []]]);
+  });
+});
