@@ -4,6 +4,7 @@ import { endpointParameters } from '../../dialog/endpoint-parameters.ts';
 import { namesOtherAgents } from '../../dialog/forward-response.ts';
 import { transportParameter, type LegHop } from '../../dialog/hop.ts';
 import { H, isSips, type MessageEdit, type SipMessage } from '../../sip/index.ts';
+import type { Destination } from '../routes/next-hop.ts';
 import type { Translation } from './standalone-request.ts';
 
 /** Methods that get a Contact even if their sender has written none: RFC 6665 requires it, and trunks refuse an OPTIONS without. */
@@ -20,10 +21,10 @@ export class ContactTranslation implements Translation {
     this.#senderHop = senderHop;
   }
 
-  request(edit: MessageEdit, hop: LegHop): void {
+  request(edit: MessageEdit, hop: LegHop, { stableContact = '' }: Destination): void {
     const request = this.#request;
     if (request.has(H.Contact) || ALWAYS_WITH_CONTACT.has(request.method))
-      edit.set(H.Contact, this.#contactFor(request, hop));
+      edit.set(H.Contact, this.#contactFor(request, { ...hop, contact: stableContact || hop.contact }));
   }
 
   response(edit: MessageEdit, response: SipMessage): void {

@@ -9,6 +9,7 @@ import { hideIdentities } from '../../dialog/withheld-identity.ts';
 import { H, MessageEdit, withParam, withTag, type SipMessage } from '../../sip/index.ts';
 import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
+import type { Destination } from '../routes/next-hop.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
@@ -26,7 +27,7 @@ export interface StandaloneRequestParts {
 
 /** What a method changes in its request and final response, besides what every relayed message needs. */
 export interface Translation {
-  request(edit: MessageEdit, hop: Hop): void;
+  request(edit: MessageEdit, hop: Hop, destination: Destination): void;
   response(edit: MessageEdit, response: SipMessage): void;
   /** Set by `response` if the pod has no room for what was accepted, so that the sender gets 503. */
   readonly isRefused?: boolean;
@@ -115,7 +116,7 @@ export class StandaloneRequest {
     edit.set(H.MaxForwards, String(nextMaxForwards(request)));
     edit.setAll(H.Route, routes);
     for (const header of [H.RecordRoute, H.ProxyRequire]) edit.remove(header);
-    this.#translation.request(edit, hop);
+    this.#translation.request(edit, hop, this.#targets.current);
     hideIdentities(edit, request, hop);
     const mayRepeat = this.#targets.current.mayRepeat === true && logsIn(request);
     const cseq = (mayRepeat ? initialCSeq(request.cseq, true) : request.cseq) + this.#repeats;

@@ -1,5 +1,4 @@
 import type { Hop } from '../../dialog/hop.ts';
-import type { Rewrite } from '../../dialog/rewrite.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetProbe } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -7,7 +6,7 @@ import type { ClientHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { writeProbe } from './probe-request.ts';
+import { writeProbe, type CallTraits } from './probe-request.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;
@@ -26,8 +25,7 @@ export interface ProbedAddress {
   via: string;
   address: TargetServer;
   probe: TargetProbe;
-  /** Rules of the route and of the target, in this order. */
-  rewrites: readonly Rewrite[];
+  calls: CallTraits;
 }
 
 /** Probes one address with OPTIONS (RFC 3261 §11), one request at a time. */
@@ -93,8 +91,8 @@ export class AddressProber {
   };
 
   #send(probe: number, hop: Hop): ClientHandle {
-    const { address, rewrites, target, via } = this.#probed;
-    const text = writeProbe(address, rewrites, hop, this.#runtime.random);
+    const { address, calls, target, via } = this.#probed;
+    const text = writeProbe(address, calls, hop, this.#runtime.random);
     return this.#parts.transactions.openClient(
       { text, method: 'OPTIONS', branch: hop.branch, flow: { listener: via, ...address, target } },
       {

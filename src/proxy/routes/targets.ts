@@ -156,7 +156,7 @@ export class Targets {
         const byListener = senders.get(name) ?? new Map<string, RouteConfig>();
         if (!byListener.has(route.via)) senders.set(name, byListener.set(route.via, route));
       }
-    return targets.flatMap(({ addresses, name: target, probe, rewrite }) => {
+    return targets.flatMap(({ addresses, contact, name: target, probe, rewrite }) => {
       if (probe === undefined) return [];
       const leading = [...(senders.get(target)?.values() ?? [])];
       return addresses.flatMap((address) => {
@@ -165,12 +165,13 @@ export class Targets {
         if (route === undefined) return [];
         const { via } = route;
         const rewrites = [route.rewrite, rewrite].filter((each) => each !== undefined);
+        const calls = { rewrites, stableContact: contact };
         return this.#serversAt([address], via).map((server) => ({
           target,
           via,
           address: server,
           probe,
-          rewrites,
+          calls,
         }));
       });
     });

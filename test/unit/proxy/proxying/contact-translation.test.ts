@@ -33,6 +33,11 @@ describe('a request outside dialogs', () => {
     expect(response?.list(H.Contact)).toEqual(['<sip:203.0.113.1:5060>;isfocus']);
   });
 
+  test('has the Contact that calls to its target have', () => {
+    const targets = [{ name: 'pbx', addresses: [PBX], contact: 'sbc.example:5060' }];
+    expect(relayed('OPTIONS', '', { targets }).list(H.Contact)).toEqual(['<sip:sbc.example:5060>']);
+  });
+
   test('without a Contact gets one only if its receiver needs it', () => {
     expect(METHODS.filter((method) => relayed(method, '').has(H.Contact))).toEqual(['OPTIONS', 'NOTIFY']);
     expect(answered(relayed('MESSAGE', ''), 200)?.has(H.Contact)).toBe(false);

@@ -32,6 +32,11 @@ describe('a probe', () => {
     expect(probe?.list(H.Allow)).toContain('REFER');
   });
 
+  test('has the Contact that calls to the target have', async () => {
+    const probe = await firstOwn('OPTIONS', { contact: 'sbc.example:5060' });
+    expect(probe?.list(H.Contact)).toEqual(['<sip:sbc.example:5060>']);
+  });
+
   test('has the domains, the From and the headers of a call, but is for no user', async () => {
     const domain = 'tenant.example';
     const rewrite = { requestUri: { user: 'agent', domain }, from: { user: 'account', domain } };
