@@ -82,7 +82,15 @@ export type PodMessage =
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
   | { kind: 'cannotVote' }
-  | { kind: 'registered'; target: string; account: string; address: string; port: number; serviceRoute: string[]; leftMs: number }
+  | {
+      kind: 'registered';
+      target: string;
+      account: string;
+      address: string;
+      port: number;
+      serviceRoute: string[];
+      leftMs: number;
+    }
   | { kind: 'written'; id: string; isRefused: boolean }
   | { kind: 'claim'; key: string; isRinging: boolean }
   | { kind: 'claimed'; key: string; isTaken: boolean }
@@ -182,7 +190,17 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   cannotVote: [24, {}],
   findPhone: [30, { aor: [1, text], contact: [2, text], flow: [3, flowType] }],
   openNat: [31, { contact: [1, text], flow: [2, flowType] }],
-  registered: [32, { target: [1, ownText], account: [2, ownText], address: [3, ownText], port: [4, uint], serviceRoute: [5, list(ownText)], leftMs: [6, uint] }],
+  registered: [
+    32,
+    {
+      target: [1, ownText],
+      account: [2, ownText],
+      address: [3, ownText],
+      port: [4, uint],
+      serviceRoute: [5, list(ownText)],
+      leftMs: [6, uint],
+    },
+  ],
 });
 
 /** Encodes a message for `Mesh.send`. */

@@ -108,7 +108,14 @@ export class Destinations {
       : inOrder;
     const hops = usable.map((server): CalleeStart => {
       const { address, port, routeSet, serverName, transport } = server;
-      const hop = { listener: via, transport, peer: { address, port }, target, requestUri: uriAt(server), routeSet };
+      const hop = {
+        listener: via,
+        transport,
+        peer: { address, port },
+        target,
+        requestUri: uriAt(server),
+        routeSet,
+      };
       return serverName === undefined ? hop : { ...hop, serverName };
     });
     const isDown = inOrder[0] !== undefined && this.#rank(target, inOrder[0]) > 0;

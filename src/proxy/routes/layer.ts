@@ -48,7 +48,12 @@ export function newRoutesLayer(
     reconnections,
     targetHosts,
   });
-  const targets = new Targets(runtime, { listeners, registered, targetHosts, transactions: transactions.table });
+  const targets = new Targets(runtime, {
+    listeners,
+    registered,
+    targetHosts,
+    transactions: transactions.table,
+  });
   return {
     chooser,
     credentials,

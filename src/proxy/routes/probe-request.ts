@@ -25,7 +25,11 @@ export function writeProbe(
   random: RandomSource,
 ): string {
   const uri = `sip:${uriHost ?? formatHostPort(address, port)}${transportParameter(hop.transport)}`;
-  const text = writeOptions(inDomainOf('requestUri', uri, rewrites), { ...hop, contact: stableContact ?? hop.contact }, random);
+  const text = writeOptions(
+    inDomainOf('requestUri', uri, rewrites),
+    { ...hop, contact: stableContact ?? hop.contact },
+    random,
+  );
   const options = parseMessage(text);
   if (!(options instanceof SipMessage)) return text;
   const edit = new MessageEdit(options);

@@ -175,7 +175,10 @@ export class TargetRegistration {
     const { addresses, register } = this.#target;
     const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
     const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
-    return beginningWith(this.#server, addresses.flatMap((each) => targetHosts.serversAt(each, choice)));
+    return beginningWith(
+      this.#server,
+      addresses.flatMap((each) => targetHosts.serversAt(each, choice)),
+    );
   }
 
   #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
@@ -206,7 +209,9 @@ export class TargetRegistration {
     const isUnavailable = UNAVAILABLE.has(status);
     // RFC 3608 §6.1: a refusal ends the Service-Route.
     if (!isUnavailable) this.#parts.registered.end(this.#account);
-    const why = isForCredentials ? 'it refuses the credentials' : `it answers ${String(status)} ${reasonPhrase(status)}`;
+    const why = isForCredentials
+      ? 'it refuses the credentials'
+      : `it answers ${String(status)} ${reasonPhrase(status)}`;
     this.#fail(why, {
       firstMs: isUnavailable ? FIRST_DELAY_MS.unavailable : FIRST_DELAY_MS.refused,
       atLeastMs: 1_000 * (parseDeltaSeconds(response.get(H.RetryAfter) ?? '') ?? 0),
@@ -245,7 +250,11 @@ export class TargetRegistration {
   #share(response: SipMessage, { address, port }: Flow, grantedMs: number): void {
     const { target } = this.#account;
     const serviceRoute = serviceRouteIn(response);
-    if (!serviceRoute) this.#runtime.log.warn('unusable Service-Route; sending no Route', { code: 'SERVICE_ROUTE_IGNORED', target });
+    if (!serviceRoute)
+      this.#runtime.log.warn('unusable Service-Route; sending no Route', {
+        code: 'SERVICE_ROUTE_IGNORED',
+        target,
+      });
     this.#server = { address, port };
     this.#parts.registered.set(this.#account, { address, port, serviceRoute: serviceRoute ?? [] }, grantedMs);
   }

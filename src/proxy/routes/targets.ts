@@ -98,7 +98,10 @@ export class Targets {
     const account = this.#accounts.get(target);
     const registered = account === undefined ? undefined : this.#parts.registered.of({ target, account });
     if (!registered) return servers;
-    return beginningWith(registered, servers).map((server) => ({ ...server, routeSet: registered.serviceRoute }));
+    return beginningWith(registered, servers).map((server) => ({
+      ...server,
+      routeSet: registered.serviceRoute,
+    }));
   }
 
   /** Whether the probes of a server fail. */
@@ -131,7 +134,9 @@ export class Targets {
     this.#routed = routed;
     const balanced = routed.targets.filter(({ balance }) => balance === 'CallId');
     this.#balanced = new Set(balanced.map(({ name }) => name));
-    this.#accounts = new Map(routed.targets.flatMap(({ name, register }) => (register ? [[name, register.address]] : [])));
+    this.#accounts = new Map(
+      routed.targets.flatMap(({ name, register }) => (register ? [[name, register.address]] : [])),
+    );
     const wanted = new Map(this.#addressesIn(routed).map((each) => [keyOf(each.target, each.address), each]));
     for (const [key, { prober, labels }] of this.#probed) {
       if (wanted.has(key)) continue;

@@ -5,7 +5,11 @@ import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
 import { CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
 const [FIRST, SECOND] = ['198.51.100.1', '198.51.100.2'];
-const ROUTE = ['<sip:orig@edge.carrier.example;lr>', '<sip:core.carrier.example;lr;token=7>', '<sip:as.carrier.example;lr>'];
+const ROUTE = [
+  '<sip:orig@edge.carrier.example;lr>',
+  '<sip:core.carrier.example;lr;token=7>',
+  '<sip:as.carrier.example;lr>',
+];
 const SERVICE_ROUTE: HeaderLine[] = [
   [H.ServiceRoute, ROUTE.slice(0, 2).join(', ')],
   [H.ServiceRoute, ROUTE[2] ?? ''],
@@ -54,7 +58,8 @@ function wayOf(pod: TestPod, method = 'INVITE'): [string, string[]] | undefined 
 
 function renew(status: number, headers: HeaderLine[] = []): void {
   const count = owner.sentTo(SECOND, 'REGISTER').length;
-  for (let ms = 0; ms < GRANTED_MS && owner.sentTo(SECOND, 'REGISTER').length === count; ms += 1_000) owner.clock.advance(1_000);
+  for (let ms = 0; ms < GRANTED_MS && owner.sentTo(SECOND, 'REGISTER').length === count; ms += 1_000)
+    owner.clock.advance(1_000);
   answerRegister(SECOND, status, headers);
 }
 
@@ -67,9 +72,15 @@ beforeEach(() => {
 });
 
 describe('the server at which a pod has registered', () => {
-  test.each(['INVITE', 'MESSAGE', 'OPTIONS', 'SUBSCRIBE'])('gets each %s of each pod, with the Service-Route', (method) => {
-    expect([wayOf(owner, method), wayOf(hear(newPod()), method)]).toEqual([[SECOND, ROUTE], [SECOND, ROUTE]]);
-  });
+  test.each(['INVITE', 'MESSAGE', 'OPTIONS', 'SUBSCRIBE'])(
+    'gets each %s of each pod, with the Service-Route',
+    (method) => {
+      expect([wayOf(owner, method), wayOf(hear(newPod()), method)]).toEqual([
+        [SECOND, ROUTE],
+        [SECOND, ROUTE],
+      ]);
+    },
+  );
 
   test('means nothing for the REGISTER of a phone, or for another account', () => {
     expect(wayOf(owner, 'REGISTER')).toEqual([FIRST, []]);
@@ -95,7 +106,10 @@ describe('the server at which a pod has registered', () => {
   test('gets the renewal, whose 200 replaces the route', () => {
     renew(200);
     expect(owner.sentTo(FIRST, 'REGISTER')).toHaveLength(1);
-    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([[SECOND, []], [SECOND, []]]);
+    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([
+      [SECOND, []],
+      [SECOND, []],
+    ]);
   });
 
   test.each([
@@ -106,10 +120,13 @@ describe('the server at which a pod has registered', () => {
     expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([way, way]);
   });
 
-  test.each(['<tel:+4930123>', '<sip:a;lr', `<sip:${'a'.repeat(2_000)}@b;lr>`])('gets no Route if the Service-Route has %.20s', (value) => {
-    renew(200, [...SERVICE_ROUTE, [H.ServiceRoute, value]]);
-    expect(wayOf(owner)).toEqual([SECOND, []]);
-  });
+  test.each(['<tel:+4930123>', '<sip:a;lr', `<sip:${'a'.repeat(2_000)}@b;lr>`])(
+    'gets no Route if the Service-Route has %.20s',
+    (value) => {
+      renew(200, [...SERVICE_ROUTE, [H.ServiceRoute, value]]);
+      expect(wayOf(owner)).toEqual([SECOND, []]);
+    },
+  );
 });
 
 describe('another pod', () => {
@@ -152,6 +169,9 @@ describe('another pod', () => {
     owner.pod.routes.targetRegistrations.stop();
     owner.mesh.sent.length = 0;
     announce(1);
-    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([[SECOND, ROUTE], [FIRST, []]]);
+    expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([
+      [SECOND, ROUTE],
+      [FIRST, []],
+    ]);
   });
 });
