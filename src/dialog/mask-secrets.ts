@@ -7,7 +7,8 @@ const SECRET_NAME = 'authorization|password|passwd|secret|token|api[-_]?key|cook
 /** The rest of a line, with its continuation lines (RFC 3261 §7.3.1). */
 const FOLDED = String.raw`.*(?:\r?\n[ \t].*)*`;
 
-const hex = (digits: number): string => `[0-9a-f]{${String(digits)}}`;
+/** V8 finds a class that is written out several times faster than one with a count. */
+const hex = (digits: number): string => '[0-9a-f]'.repeat(digits);
 
 /**
  * Each pattern has two groups: what announces a secret, and the secret. They need no parsed message, so they also find
@@ -18,7 +19,7 @@ const SECRETS: readonly RegExp[] = [
   /((?:response|rspauth)\s*(?:=|%3d)\s*(?:\\?"|%22)?|\b(?:auts|[ci]k)\s*=\s*")([\w+/=-]+)/,
   // Other schemes, such as Basic and Bearer, and headers such as X-API-Key.
   new RegExp(
-    String.raw`^([ \t]*[\w-]{0,40}(?:${SECRET_NAME})[\w-]{0,40}[ \t]*:(?!\s*digest\s)(?:\s*(?:basic|bearer)\b)?)(${FOLDED})`,
+    String.raw`((?:${SECRET_NAME})(?<=^[ \t]*[\w-]{1,64})[\w-]{0,40}[ \t]*:(?!\s*digest\s)(?:\s*(?:basic|bearer)\b)?)(${FOLDED})`,
   ),
   // Parameters, including the address of a phone at its push service (RFC 8599 §8.7).
   new RegExp(String.raw`([;?&][\w.-]{0,40}(?:${SECRET_NAME}|pn-prid|pn-tok)="?)([^\s;&>,"\\]+)`),
@@ -31,7 +32,8 @@ const SECRETS: readonly RegExp[] = [
 
 /** A whole token anywhere, also after an escaped character such as `%3D`. */
 const TOKEN = new RegExp(
-  `((?:[^0-9a-f]|%(?:25)?${hex(2)})1${hex(SIGNED_DIGITS - 1)})${hex(MAC_DIGITS)}([abc])(${hex(SECRET_DIGITS)})?(?![0-9a-f])`,
+  `(1${hex(SIGNED_DIGITS - 1)})(?<=(?:[^0-9a-f]|%(?:25)?${hex(2)})${hex(SIGNED_DIGITS)})` +
+    `${hex(MAC_DIGITS)}([abc])(${hex(SECRET_DIGITS)})?(?![0-9a-f])`,
   'gi',
 );
 /** What is left of a token that an endpoint has cut off or changed. */
