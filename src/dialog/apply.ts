@@ -1,6 +1,7 @@
 import type { Transport } from '../common/transport.ts';
 import { flat, H, sdpOf, type SipMessage } from '../sip/index.ts';
 import { contactUri } from './contact-uri.ts';
+import { noteFinalResponse } from './final-response.ts';
 import type { Exchange } from './forward-response.ts';
 import { legOfRequest } from './in-dialog-check.ts';
 import { acknowledge, closeRequest, findOpen, openRequest, type ForwardingDetails } from './open-request.ts';
@@ -132,6 +133,7 @@ function applyInviteResponse(
     if (record.state === 'early') record.ringMs ||= Math.max(1, sent.nowMs - record.createdMs);
     return applyProvisional(record, from, open, response);
   }
+  if (record.state === 'early') noteFinalResponse(record, response);
   if (response.status >= 300) return applyFailure(record, open, response.status);
   if (open.answer !== '' || open.acked) return NOTHING;
   if (record.state === 'early') {

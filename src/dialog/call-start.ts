@@ -109,6 +109,7 @@ export function retargetCall(record: DialogRecord, start: TargetStart, calleeLeg
   callee.routeSet = calleeLeg.routeSet ?? [];
   callee.stableContact = start.stableContact ?? '';
   callee.remoteTarget = flat(calleeLeg.requestUri);
+  record.sentRequestUri = callee.remoteTarget;
   reachAt(callee, calleeLeg);
 }
 

@@ -7,8 +7,9 @@ const RECORD_BYTES = 1_400;
 const VALUE_BYTES = 40;
 
 /** Estimated memory of a record, with every string that an endpoint can make long. */
-export function recordBytes({ legs, open, requestUri, subscription }: DialogRecord): number {
-  let bytes = RECORD_BYTES + requestUri.length;
+export function recordBytes(record: DialogRecord): number {
+  const { legs, open, reasonPhrase, requestUri, sentRequestUri, subscription } = record;
+  let bytes = RECORD_BYTES + reasonPhrase.length + requestUri.length + sentRequestUri.length;
   for (const leg of legs) bytes += legBytes(leg);
   for (const request of open) bytes += openBytes(request);
   return subscription ? bytes + subscription.event.length + subscription.accept.length : bytes;

@@ -194,6 +194,12 @@ export interface DialogRecord {
   ringMs: number;
   /** Request-URI of the caller's INVITE; '' if it is the URI in To. */
   requestUri: string;
+  /** Request-URI of the last INVITE that began the callee's leg. */
+  sentRequestUri: string;
+  /** Reason phrase of the callee's final response to that INVITE; '' if it is the usual one. */
+  reasonPhrase: string;
+  /** That INVITE was too large for a datagram, and has gone over TCP although its leg uses UDP. */
+  wasSentOverTcp: boolean;
   /** Name of the target that the route led to, '' for an endpoint of another call. */
   target: string;
   /** Key of the route, by which its calls are counted; '' for none. */

@@ -14,8 +14,11 @@ export const CDR_CAUSES = {
   shutdown: 'The pod was stopping, and no other one could take the call.',
   cancelled: 'The caller hung up before the call was answered.',
   rejected: 'The callee, or the proxy in front of it, did not accept the call.',
+  unauthorized:
+    'The target asked for credentials, and did not accept those of the pod. As a rule the password is wrong.',
   unanswered: 'No address of the target responded, or the call rang for too long.',
-  refused: 'The pod refused the call, for example because no route matches or a limit is reached.',
+  refused:
+    'The pod refused the call, for example because no route matches or a limit is reached. `rule` says which.',
 } as const;
 
 /** Why a call ended, in one word. */
@@ -39,7 +42,19 @@ export const cdrSchema = object({
   end: { schema: anyText, doc: 'When the call ended.' },
   durationMs: { schema: count, doc: 'Milliseconds from answer to end; 0 for an unanswered call.' },
   status: { schema: count, doc: 'Status code of the final response to the INVITE.' },
+  statusLine: {
+    schema: anyText,
+    doc: 'That code with its reason phrase, in the words of the callee if the response came from there.',
+  },
+  calleeStatusLine: {
+    schema: anyText,
+    doc: 'The last final response of a target, as it was sent; empty if there was none. It differs if the caller got another one, as after a 503 or a rejected password.',
+  },
   cause: { schema: choice(...causes), doc: 'Why the call ended; see [causes](#causes).' },
+  rule: {
+    schema: anyText,
+    doc: 'The rule by which the pod refused the call or gave it up, such as `no_route`; empty if there is none.',
+  },
   endedBy: {
     schema: choice('caller', 'callee', 'pod'),
     doc: 'Who ended the call.',
@@ -51,6 +66,10 @@ export const cdrSchema = object({
   from: { schema: anyText, doc: 'From header of the INVITE, without its tag.' },
   to: { schema: anyText, doc: 'To header of the INVITE.' },
   requestUri: { schema: anyText, doc: 'Request-URI of the INVITE.' },
+  sentRequestUri: {
+    schema: anyText,
+    doc: 'Request-URI with which the INVITE was last sent, after rewriting and with secrets masked; empty if it was not sent.',
+  },
   assertedIdentity: {
     schema: anyText,
     doc: 'P-Asserted-Identity of the caller, or else Remote-Party-ID. It is present even if the caller withholds the number.',
@@ -65,9 +84,14 @@ export const cdrSchema = object({
     doc: 'Call-ID towards the callee. It differs with `topologyHiding.callId: mask`.',
   },
   source: { schema: anyText, doc: 'host:port of the caller, as the pod saw it when the INVITE came.' },
+  sourceTransport: { schema: anyText, doc: 'Transport of the caller: UDP, TCP, TLS, WS or WSS.' },
   destination: {
     schema: anyText,
     doc: 'host:port to which the INVITE was last sent; empty if it was not.',
+  },
+  destinationTransport: {
+    schema: anyText,
+    doc: 'Transport over which the INVITE was last sent; empty if it was not.',
   },
   listener: { schema: anyText, doc: 'Listener that received the INVITE: `from` of the route.' },
   target: {
@@ -77,6 +101,15 @@ export const cdrSchema = object({
   via: { schema: anyText, doc: 'Listener that sent the INVITE: `via` of the route.' },
   shard: { schema: anyText, doc: 'Shard of the call; empty if the pod refused it.' },
   pods: { schema: list(anyText), doc: 'The pods that acted for the call, the first one first.' },
+  callerMedia: {
+    schema: anyText,
+    doc: 'host:port at which the caller wanted its audio, from its last session description; empty if it gave none. A private address often explains a call without audio.',
+  },
+  calleeMedia: { schema: anyText, doc: 'The same for the callee.' },
+  codec: {
+    schema: anyText,
+    doc: 'The first codec that the last offer and answer have in common, such as PCMA/8000; empty if there is none.',
+  },
   mediaRelay: {
     schema: anyText,
     doc: 'host:port of the media relay that the call had last; empty if it had none.',

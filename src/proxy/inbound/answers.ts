@@ -29,7 +29,7 @@ export class Answers {
       return;
     }
     // With a transaction, the repeats of a late or held request start nothing after this response.
-    refusedCalls.add(request, flow, answer.status);
+    refusedCalls.add(request, flow, answer);
     this.answerInTransaction(request, flow, answer);
   }
 

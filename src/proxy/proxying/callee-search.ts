@@ -1,13 +1,14 @@
 import { applyRequest } from '../../dialog/apply.ts';
 import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import { MAX_PHRASE } from '../../dialog/final-response.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { Hop } from '../../dialog/hop.ts';
-import type { CdrCause } from '../../schema/cdr.ts';
-import { H, type SipMessage } from '../../sip/index.ts';
+import { flat, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
+import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import type { RingingCopies } from '../calls/ringing-copies.ts';
@@ -17,6 +18,7 @@ import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientRequest } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import { CANCELLED, CREDENTIALS_REJECTED, unanswered, withoutAddress } from './call-failures.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import type { Forks } from './forks.ts';
 import { InviteAttempt, type AttemptParts } from './invite-attempt.ts';
@@ -37,7 +39,7 @@ export interface SearchUser {
   /** A final response that is for the caller. */
   refused(response: SipMessage): void;
   /** The search has ended without a response for the caller. */
-  giveUp(status: number, cause: CdrCause): void;
+  giveUp(end: CallEnd): void;
   /** Another pod goes on with the call. */
   withdraw(): void;
 }
@@ -60,6 +62,7 @@ export class CalleeSearch {
   readonly #start: SearchStart;
   #current: InviteAttempt | undefined;
   #invitesSent = 0;
+  #lastFailure = '';
 
   constructor(runtime: Runtime, parts: CalleeSearchParts, start: SearchStart) {
     this.#runtime = runtime;
@@ -76,15 +79,20 @@ export class CalleeSearch {
     return this.#invitesSent;
   }
 
-  start(): void {
-    this.#tryNext(this.#start.targets.current.refusal ?? 503);
+  /** Status code and reason phrase of the last final response other than a 2xx; '' if there was none. */
+  get lastFailure(): string {
+    return this.#lastFailure;
   }
 
-  /** The caller gets `status` if there is no other address. */
-  #tryNext(status: number): void {
+  start(): void {
+    this.#tryNext(withoutAddress(this.#start.targets.current));
+  }
+
+  /** The call ends like this if there is no other address. */
+  #tryNext(end: CallEnd): void {
     const { call, targets, user } = this.#start;
     if (isHungUp(call)) {
-      user.giveUp(487, 'cancelled');
+      user.giveUp(CANCELLED);
       return;
     }
     const { record } = call;
@@ -92,23 +100,23 @@ export class CalleeSearch {
       this.#current.formerRecord ??= { ...record, legs: [record.legs[0], { ...record.legs[1] }] };
     countWithTarget(this.#parts.calls, call, targets);
     // Nobody has answered, and nobody should have to hear the same call ring again.
-    const address = status === 408 && targets.hasRung ? undefined : targets.nextAddress();
-    if (address) this.#send(address, new LogIn(this.#parts.credentials), status);
-    else if (targets.turn()) this.#tryNext(status);
-    else user.giveUp(status, 'unanswered');
+    const address = end.status === 408 && targets.hasRung ? undefined : targets.nextAddress();
+    if (address) this.#send(address, new LogIn(this.#parts.credentials), end);
+    else if (targets.turn()) this.#tryNext(end);
+    else user.giveUp(end);
   }
 
-  /** Goes on with `status` if the pod has no listener for the address. */
-  #send(address: CalleeStart, logIn: LogIn, status: number): void {
+  /** Goes on with `end` if the pod has no listener for the address. */
+  #send(address: CalleeStart, logIn: LogIn, end: CallEnd): void {
     const { call, exclusive, forks, targets } = this.#start;
     const hop = this.#parts.listeners.newHop(address.listener, address.transport);
     if (!hop) {
-      this.#tryNext(status);
+      this.#tryNext(end);
       return;
     }
     hop.credentials = logIn.credentials;
     const sent = this.#writeInvite(address, hop);
-    const silent = this.#tryNext.bind(this, 408);
+    const silent = this.#tryNext.bind(this, unanswered(408));
     const attempt = new InviteAttempt(this.#runtime, this.#parts, { address, logIn, sent, silent });
     this.#current = attempt;
     this.#invitesSent++;
@@ -162,15 +170,16 @@ export class CalleeSearch {
 
   #failure({ start: { address, logIn, sent } }: InviteAttempt, response: SipMessage): void {
     const { call } = this.#start;
+    this.#lastFailure = flat(`${String(response.status)} ${response.reason.slice(0, MAX_PHRASE)}`);
     const step = logIn.next(response, sent);
     if (step === 'relay') {
       this.#refused(response);
     } else if (step === 'refused' || isHungUp(call)) {
-      this.#tryNext(403);
+      this.#tryNext(CREDENTIALS_REJECTED);
     } else {
       // RFC 3261 §22.2: with the next CSeq number.
       takeCSeq(call.record.legs[1], call.record.epoch);
-      this.#send(address, logIn, 403);
+      this.#send(address, logIn, CREDENTIALS_REJECTED);
     }
   }
 
@@ -179,7 +188,7 @@ export class CalleeSearch {
     const isRedirect = response.status < 400;
     if (isHungUp(call)) {
       // Nobody should follow the redirect of a call that is over.
-      if (isRedirect) user.giveUp(487, 'cancelled');
+      if (isRedirect) user.giveUp(CANCELLED);
       else user.refused(response);
     } else if (response.status === 487 && this.#parts.ringing.isTakenOver(call)) {
       // The pod that took the call over has cancelled this INVITE, and answers the caller.
@@ -189,13 +198,13 @@ export class CalleeSearch {
       // A server that redirects to itself would take the same number for a loop (RFC 3261 §8.2.2.2).
       if (status !== undefined && isRedirect) takeCSeq(call.record.legs[1], call.record.epoch);
       if (status === undefined) user.refused(response);
-      else this.#tryNext(status);
+      else this.#tryNext({ status, cause: 'rejected' });
     }
   }
 
   #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport'): void {
     attempt.stopWatch();
-    if (!attempt.isAbandoned) this.#tryNext(cause === 'timeout' ? 408 : 503);
+    if (!attempt.isAbandoned) this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));
   }
 }
 

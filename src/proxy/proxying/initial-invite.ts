@@ -5,17 +5,18 @@ import { noteHangUp } from '../../dialog/hang-up.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { CdrCause } from '../../schema/cdr.ts';
-import { H, type SipMessage } from '../../sip/index.ts';
+import { H, sdpOf, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
+import type { CallEnd } from '../calls/cdr/cdr.ts';
 import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
 import type { MediaSessions } from '../media/media-sessions.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import { CANCELLED, NO_MEDIA_RELAY } from './call-failures.ts';
 import {
   CalleeSearch,
   countWithTarget,
@@ -109,7 +110,7 @@ export class InitialInvite implements SearchUser, Setup {
       } else if (invite) {
         this.#seekCallee(invite);
       } else {
-        this.giveUp(503, 'unanswered');
+        this.giveUp(NO_MEDIA_RELAY);
       }
     });
   }
@@ -140,12 +141,12 @@ export class InitialInvite implements SearchUser, Setup {
   }
 
   stop(status: number): void {
-    this.giveUp(status, 'shutdown');
+    this.giveUp({ status, cause: 'shutdown' });
   }
 
-  giveUp(status: number, cause: CdrCause): void {
-    this.#end(status, cause);
-    this.#parts.responder.respond(this.#server, status);
+  giveUp(end: CallEnd): void {
+    this.#end(end);
+    this.#parts.responder.respond(this.#server, end.status);
     this.#search?.current?.abandon();
   }
 
@@ -160,9 +161,11 @@ export class InitialInvite implements SearchUser, Setup {
   }
 
   /** The call ends without an answer. */
-  #end(status: number, cause: CdrCause): void {
+  #end(end: CallEnd): void {
     const { calls, cdrs, claims, media, ringing } = this.#parts;
-    if (calls.end(this.#call)) cdrs.unanswered(this.#call.record, { status, cause });
+    const offer = sdpOf(this.#server.request);
+    const calleeStatusLine = this.#search?.lastFailure ?? '';
+    if (calls.end(this.#call)) cdrs.unanswered(this.#call.record, { ...end, calleeStatusLine, offer });
     media.end(this.#call.record);
     ringing.end(this.#call);
     // The transaction ends soon after the ACK, and a pod that has stalled may still have the INVITE.
@@ -244,7 +247,7 @@ export class InitialInvite implements SearchUser, Setup {
     const isCancelled = isHungUp(this.#call);
     const { text } = this.#translate(response);
     if (!isCancelled) noteHangUp(this.#call.record, 1, response, this.#runtime.wallMs());
-    this.#end(response.status, isCancelled ? 'cancelled' : 'rejected');
+    this.#end({ status: response.status, cause: isCancelled ? 'cancelled' : 'rejected' });
     this.#parts.transactions.respond(this.#server, response.status, text);
   }
 
@@ -261,7 +264,7 @@ export class InitialInvite implements SearchUser, Setup {
   #cancel(cancel: SipMessage): void {
     if (this.#call.phase.name !== 'ringing') return;
     noteHangUp(this.#call.record, 0, cancel, this.#runtime.wallMs());
-    if (this.#search?.current?.invite.cancel(cancel.all(H.Reason)) !== true) this.giveUp(487, 'cancelled');
+    if (this.#search?.current?.invite.cancel(cancel.all(H.Reason)) !== true) this.giveUp(CANCELLED);
   }
 
   /** The call leaves this pod. If it was answered and has ended, its record is enough for what may still come from the callee. */

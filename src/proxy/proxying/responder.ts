@@ -40,7 +40,7 @@ export class Responder {
   respondStateless(request: SipMessage, flow: Flow, answer: Answer): void {
     if (request.method === 'ACK') return;
     const { refusedCalls, send } = this.#parts;
-    refusedCalls.add(request, flow, answer.status);
+    refusedCalls.add(request, flow, answer);
     send(flow, writeAnswer(request, answer, requestHash));
   }
 }

@@ -56,9 +56,9 @@ export class TargetChoices {
   }
 
   /** Answers a request that goes to no target. */
-  refuse(server: ServerHandle, { status, headers }: Answer): void {
-    this.#parts.refusedCalls.add(server.request, server.flow, status);
-    this.#parts.responder.respond(server, status, headers);
+  refuse(server: ServerHandle, answer: Answer): void {
+    this.#parts.refusedCalls.add(server.request, server.flow, answer);
+    this.#parts.responder.respond(server, answer.status, answer.headers);
   }
 
   #ask(route: Route, { flow, request }: ServerHandle, chosen: (choice: TargetChoice) => void): void {

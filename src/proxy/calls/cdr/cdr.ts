@@ -1,11 +1,21 @@
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
 import { DAY_MS } from '../../../common/time-units.ts';
+import { maskSecrets } from '../../../dialog/mask-secrets.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
 import { podNameOf } from '../../../schema/member-id.ts';
-import { H, uriOf, withoutParam, type SipMessage } from '../../../sip/index.ts';
+import {
+  agreedCodec,
+  audioStreamOf,
+  H,
+  reasonPhrase,
+  sdpOf,
+  uriOf,
+  withoutParam,
+  type SipMessage,
+} from '../../../sip/index.ts';
 import type { MediaQuality } from '../../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
 import type { Flow } from '../../transport/flow.ts';
@@ -21,7 +31,21 @@ export interface CallEnd {
   readonly status: number;
   /** Reason value of the pod, which counts if no endpoint ended the call. */
   readonly reason?: string;
+  /** The rule by which the pod has given up the call. */
+  readonly rule?: string;
+  /** The last final response of a target to a call without an answer. */
+  readonly calleeStatusLine?: string;
+  /** The caller's session description, which the record has only after an answer to it. */
+  readonly offer?: string;
   readonly media?: RelayedMedia | undefined;
+}
+
+/** The response of the pod to an INVITE that it does not pass on. */
+export interface Refusal {
+  /** Identifies the INVITE. */
+  readonly id: string;
+  readonly status: number;
+  readonly rule?: string | undefined;
 }
 
 /** Where and when a CDR is made. */
@@ -41,6 +65,10 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const [caller, callee] = legs;
   const { start, ring, answer, end: endTime, durationMs } = timesOf(record, hangUp?.atMs ?? nowMs, offsetMs);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
+  const callerAudio = audioStreamOf(descriptionOf(caller) || (end.offer ?? ''));
+  const calleeAudio = audioStreamOf(descriptionOf(callee));
+  const statusLine = statusLineOf(end.status, record.reasonPhrase);
+  const wasSent = callee.localCSeq !== 0;
   return {
     cdr: publicPartOf(record.id),
     cluster,
@@ -50,23 +78,32 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     end: endTime,
     durationMs,
     status: end.status,
+    statusLine,
+    calleeStatusLine: record.answeredMs === 0 ? textOf(end.calleeStatusLine ?? '') : statusLine,
     cause: end.cause,
+    rule: end.rule ?? '',
     endedBy: hangUp ? PARTIES[hangUp.by] : 'pod',
     reason: textOf(hangUp?.reason ?? end.reason ?? ''),
     from: addressOf(caller.remote),
     to: addressOf(caller.local),
     requestUri: textOf(record.requestUri || uriOf(caller.local)),
+    sentRequestUri: wasSent ? textOf(maskSecrets(record.sentRequestUri)) : '',
     assertedIdentity: addressesOf(caller.assertedIdentity || caller.remotePartyId),
     privacy: textOf(caller.privacy),
     callId: textOf(caller.callId),
     calleeCallId: textOf(callee.callId),
     source: firstPeerOf(caller),
-    destination: callee.localCSeq === 0 ? '' : firstPeerOf(callee),
+    sourceTransport: caller.transport,
+    destination: wasSent ? firstPeerOf(callee) : '',
+    destinationTransport: wasSent ? sentTransportOf(record) : '',
     listener: caller.listener,
     target: record.target,
     via: callee.listener,
     shard: record.shard,
     pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
+    callerMedia: callerAudio.address,
+    calleeMedia: calleeAudio.address,
+    codec: textOf(agreedCodec(callerAudio, calleeAudio)),
     mediaRelay,
     callerPackets,
     calleePackets,
@@ -77,8 +114,8 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
 /** The CDR of an INVITE that the pod refuses, or that its caller cancels before it has a target. */
 export function cdrOfRefusal(
   invite: SipMessage,
-  { address, listener, port }: Flow,
-  { id, status }: { id: string; status: number },
+  { address, listener, port, transport }: Flow,
+  { id, rule = '', status }: Refusal,
   { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
   const now = timeText(nowMs + offsetMs);
@@ -92,25 +129,47 @@ export function cdrOfRefusal(
     end: now,
     durationMs: 0,
     status,
+    statusLine: statusLineOf(status, ''),
+    calleeStatusLine: '',
     cause: status === 487 ? 'cancelled' : 'refused',
+    rule,
     endedBy: status === 487 ? 'caller' : 'pod',
     reason: '',
     from: addressOf(withoutParam(invite.from, 'tag')),
     to: addressOf(invite.to),
     requestUri: textOf(invite.requestUri),
+    sentRequestUri: '',
     assertedIdentity: addressesOf(valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId)),
     privacy: textOf(valueOf(H.Privacy)),
     callId: textOf(invite.callId),
     calleeCallId: '',
     source: formatHostPort(address, port),
+    sourceTransport: transport,
     destination: '',
+    destinationTransport: '',
     listener,
     target: '',
     via: '',
     shard: '',
     pods: [podNameOf(pod)],
+    callerMedia: audioStreamOf(sdpOf(invite)).address,
+    calleeMedia: '',
+    codec: '',
     ...mediaOf(undefined),
   };
+}
+
+function statusLineOf(status: number, phrase: string): string {
+  return textOf(`${String(status)} ${phrase || reasonPhrase(status)}`.trimEnd());
+}
+
+function sentTransportOf({ legs, wasSentOverTcp }: DialogRecord): string {
+  return wasSentOverTcp ? 'TCP' : legs[1].transport;
+}
+
+/** What the endpoint itself has sent, before a media relay changed it. */
+function descriptionOf({ sdpOriginal, sdpReceived }: Leg): string {
+  return sdpOriginal || sdpReceived;
 }
 
 function mediaOf(media: RelayedMedia | undefined): Pick<Cdr, 'mediaRelay' | keyof MediaQuality> {

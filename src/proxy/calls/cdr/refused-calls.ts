@@ -6,7 +6,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { requestHash } from '../../transactions/request-hash.ts';
 import type { Flow } from '../../transport/flow.ts';
-import { cdrLine, cdrOfRefusal } from './cdr.ts';
+import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
 
 /** Anyone can cause such CDRs, and they take disk space. */
 const MAX_PER_SECOND = 10;
@@ -34,8 +34,8 @@ export class RefusedCalls {
     this.#parts = parts;
   }
 
-  /** The pod answers a request with this status; only new calls count. */
-  add(request: SipMessage, flow: Flow, status: number): void {
+  /** The pod answers a request itself; only new calls count. */
+  add(request: SipMessage, flow: Flow, { rule, status }: Omit<Refusal, 'id'>): void {
     if (request.method !== 'INVITE' || request.toTag !== '') return;
     if (!this.#hasRoom()) {
       this.#parts.limitReports.add('cdr_limit', flow.address);
@@ -48,7 +48,7 @@ export class RefusedCalls {
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
-    this.#runtime.writeLine(cdrLine(cdrOfRefusal(request, flow, { id, status }, context)));
+    this.#runtime.writeLine(cdrLine(cdrOfRefusal(request, flow, { id, rule, status }, context)));
   }
 
   #hasRoom(): boolean {

@@ -76,6 +76,22 @@ function finals(): number[] {
 }
 
 describe('a trunk that challenges a new call', () => {
+  test('leaves a CDR with the cause unauthorized if it rejects the password', () => {
+    pod.receive(INVITE);
+    for (const address of [TRUNK, NEXT_TRUNK, BOB]) {
+      challenge(invites(address)[0]);
+      challenge(invites(address)[1]);
+    }
+    expect(pod.cdrs).toMatchObject([
+      {
+        statusLine: '403 Forbidden',
+        calleeStatusLine: '407 Proxy Authentication Required',
+        cause: 'unauthorized',
+        rule: 'credentials_rejected',
+      },
+    ]);
+  });
+
   test('gets the INVITE again with credentials and the next CSeq, and the caller notices nothing', () => {
     pod.receive(INVITE);
     challenge(invites()[0]);
