@@ -74,9 +74,11 @@ function signalling(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Command {
 async function runProxy(line: CommandLine): Promise<number> {
   const file = line.text('config');
   const { problemsText, readProxyConfig } = await import('./cli/proxy-config-file.ts');
-  const config = readProxyConfig(file, process.env);
+  const read = (): ReturnType<typeof readProxyConfig> => readProxyConfig(file, process.env);
+  const config = read();
   if (!config.ok) return print(problemsText(file, config.problems), process.stderr, EXIT_USAGE);
-  if (!line.has('check')) return (await import('./proxy/main.ts')).runProxy(config.value);
+  if (!line.has('check'))
+    return (await import('./proxy/main.ts')).runProxy(config.value, { path: file, read });
   for (const warning of configWarnings(config.value)) process.stderr.write(`${file}: warning: ${warning}\n`);
   const { checkNamedFiles } = await import('./cli/named-files-check.ts');
   const problems = await checkNamedFiles(config.value, Date.now());

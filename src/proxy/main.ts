@@ -10,12 +10,15 @@ import { MemoryBudget } from '../runtime/memory-budget.ts';
 import { MEMORY_BYTES, MEMORY_SHARES, PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
+import type { CaptureSettings } from '../schema/capture-settings.ts';
 import type { ProxyConfig } from '../schema/proxy-config.ts';
 import { newAdminLayer, type AdminLayer } from './admin/layer.ts';
 import { newVoterStore } from './admin/voter-store.ts';
 import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
-import { newRuntime, reportFailure, type Runtime } from './base/runtime.ts';
+import { newRuntime, reportFailure, writeToOutput, type Runtime } from './base/runtime.ts';
+import { watchCapture, type ConfigFile } from './capture/followed-config.ts';
+import { HepExport } from './capture/hep/hep-export.ts';
 import { MeshView } from './cluster/mesh-view.ts';
 import type { Control } from './control/control.ts';
 import { ReportFeed } from './control/control-reports.ts';
@@ -43,6 +46,7 @@ const EXIT_REMOVED = 3;
 /** What a proxy starts and stops. */
 interface ProxyProcess {
   readonly admin: AdminLayer;
+  readonly applyCapture: (settings: CaptureSettings | undefined) => void;
   readonly assignment: AddressAssignment;
   readonly control: Control | undefined;
   readonly feed: ReportFeed;
@@ -55,19 +59,23 @@ interface ProxyProcess {
 }
 
 /** Runs a proxy until SIGTERM or SIGINT, or until its cluster gives it up, then drains and stops it. Returns the exit code. */
-export async function runProxy(written: ProxyConfig): Promise<number> {
+export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<number> {
   const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
-  const runtime = newRuntime(log, new ProxyMetrics());
+  const runtime = newRuntime(log, new ProxyMetrics(), (cdr) => {
+    writeToOutput(cdr);
+    hep.sendCdr(cdr);
+  });
+  const hep: HepExport = new HepExport(runtime, written);
   keepRunning(runtime);
   reportOutput(log, runtime.metrics);
-  const { admin, assignment, control, feed, keys, node, pod, saved, transports, voterFile } = await build(
-    written,
-    runtime,
-  );
+  const { admin, applyCapture, assignment, control, feed, keys, node, pod, saved, transports, voterFile } =
+    await build(written, runtime, hep);
   const { config } = pod.base;
   const { mesh } = pod.cluster;
   const stop = untilStop(mesh, log);
 
+  applyCapture(config.capture);
+  if (!config.managed) await watchCapture(file, log, applyCapture).start();
   await admin.server.start(config.http.bind);
   const isOpen = assignment.missing.length === 0;
   if (isOpen) await pod.start();
@@ -94,6 +102,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
   await control?.stop();
   await saved.close();
   await pod.stop();
+  await hep.stop();
   voterFile.stop();
   await node.stop();
   await admin.server.stop();
@@ -102,7 +111,7 @@ export async function runProxy(written: ProxyConfig): Promise<number> {
 }
 
 /** Builds the pod and what surrounds it, without opening a socket. */
-async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProcess> {
+async function build(written: ProxyConfig, runtime: Runtime, hep: HepExport): Promise<ProxyProcess> {
   const { log } = runtime;
   const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
   const state = written.managed ? await saved.read() : undefined;
@@ -138,8 +147,11 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
   );
   const network: PodNetwork = { assignment, targetTls, transports };
   const admin = newAdminLayer(pod, network, node, voterFile);
-  const control = newControlLayer(pod, { admin, feed, keys, network, node, saved });
-  return { admin, assignment, control, feed, keys, node, pod, saved, transports, voterFile };
+  const applyCapture = (settings: CaptureSettings | undefined): void => {
+    hep.replace(settings?.hep);
+  };
+  const control = newControlLayer(pod, { admin, applyCapture, feed, keys, network, node, saved });
+  return { admin, applyCapture, assignment, control, feed, keys, node, pod, saved, transports, voterFile };
 }
 
 /** Resolves when the process is to end. */

@@ -52,7 +52,7 @@ type OwnState = Pick<DesiredState, 'handOver' | 'cordoned' | 'cordonReason' | 'a
 type SharedState = Omit<DesiredState, keyof OwnState>;
 
 function sharedState({ world, roster, placements }: StateView): SharedState {
-  const { routes, rehoming } = world.spec;
+  const { capture, routes, rehoming } = world.spec;
   const callMove = startedCallMove(world);
   const renamedListeners = renamedIn(world);
   return {
@@ -71,6 +71,7 @@ function sharedState({ world, roster, placements }: StateView): SharedState {
     routes: [...routes],
     targets: targetsOfPods(world),
     rehoming,
+    ...(capture && { capture }),
     ...(callMove && { callMove }),
     ...(renamedListeners.length > 0 && { renamedListeners }),
   };

@@ -16,6 +16,7 @@ const LIVE_FIELDS: readonly (keyof SipClusterSpec)[] = [
   'drain',
   'keys',
   'rehoming',
+  'capture',
   'rollout',
   'rebalance',
 ];

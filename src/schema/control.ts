@@ -151,6 +151,7 @@ const controlState = object({
     optional: true,
   },
   rehoming: sharedSettings.rehoming,
+  capture: sharedSettings.capture,
   callMove: {
     schema: startedCallMoveSchema,
     doc: 'Move of calls that a user has requested; absent if there is none.',

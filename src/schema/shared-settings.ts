@@ -1,6 +1,7 @@
 import { LOG_LEVELS } from '../common/log-levels.ts';
 import { HOUR_MS, HOUR_SECONDS, MINUTE_MS } from '../common/time-units.ts';
 import { TRANSPORTS } from '../common/transport.ts';
+import { capture } from './capture-settings.ts';
 import { duration, seconds } from './duration-schema.ts';
 import { bans, limits, targetLimits } from './limit-settings.ts';
 import { register } from './register-settings.ts';
@@ -209,6 +210,7 @@ export const sharedSettings = {
     doc: 'When a pod ends a call by itself.',
     default: {},
   },
+  capture,
   topologyHiding: {
     schema: object({
       callId: {

@@ -149,6 +149,16 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     rollout: { maxSurge: 0 },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },
+    capture: {
+      hep: {
+        address: 'homer.monitoring:9061',
+        transport: 'TLS',
+        serverName: 'homer.example',
+        ca: '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n',
+        password: 'tenant-1',
+        excludeMethods: ['OPTIONS', 'REGISTER'],
+      },
+    },
     topologyHiding: { callId: 'mask', untrustedHeaders: ['P-*', 'Diversion'] },
     sip: { t1: '500ms', t2: '4s', t4: '5s', batchDelay: '8ms' },
     log: { level: 'debug' },

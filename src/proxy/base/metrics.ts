@@ -127,6 +127,14 @@ export class ProxyMetrics extends MetricSet {
     'Messages that completed an offer and answer, and left before a standby had a copy, by reason: no_standby, timeout.',
     { reason: ['no_standby', 'timeout'] },
   );
+  readonly hepPackets: Counter<'outcome'> = this.counter(
+    'rehome_hep_packets_total',
+    'Packets for the HEP collector, by outcome: sent, dropped (the queue was full, or HEP was turned off or changed), failed (the socket reported an error).',
+    { outcome: ['sent', 'dropped', 'failed'] },
+  );
+  readonly countHepPacket: (outcome: string) => void = this.tally((outcome, count) => {
+    this.hepPackets.inc({ outcome }, count);
+  });
   readonly keyReloads: Counter<'ring' | 'outcome'> = this.counter(
     'rehome_key_reloads_total',
     'Changes of a key or certificate file, by ring (mesh, tokens, control, tls) and outcome (taken, refused).',

@@ -63,7 +63,8 @@ function wallMs(): number {
   return START_MS + systemClock.nowMs();
 }
 
-function writeToOutput(line: string): void {
+/** Writes a CDR to standard output. */
+export function writeToOutput(line: string): void {
   standardOutput().write('cdr', line);
 }
 

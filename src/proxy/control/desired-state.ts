@@ -1,6 +1,7 @@
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import type { PeerConfig, RosterConfig, ShardConfig } from '../../mesh/protocol/index.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import type { CaptureSettings } from '../../schema/capture-settings.ts';
 import { parseControlState, type ControlState } from '../../schema/control.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { CallSources } from '../admission/call-sources.ts';
@@ -55,6 +56,7 @@ export class DesiredState {
 
 /** The parts of a pod that a state changes. */
 export interface ConfiguredPod {
+  readonly applyCapture: (settings: CaptureSettings | undefined) => void;
   readonly assignment: AddressAssignment;
   readonly config: Pick<ProxyConfig, 'listeners' | 'routes' | 'targets'>;
   readonly credentials: Credentials;
@@ -99,6 +101,7 @@ export class StateApplier {
     this.#applyMesh(state);
     this.#applyRouting(state);
     this.#applyCordon(state);
+    this.#pod.applyCapture(state.capture);
     this.#last = state;
   }
 
@@ -154,7 +157,7 @@ export class StateApplier {
 }
 
 /** The part of a state that a pod needs to carry calls. */
-type CallState = Pick<ControlState, 'shards' | 'routes' | 'targets' | 'rehoming' | 'addresses'>;
+type CallState = Pick<ControlState, 'shards' | 'routes' | 'targets' | 'rehoming' | 'addresses' | 'capture'>;
 
 /**
  * The last desired state, on disk. Without the shards in it, a restarted process would refuse calls that others forward, and
@@ -185,8 +188,8 @@ export class SavedState {
 
   /** Writes a state if it differs in what calls need. If several arrive during a write, only the newest is written next. */
   save(state: ControlState): void {
-    const { shards, routes, targets, rehoming, addresses } = state;
-    const text = JSON.stringify({ shards, routes, targets, rehoming, addresses });
+    const { shards, routes, targets, rehoming, addresses, capture } = state;
+    const text = JSON.stringify({ shards, routes, targets, rehoming, addresses, capture });
     if (text === this.#saved) return;
     this.#saved = text;
     this.#next = JSON.stringify({ ...state, handOver: [] });
@@ -220,7 +223,7 @@ export class SavedState {
 /** The config with what an operator has set since it was written. */
 export function withState(config: ProxyConfig, state: CallState | undefined): ProxyConfig {
   if (state === undefined) return config;
-  const { shards, routes, targets, rehoming, addresses = {} } = state;
+  const { shards, routes, targets, rehoming, addresses = {}, capture } = state;
   const grouped = shards.filter(({ group }) => group !== '');
   return {
     ...config,
@@ -229,6 +232,7 @@ export function withState(config: ProxyConfig, state: CallState | undefined): Pr
     routes,
     targets,
     rehoming,
+    ...(capture && { capture }),
     listeners: withAddresses(config.listeners, addresses),
   };
 }

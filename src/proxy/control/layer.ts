@@ -29,6 +29,7 @@ interface Below {
 /** What the process has beside its pod. */
 export interface ControlledProcess {
   readonly admin: AdminLayer;
+  readonly applyCapture: ConfiguredPod['applyCapture'];
   readonly feed: ReportFeed;
   readonly keys: PodKeys;
   readonly network: PodNetwork;
@@ -39,7 +40,7 @@ export interface ControlledProcess {
 /** The API through which an operator configures and observes the pod; undefined if the config has none. */
 export function newControlLayer(
   { base, transport, cluster, routes, media, rehoming, admission, takeover }: Below,
-  { admin, feed, keys, network, node, saved }: ControlledProcess,
+  { admin, applyCapture, feed, keys, network, node, saved }: ControlledProcess,
 ): Control | undefined {
   const { config, limitReports, runtime } = base;
   if (!config.control) return undefined;
@@ -48,6 +49,7 @@ export function newControlLayer(
   const { assignment, targetTls, transports } = network;
   const desired = new DesiredState();
   const configured: ConfiguredPod = {
+    applyCapture,
     assignment,
     config,
     credentials,

@@ -1787,6 +1787,59 @@ spec:
                           maximum: 100
                           default: 3
                           type: integer
+                capture:
+                  description: Traces of calls. Running pods follow a change.
+                  nullable: true
+                  type: object
+                  properties:
+                    hep:
+                      description: Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.
+                      required:
+                        - address
+                      nullable: true
+                      type: object
+                      properties:
+                        address:
+                          description: Address or DNS name of the collector, with its port unless that is 9060.
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9.-]+)(:[1-9][0-9]{0,4})?$")
+                              message: must be host or host:port such as homer.monitoring:9060
+                          maxLength: 260
+                          type: string
+                        transport:
+                          description: "Transport to the collector. Default: UDP. Values: UDP, TCP, TLS."
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: self.upperAscii() in ['UDP', 'TCP', 'TLS']
+                              message: must be one of UDP, TCP, TLS
+                        serverName:
+                          description: "With TLS, the domain that the certificate of the collector must have. Default: the host in `address`."
+                          type: string
+                        ca:
+                          description: "With TLS, the CA certificates that verify the collector, as PEM text. Default: the public CAs that Node.js trusts."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"-----BEGIN CERTIFICATE-----")
+                              message: must be certificates in PEM
+                          maxLength: 32768
+                          type: string
+                        password:
+                          description: "Authentication key for collectors that ask for one. It is no secret: each packet contains it, and collectors may store it."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^[^\r\n]+$")
+                              message: must be a single line of text
+                          maxLength: 1024
+                          type: string
+                        excludeMethods:
+                          description: "Methods whose requests and responses are not sent. Default: OPTIONS."
+                          maxItems: 64
+                          type: array
+                          items:
+                            x-kubernetes-validations:
+                              - rule: self.matches(r"^[A-Za-z]+$")
+                                message: must be a method such as OPTIONS
+                            maxLength: 32
+                            type: string
                 topologyHiding:
                   description: What one side of a call can see of the other. Via, Record-Route, Route and Contact are always hidden.
                   default: {}

@@ -56,6 +56,7 @@ describe('StateApplier', () => {
   beforeEach(() => {
     const replace = (): { replace: jest.Mock } => ({ replace: jest.fn() });
     pod = {
+      applyCapture: jest.fn(),
       assignment: { assign: jest.fn() },
       listeners: { learnNames: jest.fn() },
       config: { listeners: [], routes: [], targets: [] },

@@ -1,0 +1,64 @@
+import { formatHostPort } from '../common/host-port.ts';
+import { parsePeer, PEER, type AddressAndPort } from './address.ts';
+import { list, MAX_ENTRIES, object, type Schema, type ValueOf } from './schema.ts';
+import { choice, host, line, matching, text } from './schema-value.ts';
+
+const HEP_PORT = 9060;
+const MAX_CA_LENGTH = 32_768;
+
+const collectorAddress: Schema<AddressAndPort> = text({
+  expected: 'host or host:port such as homer.monitoring:9060',
+  parse: (given) => parsePeer(given, HEP_PORT),
+  write: ({ address, port }) => formatHostPort(address, port),
+  json: { pattern: `^${PEER}$`, maxLength: 260 },
+});
+
+const hep = object({
+  address: {
+    schema: collectorAddress,
+    doc: `Address or DNS name of the collector, with its port unless that is ${String(HEP_PORT)}.`,
+  },
+  transport: {
+    schema: choice('UDP', 'TCP', 'TLS'),
+    doc: 'Transport to the collector. Default: UDP.',
+    optional: true,
+  },
+  serverName: {
+    schema: host,
+    doc: 'With TLS, the domain that the certificate of the collector must have. Default: the host in `address`.',
+    optional: true,
+  },
+  ca: {
+    schema: matching('certificates in PEM', '-----BEGIN CERTIFICATE-----', MAX_CA_LENGTH),
+    doc: 'With TLS, the CA certificates that verify the collector, as PEM text. Default: the public CAs that Node.js trusts.',
+    optional: true,
+  },
+  password: {
+    schema: line,
+    doc: 'Authentication key for collectors that ask for one. It is no secret: each packet contains it, and collectors may store it.',
+    optional: true,
+  },
+  excludeMethods: {
+    schema: list(matching('a method such as OPTIONS', '^[A-Za-z]+$', 32), { maxItems: MAX_ENTRIES }),
+    doc: 'Methods whose requests and responses are not sent. Default: OPTIONS.',
+    optional: true,
+  },
+});
+
+/** What pods keep and export of their messages. */
+export const capture = {
+  schema: object({
+    hep: {
+      schema: hep,
+      doc: 'Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.',
+      optional: true,
+    },
+  }),
+  doc: 'Traces of calls. Running pods follow a change.',
+  optional: true,
+} as const;
+
+/** The section `capture`. */
+export type CaptureSettings = ValueOf<(typeof capture)['schema']>;
+/** The collector, and what it gets. */
+export type HepSettings = ValueOf<typeof hep>;
