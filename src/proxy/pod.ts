@@ -1,6 +1,7 @@
 import { newAdmissionLayer, type AdmissionLayer } from './admission/layer.ts';
 import { newBaseLayer, type BaseLayer, type PodBasics } from './base/layer.ts';
 import { newCallsLayer, type CallsLayer } from './calls/layer.ts';
+import { newCaptureLayer, type CaptureLayer } from './capture/layer.ts';
 import { newClusterLayer, type ClusterLayer } from './cluster/layer.ts';
 import type { MeshView } from './cluster/mesh-view.ts';
 import { newInboundLayer, type InboundLayer } from './inbound/layer.ts';
@@ -37,6 +38,7 @@ export class Pod {
   readonly routes: RoutesLayer;
   readonly media: MediaLayer;
   readonly calls: CallsLayer;
+  readonly capture: CaptureLayer;
   readonly rehoming: RehomingLayer;
   readonly admission: AdmissionLayer;
   readonly proxying: ProxyingLayer;
@@ -52,6 +54,7 @@ export class Pod {
     this.routes = newRoutesLayer(this, environment.targetChooser);
     this.media = newMediaLayer(this, environment.relayChannel);
     this.calls = newCallsLayer(this);
+    this.capture = newCaptureLayer(this);
     this.rehoming = newRehomingLayer(this);
     this.admission = newAdmissionLayer(this);
     this.proxying = newProxyingLayer(this);

@@ -1,6 +1,7 @@
 export { flat } from '../common/flat.ts';
 export { agreedCodec, audioStreamOf } from './audio-stream.ts';
 export { buildRequest, buildResponse, type Body, type RequestParts, type ResponseParts } from './build.ts';
+export { callIdIn } from './call-id.ts';
 export { parseCSeq, type CSeq } from './cseq.ts';
 export { sdpOf, withDescription } from './description-body.ts';
 export {

@@ -4,6 +4,7 @@ import { Lag } from '../../runtime/lag.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { standardOutput } from '../../runtime/standard-output.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
+import { Decisions } from './decisions.ts';
 import type { ProxyMetrics } from './metrics.ts';
 import { PodClock } from './pod-clock.ts';
 
@@ -21,10 +22,11 @@ export interface RandomSource {
   next(): number;
 }
 
-/** Time, randomness, log, metrics and output of one process. */
+/** Time, randomness, log, metrics, decisions and output of one process. */
 export interface Runtime {
   readonly log: Logger;
   readonly metrics: ProxyMetrics;
+  readonly decisions: Decisions;
   readonly wheel: TimingWheel;
   readonly lag: Lag;
   readonly random: RandomSource;
@@ -44,6 +46,7 @@ export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = write
   return {
     log,
     metrics,
+    decisions: new Decisions(),
     wheel,
     lag: new Lag(wheel, monotonicMs, () => performance.nodeTiming.idleTime),
     random: new RandomPool(),

@@ -54,6 +54,12 @@ export class CallTable {
     return this.#byId.get(id);
   }
 
+  /** A call of which one leg has this Call-ID. */
+  withCallId(callId: string): Call | undefined {
+    const found = this.#byCallId.get(callId);
+    return Array.isArray(found) ? found[0] : found;
+  }
+
   /** The call with this id, unless it has left the shard. */
   inShard(shard: string, id: string): Call | undefined {
     const call = this.#byId.get(id);

@@ -1,5 +1,4 @@
 import type { SipMessage } from '../../sip/index.ts';
-import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { Answer, Responder } from '../proxying/responder.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -8,7 +7,6 @@ import type { HeldRequests } from './held-requests.ts';
 /** Dependencies of `Answers`. */
 export interface AnswersParts {
   readonly held: HeldRequests;
-  readonly refusedCalls: RefusedCalls;
   readonly responder: Responder;
   readonly transactions: Transactions;
 }
@@ -23,13 +21,13 @@ export class Answers {
 
   /** `isLate`: the request may have waited so long that its sender has repeated it. */
   answer(request: SipMessage, flow: Flow, answer: Answer, isLate = false): void {
-    const { held, refusedCalls, responder } = this.#parts;
+    const { held, responder } = this.#parts;
     if (!isLate && !held.wasHeld(request)) {
       responder.respondStateless(request, flow, answer);
       return;
     }
     // With a transaction, the repeats of a late or held request start nothing after this response.
-    refusedCalls.add(request, flow, answer);
+    responder.noteRefusal(request, flow, answer);
     this.answerInTransaction(request, flow, answer);
   }
 

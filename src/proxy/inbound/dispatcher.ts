@@ -27,6 +27,7 @@ import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { Forwarder } from './forwarder.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
+import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
 import { mayBeInCall, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
 import type { StunKeepAlives } from './stun-keep-alives.ts';
@@ -46,6 +47,7 @@ export interface DispatcherParts extends CallRequestParts {
   readonly locator: RequestLocator;
   readonly misrouted: MisroutedResponses;
   readonly newRequests: NewRequests;
+  readonly notes: LocationNotes;
   readonly peers: Peers;
   readonly phones: Phones;
   readonly refreshes: Refreshes;
@@ -95,7 +97,11 @@ export class Dispatcher {
   readonly receive = (text: string, flow: Flow): void => {
     this.#guard(() => {
       const { floodGuard, listeners, stun } = this.#parts;
-      if (stun.receive(text, flow) || floodGuard.drops(text, flow)) return;
+      if (stun.receive(text, flow)) return;
+      if (floodGuard.drops(text, flow)) {
+        this.#parts.notes.banned(text);
+        return;
+      }
       const message = this.#parse(text, flow);
       if (!message || (!message.isRequest && this.#parts.sharedConnections.passBack(message, flow))) return;
       const replyFlow = message.isRequest
@@ -180,6 +186,7 @@ export class Dispatcher {
     if (message instanceof SipMessage)
       return source ? this.#parts.trustBoundary.admit(message, source.listener) : message;
     this.#runtime.metrics.drops.inc({ reason: message.code });
+    this.#parts.notes.malformed(text, message.code);
     if (source && !this.#parts.floodGuard.admits(source)) return undefined;
     const part = parseMessage(identifyingPart(text, message.code) ?? '', source);
     return part instanceof SipMessage ? part : undefined;
@@ -231,7 +238,9 @@ export class Dispatcher {
   #isAdmitted(request: SipMessage, flow: Flow): boolean {
     const { floodGuard, forwarded, held } = this.#parts;
     if (flow.via !== undefined || held.wasHeld(request) || forwarded.hasReturned(request)) return true;
-    return floodGuard.admits(flow, request.get(H.UserAgent));
+    const isAdmitted = floodGuard.admits(flow, request.get(H.UserAgent));
+    if (!isAdmitted) this.#parts.notes.banned(request.text);
+    return isAdmitted;
   }
 
   #act(location: RequestLocation, request: SipMessage, flow: Flow): void {
@@ -249,6 +258,7 @@ export class Dispatcher {
         this.#forward(location, request, flow);
         return;
       case 'hold':
+        if (!this.#parts.held.wasHeld(request)) this.#parts.notes.held(request, location);
         this.#hold(location.shard, request, flow, location.isUnknown);
         this.#parts.flowProbes.start(location.lost);
         return;
@@ -269,6 +279,7 @@ export class Dispatcher {
         return;
       case 'drop':
         this.#runtime.metrics.drops.inc({ reason: location.reason });
+        this.#parts.notes.dropped(request, location.reason);
     }
   }
 
@@ -326,7 +337,8 @@ export class Dispatcher {
 
   #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
     const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#parts.marks.of(request));
-    if (!isSent) this.#act(to.otherwise, request, flow);
+    if (isSent) this.#parts.notes.forwarded(request, to.pod);
+    else this.#act(to.otherwise, request, flow);
   }
 
   #start(location: NewRequest, request: SipMessage, flow: Flow): void {
@@ -334,11 +346,13 @@ export class Dispatcher {
     const entered = limits.admits(request, flow) && limits.enter(location.addressee, request, flow);
     if (entered === false) return;
     const { addressee, left } = entered;
+    const routed = { ...location, addressee };
+    this.#parts.notes.routed(routed, request);
     const server = transactions.openServer(request, flow);
     // A call counts until it ends, any other request only towards the rate.
     if (!server || location.kind === 'standalone') left();
     const { isLate, isResumed } = this.#parts.marks.of(request);
-    if (server) newRequests.begin({ ...location, addressee }, server, { isLate, isResumed, left });
+    if (server) newRequests.begin(routed, server, { isLate, isResumed, left });
   }
 }
 

@@ -11,7 +11,7 @@ import type { Wire } from '../transport/wire.ts';
 import type { Answers } from './answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { PendingRequest } from './pending-request.ts';
-import { type RequestLocation, OVERLOADED } from './request-location.ts';
+import { type RequestLocation, overloaded } from './request-location.ts';
 import type { Marks } from './request-marks.ts';
 
 /** When an INVITE is first forwarded again in place of its caller, in ms. The interval doubles, as that of timer A (RFC 3261 §17.1.1.2). */
@@ -92,7 +92,7 @@ export class Forwarder {
         peers.send(pod, { ...message, isLate: true });
         this.#repeatLater(pod, invite, message, 2 * afterMs);
       } else {
-        answers.answer(invite.request, invite.flow, OVERLOADED, true);
+        answers.answer(invite.request, invite.flow, overloaded('unavailable'), true);
       }
     });
   }

@@ -14,6 +14,7 @@ import { ForwardedRequests } from './forwarded-requests.ts';
 import { Forwarder } from './forwarder.ts';
 import { HeldRequests } from './held-requests.ts';
 import { RequestLocator, type LocatorParts } from './locate-request.ts';
+import { LocationNotes } from './location-notes.ts';
 import { MisroutedResponses } from './misrouted-responses.ts';
 import { RequestLimits } from './request-limits.ts';
 import { RequestMarks } from './request-marks.ts';
@@ -65,7 +66,6 @@ function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher
   const { inDialog, newRequests, responder } = proxying;
   const answers = new Answers({
     held,
-    refusedCalls: calls.refused,
     responder,
     transactions: transactions.table,
   });
@@ -87,6 +87,7 @@ function buildDispatcher(below: Below, { forwarded, held }: Waiting): Dispatcher
     mesh,
     misrouted: new MisroutedResponses(runtime, { addresses, peers }),
     newRequests,
+    notes: new LocationNotes(runtime.decisions),
     peers,
     phones: phones.finder,
     refreshes: phones.refreshes,

@@ -3,6 +3,7 @@ import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { ParsedToken } from '../../dialog/token.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
+import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';
@@ -36,11 +37,19 @@ export interface PhoneLocatorParts {
 }
 
 /** RFC 3261 §21.4.18. */
-const UNREGISTERED: RequestLocation = { kind: 'respond', answer: { status: 480 } };
+const UNREGISTERED: RequestLocation = { kind: 'respond', answer: { status: 480, rule: 'unregistered' } };
 /** RFC 5626 §5.3.1, §6. */
-const FORGED_TOKEN: RequestLocation = { kind: 'refuse', reason: 'forged_token', answer: { status: 403 } };
-const NO_OUTBOUND: RequestLocation = { kind: 'respond', answer: { status: 439 } };
-const BAD_CONTACT: RequestLocation = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
+const FORGED_TOKEN: RequestLocation = {
+  kind: 'refuse',
+  reason: 'forged_token',
+  answer: { status: 403, rule: 'forged_token' },
+};
+const NO_OUTBOUND: RequestLocation = { kind: 'respond', answer: { status: 439, rule: 'no_outbound' } };
+const BAD_CONTACT: RequestLocation = {
+  kind: 'refuse',
+  reason: 'invalid_request',
+  answer: { status: 400, rule: 'invalid_request' },
+};
 /** What registrars send to phones outside dialogs, besides calls: the number of voice messages, for example. */
 const TO_PHONES: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH']);
 
@@ -95,7 +104,7 @@ export class PhoneLocator {
   }
 
   /** A phone with a new Contact may take the place of its old one. */
-  #limitFor(request: SipMessage, account: string): string | undefined {
+  #limitFor(request: SipMessage, account: string): RefusalRule | undefined {
     const { registrationRoom, registrations } = this.#parts;
     const isBack = registrations.ofAccount(account).some(({ callId }) => callId === request.callId);
     return isBack ? undefined : registrationRoom.limitFor(account);
@@ -152,7 +161,9 @@ export class PhoneLocator {
 
 /** RFC 5626 §5.3.1: only after a 430 does a registrar try the other flows of a phone. */
 function unreachable(request: SipMessage, failed?: Binding): RequestLocation {
-  return isForFlow(request) ? { kind: 'respond', answer: { status: 430 }, failed } : UNREGISTERED;
+  return isForFlow(request)
+    ? { kind: 'respond', answer: { status: 430, rule: 'unregistered' }, failed }
+    : UNREGISTERED;
 }
 
 /** `room`: the longest Contact that is kept. RFC 3261 §10.3, step 6: `*` stands alone. */

@@ -64,15 +64,27 @@ const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']
 /** Methods whose Contact is the sender's new address (RFC 3261 §12.2, RFC 3311). */
 const WITH_CONTACT: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'REFER']);
 
-const LOOP: RequestLocation = { kind: 'refuse', reason: 'invalid_request', answer: { status: 400 } };
-const LOOP_DETECTED: RequestLocation = { kind: 'respond', answer: { status: 482 } };
-const STRANGER: RequestLocation = { kind: 'refuse', reason: 'unknown_source', answer: { status: 481 } };
-const FORBIDDEN: RequestLocation = { kind: 'refuse', reason: 'forbidden_source', answer: { status: 403 } };
+const LOOP: RequestLocation = {
+  kind: 'refuse',
+  reason: 'invalid_request',
+  answer: { status: 400, rule: 'loop' },
+};
+const LOOP_DETECTED: RequestLocation = { kind: 'respond', answer: { status: 482, rule: 'loop' } };
+const STRANGER: RequestLocation = {
+  kind: 'refuse',
+  reason: 'unknown_source',
+  answer: { status: 481, rule: 'unknown_source' },
+};
+const FORBIDDEN: RequestLocation = {
+  kind: 'refuse',
+  reason: 'forbidden_source',
+  answer: { status: 403, rule: 'forbidden_source' },
+};
 const OFFER: RequestLocation = { kind: 'offer' };
 const UNKNOWN_FORWARDED: RequestLocation = { kind: 'drop', reason: 'unknown_forwarded' };
 const STRAY_ACK: RequestLocation = { kind: 'drop', reason: 'stray_ack' };
 const HUNG_UP: RequestLocation = { kind: 'respond', answer: { status: 200 } };
-const NOT_FOUND: RequestLocation = { kind: 'respond', answer: { status: 404 } };
+const NOT_FOUND: RequestLocation = { kind: 'respond', answer: { status: 404, rule: 'no_route' } };
 const CAPABILITIES: RequestLocation = {
   kind: 'respond',
   answer: {
@@ -108,7 +120,8 @@ export class RequestLocator {
   #locateNew(request: SipMessage, flow: Flow): RequestLocation {
     const { transactions } = this.#parts;
     const verdict = validateRequest(request, this.#rulesFor(request));
-    if (!verdict.ok) return { kind: 'refuse', reason: 'invalid_request', answer: verdict };
+    if (!verdict.ok)
+      return { kind: 'refuse', reason: 'invalid_request', answer: { ...verdict, rule: 'invalid_request' } };
     if (WITH_CONTACT.has(request.method) && this.#leadsBack(request)) return LOOP;
     if (request.method === 'CANCEL') {
       const invite = transactions.findCancelled(request);
@@ -286,7 +299,7 @@ export class RequestLocator {
 
 /** A request of a dialog that does not exist. */
 export function unknownDialog({ method }: SipMessage): RequestLocation {
-  return method === 'ACK' ? STRAY_ACK : { kind: 'respond', answer: { status: 481 } };
+  return method === 'ACK' ? STRAY_ACK : { kind: 'respond', answer: { status: 481, rule: 'unknown_call' } };
 }
 
 /**

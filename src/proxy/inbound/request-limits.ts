@@ -7,7 +7,7 @@ import type { Call } from '../calls/call.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Answers } from './answers.ts';
-import { OVERLOADED } from './request-location.ts';
+import { overloaded } from './request-location.ts';
 
 /** Dependencies of `RequestLimits`. */
 export interface RequestLimitParts {
@@ -40,7 +40,7 @@ export class RequestLimits {
     const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactions.bytes;
     if (request.method === 'ACK' || transactionLimits.hasRoom(bytesOfCall)) return true;
     limitReports.add('transaction_limit', flow.address);
-    answers.answer(request, flow, OVERLOADED);
+    answers.answer(request, flow, overloaded('transaction_limit'));
     return false;
   }
 
@@ -59,7 +59,7 @@ export class RequestLimits {
       if (route.next) return this.enter({ kind: 'route', route: route.next }, request, flow);
     }
     limitReports.add(left, flow.address);
-    answers.answer(request, flow, OVERLOADED, left === 'overload');
+    answers.answer(request, flow, overloaded(left), left === 'overload');
     return false;
   }
 }

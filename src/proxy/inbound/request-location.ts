@@ -1,4 +1,5 @@
 import { H, type SipMessage } from '../../sip/index.ts';
+import type { RefusalRule } from '../base/refusal-rules.ts';
 import type { Call } from '../calls/call.ts';
 import type { Binding } from '../phones/binding.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
@@ -42,18 +43,20 @@ export type RequestLocation =
 /** Seconds after which a caller may try again if the pod can take no call now. */
 const RETRY_AFTER = '5';
 /** The response to a request for which the pod has no room now. */
-export const OVERLOADED: Answer = { status: 503, headers: [[H.RetryAfter, RETRY_AFTER]] };
+export function overloaded(rule: RefusalRule): Answer {
+  return { status: 503, headers: [[H.RetryAfter, RETRY_AFTER]], rule };
+}
 
 /** The response to a request that no pod can take now. */
-export const UNAVAILABLE: RequestLocation = { kind: 'respond', answer: OVERLOADED };
+export const UNAVAILABLE: RequestLocation = { kind: 'respond', answer: overloaded('unavailable') };
 
 /** The response to a request that would exceed a limit. */
-export function beyond(limit: string): RequestLocation {
-  return { kind: 'respond', answer: OVERLOADED, limit };
+export function beyond(limit: RefusalRule): RequestLocation {
+  return { kind: 'respond', answer: overloaded(limit), limit };
 }
 
 /** No route takes the method. */
-export const NOT_ALLOWED: RequestLocation = { kind: 'respond', answer: { status: 405 } };
+export const NOT_ALLOWED: RequestLocation = { kind: 'respond', answer: { status: 405, rule: 'no_route' } };
 
 /** Locations that mean that an offered request belongs to this pod. */
 export const TAKEN: ReadonlySet<RequestLocation['kind']> = new Set<RequestLocation['kind']>([

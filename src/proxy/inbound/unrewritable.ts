@@ -1,5 +1,6 @@
 import { unrewritablePart } from '../../dialog/rewrite.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
+import type { Answer } from '../proxying/responder.ts';
 import { rewritesFor } from '../routes/destinations.ts';
 import type { RequestLocation } from './request-location.ts';
 
@@ -10,5 +11,6 @@ export function unlessUnrewritable(location: RequestLocation, request: SipMessag
   if (part === undefined) return location;
   const status = part === 'Request-URI' ? 416 : 400;
   const warning = `399 proxy "${part} needs a valid SIP or tel URI"`;
-  return { kind: 'refuse', reason: 'unrewritable', answer: { status, headers: [[H.Warning, warning]] } };
+  const answer: Answer = { status, headers: [[H.Warning, warning]], rule: 'unrewritable', reason: part };
+  return { kind: 'refuse', reason: 'unrewritable', answer };
 }

@@ -18,15 +18,18 @@ import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientRequest } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import type { SipConnections } from '../transport/sockets.ts';
 import { CANCELLED, CREDENTIALS_REJECTED, unanswered, withoutAddress } from './call-failures.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import type { Forks } from './forks.ts';
 import { InviteAttempt, type AttemptParts } from './invite-attempt.ts';
 import type { RequestTargets } from './request-targets.ts';
+import { SearchNotes } from './search-notes.ts';
 
 /** Dependencies of `CalleeSearch`. */
 export interface CalleeSearchParts extends AttemptParts {
   readonly calls: CallTable;
+  readonly connections: SipConnections;
   readonly credentials: Credentials;
   readonly listeners: Listeners;
   readonly ringing: RingingCopies;
@@ -60,6 +63,7 @@ export class CalleeSearch {
   readonly #runtime: Runtime;
   readonly #parts: CalleeSearchParts;
   readonly #start: SearchStart;
+  readonly #notes: SearchNotes;
   #current: InviteAttempt | undefined;
   #invitesSent = 0;
   #lastFailure = '';
@@ -68,6 +72,7 @@ export class CalleeSearch {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;
+    this.#notes = new SearchNotes(runtime.decisions, parts.connections, start.call.record);
   }
 
   /** The last INVITE that was sent. */
@@ -101,6 +106,8 @@ export class CalleeSearch {
     countWithTarget(this.#parts.calls, call, targets);
     // Nobody has answered, and nobody should have to hear the same call ring again.
     const address = end.status === 408 && targets.hasRung ? undefined : targets.nextAddress();
+    if (address) this.#notes.trying(address);
+    else if (targets.current.hops.length === 0) this.#notes.noAddress(targets.current);
     if (address) this.#send(address, new LogIn(this.#parts.credentials), end);
     else if (targets.turn()) this.#tryNext(end);
     else user.giveUp(end);
@@ -116,7 +123,10 @@ export class CalleeSearch {
     }
     hop.credentials = logIn.credentials;
     const sent = this.#writeInvite(address, hop);
-    const silent = this.#tryNext.bind(this, unanswered(408));
+    const silent = (): void => {
+      this.#notes.silent(address, targets.hasRung);
+      this.#tryNext(unanswered(408));
+    };
     const attempt = new InviteAttempt(this.#runtime, this.#parts, { address, logIn, sent, silent });
     this.#current = attempt;
     this.#invitesSent++;
@@ -175,10 +185,12 @@ export class CalleeSearch {
     if (step === 'relay') {
       this.#refused(response);
     } else if (step === 'refused' || isHungUp(call)) {
+      if (step === 'refused') this.#notes.credentialsRefused(address);
       this.#tryNext(CREDENTIALS_REJECTED);
     } else {
       // RFC 3261 §22.2: with the next CSeq number.
       takeCSeq(call.record.legs[1], call.record.epoch);
+      this.#notes.loggingIn(address);
       this.#send(address, logIn, CREDENTIALS_REJECTED);
     }
   }
@@ -204,7 +216,10 @@ export class CalleeSearch {
 
   #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport'): void {
     attempt.stopWatch();
-    if (!attempt.isAbandoned) this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));
+    if (attempt.isAbandoned) return;
+    if (cause === 'timeout') this.#notes.silent(attempt.start.address, false);
+    else this.#notes.unreachable(attempt.start.address);
+    this.#tryNext(unanswered(cause === 'timeout' ? 408 : 503));
   }
 }
 

@@ -11,6 +11,7 @@ import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
+import { relayOf } from '../calls/dialog-filter.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';
 import type { Replicator } from '../calls/replicator.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
@@ -104,12 +105,16 @@ export class InitialInvite implements SearchUser, Setup {
 
   #relayMedia(target: string): void {
     const { media } = this.#parts;
+    const { decisions } = this.#runtime;
+    const { record } = this.#call;
     media.begin(this.#call, target, this.#invite, (invite) => {
       if (this.#call.phase.name !== 'ringing') {
-        media.end(this.#call.record);
+        media.end(record);
       } else if (invite) {
+        decisions.aboutCall(record, 'relay', `the media goes through relay ${relayOf(record)}`);
         this.#seekCallee(invite);
       } else {
+        decisions.aboutCall(record, 'failed', `no media relay of target ${target} took the call`);
         this.giveUp(NO_MEDIA_RELAY);
       }
     });

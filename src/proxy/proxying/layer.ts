@@ -40,6 +40,7 @@ interface Below {
 export function newProxyingLayer(below: Below): ProxyingLayer {
   const { base, cluster, transactions, phones, routes, calls, rehoming, admission } = below;
   const responder = new Responder({
+    decisions: base.runtime.decisions,
     random: base.runtime.random,
     refusedCalls: calls.refused,
     send: transactions.send,
@@ -48,7 +49,6 @@ export function newProxyingLayer(below: Below): ProxyingLayer {
   const choices = new TargetChoices(base.runtime, {
     callLimits: admission.callLimits,
     chooser: routes.chooser,
-    refusedCalls: calls.refused,
     responder,
     routes: routes.table,
   });
@@ -112,6 +112,7 @@ function buildNewRequests(
     claims: calls.claims,
     closer: calls.closer,
     config: base.config,
+    connections: transport.connections,
     credentials: routes.credentials,
     destinations: routes.destinations,
     knownTargets: transport.knownTargets,

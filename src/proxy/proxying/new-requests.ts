@@ -87,7 +87,7 @@ export class NewRequests {
     } else if (!start.register || mesh.isReady(start.register.shard)) {
       return { ...start, addressee };
     }
-    choices.refuse(server, { status: 503 });
+    choices.refuse(server, { status: 503, rule: 'unavailable' });
     return undefined;
   }
 
@@ -132,6 +132,10 @@ export class NewRequests {
     const { flow, request } = server;
     const translation = new ContactTranslation(request, listeners.hop(flow.listener, flow.transport));
     const mask = config.topologyHiding.callId === 'mask' ? newMask(this.#runtime.random) : undefined;
+    if (mask) {
+      const masked = { callId: request.callId, method: request.method, maskedId: mask.callId };
+      this.#runtime.decisions.aboutRequest(masked, 'route', `masks the Call-ID as ${mask.callId}`);
+    }
     new StandaloneRequest(this.#parts, server, { targets, translation, mask }).start();
   }
 

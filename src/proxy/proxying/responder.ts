@@ -1,5 +1,7 @@
 import { ALLOW } from '../../dialog/allow.ts';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
+import type { Decisions } from '../base/decisions.ts';
+import { REFUSAL_RULES, type RefusalRule } from '../base/refusal-rules.ts';
 import type { RandomSource } from '../base/runtime.ts';
 import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -11,10 +13,15 @@ import type { Flow, Send } from '../transport/flow.ts';
 export interface Answer {
   readonly status: number;
   readonly headers?: readonly HeaderLine[];
+  /** The rule that refuses the request; left out if the response is no refusal. */
+  readonly rule?: RefusalRule;
+  /** What exactly is wrong with the request. */
+  readonly reason?: string;
 }
 
 /** Dependencies of `Responder`. */
 export interface ResponderParts {
+  readonly decisions: Decisions;
   readonly random: RandomSource;
   readonly refusedCalls: RefusedCalls;
   readonly send: Send;
@@ -39,9 +46,19 @@ export class Responder {
   /** Responds without a transaction (RFC 3261 §8.2.7); an ACK is never answered. */
   respondStateless(request: SipMessage, flow: Flow, answer: Answer): void {
     if (request.method === 'ACK') return;
-    const { refusedCalls, send } = this.#parts;
+    this.noteRefusal(request, flow, answer);
+    this.#parts.send(flow, writeAnswer(request, answer, requestHash));
+  }
+
+  /** Tells the trace and the CDRs why a request gets this answer. */
+  noteRefusal(request: SipMessage, flow: Flow, answer: Answer): void {
+    const { decisions, refusedCalls } = this.#parts;
+    const { rule, reason } = answer;
     refusedCalls.add(request, flow, answer);
-    send(flow, writeAnswer(request, answer, requestHash));
+    if (rule === undefined) return;
+    const refused = `${request.method} ${request.requestUri} from ${flow.address} on listener ${flow.listener}`;
+    const why = `${REFUSAL_RULES[rule]} (${reason === undefined ? rule : `${rule}: ${reason}`})`;
+    decisions.aboutRequest(request, 'refused', `refuses ${refused}: ${why}`);
   }
 }
 

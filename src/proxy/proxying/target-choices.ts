@@ -1,7 +1,6 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { RouteTable, Route } from '../routes/routes.ts';
 import type { TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -17,7 +16,6 @@ const CANCELLED: TargetChoice = { kind: 'refusal', status: 487 };
 export interface TargetChoiceParts {
   readonly callLimits: CallLimits;
   readonly chooser: TargetChooser;
-  readonly refusedCalls: RefusedCalls;
   readonly responder: Responder;
   readonly routes: RouteTable;
 }
@@ -57,7 +55,7 @@ export class TargetChoices {
 
   /** Answers a request that goes to no target. */
   refuse(server: ServerHandle, answer: Answer): void {
-    this.#parts.refusedCalls.add(server.request, server.flow, answer);
+    this.#parts.responder.noteRefusal(server.request, server.flow, answer);
     this.#parts.responder.respond(server, answer.status, answer.headers);
   }
 
@@ -84,7 +82,8 @@ export class TargetChoices {
   #follow(route: Route, server: ServerHandle, choice: TargetChoice): Route | undefined {
     if (choice.kind === 'refusal') {
       const isFinal = choice.status >= 300 && choice.status <= 699;
-      this.refuse(server, isFinal ? choice : UNAVAILABLE);
+      const answer = isFinal ? choice : UNAVAILABLE;
+      this.refuse(server, choice === CANCELLED ? answer : { ...answer, rule: 'target_choice' });
       return undefined;
     }
     const { callLimits, routes } = this.#parts;
@@ -94,7 +93,10 @@ export class TargetChoices {
       if (!callLimits.stillHasRoom(method, next.meters)) continue;
       if (next.target === route.target || callLimits.enterFurther(method, next.meters)) return next;
     }
-    this.refuse(server, UNAVAILABLE);
+    this.refuse(server, {
+      status: 503,
+      rule: choice.kind === 'targets' ? 'target_choice' : 'target_call_limit',
+    });
     return undefined;
   }
 }

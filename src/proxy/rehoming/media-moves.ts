@@ -253,6 +253,11 @@ export class MediaMoves {
     caller.sdpSent = callee.sdpReceived = nextDescription(asOffer(forCaller), caller.sdpSent);
     callee.sdpSent = caller.sdpReceived = nextDescription(asOffer(forCallee), callee.sdpSent);
     record.media = { target, relay };
+    this.#runtime.decisions.aboutCall(
+      record,
+      'relay',
+      `offers the endpoints media relay ${nameOfRelay(relay)}`,
+    );
     // The next relay may lose the call, too, and the endpoints would get one re-INVITE after the other.
     if (call.hasLostMedia) this.#pause(call);
     call.hasLostMedia = false;

@@ -29,6 +29,7 @@ import type { MediaSessions } from '../media/media-sessions.ts';
 import type { Backlog } from '../transport/backlog.ts';
 import { flowTo, type Send } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import { noteLeg } from './leg-notes.ts';
 import { PaceTimer } from './pace-timer.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
 import { RehomeRequests } from './rehome-requests.ts';
@@ -282,6 +283,7 @@ export class Rehoming {
         return;
       case 'home':
       case 'kept':
+        noteLeg(this.#runtime.decisions, call.record, effect);
         for (const observer of this.#observersOf(call)) observer.leg(call, effect);
         return;
       case 'ended':

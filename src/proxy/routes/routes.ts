@@ -43,6 +43,8 @@ interface Metered<Config> {
 /** What a route is, whatever its target. */
 interface RouteOrigin extends Metered<RouteConfig> {
   readonly key: string;
+  /** How traces name the route. */
+  readonly label: string;
 }
 
 interface CompiledRoute {
@@ -88,9 +90,14 @@ export class RouteTable {
         { config, meter: meterOf('target_call_limit', config, config.name) },
       ]),
     );
-    this.#routes = routes.map((config) => {
+    this.#routes = routes.map((config, index) => {
       const key = routeKey(config);
-      const origin = { config, key, meter: meterOf('route_call_limit', config, key) };
+      const origin = {
+        config,
+        key,
+        label: labelOf(config, index),
+        meter: meterOf('route_call_limit', config, key),
+      };
       return compileRoute(config, this.#lead(origin, ...namesOf(config)));
     });
     this.#byKey = new Map(this.#routes.map(({ route }) => [route.key, route] as const).reverse());
@@ -169,6 +176,11 @@ export class RouteTable {
 export function routeKey({ from, match }: Pick<RouteConfig, 'from' | 'match'>): string {
   const conditions = [from, match?.methods, match?.requestUri, match?.source];
   return `#${fnv1a(JSON.stringify(conditions)).toString(36)}`;
+}
+
+function labelOf({ from, match }: RouteConfig, index: number): string {
+  const pattern = match?.requestUri === undefined ? '' : `, requestUri ${match.requestUri}`;
+  return `routes[${String(index)}] (from ${from}${pattern})`;
 }
 
 /** The targets of a route, each once. */

@@ -201,6 +201,7 @@ export class CallTakeover {
     if (call.phase.name === 'relayed') call.enter({ name: 'up' });
     replicator.reset(call);
     noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
+    this.#runtime.decisions.aboutCall(record, 'takeover', takeoverText(record, owned));
     takeOverRecord(record, this.#epochOf(record), owned.inSync);
     addresses.redirect(record);
     const { formerOwner } = how;
@@ -251,4 +252,13 @@ export class CallTakeover {
     this.#runtime.metrics.drops.inc({ reason: 'dialog_record' });
     this.#runtime.log.error('unreadable dialog record', { code: 'DIALOG_RECORD_BROKEN', dialog, shard });
   }
+}
+
+/** Why a call has come to this pod. A record of this pod's own epoch has not come with the shard. */
+function takeoverText(
+  { epoch, formerShards, shard }: DialogRecord,
+  { homeSince, progress }: OwnedShard,
+): string {
+  const isMoved = formerShards.length > 0 && epoch >= homeSince;
+  return isMoved ? `takes the call over: it was moved to shard ${shard}` : progress.text;
 }

@@ -2,6 +2,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
+import { podNameOf } from '../../schema/member-id.ts';
 import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
@@ -141,6 +142,10 @@ export class RingingTakeover implements RecordKind {
     claims.reserve(key);
     // A record of the first dialog must not come back with its pod.
     mesh.end(shard, id);
+    const text = `takes the ringing call over from ${podNameOf(legs[0].home.pod)}, which has died, and calls again`;
+    this.#runtime.clock.adopt(ringing.record);
+    const record = { ...ringing.record, formerPods: [legs[0].home.pod] };
+    this.#runtime.decisions.aboutCall(record, 'takeover', text);
     this.#cancel(ringing.record, cancel, (toTag) => {
       this.#hangUp(ringing.record, { cseq: cancel.cseq, toTag }, this.#callAgain.bind(this, ringing));
     });

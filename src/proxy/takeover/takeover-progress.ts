@@ -2,6 +2,7 @@ import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { RehomeEffect } from '../../rehoming/index.ts';
 import type { TakeoverReport } from '../../schema/control.ts';
+import { podNameOf } from '../../schema/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
@@ -22,6 +23,8 @@ export interface TakeoverCause {
 
 /** How far the takeover of one shard has come. Writes it to log and metrics. */
 export class TakeoverProgress implements RehomeObserver {
+  /** The takeover and its reason, for the trace of each call. */
+  readonly text: string;
   /** Called when nothing is left to do. */
   finished: () => void = () => undefined;
   readonly #runtime: Runtime;
@@ -41,6 +44,8 @@ export class TakeoverProgress implements RehomeObserver {
   constructor(runtime: Runtime, cause: TakeoverCause) {
     this.#runtime = runtime;
     this.#cause = cause;
+    const from = cause.from === '' ? '' : ` from ${podNameOf(cause.from)}`;
+    this.text = `takes the call over${from} in epoch ${String(cause.epoch)} of shard ${cause.shard}: ${cause.why}`;
     this.#startedMs = runtime.monotonicMs();
     this.#startedAtMs = runtime.wallMs() + runtime.clock.offsetMs();
   }

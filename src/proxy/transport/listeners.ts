@@ -15,6 +15,7 @@ export class Listeners {
   readonly #hops = new Map<string, ReadonlyMap<Transport, LegHop>>();
   readonly #transports = new Map<string, readonly Transport[]>();
   readonly #endpoints = new Map<string, ListenerConfig['endpoints']>();
+  readonly #advertised = new Map<string, ListenerConfig['advertise']>();
   /** Names of the listeners that advertise the external address of the node. */
   readonly #external = new Set<string>();
   readonly #ipv6 = new Set<string>();
@@ -40,6 +41,7 @@ export class Listeners {
       for (const former of listener.formerNames ?? []) this.#renamed.set(former, name);
       this.#transports.set(name, transports);
       this.#endpoints.set(name, endpoints);
+      this.#advertised.set(name, advertise);
       if (fromOperator) this.#external.add(name);
       if (isIPv6(bind)) this.#ipv6.add(name);
       const hostPort = formatHostPort(advertise.address, advertise.port);
@@ -80,6 +82,11 @@ export class Listeners {
   newHop(listener: string, transport: Transport): Hop | undefined {
     const hop = this.hop(listener, transport);
     return hop && withBranch(hop, MAGIC_COOKIE + this.#random.hex(BRANCH_DIGITS));
+  }
+
+  /** The host and port that endpoints see of a listener. */
+  advertisedBy(listener: string): ListenerConfig['advertise'] {
+    return this.#advertised.get(listener) ?? { address: '', port: 0 };
   }
 
   /** Each `host:port` at which the pod takes messages. */

@@ -1,6 +1,7 @@
 import type { DialogRecord } from '../../../src/dialog/record.ts';
 import { encodeRecord } from '../../../src/dialog/snapshot.ts';
 import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
+import { Decisions } from '../../../src/proxy/base/decisions.ts';
 import { ProxyMetrics } from '../../../src/proxy/base/metrics.ts';
 import { PodClock } from '../../../src/proxy/base/pod-clock.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
@@ -91,6 +92,7 @@ export function fakeRuntime(clock: Clock, lines: string[] = []): Runtime {
   return {
     log: newLogger('silent', {}),
     metrics: new ProxyMetrics(),
+    decisions: new Decisions(),
     wheel,
     lag: new Lag(wheel, () => clock.nowMs()),
     random: {

@@ -7,6 +7,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Peers } from '../../cluster/peers.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
+import { endText } from '../end-text.ts';
 import { cdrLine, cdrOfCall, type CallEnd } from './cdr.ts';
 
 /** How long a CDR waits until its pod knows who owns the shard, in ms. */
@@ -63,12 +64,14 @@ export class CdrWriter {
 
   /** A call ended without an answer. No other pod knows of it. */
   unanswered(record: DialogRecord, end: CallEnd): void {
+    this.#noteEnd(record, end);
     this.#runtime.writeLine(this.#lineOf(record, end));
   }
 
   /** An answered call ended on this pod. */
   answered(record: DialogRecord, end: CallEnd): void {
     const { formerPods, id, shard } = record;
+    this.#noteEnd(record, end);
     const cdr = { shard, id, line: this.#lineOf(record, end) };
     if (formerPods.length === 0 && this.#parts.mesh.mayAct(shard)) this.#runtime.writeLine(cdr.line);
     else this.#wait(cdr);
@@ -95,6 +98,12 @@ export class CdrWriter {
   flush(): void {
     for (const { cdr } of this.#waiting.values()) this.#write(cdr);
     this.#waiting.clear();
+  }
+
+  #noteEnd(record: DialogRecord, end: CallEnd): void {
+    const { clock, decisions, wallMs } = this.#runtime;
+    clock.adopt(record);
+    decisions.aboutCall(record, 'ended', endText(record, end, wallMs()));
   }
 
   #lineOf(record: DialogRecord, end: CallEnd): string {

@@ -1,0 +1,27 @@
+/** The rules by which a pod refuses requests, and what each one means. Limits have the names of `rehome_drops_total`. */
+export const REFUSAL_RULES = {
+  no_route: 'no route matches its listener, method, source and Request-URI',
+  forbidden_source: 'its source is not in the sources of the listener',
+  invalid_request: 'it is malformed or unsupported',
+  unrewritable: 'the rewrite rules cannot be applied to it',
+  loop: 'it would loop',
+  unknown_call: 'no pod knows its call',
+  unknown_source: 'it does not come from an endpoint of the call',
+  unregistered: 'the phone is not registered, or cannot be reached',
+  forged_token: 'it names a phone by a token that no pod has made',
+  no_outbound: 'it requires outbound, which the proxy before the pod does not support',
+  unavailable: 'no pod can take it now',
+  target_choice: 'no target was chosen for it',
+  overload: 'the pod is overloaded',
+  dialog_limit: 'the pod has limits.maxDialogs, or no memory for more calls',
+  subscription_limit: 'the pod keeps its remaining room for calls',
+  transaction_limit: 'the pod has limits.transactions or limits.transactionBytes',
+  registration_limit: 'the pod has limits.registrations, or no memory for more',
+  phone_limit: 'the address of record has too many phones',
+  source_call_limit: 'its source has limits.callsPerSource or limits.callsPerSecondPerSource',
+  route_call_limit: 'its route has maxCalls or callsPerSecond',
+  target_call_limit: 'each target of its route has maxCalls or callsPerSecond',
+} as const;
+
+/** Why a pod has refused a request, in one word. */
+export type RefusalRule = keyof typeof REFUSAL_RULES;

@@ -1,0 +1,34 @@
+import type { Traffic } from './event-buffer.ts';
+
+/** A power of two. */
+const SLOTS = 16_384;
+/** Further entries of a call count as other requests, so that one endpoint cannot displace all calls. */
+export const MAX_CALL_ENTRIES = 250;
+
+/** The Call-IDs that a pod has lately accepted, by their hashes. A newer one may take the place of an older one. */
+export class AcceptedIds {
+  readonly #keys = new Uint32Array(SLOTS);
+  /** How many more entries count as those of a call. */
+  readonly #credits = new Uint8Array(SLOTS);
+
+  /** Does nothing if the Call-ID is known already. */
+  add(key: number, traffic: 'calls' | 'requests'): void {
+    const slot = key % SLOTS;
+    if (this.#keys[slot] === key) return;
+    this.#keys[slot] = key;
+    this.#credits[slot] = traffic === 'calls' ? MAX_CALL_ENTRIES : 0;
+  }
+
+  has(key: number): boolean {
+    return this.#keys[key % SLOTS] === key;
+  }
+
+  /** Counts an entry of a Call-ID, and returns its kind; undefined if the Call-ID is not known. */
+  count(key: number): Traffic | undefined {
+    if (!this.has(key)) return undefined;
+    const credit = this.#credits[key % SLOTS] ?? 0;
+    if (credit === 0) return 'requests';
+    this.#credits[key % SLOTS] = credit - 1;
+    return 'calls';
+  }
+}

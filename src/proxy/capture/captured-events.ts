@@ -1,0 +1,108 @@
+import type { DialogRecord } from '../../dialog/record.ts';
+import type { DecisionCode } from '../../schema/trace-report.ts';
+import { callIdIn, flat } from '../../sip/index.ts';
+import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { CallTable } from '../calls/call-table.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { MessageTap } from '../transport/wire.ts';
+import { endsOf, type CapturedEvent, type Direction } from './captured-event.ts';
+import type { RecentEvents } from './recent-events.ts';
+
+/** Number of masked Call-IDs that are remembered beyond the call table, for the last messages of their calls. */
+const MAX_MASKS = 1_024;
+/** A longer Call-ID is not remembered there. */
+const MAX_MASKED_LENGTH = 256;
+
+/** Dependencies of `CapturedEvents`. */
+export interface CapturedEventParts {
+  readonly calls: CallTable;
+  readonly listeners: Listeners;
+  readonly recent: RecentEvents;
+}
+
+/** Gives every message and decision of the pod to the buffer of recent events, and to whoever listens. */
+export class CapturedEvents implements MessageTap, DecisionTap {
+  readonly #runtime: Runtime;
+  readonly #parts: CapturedEventParts;
+  /** The caller's Call-ID, by the one that hides it. */
+  readonly #masks = new Map<string, string>();
+  #listeners: readonly ((event: CapturedEvent) => void)[] = [];
+
+  constructor(runtime: Runtime, parts: CapturedEventParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+  }
+
+  /** Shows all events to a listener, until the returned function is called. An error of a listener is counted, and affects no call. */
+  listen(listener: (event: CapturedEvent) => void): () => void {
+    this.#listeners = [...this.#listeners, listener];
+    return () => {
+      this.#listeners = this.#listeners.filter((each) => each !== listener);
+    };
+  }
+
+  received(text: string, flow: Flow): void {
+    this.#parts.recent.received(text, flow);
+    this.#showMessage('received', text, flow);
+  }
+
+  sent(text: string, flow: Flow): void {
+    this.#parts.recent.sent(text, flow);
+    this.#showMessage('sent', text, flow);
+  }
+
+  aboutRequest(request: DecidedRequest, code: DecisionCode, text: string): void {
+    this.#parts.recent.aboutRequest(request, code, text);
+    if (this.#listeners.length === 0) return;
+    if (request.maskedId !== undefined) this.#remember(request.maskedId, request.callId);
+    this.#showDecision(this.#correlationOf(request.callId), code, text);
+  }
+
+  aboutCall(record: DialogRecord, code: DecisionCode, text: string): void {
+    this.#parts.recent.aboutCall(record, code, text);
+    if (this.#listeners.length === 0) return;
+    const [caller, callee] = record.legs;
+    if (callee.callId !== caller.callId) this.#remember(callee.callId, caller.callId);
+    this.#showDecision(caller.callId, code, text);
+  }
+
+  #showMessage(direction: Direction, text: string, flow: Flow): void {
+    if (this.#listeners.length === 0) return;
+    const { listener, local, remote, transport } = endsOf(flow, this.#parts.listeners);
+    const correlationId = this.#correlationOf(callIdIn(text));
+    const atMs = this.#nowMs();
+    this.#show({ kind: 'message', atMs, direction, listener, transport, local, remote, correlationId, text });
+  }
+
+  #showDecision(correlationId: string, code: DecisionCode, text: string): void {
+    this.#show({ kind: 'decision', atMs: this.#nowMs(), correlationId, code, text });
+  }
+
+  #show(event: CapturedEvent): void {
+    for (const listener of this.#listeners) {
+      try {
+        listener(event);
+      } catch (error) {
+        reportFailure(this.#runtime, 'UNCAUGHT', error);
+      }
+    }
+  }
+
+  #nowMs(): number {
+    return this.#runtime.wallMs() + this.#runtime.clock.offsetMs();
+  }
+
+  #correlationOf(callId: string): string {
+    return this.#parts.calls.withCallId(callId)?.record.legs[0].callId ?? this.#masks.get(callId) ?? callId;
+  }
+
+  #remember(maskedId: string, callId: string): void {
+    if (callId.length > MAX_MASKED_LENGTH) return;
+    this.#masks.delete(maskedId);
+    this.#masks.set(maskedId, flat(callId));
+    const [oldest] = this.#masks.keys();
+    if (oldest !== undefined && this.#masks.size > MAX_MASKS) this.#masks.delete(oldest);
+  }
+}

@@ -1,0 +1,59 @@
+import type { Transport } from '../../common/transport.ts';
+import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import type { CallOutline, DecisionCode, LegOutline, TracedDecision } from '../../schema/trace-report.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { Direction } from './captured-event.ts';
+import { MAX_TEXT_BYTES, type Entry } from './event-block.ts';
+
+/** The head of each decision. That of a message is its direction and flow. */
+export const DECISION_HEAD = 'decision';
+
+/** A decision as it is stored. */
+export type StoredDecision = Omit<TracedDecision, 'atMs' | 'kind'>;
+
+export function messageHead(direction: Direction, { address, listener, port, transport }: Flow): string {
+  return `${direction} ${transport} ${address} ${String(port)} ${listener}`;
+}
+
+export function readMessageHead({ head }: Entry): { direction: Direction; flow: Flow } {
+  const [direction, transport, address = '', port, listener = ''] = head.split(' ');
+  return {
+    direction: direction as Direction,
+    flow: { listener, transport: transport as Transport, address, port: Number(port) },
+  };
+}
+
+/** The text of the entry for a decision. One that would be too long loses its details. */
+export function decisionText(decision: StoredDecision): string {
+  const text = JSON.stringify(decision);
+  if (text.length <= MAX_TEXT_BYTES) return text;
+  return JSON.stringify({ code: decision.code, text: decision.text.slice(0, 1_000), callIds: [] });
+}
+
+export function readDecision({ text }: Entry): StoredDecision {
+  return JSON.parse(text) as StoredDecision;
+}
+
+/** The Call-IDs of a call, the caller's first. */
+export function callIdsOf({ legs: [caller, callee] }: DialogRecord): string[] {
+  return callee.callId === caller.callId ? [caller.callId] : [caller.callId, callee.callId];
+}
+
+/** A decision with all that a ladder needs of a call whose messages are gone. */
+export function withOutline(
+  record: DialogRecord,
+  { code, text }: { code: DecisionCode; text: string },
+  nowMs: number,
+): StoredDecision {
+  const outline: CallOutline = {
+    ageMs: Math.round(nowMs - record.createdMs),
+    isAnswered: record.answeredMs > 0,
+    formerPods: record.formerPods,
+    legs: [legOutline(record.legs[0]), legOutline(record.legs[1])],
+  };
+  return { code, text, callIds: callIdsOf(record), outline };
+}
+
+function legOutline({ listener, peer, remote, target, transport }: Leg): LegOutline {
+  return { party: remote, listener, transport, target, address: peer.address, port: peer.port };
+}

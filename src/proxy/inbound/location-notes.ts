@@ -1,0 +1,64 @@
+import { podNameOf } from '../../schema/member-id.ts';
+import { callIdIn, type SipMessage } from '../../sip/index.ts';
+import type { Decisions } from '../base/decisions.ts';
+import type { NewRequest } from '../proxying/new-requests.ts';
+import type { RequestLocation } from './request-location.ts';
+
+const DROPS: Readonly<Record<(RequestLocation & { kind: 'drop' })['reason'], string>> = {
+  pod_stalled: 'the pod that had it first does not respond',
+  stray_ack: 'no pod knows its call',
+  unknown_forwarded: 'its call is not here',
+};
+
+/** Tells traces what the dispatcher does with a message. */
+export class LocationNotes {
+  readonly #decisions: Decisions;
+
+  constructor(decisions: Decisions) {
+    this.#decisions = decisions;
+  }
+
+  routed(location: NewRequest, request: SipMessage): void {
+    this.#decisions.aboutRequest(request, 'route', routeText(location));
+  }
+
+  forwarded(request: SipMessage, pod: string): void {
+    this.#decisions.aboutRequest(request, 'forwarded', `forwards the ${request.method} to ${podNameOf(pod)}`);
+  }
+
+  held(
+    request: SipMessage,
+    { lost, shard }: Pick<RequestLocation & { kind: 'hold' }, 'lost' | 'shard'>,
+  ): void {
+    const owner = shard === '' ? 'the other pods have answered' : `a pod can act for shard ${shard}`;
+    const until = lost ? 'the phone is reachable again' : owner;
+    this.#decisions.aboutRequest(request, 'held', `holds the ${request.method} until ${until}`);
+  }
+
+  dropped(request: SipMessage, reason: keyof typeof DROPS): void {
+    this.#decisions.aboutRequest(request, 'dropped', `drops the ${request.method}: ${DROPS[reason]}`);
+  }
+
+  banned(text: string): void {
+    this.#unread(text, 'its source is banned');
+  }
+
+  malformed(text: string, fault: string): void {
+    this.#unread(text, `it is malformed (${fault})`);
+  }
+
+  #unread(text: string, why: string): void {
+    const callId = callIdIn(text);
+    if (callId !== '')
+      this.#decisions.aboutRequest({ callId, method: '' }, 'dropped', `drops the message: ${why}`);
+  }
+}
+
+function routeText(location: NewRequest): string {
+  const { addressee } = location;
+  if (location.kind === 'standalone' && location.register?.refreshes)
+    return 'answers the refresh itself: the registration at the registrar still lasts';
+  if (addressee.kind === 'phone') return `the request is for the registered phone ${addressee.binding.aor}`;
+  if (addressee.kind === 'endpoint') return 'the request is for an endpoint of another call';
+  return `${addressee.route.origin.label} leads to target ${addressee.route.target}`;
+}

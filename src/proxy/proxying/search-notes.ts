@@ -1,0 +1,62 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import type { LegStart } from '../../dialog/call-start.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
+import type { Decisions } from '../base/decisions.ts';
+import type { Destination } from '../routes/next-hop.ts';
+import { flowTo } from '../transport/flow.ts';
+import type { SipConnections } from '../transport/sockets.ts';
+
+/** Why a target has no address for a request, by the status that its sender gets. */
+const NO_ADDRESS: Readonly<Record<number, string>> = {
+  400: 'has rewrite rules that cannot be applied to the request',
+  480: 'has no address with TLS, which a SIPS URI needs',
+};
+
+/** Tells the trace of a new call how the search for its callee goes. */
+export class SearchNotes {
+  readonly #decisions: Decisions;
+  readonly #connections: SipConnections;
+  readonly #record: DialogRecord;
+
+  constructor(decisions: Decisions, connections: SipConnections, record: DialogRecord) {
+    this.#decisions = decisions;
+    this.#connections = connections;
+    this.#record = record;
+  }
+
+  trying(address: LegStart): void {
+    this.#decisions.aboutCall(this.#record, 'target', `calls ${nameOf(address)}`);
+  }
+
+  loggingIn({ target = '' }: LegStart): void {
+    const text = `answers the challenge with the credentials of target ${target}`;
+    this.#decisions.aboutCall(this.#record, 'login', text);
+  }
+
+  credentialsRefused(address: LegStart): void {
+    this.#failed(`${nameOf(address)} rejected the user name or password in its credentials`);
+  }
+
+  silent(address: LegStart, hasRung: boolean): void {
+    this.#failed(`${nameOf(address)} ${hasRung ? 'rang for too long' : 'did not respond'}`);
+  }
+
+  unreachable(address: LegStart): void {
+    const why = this.#connections.tlsFailureOf(flowTo(address));
+    const failure = why === undefined ? 'could not be reached' : `failed the TLS handshake: ${why}`;
+    this.#failed(`${nameOf(address)} ${failure}`);
+  }
+
+  noAddress({ refusal = 503, target }: Destination): void {
+    const why = NO_ADDRESS[refusal] ?? 'has no usable address';
+    this.#failed(`${target === '' ? 'the endpoint' : `target ${target}`} ${why}`);
+  }
+
+  #failed(text: string): void {
+    this.#decisions.aboutCall(this.#record, 'failed', text);
+  }
+}
+
+function nameOf({ peer, target = '', transport }: LegStart): string {
+  return `${target === '' ? 'the endpoint' : `target ${target}`} at ${formatHostPort(peer.address, peer.port)} (${transport})`;
+}
