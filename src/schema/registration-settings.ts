@@ -3,9 +3,6 @@ import { duration } from './duration-schema.ts';
 import { object } from './schema.ts';
 import { choice, hostPort } from './schema-value.ts';
 
-/** Many NATs forget a flow over UDP after 30 s. */
-export const DEFAULT_KEEP_ALIVE_MS: number = 20 * SECOND_MS;
-
 /** Registrations of phones. */
 export const registrations = {
   schema: object({

@@ -1,7 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import { DEFAULT_KEEP_ALIVE_MS } from '../../schema/registration-settings.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
@@ -11,6 +10,8 @@ import type { PhonePings } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
 import { sparePodOf } from './spare-pod.ts';
 
+/** Without `registrations.keepAlive`, in ms. Many NATs forget a flow over UDP after 30 s. */
+const DEFAULT_INTERVAL_MS = 20_000;
 /** When a phone with a new flow, or with a new owner of its binding, gets its first keep-alive, in ms. */
 const FIRST_MS = 2_000;
 /** Phones that get a keep-alive in a second, at most. */
@@ -53,7 +54,7 @@ export class NatKeepAlive {
   constructor(runtime: Runtime, parts: NatKeepAliveParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#intervalMs = parts.config.registrations.keepAliveMs ?? DEFAULT_KEEP_ALIVE_MS;
+    this.#intervalMs = parts.config.registrations.keepAliveMs ?? DEFAULT_INTERVAL_MS;
     this.#steps = new RepeatedTask(runtime.wheel, 1_000 / STEPS_PER_SECOND, this.#step.bind(this));
     if (this.#intervalMs > 0) parts.registrations.onChange(this.#update.bind(this));
   }
