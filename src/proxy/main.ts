@@ -50,6 +50,7 @@ interface ProxyProcess {
   readonly assignment: AddressAssignment;
   readonly control: Control | undefined;
   readonly feed: ReportFeed;
+  readonly hep: HepExport;
   readonly keys: PodKeys;
   readonly node: MeshNode;
   readonly pod: Pod;
@@ -65,11 +66,22 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
     writeToOutput(cdr);
     hep.sendCdr(cdr);
   });
-  const hep: HepExport = new HepExport(runtime, written);
   keepRunning(runtime);
   reportOutput(log, runtime.metrics);
-  const { admin, applyCapture, assignment, control, feed, keys, node, pod, saved, transports, voterFile } =
-    await build(written, runtime, hep);
+  const {
+    admin,
+    applyCapture,
+    assignment,
+    control,
+    feed,
+    hep,
+    keys,
+    node,
+    pod,
+    saved,
+    transports,
+    voterFile,
+  } = await build(written, runtime);
   const { config } = pod.base;
   const { mesh } = pod.cluster;
   const stop = untilStop(mesh, log);
@@ -111,7 +123,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
 }
 
 /** Builds the pod and what surrounds it, without opening a socket. */
-async function build(written: ProxyConfig, runtime: Runtime, hep: HepExport): Promise<ProxyProcess> {
+async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProcess> {
   const { log } = runtime;
   const saved = new SavedState(new VoterFile(join(written.dataDir, STATE_FILE)), log);
   const state = written.managed ? await saved.read() : undefined;
@@ -147,11 +159,25 @@ async function build(written: ProxyConfig, runtime: Runtime, hep: HepExport): Pr
   );
   const network: PodNetwork = { assignment, targetTls, transports };
   const admin = newAdminLayer(pod, network, node, voterFile);
+  const hep = new HepExport(runtime, { config, events: pod.capture.events });
   const applyCapture = (settings: CaptureSettings | undefined): void => {
     hep.replace(settings?.hep);
   };
   const control = newControlLayer(pod, { admin, applyCapture, feed, keys, network, node, saved });
-  return { admin, applyCapture, assignment, control, feed, keys, node, pod, saved, transports, voterFile };
+  return {
+    admin,
+    applyCapture,
+    assignment,
+    control,
+    feed,
+    hep,
+    keys,
+    node,
+    pod,
+    saved,
+    transports,
+    voterFile,
+  };
 }
 
 /** Resolves when the process is to end. */

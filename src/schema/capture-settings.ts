@@ -1,4 +1,3 @@
-import { formatHostPort } from '../common/host-port.ts';
 import { parsePeer, PEER, type AddressAndPort } from './address.ts';
 import { list, MAX_ENTRIES, object, type Schema, type ValueOf } from './schema.ts';
 import { choice, host, line, matching, text } from './schema-value.ts';
@@ -6,10 +5,10 @@ import { choice, host, line, matching, text } from './schema-value.ts';
 const HEP_PORT = 9060;
 const MAX_CA_LENGTH = 32_768;
 
-const collectorAddress: Schema<AddressAndPort> = text({
+/** It stays text, because the operator sends the value to pods, which read it with this schema again. */
+const collectorAddress: Schema<string> = text({
   expected: 'host or host:port such as homer.monitoring:9060',
-  parse: (given) => parsePeer(given, HEP_PORT),
-  write: ({ address, port }) => formatHostPort(address, port),
+  parse: (given) => parsePeer(given, HEP_PORT) && given,
   json: { pattern: `^${PEER}$`, maxLength: 260 },
 });
 
@@ -62,3 +61,8 @@ export const capture = {
 export type CaptureSettings = ValueOf<(typeof capture)['schema']>;
 /** The collector, and what it gets. */
 export type HepSettings = ValueOf<typeof hep>;
+
+/** The host and port of the collector. */
+export function collectorOf({ address }: HepSettings): AddressAndPort {
+  return parsePeer(address, HEP_PORT) ?? { address, port: HEP_PORT };
+}

@@ -1,4 +1,5 @@
 import { describe, expect, it, test } from '@jest/globals';
+import { parseControlState } from '../../../src/schema/control.ts';
 import type { Condition } from '../../../src/schema/status-schema.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import { checkPlan } from './invariants.ts';
@@ -161,6 +162,22 @@ describe('a change of the template', () => {
     expect(cluster.pods.map((pod) => pod.metadata.uid)).toEqual(before);
     for (const pod of cluster.pods)
       expect(pod.state).toMatchObject({ targets: [{ name: 'media' }], rehoming: { legsPerSecond: 7 } });
+  });
+
+  it('is not needed to turn HEP on and off', () => {
+    const cluster = settled();
+    const before = cluster.pods.map((pod) => pod.metadata.uid);
+    const capture = { hep: { address: 'homer.monitoring', transport: 'TCP' } };
+    cluster.change({ capture });
+    cluster.settle(300, checkPlan);
+    for (const { state } of cluster.pods) {
+      const sent: unknown = JSON.parse(JSON.stringify({ ...state, term: 1, revision: 1 }));
+      expect(parseControlState(sent)).toMatchObject({ ok: true, value: { capture } });
+    }
+    cluster.change({ capture: undefined });
+    cluster.settle(300, checkPlan);
+    for (const pod of cluster.pods) expect(pod.state).not.toHaveProperty('capture');
+    expect(cluster.pods.map((pod) => pod.metadata.uid)).toEqual(before);
   });
 });
 

@@ -1,9 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { BackOff } from '../../../common/back-off.ts';
-import { formatHostPort } from '../../../common/host-port.ts';
 import { MINUTE_MS } from '../../../common/time-units.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
-import type { HepSettings } from '../../../schema/capture-settings.ts';
+import { collectorOf, type HepSettings } from '../../../schema/capture-settings.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { handshakeErrorText } from '../../transport/handshake-errors.ts';
 import { openSocket, type CollectorSocket, type SocketEvents } from './collector-socket.ts';
@@ -61,7 +60,7 @@ export class CollectorLink {
 
   async #connect(): Promise<void> {
     try {
-      const addresses = await this.#find(this.#settings.address.address);
+      const addresses = await this.#find(collectorOf(this.#settings).address);
       if (!this.#isClosed) this.#open(addresses[this.#attempts++ % addresses.length] ?? '');
     } catch (error) {
       this.#retry(error as Error);
@@ -85,7 +84,7 @@ export class CollectorLink {
   async #check(): Promise<void> {
     const current = this.#current;
     this.#backOff.reset();
-    const addresses = await this.#find(this.#settings.address.address).catch(() => undefined);
+    const addresses = await this.#find(collectorOf(this.#settings).address).catch(() => undefined);
     if (!current || current !== this.#current) return;
     if (addresses === undefined || addresses.includes(current.address)) {
       this.#checkLater();
@@ -102,10 +101,9 @@ export class CollectorLink {
     const { log, monotonicMs } = this.#runtime;
     if (monotonicMs() < this.#loggedAtMs + MINUTE_MS) return;
     this.#loggedAtMs = monotonicMs();
-    const { address, port } = this.#settings.address;
     log.warn('cannot send to the HEP collector; trying again', {
       code: 'HEP_COLLECTOR',
-      collector: formatHostPort(address, port),
+      collector: this.#settings.address,
       error: handshakeErrorText(error),
     });
   }

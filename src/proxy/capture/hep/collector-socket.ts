@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import type { HepSettings } from '../../../schema/capture-settings.ts';
+import { collectorOf, type HepSettings } from '../../../schema/capture-settings.ts';
 
 /** A collector that does not accept a connection, or takes no data, for this long has failed. */
 const STALL_MS = 10_000;
@@ -25,8 +25,8 @@ export interface CollectorSocket {
 
 /** Opens a socket to an address that the collector's name has. It does not keep the process running. */
 export function openSocket(settings: HepSettings, address: string, events: SocketEvents): CollectorSocket {
-  const { ca, serverName = settings.address.address, transport = 'UDP' } = settings;
-  const { port } = settings.address;
+  const { address: host, port } = collectorOf(settings);
+  const { ca, serverName = host, transport = 'UDP' } = settings;
   if (transport === 'UDP') return datagramSocket(address, port, events);
   const tcp = connect({
     host: address,
@@ -48,7 +48,7 @@ function datagramSocket(address: string, port: number, events: SocketEvents): Co
   const written = (error: Error | null): void => {
     events.written(1, error);
     if (error) events.failed(error);
-    else if (socket.getSendQueueCount() === 0) events.ready();
+    else events.ready();
   };
   socket.on('error', (error) => {
     events.failed(error);

@@ -1,64 +1,80 @@
 import { isDeepStrictEqual } from 'node:util';
-import { formatHostPort } from '../../../common/host-port.ts';
 import { MEMORY_SHARES } from '../../../runtime/memory-shares.ts';
-import type { AddressAndPort } from '../../../schema/address.ts';
 import type { HepSettings } from '../../../schema/capture-settings.ts';
-import type { Cdr } from '../../../schema/cdr.ts';
 import { podNameOf } from '../../../schema/member-id.ts';
 import type { ProxyConfig } from '../../../schema/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { PAYLOAD } from './hep-encoder.ts';
+import type { CapturedEvent } from '../captured-event.ts';
+import type { CapturedEvents } from '../captured-events.ts';
+import { cdrContent, decisionContent, messageContent, methodOf } from './event-content.ts';
 import { HepSender } from './hep-sender.ts';
 
-/** Sends what happens in a pod to the HEP collector, while the settings name one. */
+/** Probes would outnumber the calls of most clusters. */
+const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
+
+/** Dependencies of `HepExport`. */
+export interface HepExportParts {
+  readonly config: Pick<ProxyConfig, 'mesh' | 'pod' | 'podUid'>;
+  readonly events: Pick<CapturedEvents, 'listen'>;
+}
+
+/** The export to one collector. */
+interface Running {
+  readonly settings: HepSettings;
+  readonly sender: HepSender;
+  readonly stopListening: () => void;
+}
+
+/** Sends the messages, decisions and CDRs of a pod to the HEP collector, while the settings name one. */
 export class HepExport {
   readonly #runtime: Runtime;
-  readonly #name: string;
-  /** Source and destination of what is no SIP message. */
-  readonly #self: AddressAndPort;
-  #settings: HepSettings | undefined;
-  #sender: HepSender | undefined;
+  readonly #parts: HepExportParts;
+  #running: Running | undefined;
 
-  constructor(runtime: Runtime, { mesh, pod, podUid }: ProxyConfig) {
+  constructor(runtime: Runtime, parts: HepExportParts) {
     this.#runtime = runtime;
-    this.#name = podUid === undefined ? pod : podNameOf(pod);
-    this.#self = mesh.bind;
+    this.#parts = parts;
   }
 
   /** Turns the export on, changes it, or turns it off. */
   replace(settings: HepSettings | undefined): void {
-    if (isDeepStrictEqual(settings, this.#settings)) return;
+    if (isDeepStrictEqual(settings, this.#running?.settings)) return;
     void this.stop();
-    this.#settings = settings;
-    const { log } = this.#runtime;
-    if (!settings) {
-      log.info('HEP turned off');
-      return;
-    }
-    this.#sender = new HepSender(this.#runtime, settings, { name: this.#name, maxBytes: MEMORY_SHARES.hep });
-    log.info('HEP turned on', { collector: formatHostPort(settings.address.address, settings.address.port) });
+    if (settings) this.#start(settings);
+    else this.#runtime.log.info('HEP turned off');
   }
 
   /** Resolves when the last packets have left, or have had their time. */
   async stop(): Promise<void> {
-    const sender = this.#sender;
-    this.#sender = undefined;
-    await sender?.close();
+    const running = this.#running;
+    this.#running = undefined;
+    running?.stopListening();
+    await running?.sender.close();
   }
 
   /** Takes a CDR as its line of JSON. */
   sendCdr(line: string): void {
-    if (!this.#sender) return;
-    const payload = Buffer.from(line).toString('latin1');
     const { clock, wallMs } = this.#runtime;
-    this.#sender.send({
-      kind: PAYLOAD.cdr,
-      atMs: wallMs() + clock.offsetMs(),
-      protocol: 'UDP',
-      source: this.#self,
-      destination: this.#self,
-      correlationId: (JSON.parse(payload) as Cdr).callId,
-      payload,
-    });
+    this.#running?.sender.send(cdrContent(line, wallMs() + clock.offsetMs(), this.#parts.config.mesh.bind));
+  }
+
+  #start(settings: HepSettings): void {
+    const { config, events } = this.#parts;
+    const { address, excludeMethods = EXCLUDED_BY_DEFAULT } = settings;
+    const name = config.podUid === undefined ? config.pod : podNameOf(config.pod);
+    const sender = new HepSender(this.#runtime, settings, { name, maxBytes: MEMORY_SHARES.hep });
+    const excluded = new Set(excludeMethods.map((method) => method.toUpperCase()));
+    const stopListening = events.listen(this.#send.bind(this, sender, excluded));
+    this.#running = { settings, sender, stopListening };
+    this.#runtime.log.info('HEP turned on', { collector: address });
+  }
+
+  #send(sender: HepSender, excluded: ReadonlySet<string>, event: CapturedEvent): void {
+    if (event.kind === 'decision') {
+      sender.send(decisionContent(event, this.#parts.config.mesh.bind));
+      return;
+    }
+    const method = methodOf(event);
+    if (!excluded.has(method)) sender.send(messageContent(event, method));
   }
 }

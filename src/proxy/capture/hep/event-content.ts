@@ -1,0 +1,58 @@
+import type { AddressAndPort } from '../../../schema/address.ts';
+import type { Cdr } from '../../../schema/cdr.ts';
+import type { CapturedDecision, CapturedMessage } from '../captured-event.ts';
+import { PAYLOAD, type HepContent } from './hep-encoder.ts';
+
+const CSEQ_METHOD = /\ncseq[ \t]*:\s*\d+\s+(\S+)/i;
+/** Collectors drop a log without a correlation id. */
+const NO_CALL_ID = 'unknown';
+
+/** The method of a request or response; '' if it has no valid CSeq. */
+export function methodOf({ text }: CapturedMessage): string {
+  return CSEQ_METHOD.exec(text)?.[1] ?? '';
+}
+
+/** A message as a packet between its real addresses. Collectors drop SIP without a Call-ID or CSeq, so that becomes a log. */
+export function messageContent(message: CapturedMessage, method: string): HepContent {
+  const { atMs, correlationId, direction, local, remote, text, transport } = message;
+  const isReceived = direction === 'received';
+  return {
+    kind: correlationId === '' || method === '' ? PAYLOAD.log : PAYLOAD.sip,
+    atMs,
+    protocol: transport === 'UDP' ? 'UDP' : 'TCP',
+    source: isReceived ? remote : local,
+    destination: isReceived ? local : remote,
+    correlationId: correlationId || NO_CALL_ID,
+    payload: text,
+  };
+}
+
+/** A decision as a log from the pod to itself. */
+export function decisionContent(
+  { atMs, code, correlationId, text }: CapturedDecision,
+  pod: AddressAndPort,
+): HepContent {
+  return {
+    kind: PAYLOAD.log,
+    atMs,
+    protocol: 'UDP',
+    source: pod,
+    destination: pod,
+    correlationId: correlationId || NO_CALL_ID,
+    payload: `${code}: ${text}`,
+  };
+}
+
+/** A CDR, given as its line of JSON. */
+export function cdrContent(line: string, atMs: number, pod: AddressAndPort): HepContent {
+  const payload = Buffer.from(line).toString('latin1');
+  return {
+    kind: PAYLOAD.cdr,
+    atMs,
+    protocol: 'UDP',
+    source: pod,
+    destination: pod,
+    correlationId: (JSON.parse(payload) as Cdr).callId || NO_CALL_ID,
+    payload,
+  };
+}

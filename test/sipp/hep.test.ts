@@ -1,0 +1,105 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { StaticPod } from '../../workbench/static/static-pod.ts';
+import { until } from '../../workbench/until.ts';
+import { HepCollector } from '../hep-collector.ts';
+import { Fleet, hangUp } from './fleet.ts';
+import { metricOf } from './pod-metrics.ts';
+
+const TIMEOUT_MS = 120_000;
+const WITHIN_MS = 30_000;
+
+let fleet: Fleet;
+let pod: StaticPod;
+
+beforeAll(async () => {
+  fleet = await Fleet.start({
+    pods: 1,
+    configure: (config) => {
+      config['topologyHiding'] = { callId: 'mask' };
+      config['log'] = { level: 'info' };
+    },
+  });
+  pod = fleet.pod(0);
+}, TIMEOUT_MS);
+
+afterAll(async () => {
+  await fleet.stop();
+});
+
+/** Changes the config file of the running pod, and waits until it logs the event. */
+async function configure(hep: object | undefined, event: string): Promise<void> {
+  const logged = (): number => readFileSync(pod.files.log, 'utf8').split(event).length;
+  const before = logged();
+  const config = JSON.parse(readFileSync(pod.files.config, 'utf8')) as object;
+  writeFileSync(pod.files.config, JSON.stringify({ ...config, capture: { hep } }));
+  await until(() => logged() > before, WITHIN_MS, event);
+}
+
+/** Returns the caller's Call-ID. */
+async function makeCall(): Promise<string> {
+  const [call] = await fleet.hold(1, pod);
+  if (!call) throw new Error('no call');
+  await hangUp(call, 'caller');
+  return call.caller.identity.callId;
+}
+
+test(
+  'sngrep gets both legs of a call from a pod that was started without HEP',
+  async () => {
+    const address = `${fleet.callees.local.address}:9060`;
+    const file = `${pod.files.log}.pcap`;
+    const sngrep = spawn('sngrep', ['-F', '-N', '-q', '-L', `udp:${address}`, '-O', file], {
+      stdio: 'ignore',
+    });
+    const ended = once(sngrep, 'exit');
+    try {
+      await until(() => existsSync(file), WITHIN_MS, 'sngrep');
+      await configure({ address }, 'HEP turned on');
+      await makeCall();
+      const byes = (): number => readFileSync(file, 'latin1').match(/^CSeq: \d+ BYE/gm)?.length ?? 0;
+      await until(() => byes() >= 4, WITHIN_MS, 'the BYEs and their responses');
+    } finally {
+      sngrep.kill();
+      await ended;
+    }
+    const fields = ['ip.src', 'ip.dst', 'sip.Method'].flatMap((field) => ['-e', field]);
+    const requests = execFileSync(
+      'tshark',
+      ['-n', '-r', file, '-Y', 'sip.Method', '-T', 'fields', ...fields],
+      { encoding: 'utf8', stdio: 'pipe' },
+    );
+    const expected = ['INVITE', 'ACK', 'BYE'].flatMap((method) => [
+      `${fleet.callers.local.address}\t${pod.place.public.address}\t${method}`,
+      `${pod.place.internal.address}\t${fleet.callees.local.address}\t${method}`,
+    ]);
+    expect(new Set(requests.trim().split('\n'))).toEqual(new Set(expected));
+    expect(readFileSync(file, 'latin1')).not.toMatch(/;rh=[0-9a-f]{28}/);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a running pod turns to another collector, keeps it while its file is invalid, and stops sending',
+  async () => {
+    const collector = await HepCollector.start('TCP');
+    try {
+      await configure({ address: `localhost:${String(collector.port)}`, transport: 'TCP' }, 'HEP turned on');
+      await configure({ address: 'no address' }, 'CONFIG_RELOAD');
+      const callId = await makeCall();
+      await until(() => collector.packets.some(({ kind }) => kind === 60), WITHIN_MS, 'the CDR');
+      const kinds = collector.packets.map(({ correlationId, kind }) => `${correlationId} ${String(kind)}`);
+      expect(new Set(kinds)).toEqual(new Set([`${callId} 1`, `${callId} 100`, `${callId} 60`]));
+
+      await configure(undefined, 'HEP turned off');
+      const before = await metricOf(pod, 'rehome_hep_packets_total');
+      await makeCall();
+      expect(await metricOf(pod, 'rehome_hep_packets_total')).toBe(before);
+    } finally {
+      collector.stop();
+    }
+  },
+  TIMEOUT_MS,
+);
