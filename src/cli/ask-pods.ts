@@ -82,12 +82,15 @@ function withToken(path: string, token: string): string {
   return `${path}${path.includes('?') ? '&' : '?'}${query}`;
 }
 
+/** The scheme may be left out, and then the port, too. */
 function podAt(base: string): PodSource {
-  const url = URL.parse(base);
+  const hasScheme = base.includes('://');
+  const url = URL.parse(hasScheme ? base : `http://${base}`);
   if (url === null || !/^https?:$/.test(url.protocol))
-    throw new UsageError(`not a URL: ${base}; write it as http://HOST:PORT`);
+    throw new UsageError(`not a URL: ${base}; write it as HOST:PORT or http://HOST:PORT`);
+  if (!hasScheme && !/:\d+(?:[/?]|$)/.test(base)) url.port = String(HTTP_PORT);
   return sourceOf(base, url.searchParams.get('token'), async (path) => {
-    const response = await fetch(new URL(path, base), { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
+    const response = await fetch(new URL(path, url), { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
     const body = await response.text();
     if (!response.ok) throw new Error(`HTTP ${response.status} ${body.trim()}`);
     return body;

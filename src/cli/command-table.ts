@@ -46,7 +46,7 @@ const POD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   url: {
     value: 'URL',
     repeats: true,
-    help: 'ask these pods directly, such as http://127.0.0.11:9090; may be repeated, or separated by commas',
+    help: 'ask these pods directly, such as 127.0.0.11:9090; may be repeated, or separated by commas',
   },
   'all-namespaces': { short: 'A', help: 'pods of all namespaces' },
   ...CLUSTER_OPTIONS,

@@ -1,4 +1,7 @@
 import { RANDOM_DIGITS } from '../common/dialog-id.ts';
+import { isSameNumber } from '../common/phone-number.ts';
+import { typedNumber } from '../proxy/base/party-pattern.ts';
+import { UsageError } from '../runtime/usage-error.ts';
 import { isPodName, podNameOf } from '../schema/member-id.ts';
 import type { DialogReport, DialogsReport } from '../schema/pod-report.ts';
 import { askPods, proxiesIn } from './ask-pods.ts';
@@ -6,10 +9,11 @@ import type { ConsoleContext, Session } from './console-context.ts';
 
 /** Maximum number of calls that a pod lists. */
 const MAX_LISTED = 10_000;
+const PARTY_FILTERS = ['from', 'to', 'party'];
 
 /**
  * The selected calls of a cluster that can move to a pod, or whose media can move to a relay, from the pods that own them. With `count`, the query gets a filter that
- * selects so many of them at random.
+ * selects so many of them at random. Throws UsageError if a number is ambiguous.
  */
 export async function movableCalls(
   { session, context }: { session: Session; context: ConsoleContext },
@@ -22,8 +26,12 @@ export async function movableCalls(
 ): Promise<DialogsReport[]> {
   const pods = await proxiesIn(session, session.namespace, cluster);
   const filters = new URLSearchParams([...query, ['limit', String(MAX_LISTED)]]);
+  const parties = PARTY_FILTERS.flatMap((filter) => query.getAll(filter));
+  // Pods select the calls of a move in the same way.
+  if (parties.length > 0) filters.set('numbers', 'whole');
   const { reports, failures } = await askPods<DialogsReport>(pods, `/debug/dialogs?${filters.toString()}`);
   for (const failure of failures) context.stderr.write(`${failure}\n`);
+  for (const party of parties) checkCountry(party, reports);
   const canMove = ({ owner, relay }: DialogReport, pod: string): boolean =>
     owner === pod && (isPodName(to) ? podNameOf(pod) !== to : relay !== '' && relay !== to);
   const movable = reports.map(({ pod, dialogs }) => ({
@@ -36,6 +44,20 @@ export async function movableCalls(
     const chosen = last ? dialogs.filter((dialog) => randomPart(dialog) <= last) : dialogs;
     return { pod, total: chosen.length, dialogs: chosen };
   });
+}
+
+/** A number without a country code must not select the calls of strangers in another country. */
+function checkCountry(party: string, reports: readonly DialogsReport[]): void {
+  const wanted = typedNumber(party)?.number;
+  if (wanted === undefined) return;
+  const legs = reports.flatMap(({ dialogs }) => dialogs.flatMap((dialog) => dialog.legs));
+  const meanings = new Set<string>();
+  for (const leg of legs) {
+    const number = typedNumber(leg.party)?.number;
+    if (number?.national === '' && isSameNumber(number, wanted)) meanings.add(`+${number.international}`);
+  }
+  if (meanings.size > 1)
+    throw new UsageError(`${party} can be ${[...meanings].join(' or ')}; write it with its country code`);
 }
 
 function randomPart({ id }: DialogReport): string {

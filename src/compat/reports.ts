@@ -30,7 +30,7 @@ export function upgradedQuery(query: URLSearchParams): URLSearchParams {
   return renamed(query, 'tag', 'shard');
 }
 
-/** Reads a page of a pod. One of bf64d3f refuses a token and the filter `shard`, and is asked again in its own terms. */
+/** Reads a page of a pod. One of an earlier release refuses some filters, and is asked again in its own terms. */
 export async function readOfAnyRelease(
   read: (path: string) => Promise<string>,
   path: string,
@@ -38,8 +38,14 @@ export async function readOfAnyRelease(
   try {
     return await read(path);
   } catch (error) {
-    if (!/no such filter: (?:shard|token)\b/.test(String(error))) throw error;
     const { pathname, searchParams } = new URL(path, 'http://pod');
+    const refusal = String(error);
+    if (/(?:unknown|no such) page;/.test(refusal))
+      throw new Error(`this pod is of an earlier release, which has no ${pathname}`, { cause: error });
+    // Such a pod finds a number only as it is written, which selects no further calls.
+    searchParams.delete('numbers');
+    if (refusal.includes('unknown filter: numbers;')) return read(`${pathname}?${searchParams.toString()}`);
+    if (!/no such filter: (?:shard|token|numbers)\b/.test(refusal)) throw error;
     searchParams.delete('token');
     return read(`${pathname}?${renamed(searchParams, 'shard', 'tag').toString()}`);
   }

@@ -49,7 +49,7 @@ const memberStatus = object({
   voter: { schema: flag, doc: 'Whether the member is in the roster.', default: false },
 });
 
-/** The schema of GET /debug/status. */
+/** The schema of the state of a pod. */
 export const podStatusSchema = object({
   pod: { schema: anyText, doc: 'Member id of this pod.', default: '' },
   cluster: { schema: anyText, doc: 'Name of the cluster.', default: '' },
@@ -113,7 +113,7 @@ export const podStatusSchema = object({
   },
 });
 
-/** Body of GET /debug/status. */
+/** The state of a pod, as the operator gets it. */
 export type PodStatus = ValueOf<typeof podStatusSchema>;
 /** A shard as one pod knows it. */
 export type ShardStatus = ValueOf<typeof shardStatus>;
@@ -123,6 +123,32 @@ export type TargetRegistrationStatus = ValueOf<typeof targetRegistration>;
 export type TlsFailure = ValueOf<typeof tlsFailure>;
 /** A member of the mesh as one pod knows it. */
 export type MemberStatus = ValueOf<typeof memberStatus>;
+
+/** An address of a target as one pod knows it. */
+export interface TargetReport {
+  target: string;
+  /** As in the settings; with probes, each server that a name leads to. */
+  address: string;
+  health: 'up' | 'down' | 'unprobed';
+  /** Why its probes fail; empty if they do not. */
+  why: string;
+  /** Whether it has asked for a pause, by a 503 with Retry-After. */
+  paused: boolean;
+}
+
+/** A media relay as one pod knows it. */
+export interface RelayReport {
+  target: string;
+  /** host:port of its control port. */
+  address: string;
+  up: boolean;
+}
+
+/** Body of GET /debug/status. Pods of earlier releases report only their `PodStatus`. */
+export interface PodDetails extends PodStatus {
+  targets?: TargetReport[];
+  mediaRelays?: RelayReport[];
+}
 
 /** One leg of a dialog. */
 export interface LegReport {
@@ -160,6 +186,8 @@ export interface DialogReport {
   ageSeconds: number;
   /** host:port of the media relay; empty if there is none. */
   relay: string;
+  /** Name of the target; empty for the endpoint of another call. Pods of earlier releases leave it out. */
+  target?: string;
   legs: [LegReport, LegReport];
 }
 

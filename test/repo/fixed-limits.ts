@@ -273,7 +273,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: '`limit` of `/debug/dialogs`',
-      constant: ['proxy/calls/dialog-filter.ts', 'MAX_LIMIT'],
+      constant: ['proxy/base/list-query.ts', 'MAX_LIMIT'],
       beyond: 'The request is refused.',
     },
     {

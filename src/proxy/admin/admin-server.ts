@@ -6,7 +6,7 @@ import { endServer, listenAt } from '../../runtime/listen.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
-import type { DialogsReport, PodStatus } from '../../schema/pod-report.ts';
+import type { DialogsReport, PodDetails } from '../../schema/pod-report.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import { hasAccess } from './access.ts';
 
@@ -17,7 +17,7 @@ const JSON_TYPE = 'application/json';
 export interface AdminSource {
   /** '' if the pod is ready. */
   unreadyReason(): string;
-  status(): PodStatus;
+  details(): PodDetails;
   dialogs(filter: DialogFilter): DialogsReport;
   metrics(): Promise<string>;
   /** Counts and logs a client that was disconnected because of a limit. */
@@ -116,7 +116,7 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
     ],
     [
       '/debug/status',
-      { method: 'GET', isPrivate: true, answer: () => json(200, statusWithFormerNames(source.status())) },
+      { method: 'GET', isPrivate: true, answer: () => json(200, statusWithFormerNames(source.details())) },
     ],
     ['/debug/dialogs', { method: 'GET', isPrivate: true, answer: (query) => dialogs(source, query) }],
     ['/log/level', { method: 'PUT', isPrivate: true, answer: (_query, body) => setLevel(source, body) }],

@@ -49,6 +49,7 @@ function reportDialog(
     state,
     ageSeconds: ageSeconds(record, nowMs),
     relay: relayOf(record),
+    target: record.target,
     legs: [reportLeg(call, 0, rehoming, nowMs), reportLeg(call, 1, rehoming, nowMs)],
   };
 }

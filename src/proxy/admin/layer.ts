@@ -50,6 +50,7 @@ export function newAdminLayer(
     rehoming: rehoming.jobs,
     relays: media.relays,
     targetRegistrations: routes.targetRegistrations,
+    targets: routes.targets,
     targetTls,
     tokens,
     transactions: transactions.table,

@@ -3,6 +3,7 @@ import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import {
   CANNOT_VOTE,
   type DialogsReport,
+  type PodDetails,
   type PodStatus,
   type ShardStatus,
 } from '../../schema/pod-report.ts';
@@ -18,6 +19,7 @@ import type { HeldRequests } from '../inbound/held-requests.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
+import type { Targets } from '../routes/targets.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
@@ -111,6 +113,7 @@ export interface ReportedPod {
   readonly rehoming: Rehoming;
   readonly relays: MediaRelays;
   readonly targetRegistrations: TargetRegistrations;
+  readonly targets: Targets;
   readonly targetTls: TargetTls;
   readonly tokens: TokenKeys;
   readonly transactions: Transactions;
@@ -170,6 +173,11 @@ export class PodReports {
       timers: this.#runtime.wheel.size,
       heldMessages: held.size,
     };
+  }
+
+  /** The status with what only users ask for. */
+  details(): PodDetails {
+    return { ...this.status(), targets: this.#pod.targets.reports, mediaRelays: this.#pod.relays.reports };
   }
 
   dialogs(filter: DialogFilter): DialogsReport {

@@ -1,5 +1,6 @@
 import { fnv1a } from '../../common/fnv.ts';
 import type { MediaSession, PeerAddress } from '../../dialog/record.ts';
+import type { RelayReport } from '../../schema/pod-report.ts';
 import type { RelayEngineName, TargetConfig } from '../../schema/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
@@ -94,6 +95,12 @@ export class MediaRelays {
   /** The relays that do not answer, as host:port. */
   get unavailable(): string[] {
     return [...this.#relays].filter(([, { isUp }]) => !isUp).map(([name]) => name);
+  }
+
+  get reports(): RelayReport[] {
+    return [...this.#byTarget].flatMap(([target, relays]) =>
+      relays.map(({ address, isUp }) => ({ target, address: nameOfRelay(address), up: isUp })),
+    );
   }
 
   /** Settings of a group of relays. */

@@ -35,6 +35,7 @@ export class AddressProber {
   readonly #changed: (isUp: boolean, why: string) => void;
   #probed: ProbedAddress;
   #isUp = true;
+  #whyDown = '';
   /** Results in a row that contradict `isUp`. */
   #contradictions = 0;
   #timer: TimerEntry | undefined;
@@ -60,6 +61,11 @@ export class AddressProber {
 
   get isUp(): boolean {
     return this.#isUp;
+  }
+
+  /** How the last probe failed; '' while the address counts as available. */
+  get whyDown(): string {
+    return this.#isUp ? '' : this.#whyDown;
   }
 
   /** Replaces the settings of the probes. */
@@ -110,6 +116,7 @@ export class AddressProber {
     if (probe !== this.#open) return;
     this.#open = undefined;
     this.#waitForNext();
+    if (!isUp) this.#whyDown = why;
     const { failureThreshold, successThreshold } = this.#probed.probe;
     this.#contradictions = isUp === this.#isUp ? 0 : this.#contradictions + 1;
     if (this.#contradictions < (this.#isUp ? failureThreshold : successThreshold)) return;

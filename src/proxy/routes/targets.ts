@@ -1,5 +1,6 @@
 import { orderForCall } from '../../common/rendezvous.ts';
 import { isSecure, type Transport } from '../../common/transport.ts';
+import type { TargetReport } from '../../schema/pod-report.ts';
 import {
   calledTargets,
   formatTarget,
@@ -107,6 +108,25 @@ export class Targets {
   /** Whether the probes of a server fail. */
   isDown(target: string, server: TargetServer): boolean {
     return this.#probed.size > 0 && this.#probed.get(keyOf(target, server))?.prober.isUp === false;
+  }
+
+  /** The servers that are probed, and the addresses of all other targets but media relays. */
+  get reports(): TargetReport[] {
+    const probed = [...this.#probed.values()].map(({ labels, prober }): TargetReport => ({
+      ...labels,
+      health: prober.isUp ? 'up' : 'down',
+      why: prober.whyDown,
+      paused: false,
+    }));
+    const withProbes = new Set(probed.map(({ target }) => target));
+    const unprobed = (this.#routed?.targets ?? [])
+      .filter(({ mediaRelays, name }) => mediaRelays === undefined && !withProbes.has(name))
+      .flatMap(({ addresses, name }) => addresses.map((address) => this.#unprobed(name, address)));
+    return [...probed, ...unprobed];
+  }
+
+  #unprobed(target: string, address: TargetAddress): TargetReport {
+    return { target, address: formatTarget(address), health: 'unprobed', why: '', paused: false };
   }
 
   #serversAt(

@@ -103,7 +103,7 @@ class RequestedMove {
     this.id = id;
     this.#startedAtMs = startedAtMs - runtime.clock.offsetMs();
     this.#to = isPodName(to) ? podNamed(to, parts) : relayNamed(to, parts);
-    this.#filter = readDialogFilter(new URLSearchParams(calls));
+    this.#filter = readDialogFilter(new URLSearchParams(`${calls}&numbers=whole`));
     this.#isPaused = paused;
     this.#bucket = new TokenBucket(rate ?? Infinity, runtime.monotonicMs(), BURST_MS);
   }

@@ -43,9 +43,9 @@ async function setStatus(callMove: Partial<SipClusterStatus['callMove']>): Promi
   await cluster.api.patch(SIP_CLUSTERS, REF, patch, { subresource: 'status' });
 }
 
-function serve(query: string, calls: readonly object[]): void {
+function serve(query: string, calls: readonly object[], end = ''): void {
   const report = { pod: 'edge-0.1', total: calls.length, dialogs: calls };
-  cluster.pages.set(`edge-0:9090/debug/dialogs?${query}limit=10000`, JSON.stringify(report));
+  cluster.pages.set(`edge-0:9090/debug/dialogs?${query}limit=10000${end}`, JSON.stringify(report));
 }
 
 beforeEach(async () => {
@@ -64,6 +64,21 @@ describe('rehome move-calls', () => {
     expect(ran.stdout).toBe(`sipcluster.sip.rehome.dev/edge: move of 1 call to ${TO} requested\n`);
     const calls = 'relay=10.0.0.7%3A2223&minAge=60';
     expect(await requested()).toEqual({ id: expect.any(String), to: TO, calls, rate: 5 });
+  });
+
+  test('refuses a national number that callers of two countries have', async () => {
+    const from = (party: string): object => ({ ...call(1), legs: [{ party }] });
+    serve('from=030+123456&', [from('+4930123456@a'), from('003130123456@b')], '&numbers=whole');
+    const { code, stderr } = await run('--to-relay', TO, '--from', '030 123456');
+    expect(code).toBe(2);
+    expect(stderr).toContain('030 123456 can be +4930123456 or +3130123456');
+    expect(await requested()).toBeUndefined();
+  });
+
+  test('leaves filters out of the request that pods of earlier releases refuse', async () => {
+    serve('from=030123456&', [call(1)], '&numbers=whole');
+    await run('--to-relay', TO, '--from', '030123456');
+    expect(await requested()).toMatchObject({ calls: 'from=030123456' });
   });
 
   test('lists with --dry-run only calls that would move, and changes nothing', async () => {

@@ -128,13 +128,15 @@ describe('rehome status', () => {
     expect(ran.stderr).toContain(message);
   });
 
-  test('refuses a malformed URL', async () => {
-    expect(await run(['--url', '127.0.0.1:9090'])).toEqual({
-      code: 2,
-      stdout: '',
-      stderr:
-        'rehome status: not a URL: 127.0.0.1:9090; write it as http://HOST:PORT; see "rehome status --help"\n',
-    });
+  test('takes a URL without a scheme', async () => {
+    const url = await serve(200, JSON.stringify(report('edge-0')));
+    expect(await run(['--url', url.replace('http://', '')])).toMatchObject({ code: 0, stderr: '' });
+  });
+
+  test.each(['ftp://127.0.0.1:9090', '127.0.0.1:99999'])('refuses the URL %s', async (url) => {
+    const { code, stderr } = await run(['--url', url]);
+    expect(code).toBe(2);
+    expect(stderr).toContain(`not a URL: ${url}; write it as HOST:PORT or http://HOST:PORT`);
   });
 
   describe('without --url', () => {

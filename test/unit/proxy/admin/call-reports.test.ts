@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 import { CallCounter, reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
-import { readDialogFilter, type DialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
+import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { DialogsReport } from '../../../../src/schema/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { POD, SHARD } from '../fakes.ts';
@@ -37,7 +37,9 @@ function add(id: string, changes: Partial<DialogRecord> = {}, calleeHome = POD):
   pod.pod.calls.table.add(record, { name: 'up' });
 }
 
-function report(filter: DialogFilter): DialogsReport {
+function report(query: string): DialogsReport {
+  const filter = readDialogFilter(new URLSearchParams(query));
+  if (typeof filter === 'string') throw new Error(filter);
   const { table } = pod.pod.calls;
   const rehoming = pod.pod.rehoming.jobs;
   return reportDialogs({ calls: table, mesh: pod.mesh.view, rehoming }, filter, NOW_MS);
@@ -57,7 +59,7 @@ describe('the list of dialogs', () => {
     const [caller, callee] = pod.pod.calls.table.get('two')?.record.legs ?? [];
     Object.assign(caller ?? {}, {
       remote: '<sip:anonymous@anonymous.invalid>',
-      assertedIdentity: '<tel:+4989>',
+      assertedIdentity: '<tel:+4989123456>',
     });
     Object.assign(caller ?? {}, { peer: { address: '198.51.100.7', port: 5060 } });
     Object.assign(callee ?? {}, {
@@ -70,7 +72,7 @@ describe('the list of dialogs', () => {
   });
 
   test('describes a dialog and both legs', () => {
-    const { dialogs, ...head } = report({ limit: 1 });
+    const { dialogs, ...head } = report('limit=1');
     expect(head).toEqual({ pod: POD, total: 3 });
     expect(dialogs).toMatchObject([
       { id: 'one', owner: 'b', epoch: 4, version: 7, state: 'confirmed', ageSeconds: 60 },
@@ -92,7 +94,7 @@ describe('the list of dialogs', () => {
   });
 
   test('counts the age of a ringing call from its INVITE', () => {
-    expect(report({ limit: 9, state: 'early' }).dialogs[0]?.ageSeconds).toBe(90);
+    expect(report('state=early').dialogs[0]?.ageSeconds).toBe(90);
   });
 
   test.each([
@@ -101,10 +103,13 @@ describe('the list of dialogs', () => {
     ['shard=t1', ['three']],
     ['callId=one-b', ['one']],
     ['party=alice&limit=1', ['one']],
-    ['party=bob', []],
+    ['party=dave', []],
     ['party=4989', ['two']],
     ['party=carol', ['two']],
     ['from=4989', ['two']],
+    ['from=0049-89', ['two']],
+    ['from=0049-89&numbers=whole', []],
+    ['from=089 123456&numbers=whole', ['two']],
     ['from=carol', []],
     ['to=carol', ['two']],
     ['to=4989', []],
@@ -120,15 +125,13 @@ describe('the list of dialogs', () => {
     ['away=false&state=confirmed', ['one']],
     ['shard=t9', []],
   ])('can be filtered by %s', (query, ids) => {
-    const filter = readDialogFilter(new URLSearchParams(query));
-    if (typeof filter === 'string') throw new Error(filter);
-    expect(report(filter).dialogs.map(({ id }) => id)).toEqual(ids);
+    expect(report(query).dialogs.map(({ id }) => id)).toEqual(ids);
   });
 
   test('can be a random part of them', () => {
     const ids = ['3', '1', '2'].map((digit) => `${digit.padStart(27, '0')}${'f'.repeat(16)}`);
     for (const id of ids) add(id, { shard: 'random' });
-    const { dialogs } = report({ limit: 9, shard: 'random', upTo: '2'.padStart(18, '0') });
+    const { dialogs } = report(`shard=random&upTo=${'2'.padStart(18, '0')}`);
     expect(dialogs.map(({ id }) => Number(id))).toEqual([1, 2]);
   });
 

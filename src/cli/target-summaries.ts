@@ -1,0 +1,93 @@
+import { podNameOf } from '../schema/member-id.ts';
+import type { PodDetails, TargetReport } from '../schema/pod-report.ts';
+
+/** A media relay as all pods see it. */
+export interface RelaySummary {
+  readonly target: string;
+  readonly address: string;
+  /** One word if the pods agree; otherwise each state with its pods. */
+  readonly health: string;
+  readonly isWell: boolean;
+}
+
+/** An address of a target as all pods see it. */
+export interface TargetSummary extends RelaySummary {
+  /** The same for all addresses of a target; '' if no pod that was asked registers there. */
+  readonly registration: string;
+}
+
+/** What one pod says about an address. */
+interface Opinion {
+  readonly pod: string;
+  readonly target: string;
+  readonly address: string;
+  readonly state: string;
+  readonly isWell: boolean;
+}
+
+/** The addresses of the targets of one cluster's pods. */
+export function targetSummaries(pods: readonly PodDetails[]): TargetSummary[] {
+  const opinions = pods.flatMap(({ pod, targets = [] }) =>
+    targets.map((report) => {
+      const { address, health, paused, target } = report;
+      return { pod, target, address, state: stateOf(report), isWell: health !== 'down' && !paused };
+    }),
+  );
+  return summaries(opinions).map((summary) => {
+    const own = pods.flatMap(({ pod, targetRegistrations = [] }) =>
+      targetRegistrations.filter(({ target }) => target === summary.target).map((each) => ({ ...each, pod })),
+    );
+    const texts = own.map(({ pod, registered }) =>
+      registered ? `registered by ${podNameOf(pod)}` : 'not registered',
+    );
+    const isWell = summary.isWell && own.every(({ registered }) => registered);
+    return { ...summary, registration: [...new Set(texts)].join(', '), isWell };
+  });
+}
+
+/** The media relays of one cluster's pods. */
+export function relaySummaries(pods: readonly PodDetails[]): RelaySummary[] {
+  return summaries(
+    pods.flatMap(({ mediaRelays = [], pod }) =>
+      mediaRelays.map(({ address, target, up }) => ({
+        pod,
+        target,
+        address,
+        state: up ? 'up' : 'down',
+        isWell: up,
+      })),
+    ),
+  );
+}
+
+function stateOf({ health, paused, why }: TargetReport): string {
+  if (health === 'down') return `down (${why})`;
+  if (paused) return 'paused (503)';
+  return health === 'up' ? 'up' : 'not probed';
+}
+
+function summaries(opinions: readonly Opinion[]): RelaySummary[] {
+  return grouped(opinions, ({ address, target }) => `${target} ${address}`).map((group) => {
+    const [{ address, state, target }] = group;
+    const byState = grouped(group, (each) => each.state);
+    const health = byState.length === 1 ? state : byState.map(withPods).join('; ');
+    return { target, address, health, isWell: group.every(({ isWell }) => isWell) };
+  });
+}
+
+function withPods(alike: readonly [Opinion, ...Opinion[]]): string {
+  return `${alike[0].state} for ${alike.map(({ pod }) => podNameOf(pod)).join(', ')}`;
+}
+
+function grouped(
+  opinions: readonly Opinion[],
+  keyOf: (opinion: Opinion) => string,
+): [Opinion, ...Opinion[]][] {
+  const groups = new Map<string, [Opinion, ...Opinion[]]>();
+  for (const opinion of opinions) {
+    const group = groups.get(keyOf(opinion));
+    if (group) group.push(opinion);
+    else groups.set(keyOf(opinion), [opinion]);
+  }
+  return [...groups.values()];
+}

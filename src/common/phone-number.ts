@@ -1,0 +1,65 @@
+/** Shorter numbers are extensions or short codes, which have only one spelling. */
+const MIN_PUBLIC_DIGITS = 7;
+/** Spaces, dashes, dots, brackets and slashes, and the invisible marks that come along when a number is copied. */
+const SEPARATORS = /[\s\p{Pd}\p{Cf}.()/]/gu;
+/** An IPv4 address, or its beginning. */
+const DOTTED_ADDRESS = /^[1-9]\d{0,2}(?:\.\d{0,3}){1,3}$/;
+/** No country code is the beginning of another one (ITU-T E.164). */
+const COUNTRY_CODE = /^(?:[17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{1,3})/;
+
+/** A telephone number and what it may mean, since the country in which it was dialled is not known. */
+export interface PhoneNumber {
+  /** As written, without separators. */
+  readonly plain: string;
+  /** Its digits from the country code on; '' if it cannot have one. */
+  readonly international: string;
+  /** Its digits after the trunk prefix; '' if it certainly has a country code. */
+  readonly national: string;
+}
+
+/** Reads a number such as `+49 (0)30 123456`, `0049-30-123456` or `030/123456`; undefined for other text. */
+export function parsePhoneNumber(text: string): PhoneNumber | undefined {
+  const plain = text.replace(/(?<=\d\s*)\(0\)/, '').replaceAll(SEPARATORS, '');
+  if (!/^\+?\d+$/.test(plain) || DOTTED_ADDRESS.test(text)) return undefined;
+  if (/^(?:\+|00)/.test(plain))
+    return { plain, international: plain.replace(/^(?:\+|00)/, ''), national: '' };
+  // 011 leads abroad in North America, and is an area code elsewhere.
+  if (plain.startsWith('011')) return { plain, international: plain.slice(3), national: plain.slice(1) };
+  if (plain.startsWith('0')) return { plain, international: '', national: plain.slice(1) };
+  return { plain, international: plain, national: plain };
+}
+
+/** Whether a number is long enough to be one of the public network. */
+export function isPublicNumber({ international, national }: PhoneNumber): boolean {
+  return Math.max(international.length, national.length) >= MIN_PUBLIC_DIGITS;
+}
+
+/** Whether two spellings can be the same number. */
+export function isSameNumber(one: PhoneNumber, other: PhoneNumber): boolean {
+  if (one.plain === other.plain) return true;
+  return comparable(one, other).some(([its, others]) => its.length >= MIN_PUBLIC_DIGITS && its === others);
+}
+
+/** Whether a number contains the digits of `part`, or begins with them in another spelling. */
+export function containsNumber(number: PhoneNumber, part: PhoneNumber): boolean {
+  if (number.plain.includes(part.plain)) return true;
+  return comparable(number, part).some(
+    ([whole, start]) => whole.length >= MIN_PUBLIC_DIGITS && start !== '' && whole.startsWith(start),
+  );
+}
+
+/** The readings of two numbers that can be compared. Two country codes are never dropped together. */
+function comparable(one: PhoneNumber, other: PhoneNumber): [string, string][] {
+  return [
+    [one.international, other.international],
+    [one.national, other.national],
+    [withoutCountry(one), other.national],
+    [one.national, withoutCountry(other)],
+  ];
+}
+
+/** '' if too little is left. Italian numbers keep their 0 after the country code. */
+function withoutCountry({ international }: PhoneNumber): string {
+  const national = international.replace(COUNTRY_CODE, '').replace(/^0/, '');
+  return national.length >= MIN_PUBLIC_DIGITS ? national : '';
+}

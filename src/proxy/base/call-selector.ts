@@ -1,0 +1,78 @@
+import { PartyPattern, type NumberExtent } from './party-pattern.ts';
+
+/** The keys of a query that select calls, whether they are live or have ended. */
+export const SELECTOR_KEYS = [
+  'shard',
+  'callId',
+  'party',
+  'from',
+  'to',
+  'source',
+  'endpoint',
+  'listener',
+  'relay',
+] as const;
+
+/** Which calls a user asks for; what is left out matches all. `party` stands for `from` or `to`. */
+export type Selection = Readonly<Partial<Record<(typeof SELECTOR_KEYS)[number], string | undefined>>>;
+
+/** What a call can be selected by. */
+export interface CallFacts {
+  readonly shard: string;
+  readonly callIds: readonly string[];
+  /** Header values or URIs that name the caller. */
+  readonly from: readonly string[];
+  /** Those that name the callee. */
+  readonly to: readonly string[];
+  /** IP address that the caller sends from. */
+  readonly source: string;
+  /** IP addresses of caller and callee. */
+  readonly endpoints: readonly string[];
+  readonly listeners: readonly string[];
+  /** host:port of the media relay; '' for none. */
+  readonly relay: string;
+}
+
+/** Compares calls with a selection. */
+export class CallSelector {
+  readonly #selection: Selection;
+  readonly #from: PartyPattern | undefined;
+  readonly #to: PartyPattern | undefined;
+  readonly #party: PartyPattern | undefined;
+
+  constructor(selection: Selection, numbers: NumberExtent = 'part') {
+    const { from, to, party } = selection;
+    this.#selection = selection;
+    [this.#from, this.#to, this.#party] = [from, to, party].map((text) =>
+      text === undefined ? undefined : new PartyPattern(text, numbers),
+    );
+  }
+
+  selects(call: CallFacts): boolean {
+    const { callId, endpoint, listener, relay, shard, source } = this.#selection;
+    return (
+      isAmong(shard, [call.shard]) &&
+      isAmong(callId, call.callIds) &&
+      isAmong(source, [call.source]) &&
+      isAmong(endpoint, call.endpoints) &&
+      isAmong(listener, call.listeners) &&
+      isAmong(relay, [call.relay]) &&
+      matchesOne(this.#from, call.from) &&
+      matchesOne(this.#to, call.to) &&
+      (matchesOne(this.#party, call.from) || matchesOne(this.#party, call.to))
+    );
+  }
+}
+
+/** The number in a Request-URI, without the host: that is the pod's own in every call. */
+export function dialledIn(requestUri: string): string {
+  return /^(?:tel:.*|[^@]*(?=@))/i.exec(requestUri)?.[0] ?? '';
+}
+
+function isAmong(wanted: string | undefined, values: readonly string[]): boolean {
+  return wanted === undefined || values.includes(wanted);
+}
+
+function matchesOne(pattern: PartyPattern | undefined, values: readonly string[]): boolean {
+  return pattern === undefined || values.some((value) => pattern.matches(value));
+}

@@ -1,0 +1,71 @@
+import { describe, expect, test } from '@jest/globals';
+import { PartyPattern } from '../../../../src/proxy/base/party-pattern.ts';
+
+const TYPED = [
+  '+4930123456',
+  '004930123456',
+  '0114930123456',
+  '4930123456',
+  '030123456',
+  '30123456',
+  '+49 30 123456',
+  '+49 (0)30 123456',
+  '(030) 123-456',
+  '030/12 34 56',
+  '+49.30.123.456',
+  '\u202a+49\u00a030\u2011123456\u202c',
+  'tel:+49-30-123456',
+  'tel:030123456;phone-context=+49',
+  'sip:030123456@example.com',
+  '"Bob" <sip:004930123456@EXAMPLE.com;user=phone>',
+  '030123456@example.com',
+];
+const SENT = [
+  '"Alice" <sip:+4930123456@example.com;user=phone>',
+  '<sips:004930123456@example.com:5061>',
+  'sip:030123456@example.com',
+  '<sip:4930123456;npdi@example.com>',
+  '<sip:%2B49-30-123456@example.com>',
+  '<sip:alice@example.com>, <sip:+49(30)123456@example.com>',
+];
+
+describe.each(['part', 'whole'] as const)('a pattern for the %s of a number', (extent) => {
+  test.each(TYPED)('finds each spelling of %s', (typed) => {
+    const pattern = new PartyPattern(typed, extent);
+    expect(SENT.filter((value) => !pattern.matches(value))).toEqual([]);
+  });
+
+  test.each([
+    ['(212) 555-0123', '<tel:+12125550123>'],
+    ['1-212-555-0123', '<sip:2125550123@example.com>'],
+    ['06 1234 5678', '<tel:+390612345678>'],
+    ['0113 496 0123', '<tel:+441134960123>'],
+    ['01.23.45.67.89', '<tel:+33123456789>'],
+    ['alice', '<sip:alice@example.com>'],
+    ['Müller', Buffer.from('"Müller" <sip:m@example.com>').toString('latin1')],
+  ])('finds %s in %s', (typed, value) => {
+    expect(new PartyPattern(typed, extent).matches(value)).toBe(true);
+  });
+
+  test.each([
+    ['+49 30 123456', '<tel:+3130123456>'],
+    ['030 123456', '<tel:+494130123456>'],
+    ['030 123456', '<sip:123456@example.com>'],
+    ['0100', '<sip:100@example.com>'],
+    ['100@a.example', '<sip:100@b.example>'],
+    ['10.0.0.1', '<sip:10001@example.com>'],
+    ['10001', '<sip:10.0.0.1>'],
+    ['( )', '<sip:100@example.com>'],
+  ])('does not find %s in %s', (typed, value) => {
+    expect(new PartyPattern(typed, extent).matches(value)).toBe(false);
+  });
+});
+
+test.each(['030', '030 123', '0049', '+49 30', '123-456', 'sip:030123456@other.example'])(
+  '%s finds +4930123456 in a search, but does not select it for an action',
+  (typed) => {
+    const value = '<sip:+4930123456@example.com>';
+    expect(new PartyPattern(typed, 'part').matches(value)).toBe(true);
+    expect(new PartyPattern(typed, 'whole').matches(value)).toBe(false);
+  },
+);
