@@ -153,7 +153,7 @@ export class RouteTable {
     const { config, key, meter } = origin;
     const target = this.#targets.get(to);
     const further = next === undefined ? undefined : this.#lead(origin, next, others);
-    const { addresses = [], contact = '', credentials, redirects, rewrite } = target?.config ?? {};
+    const { addresses = [], contact = '', redirects, rewrite } = target?.config ?? {};
     return {
       key,
       target: to,
@@ -161,7 +161,7 @@ export class RouteTable {
       group: config.shardGroup ?? '',
       media: config.media ?? '',
       addresses,
-      mayRepeat: credentials !== undefined || redirects !== undefined || further?.mayRepeat === true,
+      mayRepeat: mayRepeatAt(target?.config, further),
       redirects: redirects?.to ?? [],
       rewrites: [config.rewrite, rewrite].filter((each) => each !== undefined),
       stableContact: contact,
@@ -181,6 +181,10 @@ export function routeKey({ from, match }: Pick<RouteConfig, 'from' | 'match'>): 
 function labelOf({ from, match }: RouteConfig, index: number): string {
   const pattern = match?.requestUri === undefined ? '' : `, requestUri ${match.requestUri}`;
   return `routes[${String(index)}] (from ${from}${pattern})`;
+}
+
+function mayRepeatAt(target: TargetConfig | undefined, further: Route | undefined): boolean {
+  return target?.credentials !== undefined || target?.redirects !== undefined || further?.mayRepeat === true;
 }
 
 /** The targets of a route, each once. */

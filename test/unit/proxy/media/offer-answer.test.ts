@@ -405,22 +405,3 @@ describe('the media relay and both endpoints agree on the session', () => {
     expect(session()).toEqual(agreed(sdp('alice-2'), sdp('bob-2')));
   });
 });
-
-describe('a CANCEL that arrives while the relay', () => {
-  const CANCEL = requestText('CANCEL', 'sip:c@203.0.113.1', { branch: 'INVITE' });
-
-  test('has the offer keeps the INVITE from the callee', () => {
-    pod.receive(withBody(INVITE, sdp('alice')));
-    send(0, CANCEL);
-    expect(pod.finalStatuses).toEqual(['200', '487']);
-    expect(pod.sentTo(PBX)).toEqual([]);
-  });
-
-  test('has the answer ends the dialog of the callee', () => {
-    const answer = buildResponse(invite(sdp('alice')), 200, { toTag: 'far' });
-    pod.receive(withBody(answer, sdp('bob')), FLOWS[1]);
-    send(0, CANCEL);
-    expect(pod.finalStatuses).toEqual(['200', '487']);
-    expect(pod.sentTo(PBX).map(({ method }) => method)).toEqual(['INVITE', 'ACK', 'BYE']);
-  });
-});

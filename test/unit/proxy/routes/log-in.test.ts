@@ -268,3 +268,22 @@ describe('a trunk that challenges a request within a call', () => {
     expect(finals()).toEqual([200, 487]);
   });
 });
+
+test('a redirected call logs in with the credentials of its new target', () => {
+  const targets = [
+    { name: 'pbx', addresses: [TRUNK], redirects: { to: ['gateway'] } },
+    { name: 'gateway', addresses: [NEXT_TRUNK], credentials: { directory } },
+  ];
+  pod = new TestPod(proxyConfig({ targets }));
+  pod.receive(INVITE);
+  const [first] = invites();
+  if (!first) throw new Error('no INVITE');
+  const redirect = buildResponse(first, 302, {
+    toTag: 'far',
+    headers: [[H.Contact, `<sip:1@${NEXT_TRUNK}>`]],
+  });
+  pod.receive(redirect, { ...CALLER, listener: 'trunk' });
+  challenge(invites(NEXT_TRUNK)[0]);
+  const logsIn = invites(NEXT_TRUNK).map((each) => isRight(each, each.get(H.ProxyAuthorization)));
+  expect(logsIn).toEqual([false, true]);
+});
