@@ -15,6 +15,8 @@ import { VERSION } from './runtime/version.ts';
 /** How long a program that has stopped waits for the reader of its log, in ms. Other commands wait as long as their reader takes. */
 const LOG_FLUSH_MS = 5_000;
 
+const HELP_WORDS = ['--help', '-h', 'help'];
+
 const streams = new StandardStreams();
 
 /** What each command does. Its code is loaded when it runs. */
@@ -23,6 +25,7 @@ const RUN: Readonly<Record<CommandName, Command>> = {
   operator: program(() => Promise.resolve(runOperator)),
   status: onCluster(async () => (await import('./cli/commands/status.ts')).runStatus),
   calls: onCluster(async () => (await import('./cli/commands/calls.ts')).runCalls),
+  registrations: onCluster(async () => (await import('./cli/commands/registrations.ts')).runRegistrations),
   move: onCluster(async () => (await import('./cli/commands/move.ts')).runMove),
   'move-calls': onCluster(async () => (await import('./cli/commands/move-calls.ts')).runMoveCalls),
   cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),
@@ -94,7 +97,10 @@ async function runOperator(line: CommandLine): Promise<number> {
 }
 
 async function main([first = '', ...rest]: readonly string[]): Promise<number> {
-  if (['--help', '-h', 'help'].includes(first)) return print(overview(COMMANDS));
+  if (HELP_WORDS.includes(first)) {
+    const topic = rest.find((word) => !HELP_WORDS.includes(word));
+    return topic === undefined ? print(overview(COMMANDS)) : main([topic, '--help']);
+  }
   if (['--version', '-v'].includes(first)) return print(`${VERSION}\n`);
   if (first === '__complete') return (await import('./cli/process-completion.ts')).printCompletion(rest);
   if (first === '') return print(overview(COMMANDS), process.stderr, EXIT_USAGE);

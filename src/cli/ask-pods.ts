@@ -89,7 +89,8 @@ function podAt(base: string): PodSource {
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(`not a URL: ${base}; write it as HOST:PORT or http://HOST:PORT`);
   if (!hasScheme && !/:\d+(?:[/?]|$)/.test(base)) url.port = String(HTTP_PORT);
-  return sourceOf(base, url.searchParams.get('token'), async (path) => {
+  // The token must not show in messages.
+  return sourceOf(base.replace(/\?.*/s, ''), url.searchParams.get('token'), async (path) => {
     const response = await fetch(new URL(path, url), { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
     const body = await response.text();
     if (!response.ok) throw new Error(`HTTP ${response.status} ${body.trim()}`);
@@ -112,6 +113,7 @@ function parsed(body: string): unknown {
 function reasonOf(error: Error): string {
   if (error instanceof KubeError) return error.message;
   if (error.name === 'TimeoutError') return `no answer within ${ANSWER_WITHIN_MS / 1000} s`;
+  if (error.name !== 'TypeError') return error.message;
   // fetch() says only that it failed; why is in the cause.
   return (error.cause as Error | undefined)?.message ?? error.message;
 }

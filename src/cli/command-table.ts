@@ -5,6 +5,7 @@ export type CommandName =
   | 'operator'
   | 'status'
   | 'calls'
+  | 'registrations'
   | 'move'
   | 'move-calls'
   | 'cordon'
@@ -52,11 +53,18 @@ const POD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   ...CLUSTER_OPTIONS,
 };
 
+const LIST_OUTPUT: OptionSpec = {
+  short: 'o',
+  value: 'FORMAT',
+  choices: ['wide', 'json'],
+  help: 'wide: more columns, and nothing cut off; json: the reports of the pods as they are',
+};
+
 /** Which calls. */
 const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   shard: { value: 'SHARD', help: 'only calls of this shard' },
   from: { value: 'TEXT', help: 'only calls with this number or address in From or asserted identity' },
-  to: { value: 'TEXT', help: 'only calls with this number or address in To' },
+  to: { value: 'TEXT', help: 'only calls with this number or address in To, or dialled' },
   party: { value: 'TEXT', help: 'only calls that --from or --to would select' },
   source: { value: 'ADDRESS', help: 'only calls whose caller sends from this IP address' },
   endpoint: { value: 'ADDRESS', help: 'only calls with a caller or callee that sends from this IP address' },
@@ -121,14 +129,14 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
   status: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],
-    summary: 'show the state of pods and who owns which shard',
+    summary: 'show pods, shards, targets, trunk registrations and media relays',
     options: POD_OPTIONS,
     notes: ['The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.'],
   },
   calls: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],
-    summary: 'list calls: their legs, their owner, and where endpoints send',
+    summary: 'list live calls, or those that have ended',
     options: {
       ...SELECTION_OPTIONS,
       state: {
@@ -137,10 +145,32 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
         help: 'only calls in this state: early or confirmed',
       },
       away: { help: 'only calls with an endpoint that may still send elsewhere' },
+      ended: { help: 'list ended and refused calls instead, as far as the pods remember them' },
+      since: { value: 'TIME', help: 'list the calls that have ended since then, such as 10m or 14:03' },
       limit: { value: 'N', help: 'maximum number of calls of each pod (100)' },
       ...POD_OPTIONS,
+      output: LIST_OUTPUT,
     },
-    notes: ['The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.'],
+    notes: [
+      'The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.',
+      'A number may be spelt in any way, such as 030 123456, 004930123456 or tel:+49-30-123456, and its beginning is enough. Times of day are those of this machine.',
+      'Of an ended call, TALK is the time from answer to end, IN>OUT the transports of caller and callee, and STATUS the final response that the caller got.',
+    ],
+  },
+  registrations: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'list the phones that have registered through the pods',
+    options: {
+      party: { value: 'TEXT', help: 'only phones with this number or text in their account' },
+      source: { value: 'ADDRESS', help: 'only phones that send from this IP address' },
+      listener: { value: 'NAME', help: 'only phones at this listener' },
+      shard: { value: 'SHARD', help: 'only phones of this shard' },
+      limit: { value: 'N', help: 'maximum number of phones of each pod (100)' },
+      ...POD_OPTIONS,
+      output: LIST_OUTPUT,
+    },
+    notes: ['"rehome status" shows the registrations of the pods at their targets.'],
   },
   move: {
     group: CALLS,
@@ -171,6 +201,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
     },
     notes: [
       'Calls that begin later stay where they are. A call whose endpoint refuses another relay goes back to its own.',
+      'TEXT selects calls that contain it as it is written. A number in another spelling has to be complete.',
       'To empty a pod or a relay, use "rehome cordon".',
     ],
   },
@@ -306,6 +337,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
     },
     notes: [
       'Caller and callee of a call must be in one process, which compares what both saw. docs/testing.md has the API.',
+      'To list registered phones, use "rehome registrations".',
     ],
   },
   demo: {

@@ -42,7 +42,7 @@ function candidates(
   words: readonly string[],
   listNames: ListNames,
 ): Promise<Completion> | Completion {
-  if (words.length === 0)
+  if (words.length === 0 || (name === 'help' && words.length === 1))
     return listed(Object.entries(commands).map(([each, { summary }]) => [each, summary]));
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) return listed([]);

@@ -45,7 +45,7 @@ ${texts.join('\n')}
 kubectl does everything else: kubectl get sipclusters, kubectl drain NODE. With bin/ on PATH, these commands are a plugin of it:
 kubectl rehome status.
 
-"rehome COMMAND --help" shows the options of a command, "rehome --version" the version.
+"rehome help COMMAND" shows the options of a command, "rehome --version" the version.
 `;
 }
 

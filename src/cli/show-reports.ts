@@ -45,3 +45,8 @@ export async function showReports<T>(
     if (interrupted.aborted) return 0;
   }
 }
+
+/** The path of a page with its query, if there is one. */
+export function pageWith(path: string, query: URLSearchParams): string {
+  return query.size === 0 ? path : `${path}?${query.toString()}`;
+}

@@ -1,12 +1,38 @@
 import { printable } from '../common/printable.ts';
 
 const GAP = '  ';
+/** The width of tables that are made to fit a terminal. */
+export const TERMINAL_COLUMNS = 120;
 
-/** Rows under a header, each column as wide as its widest cell; '' if there are no rows. */
-export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+/**
+ * Rows under a header, each column as wide as its widest cell; '' if there are no rows. If lines would be longer than
+ * `maxWidth`, the widest cells lose their ends.
+ */
+export function table(
+  header: readonly string[],
+  rows: readonly (readonly string[])[],
+  maxWidth = Infinity,
+): string {
   if (rows.length === 0) return '';
   const all = [header, ...rows.map((row) => row.map(printable))];
-  const widths = header.map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0)));
-  const lines = all.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(GAP));
+  const needed = header.map((_, column) =>
+    all.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0),
+  );
+  const widths = narrowed(needed, maxWidth - GAP.length * (header.length - 1));
+  const lines = all.map((row) => row.map((cell, column) => fitted(cell, widths[column] ?? 0)).join(GAP));
   return lines.map((each) => `${each.trimEnd()}\n`).join('');
+}
+
+/** Takes from the widest columns until all fit. */
+function narrowed(needed: readonly number[], room: number): number[] {
+  const widths = needed.map((width) => Math.min(width, room));
+  for (let excess = widths.reduce((sum, width) => sum + width, 0) - room; excess > 0; excess--) {
+    const widest = Math.max(...widths);
+    widths[widths.indexOf(widest)] = widest - 1;
+  }
+  return widths;
+}
+
+function fitted(cell: string, width: number): string {
+  return cell.length <= width ? cell.padEnd(width) : `${cell.slice(0, width - 1)}…`;
 }

@@ -37,8 +37,8 @@ export function targetSummaries(pods: readonly PodDetails[]): TargetSummary[] {
     const own = pods.flatMap(({ pod, targetRegistrations = [] }) =>
       targetRegistrations.filter(({ target }) => target === summary.target).map((each) => ({ ...each, pod })),
     );
-    const texts = own.map(({ pod, registered }) =>
-      registered ? `registered by ${podNameOf(pod)}` : 'not registered',
+    const texts = own.map(({ pod, registered, why }) =>
+      registered ? `registered by ${podNameOf(pod)}` : `not registered${why && `: ${why}`}`,
     );
     const isWell = summary.isWell && own.every(({ registered }) => registered);
     return { ...summary, registration: [...new Set(texts)].join(', '), isWell };

@@ -29,6 +29,8 @@ const MIB_OF_512 = {
   sourceTable: 4,
   /** Log lines and CDRs that nobody has read yet. */
   output: 8,
+  /** The last CDRs, for `rehome calls --ended`. */
+  recentCdrs: 8,
   /** Packets that wait for the HEP collector. */
   hep: 4,
 } as const;

@@ -1,4 +1,5 @@
 import type { Transport } from '../common/transport.ts';
+import type { Cdr } from './cdr.ts';
 import { list, object } from './schema.ts';
 import type { ValueOf } from './schema.ts';
 import { anyText, choice, flag } from './schema-value.ts';
@@ -197,4 +198,39 @@ export interface DialogsReport {
   /** Number of all dialogs; `dialogs` may have fewer. */
   total: number;
   dialogs: DialogReport[];
+}
+
+/** Body of GET /debug/cdrs. */
+export interface CdrsReport {
+  pod: string;
+  /** Number of all selected CDRs; `cdrs` may have only the last ones. */
+  total: number;
+  /** The pod still has all CDRs that it has written since this time (RFC 3339). */
+  keptSince: string;
+  cdrs: Cdr[];
+}
+
+/** A registered phone. */
+export interface BindingReport {
+  /** Address of record, as user@host. */
+  account: string;
+  /** URI in the phone's Contact. */
+  contact: string;
+  /** host:port that its REGISTER came from, and to which its calls go. */
+  address: string;
+  transport: Transport;
+  listener: string;
+  /** The pod with its socket or connection. */
+  pod: string;
+  shard: string;
+  /** Seconds until it has to register again; 0 if it is late. */
+  expiresSeconds: number;
+}
+
+/** Body of GET /debug/registrations. */
+export interface BindingsReport {
+  pod: string;
+  /** Number of all selected bindings in the shards of this pod; `bindings` may have fewer. */
+  total: number;
+  bindings: BindingReport[];
 }

@@ -84,6 +84,10 @@ describe('rehome', () => {
     expect(ended.stdout).toContain('rehome');
   });
 
+  test('"help COMMAND" prints the help of that command', async () => {
+    expect((await rehome(['help', 'calls'])).stdout).toContain('Usage: rehome calls');
+  });
+
   function shell(script: string) {
     return spawnSync('bash', ['-o', 'pipefail', '-c', script, REHOME], { encoding: 'utf8' });
   }

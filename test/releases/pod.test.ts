@@ -53,7 +53,7 @@ describe.each(RELEASES)('release %s', (release) => {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/?token=secret`;
     try {
       expect(await rehome('status', '--url', url, '-o', 'table')).toMatch(/^edge-00 +edge-0 +\d+ +yes/m);
-      const calls = await rehome('calls', '--url', url, '--tag', 'edge-00');
+      const calls = await rehome('calls', '--url', url, '--tag', 'edge-00', '-o', 'wide');
       expect(calls).toMatch(/^edge-0 +edge-00 .* early .* caller .*release/m);
       expect(calls).not.toContain('undefined');
     } finally {

@@ -272,7 +272,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The connection is closed.',
     },
     {
-      what: '`limit` of `/debug/dialogs`',
+      what: '`limit` of `/debug/dialogs`, `/debug/cdrs` and `/debug/registrations`',
       constant: ['proxy/base/list-query.ts', 'MAX_LIMIT'],
       beyond: 'The request is refused.',
     },

@@ -1,68 +1,33 @@
-import { podNameOf } from '../../schema/member-id.ts';
-import type { DialogReport, DialogsReport, LegReport } from '../../schema/pod-report.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
 import { selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
-import { showReports } from '../show-reports.ts';
-import { table } from '../table.ts';
+import { endedCallsText, wideEndedCallsText } from '../ended-calls-text.ts';
+import { callsText, wideCallsText } from '../live-calls-text.ts';
+import { pageWith, showReports } from '../show-reports.ts';
+import { sinceMs } from '../since.ts';
+
+const LIVE_OPTIONS = ['state', 'away', 'min-age'];
 
 /** `rehome calls` */
 export function runCalls(line: CommandLine, context: ConsoleContext): Promise<number> {
-  const page = `/debug/dialogs${queryOf(line)}`;
-  return showReports<DialogsReport>(line, context, { page, text: callsText });
+  return line.has('ended') || line.has('since') ? showEnded(line, context) : showLive(line, context);
 }
 
-function queryOf(line: CommandLine): string {
+function showLive(line: CommandLine, context: ConsoleContext): Promise<number> {
   const query = selectedCalls(line);
   for (const option of ['state', 'limit']) if (line.has(option)) query.set(option, line.text(option));
   if (line.has('away')) query.set('away', 'true');
-  return query.size === 0 ? '' : `?${query.toString()}`;
+  const text = line.text('output') === 'wide' ? wideCallsText : callsText;
+  return showReports(line, context, { page: pageWith('/debug/dialogs', query), text });
 }
 
-/** A table of calls, and how many each pod has. */
-export function callsText(reports: readonly DialogsReport[]): string {
-  const rows = reports.flatMap(({ pod, dialogs }) => dialogs.flatMap((dialog) => callRows(pod, dialog)));
-  const counts = reports.map(({ pod, total, dialogs }) => {
-    const shown = dialogs.length < total ? `, the first ${dialogs.length} shown` : '';
-    return `${podNameOf(pod)}: ${total} ${total === 1 ? 'call' : 'calls'}${shown}\n`;
-  });
-  const header = [
-    'POD',
-    'SHARD',
-    'OWNER',
-    'STATE',
-    'AGE',
-    'LEG',
-    'FROM / TO',
-    'ADDRESS',
-    'CALL-ID',
-    'SENDS TO',
-    'RE-HOME',
-    'REMOTE TARGET',
-    'MEDIA RELAY',
-  ];
-  return `${table(header, rows)}${counts.join('')}`;
-}
-
-/** A row for each leg; what is common to both stands in the first. */
-function callRows(pod: string, dialog: DialogReport): string[][] {
-  const { shard, owner, epoch, state, ageSeconds, relay } = dialog;
-  const common = [podNameOf(pod), shard, `${podNameOf(owner)} in ${epoch}`, state, `${ageSeconds} s`];
-  return dialog.legs.map((leg, index) => [
-    ...(index === 0 ? common : common.map(() => '')),
-    leg.side,
-    leg.party,
-    leg.address,
-    leg.callId,
-    `${podNameOf(leg.home.pod)} in ${leg.home.epoch}`,
-    resultText(leg),
-    leg.remoteTarget,
-    index === 0 ? relay : '',
-  ]);
-}
-
-function resultText({ attempts, awaitedSeconds, rehoming, side, rehomeResult, status }: LegReport): string {
-  if (awaitedSeconds !== undefined) return `waiting for the ${side} to reconnect (${awaitedSeconds} s)`;
-  if (rehomeResult === 'settled') return rehoming ? 'under way' : '';
-  return `${rehomeResult}${status === 0 ? '' : ` ${status}`} (${attempts} tries)`;
+function showEnded(line: CommandLine, context: ConsoleContext): Promise<number> {
+  const live = LIVE_OPTIONS.find((option) => line.has(option));
+  if (live !== undefined) throw new UsageError(`--${live} selects live calls, not ended ones`);
+  const query = selectedCalls(line);
+  if (line.has('limit')) query.set('limit', line.text('limit'));
+  if (line.has('since')) query.set('since', String(sinceMs(line.text('since'), Date.now())));
+  const text = line.text('output') === 'wide' ? wideEndedCallsText : endedCallsText;
+  return showReports(line, context, { page: pageWith('/debug/cdrs', query), text });
 }

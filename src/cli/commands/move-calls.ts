@@ -9,11 +9,11 @@ import { bareName } from '../bare-name.ts';
 import { selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
+import { wideCallsText } from '../live-calls-text.ts';
 import { movableCalls } from '../movable-calls.ts';
 import { EXIT_FAILED } from '../output.ts';
 import { WATCH_EVERY_MS } from '../show-reports.ts';
 import { table } from '../table.ts';
-import { callsText } from './calls.ts';
 
 const { key } = ANNOTATIONS.moveCalls;
 
@@ -49,7 +49,7 @@ async function start(
   const [count, rate] = ['count', 'rate'].map((option) => numberIn(line, option));
   const calls = await movableCalls({ session, context }, { cluster: name, query, to, count });
   if (line.has('dry-run')) {
-    context.stdout.write(callsText(calls));
+    context.stdout.write(wideCallsText(calls));
     return 0;
   }
   if (moveUnderWay(cluster)) return fail(context, 'another move is under way; "--cancel" ends it');

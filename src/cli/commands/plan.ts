@@ -59,6 +59,7 @@ export function runPlan(line: CommandLine, { stdout, stderr }: ConsoleOutput, no
   stdout.write(
     isJson ? `${JSON.stringify(plans, undefined, 2)}\n` : plans.map((each) => text(each, nowMs)).join('\n'),
   );
+  if (!isJson && problems.length === 0) stdout.write(`${files.join(', ')}: no problems\n`);
   return reportProblems(problems, stderr);
 }
 

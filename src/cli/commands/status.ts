@@ -1,25 +1,58 @@
+import { printable } from '../../common/printable.ts';
 import { podNameOf } from '../../schema/member-id.ts';
-import type { MemberStatus, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
+import type { MemberStatus, PodDetails, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { showReports } from '../show-reports.ts';
-import { table } from '../table.ts';
+import { table, TERMINAL_COLUMNS } from '../table.ts';
+import { relaySummaries, targetSummaries } from '../target-summaries.ts';
+
+const LEGS_AWAY =
+  'LEGS AWAY are endpoints that may still send to another pod; "rehome calls --away" lists them.\n';
 
 /** `rehome status` */
 export function runStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
-  return showReports<PodStatus>(line, context, { page: '/debug/status', text: statusText });
+  return showReports<PodDetails>(line, context, { page: '/debug/status', text: statusText });
 }
 
-function statusText(pods: readonly PodStatus[]): string {
-  const tables = [
+function statusText(pods: readonly PodDetails[]): string {
+  const clusters = [...new Set(pods.map(({ cluster }) => cluster))];
+  const parts = [
     table(
       ['POD', 'ROLE', 'READY', 'ANSWERED', 'RINGING', 'LEGS AWAY', 'SHARDS', 'PEERS UP', 'REASON'],
       pods.map(podRow),
     ),
+    pods.some(({ legs }) => legs.away > 0) ? LEGS_AWAY : '',
     table(['SHARD', 'OWNER', 'EPOCH', 'ACTING', 'STANDBYS IN SYNC'], newestShards(pods).map(shardRow)),
+    ...clusters.flatMap((name) => {
+      const own = pods.filter(({ cluster }) => cluster === name);
+      return addressTables(own, clusters.length > 1 ? `${name}/` : '');
+    }),
     table(['TARGET', 'POD', 'PROBLEM'], pods.flatMap(targetRows)),
+    outdatedText(pods),
   ];
-  return tables.filter((each) => each !== '').join('\n');
+  return parts.filter((each) => each !== '').join('\n');
+}
+
+/** The targets and the media relays of one cluster. */
+function addressTables(pods: readonly PodDetails[], prefix: string): string[] {
+  const targets = targetSummaries(pods).map((each) => [
+    prefix + each.target,
+    each.address,
+    each.health,
+    each.registration,
+  ]);
+  const relays = relaySummaries(pods).map((each) => [prefix + each.target, each.address, each.health]);
+  return [
+    table(['TARGET', 'ADDRESS', 'HEALTH', 'REGISTRATION'], targets, TERMINAL_COLUMNS),
+    table(['MEDIA RELAYS', 'ADDRESS', 'HEALTH'], relays),
+  ];
+}
+
+function outdatedText(pods: readonly PodDetails[]): string {
+  const names = pods.filter(({ targets }) => targets === undefined).map(({ pod }) => podNameOf(pod));
+  if (names.length === 0) return '';
+  return `Pods of an earlier release list no targets and media relays: ${printable(names.join(', '))}\n`;
 }
 
 function podRow(pod: PodStatus): string[] {

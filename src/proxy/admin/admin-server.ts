@@ -6,7 +6,7 @@ import { endServer, listenAt } from '../../runtime/listen.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
-import type { DialogsReport, PodDetails } from '../../schema/pod-report.ts';
+import type { BindingsReport, CdrsReport, DialogsReport, PodDetails } from '../../schema/pod-report.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import { hasAccess } from './access.ts';
 
@@ -19,6 +19,9 @@ export interface AdminSource {
   unreadyReason(): string;
   details(): PodDetails;
   dialogs(filter: DialogFilter): DialogsReport;
+  /** The report, or what is wrong with the query. */
+  endedCalls(query: URLSearchParams): Promise<CdrsReport | string>;
+  bindings(query: URLSearchParams): Promise<BindingsReport | string>;
   metrics(): Promise<string>;
   /** Counts and logs a client that was disconnected because of a limit. */
   limitReached(reason: string, address: string): void;
@@ -39,7 +42,7 @@ interface Page {
   answer(query: URLSearchParams, body: string): Answer | Promise<Answer>;
 }
 
-/** The HTTP server of a pod: /livez, /readyz, /metrics, /debug/status, /debug/dialogs, /log/level. */
+/** The HTTP server of a pod: health, metrics, the pages under /debug, and the log level. */
 export class AdminServer {
   readonly #server: Server;
   readonly #pages: ReadonlyMap<string, Page>;
@@ -119,6 +122,11 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
       { method: 'GET', isPrivate: true, answer: () => json(200, statusWithFormerNames(source.details())) },
     ],
     ['/debug/dialogs', { method: 'GET', isPrivate: true, answer: (query) => dialogs(source, query) }],
+    ['/debug/cdrs', { method: 'GET', isPrivate: true, answer: (query) => listed(source.endedCalls(query)) }],
+    [
+      '/debug/registrations',
+      { method: 'GET', isPrivate: true, answer: (query) => listed(source.bindings(query)) },
+    ],
     ['/log/level', { method: 'PUT', isPrivate: true, answer: (_query, body) => setLevel(source, body) }],
   ]);
 }
@@ -132,6 +140,11 @@ function dialogs(source: AdminSource, query: URLSearchParams): Answer {
   const filter = readDialogFilter(upgradedQuery(query));
   if (typeof filter === 'string') return text(400, filter);
   return json(200, dialogsWithFormerNames(source.dialogs(filter)));
+}
+
+async function listed(search: Promise<object | string>): Promise<Answer> {
+  const report = await search;
+  return typeof report === 'string' ? text(400, report) : json(200, report);
 }
 
 function setLevel(source: AdminSource, body: string): Answer {

@@ -5,6 +5,7 @@ import type { CallsLayer } from '../calls/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { InboundLayer } from '../inbound/layer.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
@@ -23,6 +24,7 @@ interface Below {
   readonly base: BaseLayer;
   readonly cluster: ClusterLayer;
   readonly transactions: TransactionsLayer;
+  readonly phones: PhonesLayer;
   readonly routes: RoutesLayer;
   readonly media: MediaLayer;
   readonly calls: CallsLayer;
@@ -31,7 +33,7 @@ interface Below {
 }
 
 export function newAdminLayer(
-  { base, cluster, transactions, routes, media, calls, rehoming, inbound }: Below,
+  { base, cluster, transactions, phones, routes, media, calls, rehoming, inbound }: Below,
   { assignment, targetTls, transports }: PodNetwork,
   node: MeshNode,
   voterFile: CheckedStore,
@@ -47,6 +49,8 @@ export function newAdminLayer(
     mesh: cluster.mesh,
     node,
     readiness,
+    recentCdrs: calls.recentCdrs,
+    registrations: phones.registrations,
     rehoming: rehoming.jobs,
     relays: media.relays,
     targetRegistrations: routes.targetRegistrations,

@@ -2,6 +2,8 @@ import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import {
   CANNOT_VOTE,
+  type BindingsReport,
+  type CdrsReport,
   type DialogsReport,
   type PodDetails,
   type PodStatus,
@@ -13,10 +15,12 @@ import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { DialogFilter } from '../calls/dialog-filter.ts';
+import type { RecentCdrs } from '../calls/recent-cdrs.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { HeldRequests } from '../inbound/held-requests.ts';
 import type { MediaRelays } from '../media/relays.ts';
+import type { Registrations } from '../phones/registrations.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { TargetRegistrations } from '../routes/target-registrations.ts';
 import type { Targets } from '../routes/targets.ts';
@@ -24,7 +28,9 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Transports } from '../transport/transports.ts';
+import { reportBindings } from './binding-reports.ts';
 import { CallCounter, reportDialogs, type CallCounts } from './call-reports.ts';
+import { reportEndedCalls } from './ended-call-reports.ts';
 
 /** The delay of the event loop is kept for this long, since more than one server may scrape the pod. */
 const LAG_INTERVAL_MS = 15_000;
@@ -110,6 +116,8 @@ export interface ReportedPod {
   readonly mesh: MeshView;
   readonly node: { report(): MeshReport };
   readonly readiness: Readiness;
+  readonly recentCdrs: RecentCdrs;
+  readonly registrations: Registrations;
   readonly rehoming: Rehoming;
   readonly relays: MediaRelays;
   readonly targetRegistrations: TargetRegistrations;
@@ -182,6 +190,14 @@ export class PodReports {
 
   dialogs(filter: DialogFilter): DialogsReport {
     return reportDialogs(this.#pod, filter, this.#runtime.wallMs());
+  }
+
+  endedCalls(query: URLSearchParams): Promise<CdrsReport | string> {
+    return reportEndedCalls(this.#pod.config.pod, this.#pod.recentCdrs, query);
+  }
+
+  bindings(query: URLSearchParams): Promise<BindingsReport | string> {
+    return reportBindings(this.#pod.config.pod, this.#pod.registrations.all, query, this.#runtime.wallMs());
   }
 
   metrics(): Promise<string> {

@@ -1,4 +1,5 @@
 import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
+import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { MediaLayer } from '../media/layer.ts';
@@ -13,6 +14,7 @@ import { RefusedCalls } from './cdr/refused-calls.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
 import { OwnRequests } from './own-requests.ts';
+import { keepingCdrs, RecentCdrs } from './recent-cdrs.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
 import { Replicator } from './replicator.ts';
 import { RequestClaims } from './request-claims.ts';
@@ -27,6 +29,7 @@ export interface CallsLayer {
   readonly closer: CallCloser;
   readonly former: FormerCalls;
   readonly lateByes: LateByes;
+  readonly recentCdrs: RecentCdrs;
   readonly refused: RefusedCalls;
   readonly replaced: ReplacedCalls;
   readonly replicator: Replicator;
@@ -57,7 +60,12 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
   });
   const former = new FormerCalls();
   const absent = new AbsentEndpoints(runtime, { connections, mesh, nextHops, reconnections });
-  const cdrs = new CdrWriter(runtime, { config, mesh, peers, stalled });
+  const recentCdrs = new RecentCdrs(
+    MEMORY_SHARES.recentCdrs,
+    () => runtime.wallMs() + runtime.clock.offsetMs(),
+  );
+  const cdrRuntime = keepingCdrs(runtime, recentCdrs);
+  const cdrs = new CdrWriter(cdrRuntime, { config, mesh, peers, stalled });
   const transfers = new Transfers(runtime);
   const lateByes = new LateByes(runtime, { backlog, mesh, stalled });
   const layer: CallsLayer = {
@@ -67,7 +75,8 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
     closer: new CallCloser(runtime, { calls: table, cdrs, lateByes, media: media.sessions, mesh, transfers }),
     former,
     lateByes,
-    refused: new RefusedCalls(runtime, { config, limitReports, mesh }),
+    recentCdrs,
+    refused: new RefusedCalls(cdrRuntime, { config, limitReports, mesh }),
     replaced: new ReplacedCalls({ calls: table, config, peers }),
     replicator: new Replicator(runtime, { config, formerCalls: former, mesh, peers }),
     requests: new OwnRequests({

@@ -62,6 +62,10 @@ export class Registrations implements RecordKind {
     return this.#bytes;
   }
 
+  get all(): Binding[] {
+    return [...this.#byId.values()];
+  }
+
   bytesOf(binding: NewBinding): number {
     return bindingBytes(binding, this.#copies);
   }

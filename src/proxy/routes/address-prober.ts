@@ -59,6 +59,10 @@ export class AddressProber {
     this.#wait(FIRST_PROBE_WITHIN_MS * runtime.random.next(), this.#probe);
   }
 
+  get server(): TargetServer {
+    return this.#probed.address;
+  }
+
   get isUp(): boolean {
     return this.#isUp;
   }

@@ -50,6 +50,7 @@ export function newRoutesLayer(
   });
   const targets = new Targets(runtime, {
     listeners,
+    paused: transactions.paused,
     registered,
     targetHosts,
     transactions: transactions.table,

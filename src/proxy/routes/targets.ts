@@ -11,6 +11,7 @@ import {
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RegisteredServers } from '../cluster/registered-servers.ts';
+import type { PausedServers } from '../transactions/paused-servers.ts';
 import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
 import { AddressProber, type ProbedAddress, type ProberParts } from './address-prober.ts';
 import { beginningWith } from './server-order.ts';
@@ -34,6 +35,7 @@ export interface ListenerTarget {
 
 /** Dependencies of `Targets`. */
 export interface TargetParts extends ProberParts {
+  readonly paused: PausedServers;
   readonly registered: RegisteredServers;
   readonly targetHosts: TargetHosts;
 }
@@ -116,7 +118,7 @@ export class Targets {
       ...labels,
       health: prober.isUp ? 'up' : 'down',
       why: prober.whyDown,
-      paused: false,
+      paused: this.#parts.paused.has(prober.server),
     }));
     const withProbes = new Set(probed.map(({ target }) => target));
     const unprobed = (this.#routed?.targets ?? [])
@@ -126,7 +128,11 @@ export class Targets {
   }
 
   #unprobed(target: string, address: TargetAddress): TargetReport {
-    return { target, address: formatTarget(address), health: 'unprobed', why: '', paused: false };
+    const servers = ([4, 6] as const).flatMap((family) =>
+      this.#parts.targetHosts.serversAt(address, { callId: '', allows: () => true, family }),
+    );
+    const paused = servers.some((server) => this.#parts.paused.has(server));
+    return { target, address: formatTarget(address), health: 'unprobed', why: '', paused };
   }
 
   #serversAt(

@@ -47,13 +47,14 @@ function dialog(changes: Partial<DialogReport> = {}): DialogReport {
     state: 'confirmed',
     ageSeconds: 61,
     relay: '10.0.0.7:2223',
+    target: 'carrier',
     legs: [leg({}), leg({ side: 'callee' })],
     ...changes,
   };
 }
 
 describe('rehome calls', () => {
-  test('prints a row for each leg with owner and home', async () => {
+  test('prints a row for each leg with owner and home, with -o wide', async () => {
     const legs: DialogReport['legs'] = [
       leg({}),
       leg({
@@ -66,17 +67,17 @@ describe('rehome calls', () => {
       }),
     ];
     const { url } = await serve(1, [dialog({ legs })]);
-    const ran = await run(['--url', url]);
+    const ran = await run(['--url', url, '-o', 'wide']);
     expect(ran).toMatchObject({ code: 0, stderr: '' });
     const [header = '', caller = '', callee = '', count] = ran.stdout.split('\n');
     expect(header).toMatch(
-      /^POD +SHARD +OWNER +STATE +AGE +LEG +FROM \/ TO +ADDRESS +CALL-ID +SENDS TO +RE-HOME +REMOTE TARGET +MEDIA RELAY$/,
+      /^POD +SHARD +OWNER +STATE +AGE +LEG +FROM \/ TO +ADDRESS +CALL-ID +SENDS TO +RE-HOME +REMOTE TARGET +MEDIA RELAY +TARGET +TRANSPORT$/,
     );
     expect(caller).toMatch(
-      /^edge-1 +edge-07 +edge-1 in 4 +confirmed +61 s +caller +4930123@phone +10\.0\.0\.9:5060 +c1@phone +edge-1 in 4 +sip:a@10\.0\.0\.9 +10\.0\.0\.7:2223$/,
+      /^edge-1 +edge-07 +edge-1 in 4 +confirmed +61 s +caller +4930123@phone +10\.0\.0\.9:5060 +c1@phone +edge-1 in 4 +sip:a@10\.0\.0\.9 +10\.0\.0\.7:2223 +carrier +UDP$/,
     );
     expect(callee).toMatch(
-      /^ +callee +4930123@phone +10\.0\.0\.9:5060 +c1@phone +edge-0 in 3 +refused 488 \(2 tries\) +sip:b@10\.0\.0\.8$/,
+      /^ +callee +4930123@phone +10\.0\.0\.9:5060 +c1@phone +edge-0 in 3 +refused 488 \(2 tries\) +sip:b@10\.0\.0\.8 +UDP$/,
     );
     expect(count).toBe('edge-1: 1 call');
   });
@@ -91,14 +92,39 @@ describe('rehome calls', () => {
     expect((await run(['--url', url])).stdout).toBe('edge-1: 0 calls\n');
   });
 
-  test('marks the leg that is being re-homed', async () => {
+  test('says under a leg that it is being re-homed', async () => {
     const { url } = await serve(1, [dialog({ legs: [leg({ rehoming: true }), leg({ side: 'callee' })] })]);
-    const [, caller, callee] = (await run(['--url', url])).stdout.split('\n');
-    expect([caller, callee].map((row) => row?.includes('under way'))).toEqual([true, false]);
+    expect((await run(['--url', url])).stdout.split('\n')).toEqual([
+      'POD     STATE     AGE    TARGET   LEG     FROM / TO      ADDRESS        TRANSPORT',
+      'edge-1  answered  1m01s  carrier  caller  4930123@phone  10.0.0.9:5060  UDP',
+      '  ^ is being told to send to edge-1',
+      '                                  callee  4930123@phone  10.0.0.9:5060  UDP',
+      'edge-1: 1 call',
+      '',
+    ]);
+  });
+
+  test('fits 120 columns, whatever endpoints and targets are called', async () => {
+    const long = leg({ party: `\u001b${'1'.repeat(300)}`, address: `[${'abcd:'.repeat(7)}abcd]:5060` });
+    const { url } = await serve(1, [dialog({ target: 't'.repeat(63), legs: [long, long] })]);
+    const lines = (await run(['--url', url])).stdout.split('\n');
+    expect(Math.max(...lines.map(({ length }) => length))).toBe(120);
+    expect(lines[1]).toMatch(/ \\x1b1+… /);
+  });
+
+  test('says that a pod of an earlier release has no ended calls', async () => {
+    const pod = await FakePod.start(404, 'unknown page; the pages are /livez');
+    pods.push(pod);
+    const { stderr } = await run(['--url', `${pod.url}?token=secret`, '--ended']);
+    expect(stderr).toBe(`${pod.url}: this pod is of an earlier release, which has no /debug/cdrs\n`);
+  });
+
+  test('refuses filters of live calls with --ended', async () => {
+    expect((await run(['--ended', '--away'])).stderr).toContain('--away selects live calls');
   });
 
   test.each([
-    [[], String.raw`\x1b[2Jc1\x9b\x0aedge-9`],
+    [['-o', 'wide'], String.raw`\x1b[2Jc1\x9b\x0aedge-9`],
     [['--output', 'json'], String.raw`\u001b[2Jc1\u009b\nedge-9`],
   ])('shows control characters of a Call-ID escaped, with options %j', async (options, shown) => {
     const legs: DialogReport['legs'] = [leg({ callId: '\u001b[2Jc1\u009b\nedge-9' }), leg({})];

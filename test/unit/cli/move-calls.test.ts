@@ -26,7 +26,7 @@ function call(digit: number, relay = FROM, owner = 'edge-0.1'): object {
     home: { pod: owner, epoch: 1 },
     rehomeResult: 'settled',
   };
-  Object.assign(leg, { party: '1', address: 'phone', remoteTarget: 'sip:phone' });
+  Object.assign(leg, { party: '1', address: 'phone', transport: 'UDP', remoteTarget: 'sip:phone' });
   return { id: `1${'0'.repeat(25)}${digit}`, shard: 's', owner, relay, state: 'confirmed', legs: [leg] };
 }
 

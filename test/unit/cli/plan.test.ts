@@ -37,6 +37,7 @@ describe('rehome plan', () => {
     expect(stdout).toContain('create  Pod edge-1');
     expect(stdout).toContain('0 of 2 pods exist');
     expect(stdout).toContain('create  DialogShard edge-01');
+    expect(stdout).toContain(`${cluster}: no problems\n`);
   });
 
   it('prints only the missing steps for an observed cluster', async () => {
@@ -92,6 +93,7 @@ describe('rehome plan', () => {
     expect(stderr).toContain('spec.replicas');
     expect(stderr).toContain('spec.sharks');
     expect(stdout).toContain('Event SpecRejected');
+    expect((stdout + stderr).match(/spec\.sharks|no problems/g)).toEqual(['spec.sharks']);
   });
 
   it('exits with 1 if a file cannot be read or has no SipCluster', async () => {

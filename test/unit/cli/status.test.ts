@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { PodStatus, ShardStatus } from '../../../src/schema/pod-report.ts';
+import type { PodDetails, ShardStatus } from '../../../src/schema/pod-report.ts';
 import { runStatus } from '../../../src/cli/commands/status.ts';
 import { PODS } from '../../../src/kube/kinds.ts';
 import { TestCluster, type Ran } from './cluster.ts';
@@ -35,7 +35,7 @@ function shard(changes: Partial<ShardStatus>): ShardStatus {
   };
 }
 
-function report(pod: string, changes: Partial<PodStatus> = {}): PodStatus {
+function report(pod: string, changes: Partial<PodDetails> = {}): PodDetails {
   return {
     pod,
     cluster: 'edge',
@@ -55,6 +55,7 @@ function report(pod: string, changes: Partial<PodStatus> = {}): PodStatus {
     transactions: 0,
     timers: 0,
     heldMessages: 0,
+    targets: [],
     ...changes,
   };
 }
@@ -67,6 +68,8 @@ describe('rehome status', () => {
     expect(ran.stdout.split('\n')).toEqual([
       'POD     ROLE   READY  ANSWERED  RINGING  LEGS AWAY  SHARDS  PEERS UP  REASON',
       'edge-0  proxy  yes    41        2        6          1       1 of 2',
+      '',
+      expect.stringContaining('LEGS AWAY are endpoints'),
       '',
       'SHARD    OWNER   EPOCH  ACTING  STANDBYS IN SYNC',
       'edge-00  edge-0  3      yes     edge-1, (edge-2)',
@@ -200,5 +203,38 @@ test('rehome status lists failed registrations and TLS handshakes, each cause on
     ['TARGET', 'POD', 'PROBLEM'],
     ['carrier', 'edge-0', `not registered: TLS to 192.0.2.1:5061 fails: ${why}`],
     ['pbx', 'edge-0', `TLS to 192.0.2.2:5061 fails: ${why}`],
+  ]);
+});
+
+test('rehome status shows targets, registrations and relays, and names the pods where they disagree', async () => {
+  const carrier = {
+    target: 'carrier',
+    address: '192.0.2.1:5060',
+    health: 'up',
+    why: '',
+    paused: false,
+  } as const;
+  const pbx = { ...carrier, target: 'pbx', health: 'unprobed', paused: true } as const;
+  const mediaRelays = [{ target: 'relays', address: '192.0.2.7:2223', up: true }];
+  const reports = [
+    report('edge-0', {
+      targets: [carrier, pbx],
+      mediaRelays,
+      targetRegistrations: [{ target: 'carrier', registered: true, why: '' }],
+    }),
+    report('edge-1', { targets: [{ ...carrier, health: 'down', why: 'no answer' }, pbx], mediaRelays }),
+    { ...report('edge-2'), targets: undefined },
+  ];
+  const urls = await Promise.all(reports.map((each) => serve(200, JSON.stringify(each))));
+  const { code, stdout } = await run(['--url', urls.join(',')]);
+  expect(code).toBe(0);
+  const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split(/\n+/);
+  expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
+    ['TARGET', 'ADDRESS', 'HEALTH', 'REGISTRATION'],
+    ['carrier', '192.0.2.1:5060', 'up for edge-0; down (no answer) for edge-1', 'registered by edge-0'],
+    ['pbx', '192.0.2.1:5060', 'paused (503)'],
+    ['MEDIA RELAYS', 'ADDRESS', 'HEALTH'],
+    ['relays', '192.0.2.7:2223', 'up'],
+    ['Pods of an earlier release list no targets and media relays: edge-2'],
   ]);
 });

@@ -28,6 +28,8 @@ describe('AdminServer', () => {
         asked.push(filter);
         return { pod: 'edge-0', total: 0, dialogs: [] };
       },
+      endedCalls: () => Promise.resolve('since is wrong'),
+      bindings: () => Promise.resolve({ pod: 'edge-0', total: 0, bindings: [] }),
       metrics: () => Promise.resolve('rehome_timers 7\n'),
       logLevel: 'info',
     };
@@ -115,6 +117,12 @@ describe('AdminServer', () => {
     });
     expect(answer).toMatch(/^HTTP\/1\.1 404 /);
     expect((await fetch(`${url}/livez`)).status).toBe(200);
+  });
+
+  test('lists registrations, and says what is wrong with a query of CDRs', async () => {
+    expect(await (await fetch(`${url}/debug/registrations`)).json()).toMatchObject({ total: 0 });
+    const refused = await fetch(`${url}/debug/cdrs?since=x`);
+    expect([refused.status, await refused.text()]).toEqual([400, 'since is wrong\n']);
   });
 
   test('does not take the token for a filter', async () => {

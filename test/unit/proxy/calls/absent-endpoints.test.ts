@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { callsText } from '../../../../src/cli/commands/calls.ts';
+import { callsText } from '../../../../src/cli/live-calls-text.ts';
 import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';

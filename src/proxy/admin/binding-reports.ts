@@ -1,0 +1,60 @@
+import { setImmediate } from 'node:timers/promises';
+import { formatHostPort } from '../../common/host-port.ts';
+import { SECOND_MS } from '../../common/time-units.ts';
+import type { BindingReport, BindingsReport } from '../../schema/pod-report.ts';
+import { CallSelector, type CallFacts } from '../base/call-selector.ts';
+import { readListQuery } from '../base/list-query.ts';
+import { textOf } from '../calls/cdr/cdr-text.ts';
+import { GRACE_MS, type Binding } from '../phones/binding.ts';
+
+const KEYS = ['shard', 'party', 'source', 'listener'];
+/** Calls go on after this many bindings have been searched. */
+const BATCH_SIZE = 500;
+
+/** Lists the bindings that a query selects, or says what is wrong with the query. */
+export async function reportBindings(
+  pod: string,
+  all: readonly Binding[],
+  query: URLSearchParams,
+  nowMs: number,
+): Promise<BindingsReport | string> {
+  const list = readListQuery(query, KEYS);
+  if (typeof list === 'string') return list;
+  const selector = new CallSelector(list.filters);
+  const bindings: BindingReport[] = [];
+  let total = 0;
+  for (let start = 0; start < all.length; start += BATCH_SIZE) {
+    for (const binding of all.slice(start, start + BATCH_SIZE))
+      if (selector.selects(factsOf(binding)) && total++ < list.limit) bindings.push(reportOf(binding, nowMs));
+    await setImmediate();
+  }
+  return { pod, total, bindings };
+}
+
+/** A phone is selected like the caller of its REGISTER. */
+function factsOf({ account, aor, callId, flow, shard }: Binding): CallFacts {
+  return {
+    shard,
+    callIds: [callId],
+    from: [`sip:${account}`, `sip:${aor}`],
+    to: [],
+    source: flow.address,
+    endpoints: [flow.address],
+    listeners: [flow.listener],
+    relay: '',
+  };
+}
+
+function reportOf(binding: Binding, nowMs: number): BindingReport {
+  const { account, aor, contact, flow, pod, shard, untilMs } = binding;
+  return {
+    account: textOf(account || aor),
+    contact: textOf(contact),
+    address: formatHostPort(flow.address, flow.port),
+    transport: flow.transport,
+    listener: flow.listener,
+    pod,
+    shard,
+    expiresSeconds: Math.max(0, Math.round((untilMs - GRACE_MS - nowMs) / SECOND_MS)),
+  };
+}

@@ -1,0 +1,70 @@
+import { beforeEach, expect, test } from '@jest/globals';
+import { endedCallsText } from '../../../../src/cli/ended-calls-text.ts';
+import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
+import { cdrLine, cdrOfCall } from '../../../../src/proxy/calls/cdr/cdr.ts';
+import { RecentCdrs } from '../../../../src/proxy/calls/recent-cdrs.ts';
+import type { Cdr } from '../../../../src/schema/cdr.ts';
+import type { CdrsReport } from '../../../../src/schema/pod-report.ts';
+import { sampleRecord } from '../../dialog/sample-record.ts';
+
+const MAX_BYTES = 1024 * 1024;
+
+let nowMs: number;
+let recent: RecentCdrs;
+
+beforeEach(() => {
+  nowMs = 0;
+  recent = new RecentCdrs(MAX_BYTES, () => nowMs);
+});
+
+/** A call ends a second after the last one. */
+function end(id: string, changes: Partial<Cdr> = {}): void {
+  nowMs += 1_000;
+  const context = { cluster: 'edge', pod: 'edge-0', nowMs, offsetMs: 0 };
+  const cdr = cdrOfCall(sampleRecord(), { cause: 'bye', status: 200 }, context);
+  recent.add(cdrLine({ ...cdr, cdr: id, end: new Date(nowMs).toISOString(), ...changes }));
+}
+
+async function report(query: string): Promise<CdrsReport> {
+  const found = await reportEndedCalls('edge-0', recent, new URLSearchParams(query));
+  if (typeof found === 'string') throw new Error(found);
+  return found;
+}
+
+test.each([
+  ['', ['one', 'two', 'three']],
+  ['limit=2', ['two', 'three']],
+  ['since=2000', ['two', 'three']],
+  ['from=030 123456', ['two']],
+  ['to=0049 89 7654321', ['three']],
+  ['endpoint=2001:db8::7', ['three']],
+])('ended calls are selected by "%s"', async (query, ids) => {
+  end('one');
+  end('two', { from: '<sip:+4930123456@example.com>' });
+  end('three', { requestUri: 'sip:0897654321@edge', destination: '[2001:db8::7]:5060' });
+  expect((await report(query)).cdrs.map(({ cdr }) => cdr)).toEqual(ids);
+});
+
+test.each(['since=10m', 'state=early', 'limit=10001'])(
+  'ended calls cannot be selected by %s',
+  async (query) => {
+    await expect(report(query)).rejects.toThrow(query.split('=')[0]);
+  },
+);
+
+test('the oldest CDRs are forgotten when their memory is full, and the report says until when', async () => {
+  for (let count = 1; count <= 2_000; count++) end(String(count));
+  const { cdrs, keptSince, total } = await report('limit=10000');
+  expect(2 * cdrs.map(cdrLine).join('').length).toBeLessThanOrEqual(MAX_BYTES);
+  expect(total).toBeGreaterThan(300);
+  expect(cdrs.at(-1)?.cdr).toBe('2000');
+  expect(Date.parse(cdrs[0]?.end ?? '') - Date.parse(keptSince)).toBe(1_000);
+});
+
+test('the table of ended calls fits 120 columns, has each call once, and escapes what a carrier says', async () => {
+  end('one', { cause: 'rejected', statusLine: `403 \u001b[2J${'x'.repeat(200)}` });
+  const found = await report('');
+  const lines = endedCallsText([found, found]).split('\n');
+  expect(lines.filter((line) => /403 \\x1b\[2Jx+… +rejected$/.test(line))).toHaveLength(1);
+  expect(Math.max(...lines.map(({ length }) => length))).toBe(120);
+});
