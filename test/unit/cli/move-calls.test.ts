@@ -27,7 +27,15 @@ function call(digit: number, relay = FROM, owner = 'edge-0.1'): object {
     rehomeResult: 'settled',
   };
   Object.assign(leg, { party: '1', address: 'phone', transport: 'UDP', remoteTarget: 'sip:phone' });
-  return { id: `1${'0'.repeat(25)}${digit}`, shard: 's', owner, relay, state: 'confirmed', legs: [leg] };
+  return {
+    id: `1${'0'.repeat(25)}${digit}`,
+    shard: 's',
+    owner,
+    relay,
+    target: 'pbx',
+    state: 'confirmed',
+    legs: [leg],
+  };
 }
 
 const run = (...argv: string[]): Promise<Ran> => cluster.run('move-calls', runMoveCalls, ['edge', ...argv]);
