@@ -23,6 +23,7 @@ const REFRESH_MS = 30_000;
 const TTL_MS = 3_600_000;
 /** Servers of a domain, and addresses of each: far more than a request is tried at, since all of them may send calls. */
 const MAX_KNOWN = 64;
+const NO_SERVERS: DomainServers = new Map();
 
 /** Resolves to all addresses of a name, or rejects. */
 export type ResolveAll = (name: string) => Promise<readonly string[]>;
@@ -120,15 +121,15 @@ export class TargetHosts {
     if (known === undefined) return [target];
     // A target that names TLS is reached from any listener.
     const transports = byDns.filter((each) => choice.allows(each) || (each === 'TLS' && byDns.length === 1));
-    const domain = target.byDns && known.domains.get(namedTransport(target))?.servers;
-    for (const [transport, ranked] of domain ?? []) {
+    const domain = serversOfDomain(target, known);
+    for (const [transport, ranked] of domain) {
       const servers = transports.includes(transport) ? addressesInOrder(ranked, choice) : [];
       if (servers.length > 0)
         return servers.map((server) => ({ ...server, transport, serverName: name, uriHost: name }));
     }
     const host = withoutServers(target, transports);
     // RFC 2782: the domain says that it does not offer this.
-    if (domain?.get(host.transport)?.length === 0) return [];
+    if (domain.get(host.transport)?.length === 0) return [];
     const servers = known.own
       .filter((address) => isIP(address) === family)
       .map((address) => ({ ...host, address }));
@@ -240,6 +241,11 @@ function namedTransport({ byDns = [] }: TargetAddress): Transport | undefined {
   return byDns.length === 1 ? byDns[0] : undefined;
 }
 
+/** A name with a port has none (RFC 3263 §4.2). */
+function serversOfDomain(target: TargetAddress, { domains }: KnownName): DomainServers {
+  return (target.byDns && domains.get(namedTransport(target))?.servers) ?? NO_SERVERS;
+}
+
 /** What is known of a name, if the config has it as a domain with these transports now. */
 function withDomains(
   former: KnownName | undefined,
@@ -253,7 +259,10 @@ function withDomains(
     isFailing: false,
   };
   known.domains = new Map(
-    transports.map((only) => [only, known.domains.get(only) ?? { servers: new Map(), lookup: new Lookup() }]),
+    transports.map((only) => [
+      only,
+      known.domains.get(only) ?? { servers: NO_SERVERS, lookup: new Lookup() },
+    ]),
   );
   return known;
 }

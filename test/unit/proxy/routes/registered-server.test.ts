@@ -120,13 +120,14 @@ describe('the server at which a pod has registered', () => {
     expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([way, way]);
   });
 
-  test.each(['<tel:+4930123>', '<sip:a;lr', `<sip:${'a'.repeat(2_000)}@b;lr>`])(
-    'gets no Route if the Service-Route has %.20s',
-    (value) => {
-      renew(200, [...SERVICE_ROUTE, [H.ServiceRoute, value]]);
-      expect(wayOf(owner)).toEqual([SECOND, []]);
-    },
-  );
+  test.each([
+    ['has a tel URI', '<tel:+4930123>'],
+    ['is malformed', '<sip:a;lr'],
+    ['is too long', `<sip:${'a'.repeat(2_000)}@b;lr>`],
+  ])('gets no Route if the Service-Route %s', (_, value) => {
+    renew(200, [...SERVICE_ROUTE, [H.ServiceRoute, value]]);
+    expect(wayOf(owner)).toEqual([SECOND, []]);
+  });
 });
 
 describe('another pod', () => {
