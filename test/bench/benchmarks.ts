@@ -1,6 +1,7 @@
 import { relaysThere } from '../sipp/media-relay.ts';
 import { sippThere } from '../sipp/sipp.ts';
 import { benchCallCost } from './call-cost.ts';
+import { benchHepRatio } from './capture-ratios.ts';
 import { benchDiskRatio } from './disk-ratio.ts';
 import { benchDrain } from './drain-time.ts';
 import { benchFailover } from './failover-time.ts';
@@ -71,6 +72,16 @@ export const BENCHMARKS: readonly Benchmark[] = [
         await benchDiskRatio({ ...length, perSecond: 10 }),
         ...(short ? [] : [await benchDiskRatio({ ...length, perSecond: 50 })]),
       ];
+    },
+  },
+  {
+    name: 'capture',
+    isPossible: sippThere,
+    run: async (short) => {
+      const load = short
+        ? { perSecond: 20, seconds: 2, rounds: 1 }
+        : { perSecond: 200, seconds: 15, rounds: 5 };
+      return [await benchHepRatio(load)];
     },
   },
   {

@@ -1,72 +1,8 @@
-import { freeNetwork } from '../../workbench/free-network.ts';
-import { StaticCluster } from '../../workbench/static/static-cluster.ts';
-import type { StaticPod } from '../../workbench/static/static-pod.ts';
-import { CallLoad } from './call-load.ts';
-import { sum } from './cpu-meter.ts';
-import { medianRound, ratioOf, type Figure } from './figure.ts';
-import { cpuMsOf } from './process-cost.ts';
+import type { Figure } from './figure.ts';
+import { benchPairedRatio, type PairedLoad } from './paired-ratio.ts';
 
-/** The load on both clusters. */
-export interface DiskLoad {
-  perSecond: number;
-  /** The length of a round; the first one is a warm-up. */
-  seconds: number;
-  rounds: number;
-}
-
-const FIRST_NETWORK = 70;
-/** Longer than the interval of the writes, so that each record reaches the disk. */
-const TALK_SECONDS = 2;
-
-/** Three pods and their callers. */
-interface Side {
-  cluster: StaticCluster;
-  load: CallLoad;
-}
-
-/** CPU time per call of three pods that save their calls, over that of three that do not. Both get their calls at the same time. */
-export async function benchDiskRatio(plan: DiskLoad): Promise<Figure> {
-  const started: (CallLoad | StaticCluster)[] = [];
-  try {
-    const sides: Side[] = [];
-    for (const saveToDisk of [true, false]) {
-      const network = await freeNetwork(FIRST_NETWORK);
-      const load = await CallLoad.start(network);
-      started.push(load);
-      const cluster = await StaticCluster.start({
-        callees: [load.callee],
-        network,
-        configure: (config) => {
-          config['replication'] = { saveToDisk };
-          config['failover'] = { warmUp: false };
-        },
-      });
-      started.push(cluster);
-      sides.push({ cluster, load });
-    }
-    const name = `CPU per call with the call file over that without, ${String(plan.perSecond)} calls/s`;
-    const rounds: Figure[] = [];
-    for (let round = 0; round <= plan.rounds; round++) {
-      const [saving = 0, plain = 0] = await Promise.all(sides.map((side) => cpuMsPerCall(side, plan)));
-      if (round > 0) rounds.push(ratioOf(name, saving, plain));
-    }
-    return { ...medianRound(rounds), bar: { atMost: 1.1 } };
-  } finally {
-    for (const each of started) await each.stop();
-  }
-}
-
-async function cpuMsPerCall({ cluster, load }: Side, { perSecond, seconds }: DiskLoad): Promise<number> {
-  const usedMs = (): number => sum(cluster.pods.map(({ pid }) => cpuMsOf(pid ?? 0)));
-  const { place } = await ownerIn(cluster);
-  const beforeMs = usedMs();
-  const { successful } = await load.run(place.public, perSecond, seconds, TALK_SECONDS);
-  return (usedMs() - beforeMs) / successful;
-}
-
-/** A pod with shards. One that has started late may have none, and would forward its calls. */
-async function ownerIn({ pods }: StaticCluster): Promise<StaticPod> {
-  for (const pod of pods)
-    if ((await pod.status())?.shards.some(({ role }) => role === 'owner') === true) return pod;
-  throw new Error('no pod owns a shard');
+/** What it costs that pods save their calls. */
+export function benchDiskRatio(load: PairedLoad): Promise<Figure> {
+  const [on, off] = [{ replication: { saveToDisk: true } }, { replication: { saveToDisk: false } }];
+  return benchPairedRatio({ name: 'the call file', on, off, atMost: 1.1 }, load);
 }
