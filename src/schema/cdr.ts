@@ -53,7 +53,7 @@ export const cdrSchema = object({
   cause: { schema: choice(...causes), doc: 'Why the call ended; see [causes](#causes).' },
   rule: {
     schema: anyText,
-    doc: 'The rule by which the pod refused the call or gave it up, such as `no_route`; empty if there is none.',
+    doc: 'The rule by which the pod refused the call or gave it up; see [rules](#rules). Empty if there is none.',
   },
   endedBy: {
     schema: choice('caller', 'callee', 'pod'),

@@ -1,3 +1,4 @@
+import { REFUSAL_RULES } from '../../src/proxy/base/refusal-rules.ts';
 import { CDR_CAUSES, cdrSchema, type Cdr } from '../../src/schema/cdr.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
@@ -60,6 +61,12 @@ const CAUSES = `
 ## Causes
 `;
 
+const RULES = `
+## Rules
+
+Traces use the same names, also for requests other than INVITE.
+`;
+
 /** Returns the reference of CDRs, generated from their schema. */
 export function cdrPage(): string {
   const example = `\n\`\`\`json\n${JSON.stringify(EXAMPLE, undefined, 2)}\n\`\`\`\n`;
@@ -69,6 +76,7 @@ export function cdrPage(): string {
     doc,
   ]);
   const causes = Object.entries(CDR_CAUSES).map(([cause, meaning]) => [`\`${cause}\``, meaning]);
+  const rules = Object.entries(REFUSAL_RULES).map(([rule, meaning]) => [`\`${rule}\``, meaning]);
   return [
     INTRO,
     example,
@@ -76,5 +84,7 @@ export function cdrPage(): string {
     `\n${markdownTable(['field', 'type', 'meaning'], fields)}`,
     CAUSES,
     `\n${markdownTable(['cause', 'meaning'], causes)}`,
+    RULES,
+    `\n${markdownTable(['rule', 'the request is refused because'], rules)}`,
   ].join('');
 }

@@ -267,6 +267,24 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The file is rejected.',
     },
     {
+      what: 'a config file whose section `capture` a running pod follows',
+      constant: ['proxy/capture/followed-config.ts', 'MAX_FOLLOWED_BYTES'],
+      unit: 'bytes',
+      beyond: 'A change takes effect at the next start.',
+    },
+    {
+      what: 'a HEP packet',
+      constant: ['proxy/capture/hep/hep-encoder.ts', 'MAX_PACKET_BYTES'],
+      unit: 'bytes',
+      beyond: 'The end of its message is cut off.',
+    },
+    {
+      what: 'a message in a pcap file',
+      constant: ['cli/trace/pcap.ts', 'MAX_PAYLOAD_BYTES'],
+      unit: 'bytes',
+      beyond: 'Its end is cut off.',
+    },
+    {
       what: 'pipelined HTTP requests on a connection',
       constant: ['runtime/open-http-server.ts', 'MAX_PIPELINED'],
       beyond: 'The connection is closed.',

@@ -1,5 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { CdrCause } from '../../schema/cdr.ts';
+import { REFUSAL_RULES } from '../base/refusal-rules.ts';
 import type { CallEnd } from './cdr/cdr.ts';
 
 /** What the cause adds to who ended a call. */
@@ -16,7 +17,7 @@ const CAUSES: Readonly<Partial<Record<CdrCause, string>>> = {
 /** Who ended a call, when and why, for its trace. */
 export function endText(record: DialogRecord, end: CallEnd, nowMs: number): string {
   const reason = record.hangUp?.reason ?? end.reason ?? '';
-  const cause = CAUSES[end.cause];
+  const cause = end.rule ? `${REFUSAL_RULES[end.rule]} (${end.rule})` : CAUSES[end.cause];
   const text =
     cause === undefined ? whoEnded(record, end, nowMs) : `${whoEnded(record, end, nowMs)}: ${cause}`;
   return `${text}${reason && ` (Reason: ${reason})`}${silenceIn(end)}`;

@@ -6,7 +6,7 @@ import type { Parsed } from '../../schema/problem.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 
 /** Calls wait while the file is parsed, so a larger one is read only at the start. */
-const MAX_KIB = 64;
+const MAX_FOLLOWED_BYTES = 64 * 1024;
 
 /** The config file of a process. */
 export interface ConfigFile {
@@ -35,8 +35,8 @@ export function watchCapture(
     });
   };
   const reload = ({ size }: FileVersion): void => {
-    const config = size > MAX_KIB * 1024 ? undefined : file.read();
-    if (config === undefined) keep(`the file is larger than ${String(MAX_KIB)} KiB`);
+    const config = size > MAX_FOLLOWED_BYTES ? undefined : file.read();
+    if (config === undefined) keep(`the file is larger than ${String(MAX_FOLLOWED_BYTES / 1024)} KiB`);
     else if (config.ok) apply(config.value.capture);
     else keep(config.problems.map(({ path, message }) => `${path}: ${message}`).join('; '));
   };

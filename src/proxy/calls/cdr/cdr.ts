@@ -16,6 +16,7 @@ import {
   withoutParam,
   type SipMessage,
 } from '../../../sip/index.ts';
+import type { RefusalRule } from '../../base/refusal-rules.ts';
 import type { MediaQuality } from '../../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
 import type { Flow } from '../../transport/flow.ts';
@@ -32,7 +33,7 @@ export interface CallEnd {
   /** Reason value of the pod, which counts if no endpoint ended the call. */
   readonly reason?: string;
   /** The rule by which the pod has given up the call. */
-  readonly rule?: string;
+  readonly rule?: RefusalRule;
   /** The last final response of a target to a call without an answer. */
   readonly calleeStatusLine?: string;
   /** The caller's session description, which the record has only after an answer to it. */
@@ -45,7 +46,7 @@ export interface Refusal {
   /** Identifies the INVITE. */
   readonly id: string;
   readonly status: number;
-  readonly rule?: string | undefined;
+  readonly rule?: RefusalRule | undefined;
 }
 
 /** Where and when a CDR is made. */

@@ -86,6 +86,9 @@ describe('the CDR of a call without an answer', () => {
     expect(pod.cdrs).toMatchObject([
       { from: '<sip:a@b>', to: '<sip:c@d>', source: '192.0.2.1:5060', listener: 'public', shard: '' },
     ]);
+    expect(pod.cdrs).toMatchObject([
+      { statusLine: '404 Not Found', rule: 'no_route', sourceTransport: 'UDP' },
+    ]);
   });
 });
 
