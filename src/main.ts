@@ -26,6 +26,7 @@ const RUN: Readonly<Record<CommandName, Command>> = {
   status: onCluster(async () => (await import('./cli/commands/status.ts')).runStatus),
   calls: onCluster(async () => (await import('./cli/commands/calls.ts')).runCalls),
   registrations: onCluster(async () => (await import('./cli/commands/registrations.ts')).runRegistrations),
+  trace: onCluster(async () => (await import('./cli/commands/trace.ts')).runTrace),
   move: onCluster(async () => (await import('./cli/commands/move.ts')).runMove),
   'move-calls': onCluster(async () => (await import('./cli/commands/move-calls.ts')).runMoveCalls),
   cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),

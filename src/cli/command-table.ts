@@ -1,4 +1,5 @@
 import type { CommandSpec, OptionSpec } from './command-spec.ts';
+import { TRACE_OPTIONS } from './trace/trace-options.ts';
 
 export type CommandName =
   | 'proxy'
@@ -6,6 +7,7 @@ export type CommandName =
   | 'status'
   | 'calls'
   | 'registrations'
+  | 'trace'
   | 'move'
   | 'move-calls'
   | 'cordon'
@@ -36,6 +38,17 @@ const CLUSTER_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   kubeconfig: { value: 'FILE', help: 'kubeconfig instead of $KUBECONFIG or ~/.kube/config' },
 };
 
+/** Which pods are asked. */
+const SOURCE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
+  url: {
+    value: 'URL',
+    repeats: true,
+    help: 'ask these pods directly, such as 127.0.0.11:9090; may be repeated, or separated by commas',
+  },
+  'all-namespaces': { short: 'A', help: 'pods of all namespaces' },
+  ...CLUSTER_OPTIONS,
+};
+
 const POD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   output: {
     short: 'o',
@@ -44,13 +57,7 @@ const POD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
     help: 'json: the reports of the pods as they are',
   },
   watch: { short: 'w', help: 'show changes until Ctrl-C' },
-  url: {
-    value: 'URL',
-    repeats: true,
-    help: 'ask these pods directly, such as 127.0.0.11:9090; may be repeated, or separated by commas',
-  },
-  'all-namespaces': { short: 'A', help: 'pods of all namespaces' },
-  ...CLUSTER_OPTIONS,
+  ...SOURCE_OPTIONS,
 };
 
 const LIST_OUTPUT: OptionSpec = {
@@ -171,6 +178,20 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
       output: LIST_OUTPUT,
     },
     notes: ['"rehome status" shows the registrations of the pods at their targets.'],
+  },
+  trace: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'show the SIP messages of recent calls and registrations, and what the pods decided',
+    options: {
+      ...SELECTION_OPTIONS,
+      ...TRACE_OPTIONS,
+      ...SOURCE_OPTIONS,
+    },
+    notes: [
+      'Each call is one ladder, across both legs and all pods. Its last line says who ended it and why, or what is missing. A dotted arrow is a message that the pod wrote itself, "x3" counts retransmissions, and "*" is a decision (docs/tracing.md).',
+      'The exit code is 1 if a pod did not answer or keeps no messages. The ladders of the others are still shown.',
+    ],
   },
   move: {
     group: CALLS,

@@ -1,6 +1,6 @@
 /** Where a command writes. */
 export interface ConsoleOutput {
-  readonly stdout: { write(text: string): unknown; readonly isTTY?: boolean };
+  readonly stdout: { write(text: string | Uint8Array): unknown; readonly isTTY?: boolean };
   readonly stderr: { write(text: string): unknown };
 }
 

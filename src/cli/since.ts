@@ -6,11 +6,11 @@ const DURATION = /^(?:\d{1,6}[smhd])+$/;
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 const DATE = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)?)?$/;
 
-/** The time that `--since` names, in ms since 1970. A time without a zone is one of this machine. Throws UsageError. */
-export function sinceMs(text: string, nowMs: number): number {
+/** The time that an option such as `--since` names, in ms since 1970. A time without a zone is one of this machine. Throws UsageError. */
+export function sinceMs(text: string, nowMs: number, option = 'since'): number {
   const ms = ago(text, nowMs) ?? lastTimeOfDay(text, nowMs) ?? dated(text);
   if (ms === undefined || Number.isNaN(ms))
-    throw new UsageError(`--since must be like 10m, 1h30m, 14:03 or 2026-12-24T14:03:00Z, not ${text}`);
+    throw new UsageError(`--${option} must be like 10m, 1h30m, 14:03 or 2026-12-24T14:03:00Z, not ${text}`);
   return Math.max(0, ms);
 }
 

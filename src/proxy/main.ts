@@ -161,6 +161,7 @@ async function build(written: ProxyConfig, runtime: Runtime): Promise<ProxyProce
   const admin = newAdminLayer(pod, network, node, voterFile);
   const hep = new HepExport(runtime, { config, events: pod.capture.events });
   const applyCapture = (settings: CaptureSettings | undefined): void => {
+    pod.capture.resize(settings?.recent);
     hep.replace(settings?.hep);
   };
   const control = newControlLayer(pod, { admin, applyCapture, feed, keys, network, node, saved });

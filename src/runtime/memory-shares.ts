@@ -31,6 +31,8 @@ const MIB_OF_512 = {
   output: 8,
   /** The last CDRs, for `rehome calls --ended`. */
   recentCdrs: 8,
+  /** Most that `capture.recent` may take for recent messages. They are outside the heap. */
+  recent: 64,
   /** Packets that wait for the HEP collector. */
   hep: 4,
 } as const;

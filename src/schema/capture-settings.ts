@@ -1,4 +1,5 @@
 import { parsePeer, PEER, type AddressAndPort } from './address.ts';
+import { memorySize } from './memory-size.ts';
 import { list, MAX_ENTRIES, object, type Schema, type ValueOf } from './schema.ts';
 import { choice, host, line, matching, text } from './schema-value.ts';
 
@@ -47,6 +48,11 @@ const hep = object({
 /** What pods keep and export of their messages. */
 export const capture = {
   schema: object({
+    recent: {
+      schema: memorySize,
+      doc: 'Memory in which each pod keeps its recent messages and decisions for `rehome trace`, such as `64Mi`; 0 keeps none. A pod takes at most an eighth of its memory limit. Default: 16Mi, or 1/32 of the memory limit if that is less.',
+      optional: true,
+    },
     hep: {
       schema: hep,
       doc: 'Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.',

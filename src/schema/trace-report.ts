@@ -37,6 +37,8 @@ export type DecisionCode =
 export interface LegOutline extends SocketAddress {
   /** From of the caller, or To of the callee. */
   party: string;
+  /** The tag of the endpoint. */
+  tag: string;
   listener: string;
   transport: Transport;
   /** '' if the endpoint belongs to no target. */
@@ -48,6 +50,8 @@ export interface CallOutline {
   /** For how long the call had existed at the time of the decision, in ms. */
   ageMs: number;
   isAnswered: boolean;
+  /** Whether an endpoint has ended or refused the call. */
+  isHungUp: boolean;
   /** Member ids of the pods that acted for the call before. */
   formerPods: string[];
   legs: [caller: LegOutline, callee: LegOutline];
@@ -61,6 +65,8 @@ export interface TracedMessage {
   direction: 'received' | 'sent';
   listener: string;
   transport: Transport;
+  /** The target to which the pod has sent it; '' for all other messages. */
+  target: string;
   local: SocketAddress;
   remote: SocketAddress;
   /** One character for each byte. It may be malformed. */
@@ -108,8 +114,10 @@ export const MAX_TRACE_KEYS = 8;
 export interface TraceEventsReport {
   pod: string;
   nowMs: number;
-  /** In the order in which they happened on this pod. */
-  events: TracedEvent[];
+  /** In the order of their numbers, which count the events of this pod. */
+  events: (TracedEvent & { number: number })[];
+  /** A decision for each of these calls that the pod has now. */
+  live: TracedDecision[];
   /** Keys with more events than a report takes. Their oldest ones are left out. */
   shortened: number[];
 }

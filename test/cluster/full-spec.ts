@@ -150,6 +150,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },
     capture: {
+      recent: '32Mi',
       hep: {
         address: 'homer.monitoring:9061',
         transport: 'TLS',

@@ -1,3 +1,5 @@
+import { TRACE_LIMITS } from './trace-limits.ts';
+
 /** A limit that no setting changes. The reference takes its value from the source. */
 export interface FixedLimit {
   what: string;
@@ -311,4 +313,5 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The SipCluster is rejected.',
     },
   ],
+  Traces: TRACE_LIMITS,
 };

@@ -8,6 +8,7 @@ import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server
 import { sharedWork } from '../../runtime/shared-work.ts';
 import type { BindingsReport, CdrsReport, DialogsReport, PodDetails } from '../../schema/pod-report.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
+import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
 import { hasAccess } from './access.ts';
 
 const MAX_BODY_BYTES = 1024;
@@ -22,6 +23,7 @@ export interface AdminSource {
   /** The report, or what is wrong with the query. */
   endedCalls(query: URLSearchParams): Promise<CdrsReport | string>;
   bindings(query: URLSearchParams): Promise<BindingsReport | string>;
+  readonly traces: Pick<TraceReports, 'events' | 'search'>;
   metrics(): Promise<string>;
   /** Counts and logs a client that was disconnected because of a limit. */
   limitReached(reason: string, address: string): void;
@@ -127,6 +129,8 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
       '/debug/registrations',
       { method: 'GET', isPrivate: true, answer: (query) => listed(source.bindings(query)) },
     ],
+    ['/debug/trace', tracePage((query) => source.traces.search(query))],
+    ['/debug/trace/events', tracePage((query) => source.traces.events(query))],
     ['/log/level', { method: 'PUT', isPrivate: true, answer: (_query, body) => setLevel(source, body) }],
   ]);
 }
@@ -145,6 +149,14 @@ function dialogs(source: AdminSource, query: URLSearchParams): Answer {
 async function listed(search: Promise<object | string>): Promise<Answer> {
   const report = await search;
   return typeof report === 'string' ? text(400, report) : json(200, report);
+}
+
+function tracePage(report: (query: URLSearchParams) => Promise<QueryRefusal | { pod: string }>): Page {
+  const answer = async (query: URLSearchParams): Promise<Answer> => {
+    const found = await report(query);
+    return 'problem' in found ? text(found.status, found.problem) : json(200, found);
+  };
+  return { method: 'GET', isPrivate: true, answer };
 }
 
 function setLevel(source: AdminSource, body: string): Answer {

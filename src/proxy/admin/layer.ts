@@ -2,6 +2,7 @@ import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { CallsLayer } from '../calls/layer.ts';
+import type { CaptureLayer } from '../capture/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { InboundLayer } from '../inbound/layer.ts';
 import type { MediaLayer } from '../media/layer.ts';
@@ -28,12 +29,13 @@ interface Below {
   readonly routes: RoutesLayer;
   readonly media: MediaLayer;
   readonly calls: CallsLayer;
+  readonly capture: CaptureLayer;
   readonly rehoming: RehomingLayer;
   readonly inbound: InboundLayer;
 }
 
 export function newAdminLayer(
-  { base, cluster, transactions, phones, routes, media, calls, rehoming, inbound }: Below,
+  { base, cluster, transactions, phones, routes, media, calls, capture, rehoming, inbound }: Below,
   { assignment, targetTls, transports }: PodNetwork,
   node: MeshNode,
   voterFile: CheckedStore,
@@ -57,6 +59,7 @@ export function newAdminLayer(
     targets: routes.targets,
     targetTls,
     tokens,
+    traces: capture.reports,
     transactions: transactions.table,
   });
   return { readiness, reports, server: new AdminServer(reports, runtime.log, config.http.token) };

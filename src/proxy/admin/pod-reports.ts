@@ -16,6 +16,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { DialogFilter } from '../calls/dialog-filter.ts';
 import type { RecentCdrs } from '../calls/recent-cdrs.ts';
+import type { TraceReports } from '../capture/trace-reports.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { HeldRequests } from '../inbound/held-requests.ts';
@@ -124,6 +125,7 @@ export interface ReportedPod {
   readonly targets: Targets;
   readonly targetTls: TargetTls;
   readonly tokens: TokenKeys;
+  readonly traces: TraceReports;
   readonly transactions: Transactions;
 }
 
@@ -140,6 +142,10 @@ export class PodReports {
     this.#pod = pod;
     this.#counter = new CallCounter(pod, runtime.monotonicMs);
     runtime.metrics.onScrape(this.#sample.bind(this));
+  }
+
+  get traces(): TraceReports {
+    return this.#pod.traces;
   }
 
   unreadyReason(): string {

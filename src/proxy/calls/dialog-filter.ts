@@ -55,7 +55,8 @@ export function matches(record: DialogRecord, filter: DialogFilter, pod: string,
   );
 }
 
-function factsOf(record: DialogRecord): CallFacts {
+/** What a call can be selected by. */
+export function factsOf(record: DialogRecord): CallFacts {
   const [caller, callee] = record.legs;
   return {
     shard: record.shard,

@@ -3,7 +3,7 @@ import type { Traffic } from './event-buffer.ts';
 /** A power of two. */
 const SLOTS = 16_384;
 /** Further entries of a call count as other requests, so that one endpoint cannot displace all calls. */
-export const MAX_CALL_ENTRIES = 250;
+const MAX_CALL_ENTRIES = 250;
 
 /** The Call-IDs that a pod has lately accepted, by their hashes. A newer one may take the place of an older one. */
 export class AcceptedIds {

@@ -19,8 +19,8 @@ export type CapturedEvent = CapturedMessage | CapturedDecision;
 
 /** Both ends of a flow. That of the pod is its advertised address, since a socket may be bound to all addresses. */
 export function endsOf(
-  { address, listener, port, transport }: Flow,
+  { address, listener, port, target = '', transport }: Flow,
   listeners: Listeners,
-): Pick<TracedMessage, 'listener' | 'local' | 'remote' | 'transport'> {
-  return { listener, transport, local: listeners.advertisedBy(listener), remote: { address, port } };
+): Pick<TracedMessage, 'listener' | 'local' | 'remote' | 'target' | 'transport'> {
+  return { listener, transport, target, local: listeners.advertisedBy(listener), remote: { address, port } };
 }

@@ -70,10 +70,21 @@ export class CapturedEvents implements MessageTap, DecisionTap {
 
   #showMessage(direction: Direction, text: string, flow: Flow): void {
     if (this.#listeners.length === 0) return;
-    const { listener, local, remote, transport } = endsOf(flow, this.#parts.listeners);
+    const { listener, local, remote, target, transport } = endsOf(flow, this.#parts.listeners);
     const correlationId = this.#correlationOf(callIdIn(text));
     const atMs = this.#nowMs();
-    this.#show({ kind: 'message', atMs, direction, listener, transport, local, remote, correlationId, text });
+    this.#show({
+      kind: 'message',
+      atMs,
+      direction,
+      listener,
+      transport,
+      target,
+      local,
+      remote,
+      correlationId,
+      text,
+    });
   }
 
   #showDecision(correlationId: string, code: DecisionCode, text: string): void {

@@ -1,6 +1,8 @@
 import type { Transport } from '../../common/transport.ts';
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import type { CallOutline, DecisionCode, LegOutline, TracedDecision } from '../../schema/trace-report.ts';
+import type { CallFacts } from '../base/call-selector.ts';
+import { factsOf } from '../calls/dialog-filter.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Direction } from './captured-event.ts';
 import { MAX_TEXT_BYTES, type Entry } from './event-block.ts';
@@ -9,17 +11,23 @@ import { MAX_TEXT_BYTES, type Entry } from './event-block.ts';
 export const DECISION_HEAD = 'decision';
 
 /** A decision as it is stored. */
-export type StoredDecision = Omit<TracedDecision, 'atMs' | 'kind'>;
+export interface StoredDecision extends Omit<TracedDecision, 'atMs' | 'kind'> {
+  /** What selects the call, even if its first messages are gone. It comes with the outline. */
+  readonly facts?: CallFacts;
+}
 
-export function messageHead(direction: Direction, { address, listener, port, transport }: Flow): string {
-  return `${direction} ${transport} ${address} ${String(port)} ${listener}`;
+export function messageHead(
+  direction: Direction,
+  { address, listener, port, target = '', transport }: Flow,
+): string {
+  return `${direction} ${transport} ${address} ${String(port)} ${listener} ${target}`;
 }
 
 export function readMessageHead({ head }: Entry): { direction: Direction; flow: Flow } {
-  const [direction, transport, address = '', port, listener = ''] = head.split(' ');
+  const [direction, transport, address = '', port, listener = '', target = ''] = head.split(' ');
   return {
     direction: direction as Direction,
-    flow: { listener, transport: transport as Transport, address, port: Number(port) },
+    flow: { listener, transport: transport as Transport, address, port: Number(port), target },
   };
 }
 
@@ -48,12 +56,21 @@ export function withOutline(
   const outline: CallOutline = {
     ageMs: Math.round(nowMs - record.createdMs),
     isAnswered: record.answeredMs > 0,
+    isHungUp: record.hangUp !== undefined,
     formerPods: record.formerPods,
     legs: [legOutline(record.legs[0]), legOutline(record.legs[1])],
   };
-  return { code, text, callIds: callIdsOf(record), outline };
+  return { code, text, callIds: callIdsOf(record), outline, facts: factsOf(record) };
 }
 
-function legOutline({ listener, peer, remote, target, transport }: Leg): LegOutline {
-  return { party: remote, listener, transport, target, address: peer.address, port: peer.port };
+function legOutline({ listener, peer, remote, remoteTag, target, transport }: Leg): LegOutline {
+  return {
+    party: remote,
+    tag: remoteTag,
+    listener,
+    transport,
+    target,
+    address: peer.address,
+    port: peer.port,
+  };
 }

@@ -1,28 +1,45 @@
 import type { BaseLayer } from '../base/layer.ts';
 import type { CallsLayer } from '../calls/layer.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import { CapturedEvents } from './captured-events.ts';
 import { EventBuffer } from './event-buffer.ts';
 import { RecentEvents } from './recent-events.ts';
+import { TraceReports } from './trace-reports.ts';
+
+/** Size of the buffer without `capture.recent`. */
+const DEFAULT_BYTES = 16 * 1024 * 1024;
+/** Without that setting, the buffer takes at most this part of its share. */
+const DEFAULT_PART = 1 / 4;
 
 /** The messages and decisions of this pod, for traces. */
 export interface CaptureLayer {
   readonly events: CapturedEvents;
-  readonly recent: RecentEvents;
+  readonly reports: TraceReports;
+  /** Follows `capture.recent`. */
+  readonly resize: (bytes: number | undefined) => void;
 }
 
 interface Below {
   readonly base: BaseLayer;
   readonly transport: TransportLayer;
+  readonly cluster: ClusterLayer;
   readonly calls: CallsLayer;
 }
 
-export function newCaptureLayer({ base, transport, calls }: Below): CaptureLayer {
-  const { runtime } = base;
+export function newCaptureLayer({ base, transport, cluster, calls: { table: calls } }: Below): CaptureLayer {
+  const { config, memory, runtime } = base;
+  const { listeners, wire } = transport;
   const buffer = new EventBuffer();
-  const recent = new RecentEvents({ buffer, calls: calls.table }, runtime.wallMs);
-  const events = new CapturedEvents(runtime, { calls: calls.table, listeners: transport.listeners, recent });
-  transport.wire.tap(events);
+  const recent = new RecentEvents({ buffer, calls }, runtime.wallMs);
+  const events = new CapturedEvents(runtime, { calls, listeners, recent });
+  const share = memory.shares.recent;
+  const resize = (bytes = Math.min(DEFAULT_BYTES, DEFAULT_PART * share)): void => {
+    recent.resize(Math.min(bytes, share));
+  };
+  resize(config.capture?.recent);
+  wire.tap(events);
   runtime.decisions.tap = events;
-  return { events, recent };
+  const reports = new TraceReports(runtime, { buffer, calls, listeners, pod: cluster.mesh.pod, recent });
+  return { events, reports, resize };
 }

@@ -254,11 +254,8 @@ export class CallTakeover {
   }
 }
 
-/** Why a call has come to this pod. A record of this pod's own epoch has not come with the shard. */
-function takeoverText(
-  { epoch, formerShards, shard }: DialogRecord,
-  { homeSince, progress }: OwnedShard,
-): string {
-  const isMoved = formerShards.length > 0 && epoch >= homeSince;
+/** Why a call has come to this pod: with its shard, or later by itself. */
+function takeoverText({ formerShards, shard }: DialogRecord, { progress }: OwnedShard): string {
+  const isMoved = formerShards.length > 0 && progress.hasBegun;
   return isMoved ? `takes the call over: it was moved to shard ${shard}` : progress.text;
 }

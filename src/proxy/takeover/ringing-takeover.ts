@@ -142,7 +142,7 @@ export class RingingTakeover implements RecordKind {
     claims.reserve(key);
     // A record of the first dialog must not come back with its pod.
     mesh.end(shard, id);
-    const text = `takes the ringing call over from ${podNameOf(legs[0].home.pod)}, which has died, and calls again`;
+    const text = `takes the ringing call over from ${podNameOf(legs[0].home.pod)}, and calls again: that pod died while it rang`;
     this.#runtime.clock.adopt(ringing.record);
     const record = { ...ringing.record, formerPods: [legs[0].home.pod] };
     this.#runtime.decisions.aboutCall(record, 'takeover', text);

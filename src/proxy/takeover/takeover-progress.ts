@@ -50,6 +50,11 @@ export class TakeoverProgress implements RehomeObserver {
     this.#startedAtMs = runtime.wallMs() + runtime.clock.offsetMs();
   }
 
+  /** Whether all calls that came with the shard are added. */
+  get hasBegun(): boolean {
+    return this.#hasBegun;
+  }
+
   report(): TakeoverReport {
     const { epoch, from, reason, shard, why } = this.#cause;
     return {

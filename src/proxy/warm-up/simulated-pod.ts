@@ -117,6 +117,7 @@ function simulatedConfig({ body, method }: RehomingPolicy): ProxyConfig {
     listeners: [{ name: NAME, bind: ADDRESSES.pod, transports: ['UDP'], sources: [ADDRESSES.caller] }],
     routes: [{ from: NAME, to: NAME, via: NAME }],
     targets: [{ name: NAME, addresses: [ADDRESSES.callee] }],
+    capture: { recent: '1Mi' },
     // Transactions end after 1.6 instead of 32 s, and so take less memory.
     sip: { t1: '25ms' },
     rehoming: { body, method, legsPerSecond: LEGS_PER_SECOND, perPeer: { legsPerSecond: LEGS_PER_SECOND } },

@@ -1792,6 +1792,13 @@ spec:
                   nullable: true
                   type: object
                   properties:
+                    recent:
+                      description: "Memory in which each pod keeps its recent messages and decisions for `rehome trace`, such as `64Mi`; 0 keeps none. A pod takes at most an eighth of its memory limit. Default: 16Mi, or 1/32 of the memory limit if that is less."
+                      pattern: ^(0|[0-9]{1,4}[MG]i)$
+                      maxLength: 6
+                      minimum: 0
+                      maximum: 0
+                      x-kubernetes-int-or-string: true
                     hep:
                       description: Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.
                       required:

@@ -1,0 +1,106 @@
+import { fnv1a } from '../../common/fnv.ts';
+import type { Ladder } from '../../schema/ladder.ts';
+import { podNameOf } from '../../schema/member-id.ts';
+import { MAX_TRACE_KEYS, type TraceEventsReport, type TraceSearchReport } from '../../schema/trace-report.ts';
+import { askPods, type PodSource } from '../ask-pods.ts';
+import { storiesOf, type CallStory } from './call-story.ts';
+import { ladderOf } from './ladder-of.ts';
+
+const DEFAULT_LADDERS = 10;
+export const MAX_LADDERS = 100;
+/** A call may match with the Call-ID of each leg. */
+const MATCHES_PER_CALL = 3;
+/** How often the pods are asked for the other Call-IDs that their answers name. */
+const MAX_ROUNDS = 4;
+
+/** What a search has found. */
+export interface FoundLadders {
+  /** The oldest first. */
+  ladders: Ladder[];
+  /** One line for each pod that did not answer, or keeps no messages. */
+  failures: string[];
+  /** Whether older calls match, too. */
+  hasMore: boolean;
+  /** All pods that answered have the messages of calls since this time; undefined if none keeps any. */
+  keptSinceMs: number | undefined;
+}
+
+/** The ladders of the newest calls that match a query of GET /debug/trace. With `secrets=true`, nothing is masked. */
+export async function findLadders(pods: readonly PodSource[], query: URLSearchParams): Promise<FoundLadders> {
+  const limit = Math.min(Number(query.get('limit') ?? DEFAULT_LADDERS), MAX_LADDERS);
+  const search = new URLSearchParams(query);
+  search.delete('secrets');
+  search.set('limit', String(MATCHES_PER_CALL * limit + 1));
+  const answers = await Promise.all(
+    pods.map((pod) => askPods<TraceSearchReport>([pod], `/debug/trace?${search.toString()}`)),
+  );
+  const reports = answers.flatMap((answer) => answer.reports);
+  const reader = new StoryReader(
+    pods.filter((_pod, index) => answers[index]?.failures.length === 0),
+    query.get('secrets') === 'true',
+  );
+  const matches = reports.flatMap((report) => report.matches).sort((one, other) => other.atMs - one.atMs);
+  const { stories, hasMore } = await reader.read([...new Set(matches.map(({ key }) => key))], limit);
+  const failures = [
+    ...answers.flatMap((answer) => answer.failures),
+    ...reader.failures,
+    ...reports.flatMap(withoutBuffer),
+  ];
+  const asked = {
+    answered: new Set(reports.map(({ pod }) => podNameOf(pod))),
+    haveAllAnswered: failures.length === 0,
+  };
+  const ladders = stories
+    .map((story) => ladderOf(story, asked))
+    .sort((one, other) => one.startMs - other.startMs);
+  const kept = reports.filter(({ bufferBytes }) => bufferBytes > 0).map(({ keptSinceMs }) => keptSinceMs);
+  return { ladders, failures, hasMore, keptSinceMs: kept.length === 0 ? undefined : Math.max(...kept) };
+}
+
+function withoutBuffer({ bufferBytes, pod }: TraceSearchReport): string[] {
+  return bufferBytes === 0 ? [`${podNameOf(pod)}: keeps no messages, because capture.recent is 0`] : [];
+}
+
+/** Asks all pods for the events of some calls, and for those of their other legs. */
+class StoryReader {
+  readonly failures: Set<string> = new Set();
+  readonly #pods: readonly PodSource[];
+  readonly #showsSecrets: boolean;
+  readonly #reports: TraceEventsReport[] = [];
+  readonly #asked = new Set<number>();
+
+  constructor(pods: readonly PodSource[], showsSecrets: boolean) {
+    this.#pods = pods;
+    this.#showsSecrets = showsSecrets;
+  }
+
+  /** The stories of the first `limit` calls among the keys. */
+  async read(keys: readonly number[], limit: number): Promise<{ stories: CallStory[]; hasMore: boolean }> {
+    const unasked = (): number[] => keys.filter((key) => !this.#asked.has(key));
+    let stories: CallStory[] = [];
+    while (stories.length < limit && unasked().length > 0) {
+      await this.#askWithOtherLegs(unasked().slice(0, limit - stories.length));
+      stories = storiesOf(this.#reports);
+    }
+    return { stories: stories.slice(-limit), hasMore: unasked().length > 0 };
+  }
+
+  async #askWithOtherLegs(keys: readonly number[]): Promise<void> {
+    let open = keys;
+    for (let round = 0; round < MAX_ROUNDS && open.length > 0; round++) {
+      for (let at = 0; at < open.length; at += MAX_TRACE_KEYS)
+        await this.#ask(open.slice(at, at + MAX_TRACE_KEYS));
+      const events = this.#reports.flatMap(({ events, live }) => [...events, ...live]);
+      const named = events.flatMap((event) => (event.kind === 'decision' ? event.callIds : []));
+      open = [...new Set(named.map((callId) => fnv1a(callId)))].filter((key) => !this.#asked.has(key));
+    }
+  }
+
+  async #ask(keys: readonly number[]): Promise<void> {
+    for (const key of keys) this.#asked.add(key);
+    const page = `/debug/trace/events?keys=${keys.join(',')}${this.#showsSecrets ? '&secrets=true' : ''}`;
+    const { failures, reports } = await askPods<TraceEventsReport>(this.#pods, page);
+    this.#reports.push(...reports);
+    for (const failure of failures) this.failures.add(failure);
+  }
+}

@@ -1,0 +1,62 @@
+import type { Ladder, LadderRow } from '../../schema/ladder.ts';
+import type { DecisionCode } from '../../schema/trace-report.ts';
+import { withoutParam } from '../../sip/index.ts';
+import { isFirstRequest, messagesOf, type CallStory } from './call-story.ts';
+import { shown } from './decoded.ts';
+import { LadderColumns } from './ladder-columns.ts';
+import { gapsOf, startOf } from './ladder-gaps.ts';
+import { Outcome } from './ladder-outcome.ts';
+import { MessageRows } from './message-rows.ts';
+
+/** Decisions that only the last line tells. */
+const IN_LAST_LINE: ReadonlySet<DecisionCode> = new Set(['ended', 'live']);
+
+/** Which pods could be asked. */
+export interface AskedPods {
+  readonly answered: ReadonlySet<string>;
+  readonly haveAllAnswered: boolean;
+}
+
+/** The ladder of one call or request. */
+export function ladderOf(story: CallStory, pods: AskedPods): Ladder {
+  const columns = new LadderColumns(story);
+  const rows = rowsOf(story, columns);
+  const gaps = gapsOf(story, pods.answered);
+  const startMs = startOf(story);
+  for (const gap of gaps.toReversed())
+    rows.splice(gap.atMs === startMs ? 0 : rows.findLastIndex(({ atMs }) => atMs <= gap.atMs) + 1, 0, gap);
+  const { from, method, to } = headOf(story);
+  const outcome = new Outcome(story, columns, pods.haveAllAnswered && gaps.length === 0);
+  return {
+    callId: shown(story.callIds[0] ?? ''),
+    method,
+    from: shown(withoutParam(from, 'tag')),
+    to: shown(withoutParam(to, 'tag')),
+    startMs,
+    status: outcome.status,
+    columns: columns.all,
+    rows,
+    outcome: outcome.of(method),
+  };
+}
+
+function rowsOf({ steps }: CallStory, columns: LadderColumns): LadderRow[] {
+  const arrows = new MessageRows(columns);
+  return steps.flatMap((step): LadderRow[] => {
+    if (step.kind === 'message') return [arrows.rowOf(step)];
+    const { atMs, code, pod, text } = step;
+    return IN_LAST_LINE.has(code)
+      ? []
+      : [{ kind: 'decision', atMs, column: columns.ofPod(pod), code, text: shown(text) }];
+  });
+}
+
+/** The first request, or else the outline, or else any message tells who calls whom. */
+function headOf({ outlined, steps }: CallStory): Pick<Ladder, 'from' | 'method' | 'to'> {
+  const messages = messagesOf(steps);
+  const first = messages.find((message) => message.direction === 'received' && isFirstRequest(message));
+  const legs = outlined?.outline.legs;
+  if (!first && legs) return { method: 'INVITE', from: legs[0].party, to: legs[1].party };
+  const sip = (first ?? messages.find(isFirstRequest) ?? messages[0])?.sip;
+  return { method: sip?.method ?? '', from: sip?.from ?? '', to: sip?.to ?? '' };
+}

@@ -1,0 +1,154 @@
+import type { LadderOutcome } from '../../schema/ladder.ts';
+import { podNameOf } from '../../schema/member-id.ts';
+import { H } from '../../sip/index.ts';
+import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
+import { shown } from './decoded.ts';
+import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
+import { LastAttempt } from './last-attempt.ts';
+import { labelOf } from './message-rows.ts';
+import { ackProblem } from './missing-acks.ts';
+
+/** A request without a response counts as failed after this time, in ms (RFC 3261 §17.1.2.2). */
+const TIMEOUT_MS = 32_000;
+
+/** Finds the last line of a ladder. */
+export class Outcome {
+  /** Of the final response to the first request; 0 if there is none. */
+  readonly status: number;
+  readonly #story: CallStory;
+  readonly #columns: LadderColumns;
+  readonly #isComplete: boolean;
+  readonly #attempt: LastAttempt;
+  /** The response that counts: what the caller has got. */
+  readonly #final: MessageStep | undefined;
+
+  /** `isComplete`: no pod with messages of the call is missing. */
+  constructor(story: CallStory, columns: LadderColumns, isComplete: boolean) {
+    this.#story = story;
+    this.#columns = columns;
+    this.#isComplete = isComplete;
+    this.#attempt = new LastAttempt(story);
+    this.#final = this.#attempt.final(this.#attempt.request?.direction === 'sent' ? 'received' : 'sent');
+    const isAnswered = this.#attempt.decision('takeover', 'ended', 'live')?.outline?.isAnswered === true;
+    this.status = this.#final?.sip?.status ?? (isAnswered ? 200 : 0);
+  }
+
+  of(method: string): LadderOutcome {
+    const { state, text } = this.#find(method);
+    const sentence = text.charAt(0).toUpperCase() + text.slice(1);
+    return { state, text: shown(`${sentence}.${this.#takeoverText()}`) };
+  }
+
+  /** The last change of pods and its reason, as a further sentence. */
+  #takeoverText(): string {
+    const takeover = outlinedIn(this.#story.steps).findLast(({ code }) => code === 'takeover');
+    const former = takeover?.outline.formerPods.at(-1);
+    if (!takeover || former === undefined) return '';
+    const why = takeover.text.slice(takeover.text.indexOf(': '));
+    return ` Pod ${takeover.pod} took it over from ${podNameOf(former)}${why}.`;
+  }
+
+  #find(method: string): LadderOutcome {
+    if (this.#final && this.status >= 300) return this.#ofFailure(this.#final);
+    if (this.status === 0) return this.#withoutResponse();
+    return method === 'INVITE' ? this.#ofAnsweredCall() : this.#ofAcceptedRequest(method);
+  }
+
+  #ofAnsweredCall(): LadderOutcome {
+    const problem = ackProblem(this.#story, this.#columns, this.#isComplete);
+    const { state, text } = this.#endOfCall();
+    if (problem === undefined) return { state, text };
+    return { state: state === 'open' ? state : 'failed', text: `${problem}; ${text}` };
+  }
+
+  #endOfCall(): LadderOutcome {
+    const ended = this.#attempt.decision('ended');
+    if (ended) return { state: ended.outline?.isHungUp === false ? 'failed' : 'ended', text: ended.text };
+    const live = this.#attempt.decision('live');
+    const bye = messagesOf(this.#attempt.steps).find(({ sip }) => sip?.method === 'BYE');
+    if (bye?.direction === 'received')
+      return { state: live ? 'open' : 'ended', text: `the ${this.#columns.sideOf(bye)} has sent a BYE` };
+    if (live) return { state: 'open', text: `the call is up on ${live.pod}` };
+    return { state: 'open', text: 'the call was answered, but no pod that could be asked has it or its end' };
+  }
+
+  #ofAcceptedRequest(method: string): LadderOutcome {
+    const received = this.#attempt.final('received');
+    const by = received ? this.#nameOf(received) : `pod ${this.#final?.pod ?? ''}`;
+    const label = this.#final ? ` with ${labelOf(this.#final)}` : '';
+    return { state: 'ended', text: `${by} accepted the ${method}${label}` };
+  }
+
+  /** The cause is the last thing that went wrong before the caller got its response. */
+  #ofFailure(final: MessageStep): LadderOutcome {
+    const attempt = this.#attempt;
+    const got = `the caller got ${labelOf(final)}`;
+    const ended = attempt.decision('ended');
+    if (this.status === 487 && ended) return { state: 'ended', text: this.#withSilence(ended.text) };
+    const refused = attempt.forwarded ? undefined : attempt.decision('refused');
+    if (refused) return { state: 'failed', text: `pod ${refused.pod} ${refused.text}; ${got}` };
+    const failed = attempt.decision('failed');
+    const received = attempt.final('received');
+    if (failed && (!received || attempt.isBefore(received, failed)))
+      return { state: 'failed', text: `${failed.text}; ${got}` };
+    if (!received) return { state: 'failed', text: `${ended?.text ?? this.#silence()}; ${got}` };
+    const refusal = this.#refusalText(received);
+    return { state: 'failed', text: received.sip?.status === this.status ? refusal : `${refusal}; ${got}` };
+  }
+
+  #refusalText(response: MessageStep): string {
+    const { sip } = response;
+    const request = this.#attempt.requestOf(response)?.sip;
+    const name = this.#nameOf(response);
+    const details = ['Reason', 'Warning', 'Retry-After'].flatMap((header) => {
+      const value = sip?.named(header);
+      return value === undefined ? [] : `${header}: ${value}`;
+    });
+    const label = labelOf(response) + (details.length === 0 ? '' : ` (${details.join('; ')})`);
+    const hasCredentials =
+      request?.has(H.Authorization) === true || request?.has(H.ProxyAuthorization) === true;
+    if (sip?.status === 401 || sip?.status === 407)
+      return hasCredentials
+        ? `${name} rejected the user name or password with ${label}`
+        : `${name} asked for credentials with ${label}, and got none`;
+    const what = `the ${sip?.method === 'INVITE' ? 'call' : (sip?.method ?? '')}`;
+    const text = `${name} ${this.status < 400 ? 'redirected' : 'refused'} ${what} with ${label}`;
+    return hasCredentials && sip?.status === 403
+      ? `${text} after it got credentials: the user name or password may be wrong`
+      : text;
+  }
+
+  #withoutResponse(): LadderOutcome {
+    const attempt = this.#attempt;
+    const live = attempt.decision('live');
+    if (live)
+      return { state: 'open', text: this.#withSilence(`the call is not answered yet on ${live.pod}`) };
+    const ended = attempt.decision('ended');
+    if (ended) return { state: 'failed', text: ended.text };
+    const last = attempt.forwarded ? undefined : attempt.decision('dropped', 'refused', 'held', 'forwarded');
+    const isOver = this.#story.nowMs - (attempt.steps[0]?.atMs ?? 0) > TIMEOUT_MS;
+    const state = isOver || last?.code === 'dropped' || last?.code === 'refused' ? 'failed' : 'open';
+    return { state, text: last ? `pod ${last.pod} ${last.text}` : this.#silence() };
+  }
+
+  /** Adds that the callee has sent nothing at all, if so. */
+  #withSilence(text: string): string {
+    const { forwarded, steps } = this.#attempt;
+    const hasResponse = messagesOf(steps).some(
+      (step) => step.direction === 'received' && step.sip?.isRequest === false,
+    );
+    return forwarded && !hasResponse ? `${text}; ${this.#silence()}` : text;
+  }
+
+  #silence(): string {
+    const { forwarded, request } = this.#attempt;
+    if (forwarded) return `no final response came from ${this.#nameOf(forwarded)}`;
+    return request ? `no pod passed the ${labelOf(request)} on` : 'no pod knows how it began or ended';
+  }
+
+  /** The server that has sent or got a message. */
+  #nameOf(message: MessageStep): string {
+    const target = (this.#attempt.requestOf(message) ?? message).target;
+    return `${target === '' ? 'the callee' : `target ${target}`} at ${hostPortOf(message.remote)} (${message.transport})`;
+  }
+}

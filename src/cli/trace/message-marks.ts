@@ -1,0 +1,57 @@
+import { audioStreamOf, sdpOf, type SipMessage } from '../../sip/index.ts';
+
+const DIRECTION = /^a=(sendrecv|sendonly|recvonly|inactive)\b/gm;
+
+/** What one party has last told another. */
+interface Told {
+  contact?: string;
+  media?: string;
+  codecs?: string;
+  direction?: string;
+}
+
+/** Finds what messages set or change, by the way that they go. */
+export class MessageMarks {
+  readonly #told = new Map<string, Told>();
+
+  /** `way` names the endpoint and the direction. */
+  of(message: SipMessage, way: string): string[] {
+    const told = this.#told.get(way) ?? {};
+    this.#told.set(way, told);
+    return [...contactMarks(message, told), ...mediaMarks(message, told)];
+  }
+}
+
+/** The first Contact of a call is no change, unless the messages with the one before are gone. */
+function contactMarks(message: SipMessage, told: Told): string[] {
+  const contact = message.contact?.uri.split(';')[0];
+  const former = told.contact;
+  if (contact === undefined || message.status >= 300 || contact === former) return [];
+  told.contact = contact;
+  const isFirst =
+    former === undefined && !(message.method === 'INVITE' && message.isRequest && message.toTag !== '');
+  return isFirst ? [] : [`Contact now ${contact}`];
+}
+
+function mediaMarks(message: SipMessage, told: Told): string[] {
+  const sdp = sdpOf(message);
+  if (sdp === '') return [];
+  const stream = audioStreamOf(sdp);
+  const media = stream.address || 'none';
+  const codecs = stream.codecs.map((codec) => codec.replace(/\/8000$/, '')).join(' ');
+  const direction = directionOf(sdp);
+  const now = told.media === undefined ? '' : 'now ';
+  const marks = [
+    media === told.media ? '' : `media ${now}${media}`,
+    codecs === (told.codecs ?? '') ? '' : `codec ${now}${codecs || 'none'}`,
+    direction === (told.direction ?? 'sendrecv') ? '' : `${now}${direction}`,
+  ];
+  Object.assign(told, { media, codecs, direction });
+  return marks.filter((mark) => mark !== '');
+}
+
+/** That of the first stream, or else that of the session. */
+function directionOf(sdp: string): string {
+  const [session = '', stream = ''] = sdp.split(/^m=/m);
+  return [...(session + stream).matchAll(DIRECTION)].at(-1)?.[1] ?? 'sendrecv';
+}

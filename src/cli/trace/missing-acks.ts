@@ -1,0 +1,52 @@
+import { messagesOf, type CallStory, type MessageStep } from './call-story.ts';
+import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
+import { labelOf } from './message-rows.ts';
+
+/** After this time, an ACK counts as missing even if nobody has repeated the answer, in ms. */
+const OVERDUE_MS = 2_000;
+/** An answer that comes this often after its ACK shows that the ACK does not arrive. */
+const MIN_LATE_REPEATS = 2;
+
+/** What is wrong with the ACKs of a call; undefined if nothing is. `isComplete`: no pod with messages is missing. */
+export function ackProblem(
+  story: CallStory,
+  columns: LadderColumns,
+  isComplete: boolean,
+): string | undefined {
+  const messages = messagesOf(story.steps);
+  const answers = messages.filter(
+    ({ sip }) => sip?.method === 'INVITE' && sip.status >= 200 && sip.status < 300,
+  );
+  const ackOf = (answer: MessageStep): MessageStep | undefined =>
+    messages.find((ack) => acknowledges(ack, answer) && columns.sideOf(ack) === columns.sideOf(answer));
+  const unacknowledged = answers.find((answer) => {
+    const isOverdue = answer.repeatsAtMs.length > 0 || (isComplete && story.nowMs - answer.atMs > OVERDUE_MS);
+    return answer.direction === 'sent' && isOverdue && !ackOf(answer);
+  });
+  if (unacknowledged) return missingText(unacknowledged, columns);
+  for (const answer of answers.filter(({ direction }) => direction === 'received')) {
+    const ack = ackOf(answer);
+    if (ack && answer.repeatsAtMs.filter((atMs) => atMs > ack.atMs).length >= MIN_LATE_REPEATS)
+      return `the ACK to ${hostPortOf(ack.remote)} does not reach the ${columns.sideOf(ack)}, which repeats its ${labelOf(answer)}`;
+  }
+  return undefined;
+}
+
+function acknowledges({ callId, direction, sip }: MessageStep, answer: MessageStep): boolean {
+  return (
+    sip?.method === 'ACK' &&
+    direction !== answer.direction &&
+    callId === answer.callId &&
+    sip.cseq === answer.sip?.cseq
+  );
+}
+
+function missingText(answer: MessageStep, columns: LadderColumns): string {
+  const { remote, repeatsAtMs, sip } = answer;
+  const times = repeatsAtMs.length === 0 ? '' : ` ${String(repeatsAtMs.length + 1)} times`;
+  const contact = sip?.contact?.uri.split(';')[0] ?? '';
+  return (
+    `the ACK of the ${columns.sideOf(answer)} is missing: the ${labelOf(answer)} was sent${times} ` +
+    `to ${hostPortOf(remote)}, and asks for the ACK at ${contact}`
+  );
+}

@@ -1,0 +1,17 @@
+import type { OptionSpec } from '../command-spec.ts';
+
+/** The options that only `rehome trace` has. */
+export const TRACE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
+  since: { value: 'TIME', help: 'only calls that began, moved or ended since then, such as 10m or 14:03' },
+  until: { value: 'TIME', help: 'only calls that began before then' },
+  status: { value: 'STATUS', help: 'only calls with this final response on a leg, such as 403 or 4xx' },
+  method: {
+    value: 'METHOD',
+    help: 'only requests of this method, such as REGISTER; all but OPTIONS by default',
+  },
+  limit: { value: 'N', help: 'maximum number of ladders, the newest ones (10)' },
+  full: { help: 'show the text of each message' },
+  follow: { short: 'f', help: 'wait for matching calls, and show each when it has changed, until Ctrl-C' },
+  'show-secrets': { help: 'do not mask digest responses, SDP keys, ICE passwords and tokens' },
+  output: { short: 'o', value: 'FORMAT', choices: ['json'], help: 'json: the ladders as data' },
+};

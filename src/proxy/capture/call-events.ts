@@ -1,0 +1,134 @@
+import { fnv1a } from '../../common/fnv.ts';
+import { maskSecrets } from '../../dialog/mask-secrets.ts';
+import type {
+  LegOutline,
+  TracedDecision,
+  TracedEvent,
+  TraceEventsReport,
+} from '../../schema/trace-report.ts';
+import type { Call } from '../calls/call.ts';
+import type { Listeners } from '../transport/listeners.ts';
+import type { SearchedParts } from './call-search.ts';
+import { endsOf } from './captured-event.ts';
+import {
+  DECISION_HEAD,
+  readDecision,
+  readMessageHead,
+  withOutline,
+  type StoredDecision,
+} from './entry-format.ts';
+import type { Entry } from './event-block.ts';
+import { ALL_TRAFFIC, type Traffic } from './event-buffer.ts';
+import type { TraceFetch } from './trace-query.ts';
+
+/** How many of its newest entries a Call-ID gets into a report, of each kind of traffic. */
+const MAX_ENTRIES: Readonly<Record<Traffic, number>> = { calls: 300, requests: 60, refused: 30, noise: 12 };
+/** And how many bytes, of all kinds together. */
+const MAX_CALL_BYTES = 262_144;
+
+/** What `CallEvents` reads. */
+export interface CallEventParts extends SearchedParts {
+  readonly listeners: Listeners;
+}
+
+/** The time of a query by the steady clock, and what turns that into one of the system clock. */
+export interface QueryTime {
+  readonly nowMs: number;
+  readonly offsetMs: number;
+}
+
+/** Collects the messages and decisions of some Call-IDs for one report. */
+export class CallEvents {
+  readonly #parts: CallEventParts;
+  readonly #fetch: TraceFetch;
+  readonly #time: QueryTime;
+  readonly #found: TraceEventsReport['events'] = [];
+  readonly #bytes = new Map<number, number>();
+  readonly #shortened = new Set<number>();
+
+  constructor(parts: CallEventParts, fetch: TraceFetch, time: QueryTime) {
+    this.#parts = parts;
+    this.#fetch = fetch;
+    this.#time = time;
+  }
+
+  /** Works in short steps. */
+  *run(): Generator<undefined, Pick<TraceEventsReport, 'events' | 'live' | 'shortened'>> {
+    // The table comes first: a call that ends meanwhile must not be missing in both.
+    const live: TracedDecision[] = [];
+    for (const call of this.#parts.calls.values()) {
+      if (this.#isWanted(call)) live.push(this.#liveEvent(call));
+      yield;
+    }
+    for (const traffic of ALL_TRAFFIC) yield* this.#collect(traffic);
+    const events = this.#found.sort((one, other) => one.number - other.number);
+    return { events, live, shortened: [...this.#shortened] };
+  }
+
+  *#collect(traffic: Traffic): Generator<undefined> {
+    const { keys } = this.#fetch;
+    const open = new Set(keys);
+    const counts = new Map<number, number>();
+    for (const block of this.#parts.buffer.blocksOf(traffic)) {
+      for (const entry of block.entries((key) => open.has(key))) {
+        const key = open.has(entry.key) ? entry.key : entry.otherKey;
+        const count = (counts.get(key) ?? 0) + 1;
+        const bytes = (this.#bytes.get(key) ?? 0) + entry.text.length;
+        if (count > MAX_ENTRIES[traffic] || bytes > MAX_CALL_BYTES) {
+          this.#shortened.add(key);
+          open.delete(key);
+        } else {
+          counts.set(key, count);
+          this.#bytes.set(key, bytes);
+          this.#found.push({ number: entry.number, ...this.#eventOf(entry) });
+        }
+        yield;
+      }
+      yield;
+    }
+  }
+
+  #isWanted({ phase, record }: Call): boolean {
+    if (record.subscription || phase.name === 'relayed') return false;
+    return record.legs.some(({ callId }) => this.#fetch.keys.has(fnv1a(callId)));
+  }
+
+  #liveEvent({ record }: Call): TracedDecision {
+    const { nowMs } = this.#time;
+    const text = record.answeredMs === 0 ? 'the call is not answered yet' : 'the call is up';
+    return this.#decisionEvent(withOutline(record, { code: 'live', text }, nowMs), nowMs);
+  }
+
+  #eventOf(entry: Entry): TracedEvent {
+    if (entry.head === DECISION_HEAD) return this.#decisionEvent(readDecision(entry), entry.atMs);
+    const { direction, flow } = readMessageHead(entry);
+    return {
+      kind: 'message',
+      atMs: entry.atMs + this.#time.offsetMs,
+      direction,
+      ...endsOf(flow, this.#parts.listeners),
+      text: this.#shown(entry.text),
+    };
+  }
+
+  #decisionEvent({ callIds, code, outline, text }: StoredDecision, atMs: number): TracedDecision {
+    return {
+      kind: 'decision',
+      atMs: atMs + this.#time.offsetMs,
+      code,
+      text: this.#shown(text),
+      callIds,
+      ...(outline && {
+        outline: { ...outline, legs: [this.#shownLeg(outline.legs[0]), this.#shownLeg(outline.legs[1])] },
+      }),
+    };
+  }
+
+  #shownLeg(leg: LegOutline): LegOutline {
+    return { ...leg, party: this.#shown(leg.party) };
+  }
+
+  #shown(text: string): string {
+    return this.#fetch.showsSecrets ? text : maskSecrets(text);
+  }
+}

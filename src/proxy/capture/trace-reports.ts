@@ -1,0 +1,89 @@
+import { TimeSlices } from '../../runtime/time-slices.ts';
+import type { TraceEventsReport, TraceSearchReport } from '../../schema/trace-report.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { CallEvents, type CallEventParts } from './call-events.ts';
+import { CallSearch } from './call-search.ts';
+import type { RecentEvents } from './recent-events.ts';
+import { readTraceFetch, readTraceSearch } from './trace-query.ts';
+
+/** How long a query runs before the pod handles messages again, in ms. */
+const SLICE_MS = 2;
+/** Number of queries that may run or wait. */
+export const MAX_QUERIES = 16;
+
+/** Why a query gets no report. */
+export interface QueryRefusal {
+  /** An HTTP status. */
+  readonly status: 400 | 429;
+  readonly problem: string;
+}
+
+const BUSY: QueryRefusal = { status: 429, problem: 'too many traces are running; try again' };
+
+/** Dependencies of `TraceReports`. */
+export interface TraceReportParts extends CallEventParts {
+  readonly pod: string;
+  readonly recent: RecentEvents;
+}
+
+/** Answers the queries of `rehome trace`, one after the other and in slices of time. */
+export class TraceReports {
+  readonly #runtime: Runtime;
+  readonly #parts: TraceReportParts;
+  readonly #slices: TimeSlices;
+  readonly #startedMs: number;
+  #queries = 0;
+
+  constructor(runtime: Runtime, parts: TraceReportParts) {
+    this.#runtime = runtime;
+    this.#parts = parts;
+    this.#slices = new TimeSlices(runtime.wheel, runtime.monotonicMs, SLICE_MS);
+    this.#startedMs = runtime.wallMs();
+  }
+
+  /** GET /debug/trace */
+  async search(query: URLSearchParams): Promise<TraceSearchReport | QueryRefusal> {
+    const { buffer, pod } = this.#parts;
+    const offsetMs = this.#runtime.clock.offsetMs();
+    const search = readTraceSearch(query, Math.round(this.#runtime.wallMs() + offsetMs));
+    if (typeof search === 'string') return { status: 400, problem: search };
+    if (this.#queries >= MAX_QUERIES) return BUSY;
+    const matches = await this.#run(new CallSearch(this.#parts, search, offsetMs).run());
+    const keptSinceMs = Math.max(this.#startedMs, buffer.callsLostMs) + offsetMs;
+    return { pod, bufferBytes: buffer.bytes, keptSinceMs, matches };
+  }
+
+  /** GET /debug/trace/events */
+  async events(query: URLSearchParams): Promise<TraceEventsReport | QueryRefusal> {
+    const fetch = readTraceFetch(query);
+    if (typeof fetch === 'string') return { status: 400, problem: fetch };
+    if (this.#queries >= MAX_QUERIES) return BUSY;
+    const time = { nowMs: this.#runtime.wallMs(), offsetMs: this.#runtime.clock.offsetMs() };
+    const found = await this.#run(new CallEvents(this.#parts, fetch, time).run());
+    return { pod: this.#parts.pod, nowMs: time.nowMs + time.offsetMs, ...found };
+  }
+
+  async #run<T>(steps: Generator<undefined, T>): Promise<T> {
+    this.#parts.recent.flush();
+    this.#queries++;
+    try {
+      return await new Promise<T>((resolve, reject) => {
+        this.#slices.add(settling(steps, resolve, reject));
+      });
+    } finally {
+      this.#queries--;
+    }
+  }
+}
+
+function* settling<T>(
+  steps: Generator<undefined, T>,
+  resolve: (result: T) => void,
+  reject: (error: unknown) => void,
+): Generator<undefined> {
+  try {
+    resolve(yield* steps);
+  } catch (error) {
+    reject(error);
+  }
+}

@@ -1,0 +1,63 @@
+import { describe, expect, test } from '@jest/globals';
+import { CallWorld } from '../../../sim/calls/call-world.ts';
+import { trace } from './traced-pods.ts';
+
+async function started(): Promise<CallWorld> {
+  const run = new CallWorld(1);
+  await run.run(6_000);
+  return run;
+}
+
+async function traceAt(run: CallWorld, ...pods: string[]): Promise<string> {
+  return (
+    await trace(
+      pods.map((name) => run.proxy(name).pod),
+      [],
+    )
+  ).stdout;
+}
+
+describe('the ladder of a call on several pods', () => {
+  test('shows the takeover after a crash, and that the dead pod took its messages along', async () => {
+    const run = await started();
+    const call = run.call('A');
+    await run.run(5_000);
+    run.world.node('A').crash();
+    await run.run(3_000);
+    const live = await traceAt(run, 'B', 'C');
+    expect(live).toMatch(/~~~ A had the call, and is gone or does not answer/);
+    expect(live).toMatch(/\* takes the call over from A in epoch 2/);
+    expect(live).toMatch(/Contact now sip:[^]*the calle[re]'s leg is home[^]*the calle[re]'s leg is home/);
+    expect(live).toMatch(/\nThe call is up on [BC]\. Pod [BC] took it over from A: .+\n$/);
+    call.caller?.hangUp();
+    run.world.node('A').start();
+    await run.run(1_000);
+    const ended = await traceAt(run, 'A', 'B', 'C');
+    expect(ended).toMatch(/~~~ A had the call, and has restarted/);
+    expect(ended).toMatch(/\nThe caller hung up after 8 s\. Pod [BC] took it over from A: .+\n$/);
+  });
+
+  test('shows a ringing call that goes on after a crash as one call', async () => {
+    const run = await started();
+    run.call('A', { ringMs: 20_000 });
+    await run.run(3_000);
+    run.world.node('A').crash();
+    await run.run(30_000);
+    const text = await traceAt(run, 'B', 'C');
+    expect(text.match(/Call-ID/g)).toHaveLength(1);
+    expect(text).toMatch(
+      /~~~ A had the call[^]*takes the ringing call over[^]*CANCEL[^]*INVITE[^]*The call is up/,
+    );
+  });
+
+  test('has the messages of both pods after a move, and no gap', async () => {
+    const run = await started();
+    const call = run.call('A');
+    await run.run(1_000);
+    run.move(call, 'B');
+    await run.run(1_000);
+    const text = await traceAt(run, 'A', 'B', 'C');
+    expect(text).toMatch(/routes\[0\][^]*takes the call over: it was moved[^]*The call is up on B/);
+    expect(text).not.toContain('~~~');
+  });
+});
