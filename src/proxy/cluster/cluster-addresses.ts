@@ -4,10 +4,10 @@ import { tokenOfUri } from '../../dialog/token.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { Peers } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
-import type { StableContacts } from './stable-contacts.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -20,9 +20,9 @@ type Announcement = PodMessage & { kind: 'addresses' };
 
 /** Dependencies of `ClusterAddresses`. */
 export interface ClusterAddressParts {
+  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly peers: Peers;
-  readonly stableContacts: StableContacts;
   readonly tokens: TokenKeys;
 }
 
@@ -137,8 +137,8 @@ export class ClusterAddresses {
   /** How long ago a pod said that it is at this address, in ms; Infinity if none has. A stable Contact always leads to one. */
   #ageOf(host: string, port: number): number {
     const address = hostPortKey(host, port);
-    const { listeners, stableContacts } = this.#parts;
-    if (listeners.addresses.has(address) || stableContacts.has(address)) return 0;
+    const { knownTargets, listeners } = this.#parts;
+    if (listeners.addresses.has(address) || knownTargets.hasContact(address)) return 0;
     return this.#runtime.monotonicMs() - (this.#heard.get(address) ?? -Infinity);
   }
 }

@@ -11,7 +11,6 @@ import { RecordKinds } from './record-kinds.ts';
 import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
-import { StableContacts } from './stable-contacts.ts';
 import { StalledPods } from './stalled-pods.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
 
@@ -29,7 +28,6 @@ export interface ClusterLayer {
   readonly remote: RemoteTransactions;
   readonly shards: ShardTable;
   readonly sharedConnections: SharedConnections;
-  readonly stableContacts: StableContacts;
   readonly stalled: StalledPods;
   readonly unwritable: UnwritablePods;
 }
@@ -41,14 +39,13 @@ interface Below {
 
 export function newClusterLayer({ base, transport }: Below, mesh: MeshView): ClusterLayer {
   const { config, runtime, tokens } = base;
-  const { connections, listeners, targetHosts, wire } = transport;
+  const { connections, knownTargets, listeners, wire } = transport;
   const peers = new Peers(mesh, runtime.wheel);
   const shards = new ShardTable(
     config.shards.map((shard) => ({ shard, group: config.shardGroups[shard] ?? NO_GROUP })),
   );
-  const stableContacts = new StableContacts(config, targetHosts);
   const layer: ClusterLayer = {
-    addresses: new ClusterAddresses(runtime, { listeners, peers, stableContacts, tokens }),
+    addresses: new ClusterAddresses(runtime, { knownTargets, listeners, peers, tokens }),
     inbox: new PodInbox(runtime),
     leaving: new LeavingPods(runtime.monotonicMs),
     mesh,
@@ -60,7 +57,6 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     remote: new RemoteTransactions(runtime.monotonicMs),
     shards,
     sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
-    stableContacts,
     stalled: new StalledPods(runtime, { mesh, peers }),
     unwritable: new UnwritablePods(runtime.monotonicMs),
   };

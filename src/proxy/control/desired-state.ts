@@ -7,7 +7,6 @@ import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { LimitedCalls } from '../admission/limited-calls.ts';
 import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
-import type { StableContacts } from '../cluster/stable-contacts.ts';
 import type { MediaRelays } from '../media/relays.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Credentials } from '../routes/credentials.ts';
@@ -75,7 +74,6 @@ export interface ConfiguredPod {
   readonly routes: RouteTable;
   readonly shards: ShardTable;
   readonly sources: CallSources;
-  readonly stableContacts: StableContacts;
   readonly knownTargets: KnownTargets;
   readonly limitedCalls: LimitedCalls;
   readonly targetRegistrations: TargetRegistrations;
@@ -126,7 +124,6 @@ export class StateApplier {
       pod.knownTargets.replace(usable);
       pod.credentials.replace(usable.targets);
       pod.sources.replace(usable.targets);
-      pod.stableContacts.replace(usable);
       pod.limitedCalls.replace(usable);
       pod.relays.replace(usable.targets);
       void pod.targetTls.replace(usable.targets);

@@ -66,7 +66,6 @@ export function newControlLayer(
     routes: routes.table,
     shards: cluster.shards,
     sources: admission.sources,
-    stableContacts: cluster.stableContacts,
     targetRegistrations,
     targets,
     targetTls,

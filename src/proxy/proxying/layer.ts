@@ -133,7 +133,6 @@ function buildNewRequests(
     ringing: calls.ringing,
     room: admission.room,
     routes: routes.table,
-    stableContacts: cluster.stableContacts,
     stalled: cluster.stalled,
     tokens: base.tokens,
     transactions: transactions.table,

@@ -5,7 +5,6 @@ import { SECRET_DIGITS } from '../../dialog/token.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { StableContacts } from '../cluster/stable-contacts.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { legAt } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
@@ -32,7 +31,6 @@ export interface NewRecordParts {
   readonly config: Pick<ProxyConfig, 'topologyHiding'>;
   readonly knownTargets: KnownTargets;
   readonly mesh: MeshView;
-  readonly stableContacts: StableContacts;
 }
 
 /** A Call-ID and a From tag for a target that must not see those of the sender. */
@@ -43,13 +41,14 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, knownTargets, mesh, stableContacts }: NewRecordParts,
+  { config, knownTargets, mesh }: NewRecordParts,
   { flow, request }: ServerHandle,
   { id, shard, targets, isResumed }: NewCall,
 ): DialogRecord {
   const destination = targets.current;
   const callerLeg = legAt(flow, mesh.pod);
-  callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
+  const sender = knownTargets.senderOf(request, flow);
+  callerLeg.target = sender?.name ?? '';
   callerLeg.serverName = flow.serverName ?? '';
   // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
   const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
@@ -67,7 +66,7 @@ export function newRecord(
     nowMs: wallMs(),
     mask: isMasked ? newMask(random) : undefined,
   });
-  record.legs[0].stableContact = stableContacts.ofCaller(callerLeg);
+  record.legs[0].stableContact = sender ? knownTargets.contactOf(sender, flow.listener) : '';
   record.clock = clock.stamp;
   return record;
 }

@@ -19,8 +19,9 @@ export class KnownTargets {
   #byName: ReadonlyMap<string | undefined, TargetConfig> = new Map();
   /** By each host in their addresses, in the order of the config. */
   readonly #byHost = new Map<string, TargetConfig[]>();
-  /** `listener target` for each listener that sends to a target. */
-  readonly #senders = new Set<string>();
+  /** The listeners that send to each target. */
+  readonly #senders = new Map<string, Set<string>>();
+  #contacts: ReadonlySet<string> = new Set();
 
   constructor(hosts: TargetHosts, routing: Routing = { targets: [] }) {
     this.#hosts = hosts;
@@ -30,15 +31,33 @@ export class KnownTargets {
   replace({ routes = [], targets: all }: Routing): void {
     const targets = all.filter(({ mediaRelays }) => mediaRelays === undefined);
     this.#byName = byName(targets);
+    this.#contacts = new Set(targets.flatMap(({ contact }) => contact ?? []));
     this.#byHost.clear();
     this.#senders.clear();
     for (const target of targets) {
       for (const host of new Set(target.addresses.map(({ address }) => plainAddress(address))))
         this.#byHost.set(host, [...(this.#byHost.get(host) ?? []), target]);
-      if (target.register) this.#senders.add(`${target.register.via} ${target.name}`);
+      if (target.register) this.#addSender(target.name, target.register.via);
     }
     for (const { overflow = [], to, via } of routes)
-      for (const name of [to, ...overflow]) this.#senders.add(`${via} ${name}`);
+      for (const name of [to, ...overflow]) this.#addSender(name, via);
+  }
+
+  #addSender(target: string, listener: string): void {
+    this.#senders.set(target, (this.#senders.get(target) ?? new Set<string>()).add(listener));
+  }
+
+  /** Whether a target gets this `host:port` as a Contact that outlives pods (design §7). */
+  hasContact(address: string): boolean {
+    return this.#contacts.has(address);
+  }
+
+  /**
+   * That Contact for a call which a target begins; '' for none. At a listener that does not lead to the target, its address may be that of a
+   * node which forwards the calls of others.
+   */
+  contactOf({ contact = '', name }: TargetConfig, listener: string): string {
+    return this.#senders.get(name)?.has(listener) === false ? '' : contact;
   }
 
   named(name: string | undefined): TargetConfig | undefined {
@@ -75,10 +94,11 @@ export class KnownTargets {
     const server = { address: flow.address, port: portOf(request, flow.transport) };
     return bestOf(there, [
       ({ register }) => register?.address.startsWith(`${request.target?.user ?? ''}@`) === true,
-      ({ name }) => this.#senders.has(`${flow.listener} ${name}`),
+      ({ name }) => this.#senders.get(name)?.has(flow.listener) === true,
       (target) => usesTransport(target, flow.transport),
       (target) => this.lists(target, flow),
       (target) => this.lists(target, server),
+      ({ contact }) => contact !== undefined,
       ({ tls }) => tls !== undefined,
       ({ credentials }) => credentials !== undefined,
     ]);

@@ -79,9 +79,9 @@ describe('a stable Contact counts as an address of the cluster', () => {
   });
 
   test('until no target has it any more', () => {
-    const { addresses, stableContacts } = pod.pod.cluster;
+    const { addresses } = pod.pod.cluster;
     expect(addresses.has('10.96.0.20', 5070)).toBe(true);
-    stableContacts.replace(proxyConfig());
+    pod.pod.transport.knownTargets.replace(proxyConfig());
     expect(addresses.has('10.96.0.20', 5070)).toBe(false);
   });
 });

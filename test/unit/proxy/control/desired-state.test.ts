@@ -66,7 +66,6 @@ describe('StateApplier', () => {
       routes: replace(),
       shards: replace(),
       sources: replace(),
-      stableContacts: replace(),
       limitedCalls: { replace: jest.fn() },
       targetRegistrations: replace(),
       targets: replace(),
@@ -87,7 +86,6 @@ describe('StateApplier', () => {
     expect(pod.routes.replace).toHaveBeenCalledTimes(1);
     applier.apply({ ...STATE, routes: [] });
     expect(pod.routes.replace).toHaveBeenCalledTimes(2);
-    expect(pod.stableContacts.replace).toHaveBeenCalledTimes(2);
     expect(pod.rehoming.adjust).toHaveBeenCalledTimes(1);
   });
 
