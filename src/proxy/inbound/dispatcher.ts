@@ -315,11 +315,12 @@ export class Dispatcher {
 
   /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
   #offer(request: SipMessage, flow: Flow): void {
-    const { limitReports, peers, stalled } = this.#parts;
+    const { forwarded, limitReports, peers, stalled } = this.#parts;
     const isOffered = peers.offer(request, flow, {
       declined: () => {
-        if (request.method === 'CANCEL' && stalled.areCallsInDoubt)
-          this.#hold(UNKNOWN_SHARD, request, flow, true);
+        // An INVITE that this pod has forwarded may still wait somewhere, without a transaction.
+        const mayFindInvite = stalled.areCallsInDoubt || forwarded.podOf(request) !== undefined;
+        if (request.method === 'CANCEL' && mayFindInvite) this.#hold(UNKNOWN_SHARD, request, flow, true);
         else if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);
       },
       unanswered: () => {

@@ -19,7 +19,7 @@ export type PhoneLocation =
   /** The phone has stopped answering keep-alives. */
   | { kind: 'gone'; binding: Binding }
   /** The owner of the shard knows. `ended`: the binding that it sent along, whose flow has ended. */
-  | { kind: 'owner'; ended: Binding | undefined }
+  | { kind: 'owner'; ended?: Binding | undefined }
   | { kind: 'unregistered' };
 
 /** Dependencies of `Phones`. */
@@ -53,7 +53,10 @@ export class Phones {
   find(request: SipMessage, id: string, shard: string): PhoneLocation {
     const { keepAlive, mesh, registrations } = this.#parts;
     const forwarded = this.#forwarded.get(request);
-    if (forwarded && this.#isOpen(forwarded)) return { kind: 'here', binding: forwarded };
+    if (forwarded && this.#isOpen(forwarded)) {
+      const canTake = request.method !== 'INVITE' || this.#hasShard(mesh.pod, shard);
+      return canTake ? { kind: 'here', binding: forwarded } : { kind: 'owner' };
+    }
     if (!mesh.isReady(shard)) return { kind: 'owner', ended: forwarded };
     const binding = registrations.reachedBy(id);
     if (binding === undefined || binding.untilMs <= this.#runtime.wallMs()) return { kind: 'unregistered' };

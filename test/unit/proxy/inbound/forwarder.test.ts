@@ -58,6 +58,15 @@ test('a CANCEL over TCP waits while the pod with its INVITE stalls, because nobo
   expect(pod.mesh.sent.map((sent) => sent.message.kind)).toContain('offer');
 });
 
+test('a CANCEL that no pod wants waits while its INVITE is on the way', () => {
+  const offers = () => pod.mesh.sent.filter((sent) => sent.message.kind === 'offer');
+  pod.receive(INVITE);
+  pod.receive(requestText('CANCEL', 'sip:c@203.0.113.1', { branch: 'INVITE' }));
+  pod.pod.cluster.peers.declined('b', offers()[0].message.offerId);
+  pod.clock.advance(150);
+  expect([pod.finalStatuses, offers().length]).toEqual([[], 2]);
+});
+
 describe('a request within a call that was forwarded', () => {
   let info: string;
 

@@ -231,6 +231,17 @@ describe('a request for a registered phone', () => {
     );
     expect(pod.sentTo(PHONE.address, 'MESSAGE ')).toHaveLength(1);
   });
+
+  test('goes back to the owner if it is a call, and this pod has just lost its last shard', () => {
+    const path = pod.registered();
+    const binding = pod.pod.cluster.records.read(SHARD, `phone:${pod.bindings()[0]?.id ?? ''}`);
+    pod.mesh.setAlive('b');
+    pod.mesh.lose(SHARD, 'b');
+    const text = requestText('INVITE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
+    pod.pod.inbound.dispatcher.receiveForwarded('b', text, { ...FROM_REGISTRAR, via: 'b' }, { binding });
+    pod.clock.advance(150);
+    expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle', text } });
+  });
 });
 
 describe('a phone whose flow has ended', () => {
