@@ -1,6 +1,6 @@
 import type { Fault } from './call-chaos.ts';
 import type { Violation, WireEntry } from './judge.ts';
-import { podAt } from './sip-network.ts';
+import { PBX, podAt } from './sip-network.ts';
 
 /** What has really happened, which the judge cannot see. */
 export interface Facts {
@@ -22,10 +22,11 @@ const LIMITS = {
   'a pod died before a standby had the call': diedDuringSetUp,
   'a pod died with a request': diedWithRequest,
   'a pod died as a call ended': diedAtEnd,
-  'a pod died before a standby had the registration': diedWithRegistration,
+  'a pod died with the flow or the binding of a phone': diedWithPhone,
   'a pod with a new call died while another one stalled with its INVITE': diedDuringStall,
   'the refusal of an INVITE was lost': wasRefusalLost,
   'a lost response let a request be repeated to another pod': wasRepeatedElsewhere,
+  'a request was repeated to a pod that was cut off': wasRepeatedAcrossCut,
   'a BYE was lost': wasByeLost,
 } as const;
 
@@ -71,12 +72,20 @@ function diedAtEnd({ faults, violation: { rule }, wire }: CallFacts): boolean {
   return end !== undefined && diedBetween(faults, end.atMs - 6_000, end.atMs + 6_000);
 }
 
-/** The phone is unknown until it registers again. */
-function diedWithRegistration({ faults, registrations, wire }: CallFacts): boolean {
-  const refusal = wire.find(({ message }) => message.isInitial && message.status === 480);
-  const isJustBeforeCrash = ({ atMs }: WireEntry): boolean =>
-    faults.some((fault) => fault.kind === 'crash' && Math.abs(fault.atMs - atMs) < 100);
-  return refusal !== undefined && registrations.some(isJustBeforeCrash);
+/** Until the phone has registered again, the flow to it may be gone, or its binding. */
+function diedWithPhone({ faults, registrations, wire }: CallFacts): boolean {
+  const refusal = wire.find(
+    ({ endpoint, isSent, message }) =>
+      endpoint === PBX && !isSent && message.isInitial && [408, 480, 503].includes(message.status),
+  );
+  const hasDied = ({ atMs, pod }: WireEntry): boolean =>
+    faults.some(
+      (fault) =>
+        fault.kind === 'crash' &&
+        fault.atMs <= (refusal?.atMs ?? 0) &&
+        (Math.abs(fault.atMs - atMs) < 100 || (fault.atMs > atMs && fault.pod === podAt(pod))),
+    );
+  return registrations.some(hasDied);
 }
 
 /** The pod that had the INVITE first woke up when the one that had carried out its repeat was gone. */
@@ -86,7 +95,10 @@ function diedDuringStall({ faults, violation: { rule }, wire }: CallFacts): bool
   if (!invite || !ring || ring.pod === invite.pod || rule === 'no CSeq is used twice') return false;
   const stall = faults.find(
     ({ atMs, forMs, kind, pod }) =>
-      kind === 'pause' && pod === podAt(invite.pod) && atMs <= ring.atMs && ring.atMs <= atMs + forMs,
+      ['pause', 'slow'].includes(kind) &&
+      pod === podAt(invite.pod) &&
+      atMs <= ring.atMs &&
+      ring.atMs <= atMs + forMs,
   );
   return stall !== undefined && diedBetween(faults, ring.atMs, stall.atMs + stall.forMs + 100);
 }
@@ -105,6 +117,22 @@ function wasRepeatedElsewhere({ lost, violation: { entry, rule }, wire }: CallFa
   const pods = new Set(wire.filter((each) => each.isSent && isOwn(each)).map(({ pod }) => pod));
   return (
     rule !== 'no CSeq is used twice' && pods.size > 1 && lost.some((each) => !each.isSent && isOwn(each))
+  );
+}
+
+/** The two pods cannot ask each other who has the request. */
+function wasRepeatedAcrossCut({ faults, violation: { rule }, wire }: CallFacts): boolean {
+  const sent = wire.filter(({ isSent, message }) => isSent && message.branch === wire[0]?.message.branch);
+  const isCutOff = (entry: WireEntry): boolean =>
+    faults.some(
+      ({ atMs, forMs, kind, pod }) =>
+        kind === 'cut' && pod === podAt(entry.pod) && atMs <= entry.atMs && entry.atMs <= atMs + forMs,
+    );
+  const invites = sent.filter(({ message }) => message.method === 'INVITE');
+  return (
+    rule !== 'no CSeq is used twice' &&
+    new Set(invites.map(({ pod }) => pod)).size > 1 &&
+    invites.some(isCutOff)
   );
 }
 
