@@ -116,7 +116,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
 export function cdrOfRefusal(
   invite: SipMessage,
   { address, listener, port, transport }: Flow,
-  { id, rule = '', status }: Refusal,
+  { id, rule, status }: Refusal,
   { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
   const now = timeText(nowMs + offsetMs);
@@ -133,7 +133,7 @@ export function cdrOfRefusal(
     statusLine: statusLineOf(status, ''),
     calleeStatusLine: '',
     cause: status === 487 ? 'cancelled' : 'refused',
-    rule,
+    rule: rule ?? '',
     endedBy: status === 487 ? 'caller' : 'pod',
     reason: '',
     from: addressOf(withoutParam(invite.from, 'tag')),
