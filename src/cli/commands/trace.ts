@@ -12,6 +12,7 @@ import { sinceMs } from '../since.ts';
 import { findLadders, MAX_LADDERS, type FoundLadders } from '../trace/find-ladders.ts';
 import { FollowedLadders } from '../trace/follow-ladders.ts';
 import { ladderText, timeText } from '../trace/ladder-text.ts';
+import { pcapOf } from '../trace/pcap.ts';
 
 type File = string | Uint8Array;
 type Format = (ladders: readonly Ladder[], failures: readonly string[]) => File | Promise<File>;
@@ -19,12 +20,15 @@ type Format = (ladders: readonly Ladder[], failures: readonly string[]) => File 
 /** The values of `-o`. */
 const FORMATS: Readonly<Record<string, Format>> = {
   json: (ladders) => `${printableJson(JSON.stringify(ladders, undefined, 2))}\n`,
+  pcap: pcapOf,
 };
 
 /** `rehome trace` */
 export async function runTrace(line: CommandLine, context: ConsoleContext): Promise<number> {
   const { stderr, stdout } = context;
   const format = FORMATS[line.text('output')];
+  if (format === pcapOf && stdout.isTTY === true)
+    throw new UsageError('-o pcap writes a binary file: add "> call.pcap", or "| tshark -r -"');
   const query = queryOf(line, Date.now());
   const findPods = await podFinder(line, context);
   if (line.has('follow')) return follow(line, context, { findPods, query });

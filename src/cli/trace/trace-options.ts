@@ -13,5 +13,10 @@ export const TRACE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   full: { help: 'show the text of each message' },
   follow: { short: 'f', help: 'wait for matching calls, and show each when it has changed, until Ctrl-C' },
   'show-secrets': { help: 'do not mask digest responses, SDP keys, ICE passwords and tokens' },
-  output: { short: 'o', value: 'FORMAT', choices: ['json'], help: 'json: the ladders as data' },
+  output: {
+    short: 'o',
+    value: 'FORMAT',
+    choices: ['json', 'pcap'],
+    help: 'json: the ladders as data; pcap: their messages, for Wireshark',
+  },
 };
