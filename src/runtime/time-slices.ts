@@ -1,23 +1,21 @@
 import type { TimingWheel } from './timing-wheel.ts';
 
-/** How long one slice may block the event loop by default, in ms. The step in progress is finished. */
+/** How long one slice may block the event loop, in ms. The step in progress is finished. */
 const SLICE_MS = 10;
 
 /** Does long work in slices, so that sockets and timers are served in between. */
 export class TimeSlices {
   readonly #wheel: Pick<TimingWheel, 'set'>;
   readonly #nowMs: () => number;
-  readonly #sliceMs: number;
   /** Work that is not done, in the order in which it was added. */
   readonly #work: Iterator<unknown>[] = [];
   #isRunning = false;
   /** When the current slice ends; undefined once the event loop has gone on and nothing is left. */
   #endsAtMs: number | undefined;
 
-  constructor(wheel: Pick<TimingWheel, 'set'>, nowMs: () => number, sliceMs: number = SLICE_MS) {
+  constructor(wheel: Pick<TimingWheel, 'set'>, nowMs: () => number) {
     this.#wheel = wheel;
     this.#nowMs = nowMs;
-    this.#sliceMs = sliceMs;
   }
 
   /** Runs `steps` after all work that was added before. Begins now if this slice has time left. */
@@ -28,7 +26,7 @@ export class TimeSlices {
   }
 
   #begin(): void {
-    this.#endsAtMs = this.#nowMs() + this.#sliceMs;
+    this.#endsAtMs = this.#nowMs() + SLICE_MS;
     this.#wheel.set(0, () => {
       this.#endsAtMs = undefined;
       if (this.#work.length > 0) this.#begin();

@@ -1,7 +1,7 @@
 import { relaysThere } from '../sipp/media-relay.ts';
 import { sippThere } from '../sipp/sipp.ts';
 import { benchCallCost } from './call-cost.ts';
-import { benchHepRatio } from './capture-ratios.ts';
+import { benchHepRatio, benchRecentRatio } from './capture-ratios.ts';
 import { benchDiskRatio } from './disk-ratio.ts';
 import { benchDrain } from './drain-time.ts';
 import { benchFailover } from './failover-time.ts';
@@ -81,7 +81,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
       const load = short
         ? { perSecond: 20, seconds: 2, rounds: 1 }
         : { perSecond: 200, seconds: 15, rounds: 5 };
-      return [await benchHepRatio(load)];
+      return [await benchRecentRatio(load), await benchHepRatio(load)];
     },
   },
   {

@@ -6,6 +6,12 @@ import { benchPairedRatio, type PairedLoad } from './paired-ratio.ts';
 /** Two INVITEs, ACKs and BYEs, and the final responses. */
 const MIN_PACKETS_PER_CALL = 10;
 
+/** What the default buffer of recent messages costs. */
+export function benchRecentRatio(load: PairedLoad): Promise<Figure> {
+  const off = { capture: { recent: 0 } };
+  return benchPairedRatio({ name: 'the buffer for traces', on: {}, off, atMost: 1.1 }, load);
+}
+
 /** What HEP costs over UDP, which takes a system call for each packet. Throws if the collector lacks packets. */
 export async function benchHepRatio(load: PairedLoad): Promise<Figure> {
   let packets = 0;

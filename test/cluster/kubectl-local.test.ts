@@ -130,6 +130,14 @@ describe('kubectl with rehome local', () => {
     expect(await kubectl('rehome', 'status', 'edge')).toMatch(/^edge-0 +proxy +/m);
   });
 
+  test('asks the pods for traces, and they follow capture.recent', async () => {
+    const trace = (): Promise<Ended> => run(['rehome', 'trace', 'edge', '--party', 'nobody']);
+    expect(await trace()).toMatchObject({ code: 0, stderr: expect.stringMatching(/^Nothing matches/) });
+    await kubectl('patch', 'sipcluster', 'edge', '--type=merge', '-p', '{"spec":{"capture":{"recent":0}}}');
+    const isOff = async (): Promise<boolean> => (await trace()).stderr.includes('edge-0: keeps no messages');
+    await until(isOff, SEEN_WITHIN_MS, 'the pods to keep no messages');
+  });
+
   test('drains a node and takes it back', async () => {
     const node = await kubectl('get', 'pod', 'edge-1', '-o=jsonpath={.spec.nodeName}');
     const options = ['--ignore-daemonsets', '--delete-emptydir-data', '--timeout=120s'];

@@ -1,4 +1,4 @@
-import { TimeSlices } from '../../runtime/time-slices.ts';
+import { setImmediate } from 'node:timers/promises';
 import type { TraceEventsReport, TraceSearchReport } from '../../schema/trace-report.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { CallEvents, type CallEventParts } from './call-events.ts';
@@ -30,14 +30,14 @@ export interface TraceReportParts extends CallEventParts {
 export class TraceReports {
   readonly #runtime: Runtime;
   readonly #parts: TraceReportParts;
-  readonly #slices: TimeSlices;
   readonly #startedMs: number;
   #queries = 0;
+  /** Settles when the last query so far is done. */
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(runtime: Runtime, parts: TraceReportParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#slices = new TimeSlices(runtime.wheel, runtime.monotonicMs, SLICE_MS);
     this.#startedMs = runtime.wallMs();
   }
 
@@ -64,26 +64,27 @@ export class TraceReports {
   }
 
   async #run<T>(steps: Generator<undefined, T>): Promise<T> {
-    this.#parts.recent.flush();
     this.#queries++;
+    const result = this.#last.then(() => this.#inSlices(steps));
+    this.#last = result.catch(() => undefined);
     try {
-      return await new Promise<T>((resolve, reject) => {
-        this.#slices.add(settling(steps, resolve, reject));
-      });
+      return await result;
     } finally {
       this.#queries--;
     }
   }
-}
 
-function* settling<T>(
-  steps: Generator<undefined, T>,
-  resolve: (result: T) => void,
-  reject: (error: unknown) => void,
-): Generator<undefined> {
-  try {
-    resolve(yield* steps);
-  } catch (error) {
-    reject(error);
+  /** A timer between the slices would make the search of a large buffer take longer than its client waits. */
+  async #inSlices<T>(steps: Generator<undefined, T>): Promise<T> {
+    const { monotonicMs } = this.#runtime;
+    this.#parts.recent.flush();
+    for (;;) {
+      await setImmediate();
+      const endMs = monotonicMs() + SLICE_MS;
+      do {
+        const step = steps.next();
+        if (step.done === true) return step.value;
+      } while (monotonicMs() < endMs);
+    }
   }
 }
