@@ -58,5 +58,5 @@ function headOf({ outlined, steps }: CallStory): Pick<Ladder, 'from' | 'method' 
   const legs = outlined?.outline.legs;
   if (!first && legs) return { method: 'INVITE', from: legs[0].party, to: legs[1].party };
   const sip = (first ?? messages.find(isFirstRequest) ?? messages[0])?.sip;
-  return { method: sip?.method ?? '', from: sip?.from ?? '', to: sip?.to ?? '' };
+  return sip ? { method: sip.method, from: sip.from, to: sip.to } : { method: '', from: '', to: '' };
 }

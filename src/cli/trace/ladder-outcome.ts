@@ -1,12 +1,12 @@
 import type { LadderOutcome } from '../../schema/ladder.ts';
 import { podNameOf } from '../../schema/member-id.ts';
-import { H } from '../../sip/index.ts';
 import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { shown } from './decoded.ts';
 import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
 import { LastAttempt } from './last-attempt.ts';
 import { labelOf } from './message-rows.ts';
 import { ackProblem } from './missing-acks.ts';
+import { refusalText } from './refusal-text.ts';
 
 /** A request without a response counts as failed after this time, in ms (RFC 3261 §17.1.2.2). */
 const TIMEOUT_MS = 32_000;
@@ -79,43 +79,24 @@ export class Outcome {
     return { state: 'ended', text: `${by} accepted the ${method}${label}` };
   }
 
-  /** The cause is the last thing that went wrong before the caller got its response. */
   #ofFailure(final: MessageStep): LadderOutcome {
-    const attempt = this.#attempt;
-    const got = `the caller got ${labelOf(final)}`;
-    const ended = attempt.decision('ended');
+    const ended = this.#attempt.decision('ended');
     if (this.status === 487 && ended) return { state: 'ended', text: this.#withSilence(ended.text) };
-    const refused = attempt.forwarded ? undefined : attempt.decision('refused');
-    if (refused) return { state: 'failed', text: `pod ${refused.pod} ${refused.text}; ${got}` };
-    const failed = attempt.decision('failed');
-    const received = attempt.final('received');
-    if (failed && (!received || attempt.isBefore(received, failed)))
-      return { state: 'failed', text: `${failed.text}; ${got}` };
-    if (!received) return { state: 'failed', text: `${ended?.text ?? this.#silence()}; ${got}` };
-    const refusal = this.#refusalText(received);
-    return { state: 'failed', text: received.sip?.status === this.status ? refusal : `${refusal}; ${got}` };
+    const { isPassedOn, text } = this.#causeOfFailure();
+    return { state: 'failed', text: isPassedOn ? text : `${text}; the caller got ${labelOf(final)}` };
   }
 
-  #refusalText(response: MessageStep): string {
-    const { sip } = response;
-    const request = this.#attempt.requestOf(response)?.sip;
-    const name = this.#nameOf(response);
-    const details = ['Reason', 'Warning', 'Retry-After'].flatMap((header) => {
-      const value = sip?.named(header);
-      return value === undefined ? [] : `${header}: ${value}`;
-    });
-    const label = labelOf(response) + (details.length === 0 ? '' : ` (${details.join('; ')})`);
-    const hasCredentials =
-      request?.has(H.Authorization) === true || request?.has(H.ProxyAuthorization) === true;
-    if (sip?.status === 401 || sip?.status === 407)
-      return hasCredentials
-        ? `${name} rejected the user name or password with ${label}`
-        : `${name} asked for credentials with ${label}, and got none`;
-    const what = `the ${sip?.method === 'INVITE' ? 'call' : (sip?.method ?? '')}`;
-    const text = `${name} ${this.status < 400 ? 'redirected' : 'refused'} ${what} with ${label}`;
-    return hasCredentials && sip?.status === 403
-      ? `${text} after it got credentials: the user name or password may be wrong`
-      : text;
+  /** The last thing that went wrong. `isPassedOn`: it is a response, which the caller has got, too. */
+  #causeOfFailure(): { text: string; isPassedOn?: boolean } {
+    const attempt = this.#attempt;
+    const refused = attempt.forwarded ? undefined : attempt.decision('refused');
+    if (refused) return { text: `pod ${refused.pod} ${refused.text}` };
+    const failed = attempt.decision('failed');
+    const received = attempt.final('received');
+    if (failed && (!received || attempt.isBefore(received, failed))) return { text: failed.text };
+    if (!received?.sip) return { text: attempt.decision('ended')?.text ?? this.#silence() };
+    const refusal = refusalText(received.sip, attempt.requestOf(received)?.sip);
+    return { text: `${this.#nameOf(received)} ${refusal}`, isPassedOn: received.sip.status === this.status };
   }
 
   #withoutResponse(): LadderOutcome {

@@ -1,11 +1,12 @@
 import { MAX_TRACE_KEYS } from '../../schema/trace-report.ts';
 import { CallSelector, SELECTOR_KEYS } from '../base/call-selector.ts';
-import { readListQuery } from '../base/list-query.ts';
+import { readListQuery, type ListQuery } from '../base/list-query.ts';
 
 /** Bounds the matches that a search keeps in order. */
 const MAX_MATCHES = 1_000;
 const KEYS: readonly string[] = [...SELECTOR_KEYS, 'minAge', 'since', 'until', 'status', 'method'];
 const TIME = /^\d{1,15}$/;
+const LAST_TIME = '9'.repeat(15);
 
 /** The query of GET /debug/trace. */
 export interface TraceSearch {
@@ -32,10 +33,10 @@ export interface TraceFetch {
 export function readTraceSearch(query: URLSearchParams, nowMs: number): TraceSearch | string {
   const list = readListQuery(query, KEYS);
   if (typeof list === 'string') return list;
-  const { callId, method, minAge = '0', since = '0', status, until = String(nowMs * 2) } = list.filters;
+  const { callId, method, status } = list.filters;
   if (list.limit > MAX_MATCHES) return `limit must be a number up to ${String(MAX_MATCHES)}`;
-  if (!TIME.test(since) || !TIME.test(until)) return 'since and until must be milliseconds since 1970';
-  if (!TIME.test(minAge)) return 'minAge must be a number of seconds';
+  const period = readPeriod(list.filters, nowMs);
+  if (typeof period === 'string') return period;
   if (status !== undefined && !/^[2-6](?:\d\d|xx)$/i.test(status))
     return 'status must be a final status such as 403, or a class such as 4xx';
   const selectors = [...SELECTOR_KEYS, 'method'].filter((key) => query.has(key));
@@ -43,11 +44,20 @@ export function readTraceSearch(query: URLSearchParams, nowMs: number): TraceSea
     limit: list.limit,
     selector: new CallSelector(list.filters),
     onlyCallId: selectors.length === 1 ? callId : undefined,
-    sinceMs: Number(since),
-    untilMs: Math.min(Number(until), minAge === '0' ? Infinity : nowMs - 1_000 * Number(minAge)),
+    ...period,
     status: status?.replace(/xx/i, ''),
     method: method?.toUpperCase(),
   };
+}
+
+function readPeriod(
+  { minAge = '0', since = '0', until = LAST_TIME }: ListQuery['filters'],
+  nowMs: number,
+): Pick<TraceSearch, 'sinceMs' | 'untilMs'> | string {
+  if (!TIME.test(since) || !TIME.test(until)) return 'since and until must be milliseconds since 1970';
+  if (!TIME.test(minAge)) return 'minAge must be a number of seconds';
+  const agedMs = minAge === '0' ? Infinity : nowMs - 1_000 * Number(minAge);
+  return { sinceMs: Number(since), untilMs: Math.min(Number(until), agedMs) };
 }
 
 /** The keys in a query, or what is wrong with it. */
