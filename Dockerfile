@@ -9,6 +9,7 @@ COPY package.json package-lock.json .npmrc ./
 RUN npm ci --include=dev --ignore-scripts
 COPY bin/rehome bin/
 COPY scripts/bundle.mjs scripts/bundle-program.mjs scripts/
+COPY tsconfig.json ./
 COPY src src
 COPY workbench workbench
 RUN node scripts/bundle.mjs /app

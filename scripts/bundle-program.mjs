@@ -17,6 +17,22 @@ const keepPlaces = {
   },
 };
 
+/** A clone compiles the page of `rehome ui` when the command starts. The bundle has the results instead of the compiler. */
+const compiledPage = {
+  name: 'compiled-page',
+  setup({ onLoad }) {
+    onLoad({ filter: /src\/cli\/ui\/compiled\.ts$/ }, async () => {
+      const texts = {};
+      for (const entry of ['main.ts', 'page.css', 'ladder.css']) {
+        const entryPoints = [join(ROOT, 'src/cli/ui/page', entry)];
+        const { outputFiles } = await build({ entryPoints, bundle: true, minify: true, write: false });
+        texts[entry] = outputFiles[0].text;
+      }
+      return { contents: `export const compiled = async (entry) => (${JSON.stringify(texts)})[entry];` };
+    });
+  },
+};
+
 /** The Kubernetes library imports undici for its API clients, which Rehome does not use. It does not load on Node 20. */
 const withoutUndici = {
   name: 'without-undici',
@@ -47,7 +63,7 @@ export async function bundleProgram(folder) {
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
-    plugins: [keepPlaces, withoutUndici],
+    plugins: [compiledPage, keepPlaces, withoutUndici],
   });
   const packageOf = (file) => file.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? [];
   return [...new Set(Object.keys(metafile.inputs).flatMap(packageOf))].sort();

@@ -27,6 +27,7 @@ const RUN: Readonly<Record<CommandName, Command>> = {
   calls: onCluster(async () => (await import('./cli/commands/calls.ts')).runCalls),
   registrations: onCluster(async () => (await import('./cli/commands/registrations.ts')).runRegistrations),
   trace: onCluster(async () => (await import('./cli/commands/trace.ts')).runTrace),
+  ui: onCluster(async () => (await import('./cli/commands/ui.ts')).runUi),
   move: onCluster(async () => (await import('./cli/commands/move.ts')).runMove),
   'move-calls': onCluster(async () => (await import('./cli/commands/move-calls.ts')).runMoveCalls),
   cordon: onCluster(async () => (await import('./cli/commands/cordon.ts')).runCordon),

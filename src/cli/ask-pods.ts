@@ -38,7 +38,8 @@ export async function podFinder(
     return () => Promise.resolve(pods);
   }
   const session = await context.connect(line);
-  const namespace = line.has('all-namespaces') ? undefined : session.namespace;
+  const isEverywhere = line.offers('all-namespaces') && line.has('all-namespaces');
+  const namespace = isEverywhere ? undefined : session.namespace;
   return () => proxiesIn(session, namespace, line.operands[0]);
 }
 

@@ -33,6 +33,11 @@ export class CommandLine {
     checkOperands(spec.operands, positionals);
   }
 
+  /** Whether the command has this option. */
+  offers(option: string): boolean {
+    return Object.hasOwn(this.#options, option);
+  }
+
   /** Whether an option was given. */
   has(option: string): boolean {
     return this.texts(option).length > 0;
@@ -45,7 +50,7 @@ export class CommandLine {
 
   /** The values of an option that may be repeated. */
   texts(option: string): readonly string[] {
-    if (!Object.hasOwn(this.#options, option)) throw new Error(`the command has no option --${option}`);
+    if (!this.offers(option)) throw new Error(`the command has no option --${option}`);
     return this.#given.get(option) ?? [];
   }
 

@@ -8,6 +8,7 @@ export type CommandName =
   | 'calls'
   | 'registrations'
   | 'trace'
+  | 'ui'
   | 'move'
   | 'move-calls'
   | 'cordon'
@@ -38,13 +39,15 @@ const CLUSTER_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   kubeconfig: { value: 'FILE', help: 'kubeconfig instead of $KUBECONFIG or ~/.kube/config' },
 };
 
+const URL_OPTION: OptionSpec = {
+  value: 'URL',
+  repeats: true,
+  help: 'ask these pods directly, such as 127.0.0.11:9090; may be repeated, or separated by commas',
+};
+
 /** Which pods are asked. */
 const SOURCE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
-  url: {
-    value: 'URL',
-    repeats: true,
-    help: 'ask these pods directly, such as 127.0.0.11:9090; may be repeated, or separated by commas',
-  },
+  url: URL_OPTION,
   'all-namespaces': { short: 'A', help: 'pods of all namespaces' },
   ...CLUSTER_OPTIONS,
 };
@@ -192,6 +195,18 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
       'Each call is one ladder, across both legs and all pods. Its last line says who ended it and why, or what is missing. A dotted arrow is a message that the pod wrote itself, "x3" counts retransmissions, and "*" is a decision (docs/tracing.md).',
       'The exit code is 1 if a pod did not answer or keeps no messages. The ladders of the others are still shown.',
     ],
+  },
+  ui: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'serve a page with pods, targets and relays, and the ladders of calls',
+    options: {
+      port: { value: 'N', default: '0', help: 'port on 127.0.0.1 (any free port)' },
+      open: { help: 'open the page with $BROWSER, or else in the default browser' },
+      url: URL_OPTION,
+      ...CLUSTER_OPTIONS,
+    },
+    notes: ['It prints the URL, which has a secret, and runs until Ctrl-C. The page changes nothing.'],
   },
   move: {
     group: CALLS,
@@ -371,6 +386,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
       media: {
         help: 'the same with audio through two media relays (rtpengine), one of which is killed, too',
       },
+      ui: { help: 'show it in a browser with "rehome ui", and keep the cluster until Ctrl-C' },
       plain: { help: 'no colours and no moving line, as without a terminal' },
     },
     notes: ['The exit code is 0 only if nothing was lost.'],

@@ -1,5 +1,5 @@
 import { podNameOf } from '../schema/member-id.ts';
-import type { PodDetails, TargetReport } from '../schema/pod-report.ts';
+import type { PodDetails, PodStatus, TargetReport } from '../schema/pod-report.ts';
 
 /** A media relay as all pods see it. */
 export interface RelaySummary {
@@ -58,6 +58,22 @@ export function relaySummaries(pods: readonly PodDetails[]): RelaySummary[] {
       })),
     ),
   );
+}
+
+/** What fails between a pod and its targets. A registration that fails because of TLS is listed once. */
+export function targetProblems({
+  targetRegistrations = [],
+  tlsFailures = [],
+}: PodStatus): { target: string; why: string }[] {
+  const unregistered = targetRegistrations
+    .filter(({ registered }) => !registered)
+    .map(({ target, why }) => ({ target, why: `not registered: ${why}` }));
+  const unconnected = tlsFailures
+    .map(({ address, target, why }) => ({ target, why: `TLS to ${address} fails: ${why}` }))
+    .filter(
+      ({ target, why }) => !unregistered.some((each) => each.target === target && each.why.endsWith(why)),
+    );
+  return [...unregistered, ...unconnected];
 }
 
 function stateOf({ health, paused, why }: TargetReport): string {

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { OWN_NETWORK } from '../own-network.ts';
@@ -76,8 +77,23 @@ describe('the bundle in the image', () => {
     await expect(status).rejects.toMatchObject({ stderr: expect.stringContaining(`${HOST}:1`) });
   });
 
+  test('serves the page of rehome ui without a compiler', async () => {
+    const argv = [program, 'ui', '--url', `${HOST}:1`];
+    const child = spawn(process.execPath, argv, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const ended = once(child, 'exit');
+    const [url] = await once(createInterface(child.stdout), 'line');
+    const read = async (file: string): Promise<string> => (await fetch(url + file)).text();
+    const files = await Promise.all(['page.js', 'page.css', 'ladders.html'].map(read));
+    child.kill();
+    expect(files).toEqual(
+      ['Media relays', '.shards', '.ladder'].map((text) => expect.stringContaining(text)),
+    );
+    expect(existsSync(join(folder, 'node_modules/esbuild'))).toBe(false);
+    expect(await ended).toEqual([0, null]);
+  });
+
   test('names the packages in it, with their licences', () => {
-    const files = ['winston', 'yaml', '@kubernetes/client-node'].flatMap((name) => [
+    const files = ['preact', 'winston', 'yaml', '@kubernetes/client-node'].flatMap((name) => [
       join('node_modules', name, 'package.json'),
       join('node_modules', name, 'LICENSE'),
     ]);

@@ -27,4 +27,14 @@ export const TRACE_LIMITS = [
     constant: ['proxy/capture/trace-reports.ts', 'MAX_QUERIES'],
     beyond: 'The request gets 429.',
   },
+  {
+    what: 'ladders of one search in `rehome ui`',
+    constant: ['cli/ui/resources.ts', 'MAX_LADDERS'],
+    beyond: 'The newest are shown.',
+  },
+  {
+    what: 'requests that `rehome ui` works on at a time',
+    constant: ['cli/ui/ui-server.ts', 'MAX_OPEN_REQUESTS'],
+    beyond: 'The request gets 429.',
+  },
 ] as const;

@@ -9,7 +9,8 @@ import { until } from '../../workbench/until.ts';
 const WITHIN_MS = 30_000;
 /** A microphone that beeps, and nobody who is asked whether the page may use it. */
 const MEDIA = ['--use-fake-ui-for-media-stream', '--use-fake-device-for-media-stream'];
-const OFFLINE = ['--disable-background-networking', '--no-first-run', '--disable-gpu'];
+/** Options of Chromium with which it starts quickly and asks no other server. */
+export const OFFLINE = ['--disable-background-networking', '--no-first-run', '--disable-gpu'];
 
 /** The script of docs/recipes/browsers.md, with a call. `window` has the JsSIP user agent and the session. */
 const SCRIPT = `

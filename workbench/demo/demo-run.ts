@@ -58,16 +58,16 @@ export class DemoRun {
   }
 
   /** Places calls through the pods in turn, and starts to send requests in them. */
-  async place(count: number, pods: readonly DemoPod[]): Promise<void> {
+  async place(count: number, pods: readonly DemoPod[], talkEveryMs = TALK_EVERY_MS): Promise<void> {
     const through = pods.map(({ at }) => at);
     const calls = await this.#phones.place(count, { through, perSecond: CALLS_PER_SECOND });
-    this.#talk = new Talk(calls, { everyMs: TALK_EVERY_MS });
+    this.#talk = new Talk(calls, { everyMs: talkEveryMs });
     this.#ledger = new TalkLedger(this.#talk, this.#dead.excuse);
     const shares = pods.map((pod) => `${this.callsAt([pod]).length} on ${pod.name}`);
     this.event(`${count} calls are up: ${shares.join(', ')}`, 'good');
     this.event('each call has two legs: from the caller to its pod, and from that pod to the callee', 'dim');
     this.event(
-      'from now on, every call carries one INFO request per second, sent by its two ends in turn',
+      `from now on, each end of every call sends an INFO request every ${talkEveryMs / 1000} s`,
       'dim',
     );
   }

@@ -1,5 +1,7 @@
 import type { CommandLine } from '../../src/cli/command-line.ts';
+import { untilShutdownSignal } from '../../src/runtime/shutdown-signal.ts';
 import { UsageError } from '../../src/runtime/usage-error.ts';
+import { DemoPage } from './demo-page.ts';
 import { DemoScreen, type DemoOutput } from './demo-screen.ts';
 import { StaticDemo } from './static-demo.ts';
 import { KubernetesDemo } from './kubernetes-demo.ts';
@@ -18,16 +20,30 @@ export async function runDemo(line: CommandLine, output: DemoOutput = process.st
     screen.text('--media needs rtpengine, which is not installed (Debian package rtpengine-daemon).', 'bad');
     return 1;
   }
-  const demo = hasAudio || line.has('static') ? new StaticDemo(screen, hasAudio) : new KubernetesDemo(screen);
-  process.once('SIGINT', () => process.exit(130));
+  const page = line.has('ui') ? new DemoPage(screen) : undefined;
+  const isStatic = hasAudio || line.has('static');
+  const demo = isStatic ? new StaticDemo(screen, hasAudio, page) : new KubernetesDemo(screen, page);
+  process.once('SIGINT', abort);
   try {
-    return await demo.play(calls);
+    const code = await demo.play(calls);
+    if (page !== undefined) {
+      const signalled = untilShutdownSignal();
+      process.off('SIGINT', abort);
+      page.invite();
+      await signalled;
+    }
+    return code;
   } catch (error) {
     screen.text(error instanceof Error ? error.message : String(error), 'bad');
     return 1;
   } finally {
+    page?.close();
     await demo.clear();
   }
+}
+
+function abort(): void {
+  process.exit(130);
 }
 
 function callsIn(line: CommandLine, { usual, most }: { usual: string; most: number }): number {

@@ -1,6 +1,7 @@
 import { SIP_PORT } from '../../src/common/transport.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import { DemoCluster } from './demo-cluster.ts';
+import type { DemoPage } from './demo-page.ts';
 import { DemoRun, type DemoPod } from './demo-run.ts';
 import type { DemoScreen } from './demo-screen.ts';
 import { look, ownedBy, podAt, stayingPods, untilSettled, type DemoView } from './demo-view.ts';
@@ -15,11 +16,13 @@ const RELAY_WAIT_SECONDS = 10;
 /** The demo on Kubernetes: under live calls, a pod is killed, a node is drained, and a pod is added. */
 export class KubernetesDemo {
   readonly #screen: DemoScreen;
+  readonly #page: DemoPage | undefined;
   #run: DemoRun | undefined;
   #cluster: DemoCluster | undefined;
 
-  constructor(screen: DemoScreen) {
+  constructor(screen: DemoScreen, page?: DemoPage) {
     this.#screen = screen;
+    this.#page = page;
   }
 
   /** Resolves to the exit code. */
@@ -37,9 +40,13 @@ export class KubernetesDemo {
       const shards = `${ownedBy(view, name).length} of ${view.shards.length} shards`;
       run.event(`${name} is ready on ${pod.spec.nodeName ?? ''} and owns ${shards}`);
     }
-    await run.place(count, view.pods.map(demoPod));
+    await run.place(count, view.pods.map(demoPod), this.#page?.talkEveryMs);
+    await this.#page?.open('--kubeconfig', cluster.kubeconfig);
+    await this.#page?.wait();
     await kill(cluster, run);
+    await this.#page?.wait();
     const drained = await drain(cluster, run);
+    await this.#page?.wait();
     await scaleOut(cluster, run, drained.node);
     run.event(`the drained pod relays late messages for ${RELAY_WAIT_SECONDS} s (relayWait)`, 'dim');
     await drained.ended;

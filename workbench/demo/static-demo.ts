@@ -1,3 +1,4 @@
+import type { DemoPage } from './demo-page.ts';
 import { DemoRun, type DemoPod } from './demo-run.ts';
 import type { DemoScreen } from './demo-screen.ts';
 import { DemoAudio } from './demo-audio.ts';
@@ -15,13 +16,15 @@ const TALK_MS = 1000;
 export class StaticDemo {
   readonly #screen: DemoScreen;
   readonly #hasAudio: boolean;
+  readonly #page: DemoPage | undefined;
   #run: DemoRun | undefined;
   #audio: DemoAudio | undefined;
   #cluster: StaticCluster | undefined;
 
-  constructor(screen: DemoScreen, hasAudio: boolean) {
+  constructor(screen: DemoScreen, hasAudio: boolean, page?: DemoPage) {
     this.#screen = screen;
     this.#hasAudio = hasAudio;
+    this.#page = page;
   }
 
   /** Resolves to the exit code. */
@@ -38,10 +41,13 @@ export class StaticDemo {
     }));
     for (const { name, pid, place } of pods)
       run.event(`${name} is ready at ${hostPort(place.public)} (process ${String(pid)})`);
-    await run.place(count, pods.map(demoPod));
+    await run.place(count, pods.map(demoPod), this.#page?.talkEveryMs);
+    await this.#page?.open('--url', pods.map(({ url }) => url).join());
     await audio?.begin(run.callsAt(pods.map(demoPod)));
     await pause(TALK_MS);
+    await this.#page?.wait();
     await this.#kill(pods, run);
+    await this.#page?.wait();
     await audio?.killRelay();
     return run.check();
   }

@@ -51,6 +51,8 @@ export interface PhoneOptions {
 export interface PlaceOptions extends InviteOptions {
   /** Request-URI; by default the called name at the pod's address. */
   uri?: string;
+  /** From, without a tag; by default made of the called name. */
+  from?: string;
 }
 
 /** Decides whether a message gets lost; called again for each retransmission. */
@@ -136,7 +138,7 @@ export class Phone implements PhoneLine {
       side: 'caller',
       callId: `${this.word()}@${this.local.address}`,
       localTag: this.word(),
-      local: `<sip:caller-of-${name}@${hostPort(this.local)}>`,
+      local: options.from ?? `<sip:caller-of-${name}@${hostPort(this.local)}>`,
       remote: `<sip:${name}@${hostPort(pod)}>`,
     };
     const call = this.#add(identity, { remoteTag: '', remoteTarget: uri, routeSet: [] });

@@ -3,9 +3,10 @@ import { podNameOf } from '../../schema/member-id.ts';
 import type { MemberStatus, PodDetails, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
+import { newestShards } from '../newest-shards.ts';
 import { showReports } from '../show-reports.ts';
 import { table, TERMINAL_COLUMNS } from '../table.ts';
-import { relaySummaries, targetSummaries } from '../target-summaries.ts';
+import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
 
 const LEGS_AWAY =
   'LEGS AWAY are endpoints that may still send to another pod; "rehome calls --away" lists them.\n';
@@ -70,32 +71,12 @@ function podRow(pod: PodStatus): string[] {
   ];
 }
 
-/** What fails between a pod and its targets. A registration that fails because of TLS is listed once. */
-function targetRows({ pod, targetRegistrations = [], tlsFailures = [] }: PodStatus): string[][] {
-  const unregistered = targetRegistrations
-    .filter(({ registered }) => !registered)
-    .map(({ target, why }) => ({ target, why: `not registered: ${why}` }));
-  const unconnected = tlsFailures
-    .map(({ address, target, why }) => ({ target, why: `TLS to ${address} fails: ${why}` }))
-    .filter(
-      ({ target, why }) => !unregistered.some((each) => each.target === target && each.why.endsWith(why)),
-    );
-  return [...unregistered, ...unconnected].map(({ target, why }) => [target, podNameOf(pod), why]);
+function targetRows(pod: PodStatus): string[][] {
+  return targetProblems(pod).map(({ target, why }) => [target, podNameOf(pod.pod), why]);
 }
 
 function isAlive(member: MemberStatus): boolean {
   return member.alive;
-}
-
-/** Each shard as the pod with the highest epoch reports it; within an epoch, the report of the owner counts. */
-function newestShards(pods: readonly PodStatus[]): ShardStatus[] {
-  const newest = new Map<string, ShardStatus>();
-  for (const shard of pods.flatMap((pod) => pod.shards)) {
-    const known = newest.get(shard.shard);
-    const isNewer = known === undefined || shard.epoch > known.epoch;
-    if (isNewer || (shard.epoch === known.epoch && shard.role === 'owner')) newest.set(shard.shard, shard);
-  }
-  return [...newest.values()].sort((left, right) => left.shard.localeCompare(right.shard));
 }
 
 function shardRow({ shard, role, epoch, acting, ...status }: ShardStatus): string[] {

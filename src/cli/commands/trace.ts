@@ -13,6 +13,7 @@ import { findLadders, MAX_LADDERS, type FoundLadders } from '../trace/find-ladde
 import { FollowedLadders } from '../trace/follow-ladders.ts';
 import { ladderText, timeText } from '../trace/ladder-text.ts';
 import { pcapOf } from '../trace/pcap.ts';
+import { laddersHtml } from '../ui/ladders-html.ts';
 
 type File = string | Uint8Array;
 type Format = (ladders: readonly Ladder[], failures: readonly string[]) => File | Promise<File>;
@@ -21,6 +22,7 @@ type Format = (ladders: readonly Ladder[], failures: readonly string[]) => File 
 const FORMATS: Readonly<Record<string, Format>> = {
   json: (ladders) => `${printableJson(JSON.stringify(ladders, undefined, 2))}\n`,
   pcap: pcapOf,
+  html: laddersHtml,
 };
 
 /** `rehome trace` */

@@ -16,7 +16,7 @@ export const TRACE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   output: {
     short: 'o',
     value: 'FORMAT',
-    choices: ['json', 'pcap'],
-    help: 'json: the ladders as data; pcap: their messages, for Wireshark',
+    choices: ['json', 'pcap', 'html'],
+    help: 'json: the ladders as data; pcap: their messages, for Wireshark; html: one file for a ticket',
   },
 };

@@ -1,0 +1,75 @@
+import { podNameOf } from '../../schema/member-id.ts';
+import type { PodDetails, ShardStatus } from '../../schema/pod-report.ts';
+import { newestShards } from '../newest-shards.ts';
+import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
+import type { ClusterView, PodView, ServerView, ShardView } from './answers.ts';
+
+/** What is known about a pod. */
+export interface WatchedPod {
+  /** Its name in Kubernetes, or its URL. */
+  name: string;
+  /** Its last report. */
+  last: PodDetails | undefined;
+  /** Why that report is out of date; empty if it is not. */
+  problem: string;
+}
+
+/** What the page shows of these pods. Reports that are out of date only lend a pod its name and role. */
+export function clusterView(pods: readonly WatchedPod[], problem: string): ClusterView {
+  const reports = pods.flatMap((pod) => (pod.problem === '' ? (pod.last ?? []) : []));
+  const clusters = [...new Set(pods.flatMap(({ last }) => last?.cluster ?? []))];
+  const ofEachCluster = (views: (own: PodDetails[]) => ServerView[]): ServerView[] =>
+    clusters.flatMap((name) =>
+      views(reports.filter(({ cluster }) => cluster === name)).map((view) =>
+        clusters.length > 1 ? { ...view, target: `${name}/${view.target}` } : view,
+      ),
+    );
+  return {
+    clusters,
+    problem,
+    pods: pods.map(podView),
+    shards: newestShards(reports).map(shardView),
+    targets: ofEachCluster(targetViews),
+    relays: ofEachCluster(relaySummaries),
+  };
+}
+
+function targetViews(pods: readonly PodDetails[]): ServerView[] {
+  const all = pods.flatMap(targetProblems);
+  return targetSummaries(pods).map((summary) => {
+    const problems = [
+      ...new Set(all.filter(({ target }) => target === summary.target).map(({ why }) => why)),
+    ];
+    return { ...summary, problems, isWell: summary.isWell && problems.length === 0 };
+  });
+}
+
+function podView({ name, last, problem }: WatchedPod): PodView {
+  const silent: PodView = {
+    name: last === undefined ? name : podNameOf(last.pod),
+    state: 'silent',
+    reason: problem || 'waiting for the first answer',
+    isWitness: last?.role === 'witness',
+    answered: 0,
+    ringing: 0,
+    legsAway: 0,
+  };
+  if (last === undefined || problem !== '') return silent;
+  return {
+    ...silent,
+    state: stateOf(last),
+    reason: last.reason,
+    answered: last.dialogs.confirmed,
+    ringing: last.dialogs.early,
+    legsAway: last.legs.away,
+  };
+}
+
+function stateOf({ draining, ready }: PodDetails): PodView['state'] {
+  if (draining) return 'draining';
+  return ready ? 'ready' : 'unready';
+}
+
+function shardView({ shard, owner, epoch, acting }: ShardStatus): ShardView {
+  return { name: shard, owner: podNameOf(owner), epoch, isActing: acting };
+}

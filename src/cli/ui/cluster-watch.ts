@@ -1,0 +1,49 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { PodDetails } from '../../schema/pod-report.ts';
+import { askPods, type PodSource } from '../ask-pods.ts';
+import type { ClusterView } from './answers.ts';
+import { clusterView } from './cluster-view.ts';
+import { Polled } from './polled.ts';
+
+/** How long a look waits for answers. Later ones are part of the next look. */
+const PATIENCE_MS = 400;
+
+/** Follows the state of the pods. Neither a pod nor an API server that hangs holds up the news of the others. */
+export class ClusterWatch {
+  readonly #findPods: () => Promise<PodSource[]>;
+  readonly #nowMs: () => number;
+  readonly #list: Polled<PodSource[]>;
+  #reports = new Map<string, Polled<PodDetails>>();
+
+  constructor(findPods: () => Promise<PodSource[]>, nowMs: () => number) {
+    this.#findPods = findPods;
+    this.#nowMs = nowMs;
+    this.#list = new Polled(nowMs);
+  }
+
+  /** Asks for the pods and their reports, and resolves to what is known after a short wait. */
+  async look(): Promise<ClusterView> {
+    await briefly(this.#list.refresh(this.#findPods));
+    const pods = (this.#list.value ?? []).map((source) => ({
+      source,
+      report: this.#reports.get(source.name) ?? new Polled<PodDetails>(this.#nowMs),
+    }));
+    this.#reports = new Map(pods.map(({ source, report }) => [source.name, report]));
+    await briefly(Promise.all(pods.map(({ source, report }) => report.refresh(() => statusOf(source)))));
+    return clusterView(
+      pods.map(({ source, report }) => ({ name: source.name, last: report.value, problem: report.problem })),
+      this.#list.problem,
+    );
+  }
+}
+
+async function briefly(work: Promise<unknown>): Promise<void> {
+  await Promise.race([work, sleep(PATIENCE_MS, undefined, { ref: false })]);
+}
+
+async function statusOf(pod: PodSource): Promise<PodDetails> {
+  const { reports, failures } = await askPods<PodDetails | null>([pod], '/debug/status');
+  const [report] = reports;
+  if (report?.shards !== undefined) return report;
+  throw new Error(failures[0]?.slice(`${pod.name}: `.length) ?? 'the answer is not the status of a pod');
+}

@@ -1,0 +1,1 @@
+export { ladderDocument } from './page/ladder-document.ts';

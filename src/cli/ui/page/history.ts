@@ -1,0 +1,58 @@
+import type { ClusterView, PodView } from '../answers.ts';
+import { counted } from './wording.ts';
+
+/** Number of looks that the curve of a pod shows. */
+export const CURVE_LOOKS = 60;
+const MAX_CHANGES = 30;
+
+const STATE_CHANGES: Readonly<Record<PodView['state'], string>> = {
+  ready: 'is ready',
+  unready: 'is not ready',
+  draining: 'is draining',
+  silent: 'does not answer',
+};
+
+/** What the page has seen since it was opened. */
+export interface History {
+  view: ClusterView;
+  /** The calls of each pod at the last looks, oldest first. */
+  curves: ReadonlyMap<string, readonly number[]>;
+  /** Newest first. */
+  changes: readonly { atMs: number; text: string }[];
+}
+
+/** The history after one more look. */
+export function extended(history: History | undefined, view: ClusterView, atMs: number): History {
+  const curves = view.pods.map(({ name, answered, ringing }): [string, number[]] => [
+    name,
+    [...(history?.curves.get(name) ?? []), answered + ringing].slice(-CURVE_LOOKS),
+  ]);
+  const news =
+    history === undefined ? [] : [...shardMoves(history.view, view), ...podChanges(history.view, view)];
+  const changes = [...news.map((text) => ({ atMs, text })), ...(history?.changes ?? [])];
+  return { view, curves: new Map(curves), changes: changes.slice(0, MAX_CHANGES) };
+}
+
+function podChanges(before: ClusterView, now: ClusterView): string[] {
+  const states = new Map(before.pods.map(({ name, state }) => [name, state]));
+  const names = new Set(now.pods.map(({ name }) => name));
+  const changed = now.pods.filter(({ name, state }) => states.get(name) !== state);
+  // A pod that has never answered is known by its URL, and changes its name with the first answer.
+  const gone = before.pods.filter(({ name }) => !names.has(name) && !name.includes(':'));
+  return [
+    ...changed.map(({ name, state }) => `${name} ${STATE_CHANGES[state]}`),
+    ...gone.map(({ name }) => `${name} is gone`),
+  ];
+}
+
+function shardMoves(before: ClusterView, now: ClusterView): string[] {
+  const owners = new Map(before.shards.map(({ name, owner }) => [name, owner]));
+  const moves = new Map<string, number>();
+  for (const { name, owner } of now.shards) {
+    const former = owners.get(name) ?? owner;
+    if (owner === '' || former === owner) continue;
+    const way = former === '' ? `to ${owner}` : `from ${former} to ${owner}`;
+    moves.set(way, (moves.get(way) ?? 0) + 1);
+  }
+  return [...moves].map(([way, count]) => `${counted(count, 'shard')} moved ${way}`);
+}

@@ -1,0 +1,81 @@
+import { h, type ComponentChild } from 'preact';
+import type { PodView, ShardView } from '../answers.ts';
+import { CURVE_LOOKS, type History } from './history.ts';
+import { counted } from './wording.ts';
+
+const STATES: Readonly<Record<PodView['state'], { text: string; tone: string }>> = {
+  ready: { text: 'ready', tone: 'good' },
+  unready: { text: 'not ready', tone: 'warn' },
+  draining: { text: 'draining', tone: 'warn' },
+  silent: { text: 'no answer', tone: 'bad' },
+};
+
+/** A card for each pod, with its calls and shards. */
+export function PodsView({ history: { view, curves } }: { history: History }): ComponentChild {
+  const { pods, shards } = view;
+  const most = Math.max(1, ...[...curves.values()].map((curve) => Math.max(...curve)));
+  const elsewhere = shards.filter(({ owner }) => !pods.some(({ name }) => name === owner));
+  const cards = pods.map((pod) =>
+    h(
+      'li',
+      { key: pod.name, class: `card pod ${pod.state}`, 'aria-label': pod.name },
+      heading(pod),
+      h('div', { class: 'load' }, calls(pod), curveView(curves.get(pod.name) ?? [], most)),
+      shardList(shards.filter(({ owner }) => owner === pod.name)),
+      pod.reason !== '' && h('p', { class: 'dim' }, pod.reason),
+    ),
+  );
+  return h(
+    'section',
+    { 'aria-label': 'Pods' },
+    h('h2', null, 'Pods'),
+    pods.length === 0 ? h('p', { class: 'dim' }, 'No proxies found.') : h('ul', { class: 'pods' }, cards),
+    elsewhere.length > 0 &&
+      h(
+        'div',
+        { class: 'card' },
+        h('p', { class: 'dim' }, 'Shards of other pods, or of none'),
+        shardList(elsewhere),
+      ),
+  );
+}
+
+function heading({ name, state }: PodView): ComponentChild {
+  const { text, tone } = STATES[state];
+  return h('header', null, h('h3', null, name), h('span', { class: `badge ${tone}` }, text));
+}
+
+function calls({ state, isWitness, answered, ringing, legsAway }: PodView): ComponentChild {
+  if (isWitness) return h('p', { class: 'dim' }, 'witness');
+  if (state === 'silent') return h('p', { class: 'dim' }, h('b', null, '?'), ' calls');
+  const total = answered + ringing;
+  return h(
+    'p',
+    null,
+    h('b', null, total.toLocaleString('en')),
+    total === 1 ? ' call' : ' calls',
+    ringing > 0 && h('small', null, `${ringing} ringing`),
+    legsAway > 0 && h('small', { class: 'warn' }, `${counted(legsAway, 'leg')} away`),
+  );
+}
+
+/** The calls of a pod over time. All pods have the same scale, whose top is `most`. */
+function curveView(curve: readonly number[], most: number): ComponentChild {
+  const first = CURVE_LOOKS - curve.length + 1;
+  const points = curve.map((count, index) => `${first + index},${most - count}`).join(' ');
+  return h(
+    'svg',
+    { viewBox: `1 0 ${CURVE_LOOKS - 1} ${most}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },
+    h('polygon', { points: `${first},${most} ${points} ${CURVE_LOOKS},${most}` }),
+    h('polyline', { points }),
+  );
+}
+
+/** A shard that comes to a pod is a new element, which the style sheet lets flash. */
+function shardList(shards: readonly ShardView[]): ComponentChild {
+  const items = shards.map(({ name, owner, epoch, isActing }) => {
+    const title = `owner ${owner || 'unknown'}, epoch ${epoch}${isActing ? '' : ', not known to act'}`;
+    return h('li', { key: name, class: isActing ? 'acting' : '', title }, name);
+  });
+  return h('ul', { class: 'shards', 'aria-label': 'Shards' }, items);
+}

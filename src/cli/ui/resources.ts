@@ -1,0 +1,79 @@
+import { readTraceSearch } from '../../proxy/capture/trace-query.ts';
+import { sharedWork } from '../../runtime/shared-work.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import type { PodSource } from '../ask-pods.ts';
+import { sinceMs } from '../since.ts';
+import { findLadders } from '../trace/find-ladders.ts';
+import type { SearchAnswer } from './answers.ts';
+import { ClusterWatch } from './cluster-watch.ts';
+import { compiled } from './compiled.ts';
+import { laddersHtml } from './ladders-html.ts';
+import type { Content, Resources } from './ui-server.ts';
+
+/** The least time between two rounds of questions to the pods, however many pages are open. */
+const LOOK_PAUSE_MS = 250;
+/** Ladders of one search. */
+const MAX_LADDERS = 20;
+/** What the page may ask the pods for. It cannot have secrets unmasked. */
+const SEARCH_KEYS = ['party', 'callId', 'endpoint', 'status', 'since'];
+
+const INDEX = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Rehome</title>
+<link rel="icon" href="icon.svg">
+<link rel="stylesheet" href="page.css">
+<script src="page.js" defer></script>
+<body><noscript>This page needs JavaScript. "rehome status" and "rehome trace" show the same.</noscript></body>
+</html>
+`;
+
+const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">
+<rect width="16" height="16" rx="4" fill="#2563eb"/>
+<path d="M3.5 8h8M8.5 4.5 12 8l-3.5 3.5" fill="none" stroke="#fff" stroke-width="1.8"/>
+</svg>`;
+
+/** The page, and the answers that it asks for. */
+export async function uiResources(findPods: () => Promise<PodSource[]>): Promise<Resources> {
+  const [script, style] = await Promise.all([compiled('main.ts'), compiled('page.css')]);
+  const watch = new ClusterWatch(findPods, () => performance.now());
+  const look = sharedWork(() => watch.look(), LOOK_PAUSE_MS);
+  const search = async (form: URLSearchParams): Promise<SearchAnswer> => {
+    const query = ladderQuery(form);
+    return findLadders(await findPods(), query);
+  };
+  const ticket = async (form: URLSearchParams): Promise<Content> => {
+    const { ladders, failures } = await search(form);
+    return text('text/html', await laddersHtml(ladders, failures));
+  };
+  return new Map<string, (query: URLSearchParams) => Content | Promise<Content>>([
+    ['', () => text('text/html', INDEX)],
+    ['icon.svg', () => text('image/svg+xml', ICON)],
+    ['page.css', () => text('text/css', style)],
+    ['page.js', () => text('text/javascript', script)],
+    ['cluster', async () => json(await look())],
+    ['ladders', async (form) => json(await search(form))],
+    ['ladders.html', ticket],
+  ]);
+}
+
+/** Throws UsageError. */
+function ladderQuery(form: URLSearchParams): URLSearchParams {
+  const query = new URLSearchParams({ limit: String(MAX_LADDERS) });
+  for (const [key, value] of form) {
+    if (!SEARCH_KEYS.includes(key)) throw new UsageError(`no such filter: ${key}`);
+    query.set(key, key === 'since' ? String(sinceMs(value, Date.now())) : value);
+  }
+  const search = readTraceSearch(query, Date.now());
+  if (typeof search === 'string') throw new UsageError(search);
+  return query;
+}
+
+function text(type: string, body: string): Content {
+  return { type: `${type}; charset=utf-8`, body };
+}
+
+function json(value: object): Content {
+  return text('application/json', JSON.stringify(value));
+}

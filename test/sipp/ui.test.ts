@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { Fleet, type HeldCall } from './fleet.ts';
+import { openUi, type UiPage } from './ui-page.ts';
+import { findChromium } from './web-page.ts';
+
+const NAME = '<img src=x onerror=alert(1)><b>Eve</b>';
+const chromium = findChromium();
+
+// The tests are the steps of one visit.
+(chromium === undefined ? describe.skip : describe)('rehome ui in Chromium', () => {
+  let fleet: Fleet;
+  let ui: UiPage;
+  let calls: HeldCall[];
+
+  const pod = (name: string) => ui.page.getByRole('listitem', { name, exact: true });
+
+  beforeAll(async () => {
+    fleet = await Fleet.start();
+    const from = `"${NAME}" <sip:+442079460123@example.com>`;
+    calls = [...(await fleet.hold(1, fleet.pod(0), { from })), ...(await fleet.hold(2, fleet.pod(0)))];
+    ui = await openUi(chromium ?? '', fleet.pods);
+  });
+  afterAll(async () => {
+    await ui.close();
+    await fleet.stop();
+  });
+
+  test('shows pods with their shards and calls, and targets', async () => {
+    const { page } = ui;
+    await page.getByText('edge · 3 of 3 pods ready · 3 calls').waitFor();
+    expect(await pod('edge-0').innerText()).toContain('3 calls');
+    expect(await page.locator('.pod .shards .acting').count()).toBe(12);
+    expect(await page.getByRole('region', { name: 'Targets' }).innerText()).toContain('callees');
+  });
+
+  test('leads from a number to a message by the keyboard alone, and shows a name with HTML as text', async () => {
+    const { page } = ui;
+    await page.getByRole('status').getByText('3 results').waitFor();
+    await page.keyboard.press('/');
+    await page.keyboard.type('+44 20 7946 0123\n');
+    await page.getByRole('status').getByText('1 result ').waitFor();
+    // The other fields, the button, the result, the link and the first arrow.
+    for (let stop = 0; stop < 7; stop++) await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    expect(await page.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
+    expect(await page.getByRole('heading', { name: 'INVITE from' }).innerText()).toContain(NAME);
+    expect(await page.locator('img').count()).toBe(0);
+  });
+
+  test('saves a file whose messages open without scripts', async () => {
+    const { page } = ui;
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByText('Save as HTML').click(),
+    ]);
+    const file = await page.context().browser().newPage({ javaScriptEnabled: false });
+    await file.setContent(readFileSync(await download.path(), 'utf8'));
+    await file.locator('summary').first().click();
+    expect(await file.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
+    expect(await file.locator('img').count()).toBe(0);
+    await file.close();
+  });
+
+  test('shows a kill -9, the calls at the other pods, and the end of the open call', async () => {
+    const { page } = ui;
+    await fleet.pod(0).kill();
+    await pod('edge-0').getByText('no answer', { exact: true }).waitFor();
+    await page.getByText('edge · 2 of 3 pods ready · 3 calls').waitFor();
+    expect(await page.getByRole('region', { name: 'Changes' }).innerText()).toContain('moved from edge-0 to');
+    await fleet.allRehomed(calls);
+    await calls[0].caller.bye();
+    await page.locator('.outcome.ended').waitFor();
+    expect(await page.locator('.gap').first().innerText()).toContain('edge-0');
+    expect(ui.errors).toEqual([]);
+  });
+
+  test('says that it is out of date when the command has ended', async () => {
+    expect(await ui.interrupt()).toBe(0);
+    expect(await ui.page.getByRole('alert').innerText()).toContain('"rehome ui" does not answer');
+  });
+});

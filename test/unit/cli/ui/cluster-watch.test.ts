@@ -1,0 +1,94 @@
+import { beforeEach, expect, test } from '@jest/globals';
+import { ClusterWatch } from '../../../../src/cli/ui/cluster-watch.ts';
+import { extended } from '../../../../src/cli/ui/page/history.ts';
+
+let nowMs: number;
+let watch: ClusterWatch;
+/** How each pod answers, by its name. */
+let pods: Record<string, () => Promise<string>>;
+let listFailure: Error | undefined;
+
+function reporting(pod: string, owner: string, epoch: number, more = {}) {
+  const isOwner = owner === pod;
+  const status = {
+    pod: `${pod}.0a1b2c3d`,
+    cluster: 'edge',
+    role: 'proxy',
+    ready: true,
+    reason: '',
+    draining: false,
+    shards: [
+      { shard: 'a', owner: `${owner}.0a1b2c3d`, epoch, role: isOwner ? 'owner' : 'standby', acting: isOwner },
+    ],
+    dialogs: { confirmed: isOwner ? 5 : 0, early: 0 },
+    legs: { away: 0 },
+    ...more,
+  };
+  return () => Promise.resolve(JSON.stringify(status));
+}
+
+beforeEach(() => {
+  nowMs = 0;
+  listFailure = undefined;
+  pods = { 'edge-0': reporting('edge-0', 'edge-0', 1), 'edge-1': reporting('edge-1', 'edge-0', 1) };
+  const list = () => Object.entries(pods).map(([name, read]) => ({ name, read }));
+  watch = new ClusterWatch(
+    () => (listFailure ? Promise.reject(listFailure) : Promise.resolve(list())),
+    () => nowMs,
+  );
+});
+
+test('a pod that hangs is asked once, and the page shows who has taken its shard meanwhile', async () => {
+  const before = await watch.look();
+  let questions = 0;
+  pods['edge-0'] = () => new Promise(() => (questions += 1));
+  await watch.look();
+  nowMs += 7000;
+  pods['edge-1'] = reporting('edge-1', 'edge-1', 2);
+  const view = await watch.look();
+  expect(questions).toBe(1);
+  expect(view.pods).toMatchObject([
+    { name: 'edge-0', state: 'silent', reason: 'no answer for 7 s', answered: 0 },
+    { name: 'edge-1', state: 'ready', answered: 5 },
+  ]);
+  expect(view.shards).toEqual([{ name: 'a', owner: 'edge-1', epoch: 2, isActing: true }]);
+  expect(extended(extended(undefined, before, 0), view, nowMs).changes.map(({ text }) => text)).toEqual([
+    '1 shard moved from edge-0 to edge-1',
+    'edge-0 does not answer',
+  ]);
+});
+
+test('the known pods are still asked while the API server lists none', async () => {
+  await watch.look();
+  listFailure = new Error('connection refused');
+  expect(await watch.look()).toMatchObject({
+    problem: 'connection refused',
+    pods: [{ state: 'ready' }, { state: 'ready' }],
+  });
+  listFailure = undefined;
+  delete pods['edge-1'];
+  expect(await watch.look()).toMatchObject({ problem: '', pods: [{ name: 'edge-0' }] });
+});
+
+test.each(['null', '{}', '[]', '<html>'])(
+  'a server that answers %s is shown as a silent pod',
+  async (body) => {
+    pods['edge-1'] = () => Promise.resolve(body);
+    expect((await watch.look()).pods[1]).toMatchObject({
+      state: 'silent',
+      reason: expect.stringMatching(/^the answer is not /),
+    });
+  },
+);
+
+test('targets and media relays are shown as the pods see them', async () => {
+  pods['edge-0'] = reporting('edge-0', 'edge-0', 1, {
+    targets: [{ target: 'carrier', address: '192.0.2.1:5060', health: 'up' }],
+    targetRegistrations: [{ target: 'carrier', registered: false, why: '403 Forbidden' }],
+    mediaRelays: [{ target: 'carrier', address: '192.0.2.9:2223', up: false }],
+  });
+  expect(await watch.look()).toMatchObject({
+    targets: [{ health: 'up', problems: ['not registered: 403 Forbidden'], isWell: false }],
+    relays: [{ address: '192.0.2.9:2223', health: 'down', isWell: false }],
+  });
+});
