@@ -20,7 +20,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   kube: ['schema', 'runtime'],
   operator: ['schema', 'mesh/protocol', 'mesh/node', 'reconcile', 'kube', 'runtime', 'compat'],
   proxy: ['sip', 'dialog', 'mesh/protocol', 'rehoming', 'schema', 'runtime', 'mesh/node', 'compat'],
-  cli: ['schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
+  cli: ['sip', 'schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
 const PURE = ['common', 'sip', 'dialog', 'mesh/protocol', 'rehoming', 'schema', 'reconcile'];
