@@ -1,32 +1,37 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
 import { HepCollector } from '../hep-collector.ts';
-import { Fleet, hangUp } from './fleet.ts';
+import { hangUp, type Fleet } from './fleet.ts';
 import { metricOf } from './pod-metrics.ts';
+import { SteeredFleet } from './steered-fleet.ts';
 
+const REHOME = fileURLToPath(new URL('../../bin/rehome', import.meta.url));
 const TIMEOUT_MS = 120_000;
 const WITHIN_MS = 30_000;
 
+let steered: SteeredFleet;
 let fleet: Fleet;
 let pod: StaticPod;
 
 beforeAll(async () => {
-  fleet = await Fleet.start({
+  steered = await SteeredFleet.start({
     pods: 1,
     configure: (config) => {
       config['topologyHiding'] = { callId: 'mask' };
       config['log'] = { level: 'info' };
     },
   });
+  fleet = steered.fleet;
   pod = fleet.pod(0);
 }, TIMEOUT_MS);
 
 afterAll(async () => {
-  await fleet.stop();
+  await steered.stop();
 });
 
 /** Changes the config file of the running pod, and waits until it logs the event. */
@@ -97,6 +102,32 @@ test(
       const before = await metricOf(pod, 'rehome_hep_packets_total');
       await makeCall();
       expect(await metricOf(pod, 'rehome_hep_packets_total')).toBe(before);
+    } finally {
+      collector.stop();
+    }
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'an operator turns HEP on, and tshark reads the same messages in the pcap of the trace',
+  async () => {
+    const collector = await HepCollector.start('UDP');
+    try {
+      steered.steering.shared.capture = { hep: { address: `127.0.0.1:${String(collector.port)}` } };
+      await steered.tellAll();
+      const callId = await makeCall();
+      await until(() => collector.packets.some(({ kind }) => kind === 60), WITHIN_MS, 'the CDR');
+      const script = '"$0" trace --url "$1" --call-id "$2" -o pcap | tshark -n -r - -T fields -e sip.CSeq';
+      const read = execFileSync('sh', ['-c', script, REHOME, pod.url, callId], {
+        encoding: 'utf8',
+        stdio: 'pipe',
+      });
+      const sent = collector.payloads.flatMap((payload) => /^CSeq: (.*)/m.exec(payload)?.[1] ?? []);
+      expect(new Set(read.trim().split('\n'))).toEqual(new Set(sent));
+      expect(sent.map((cseq) => cseq.split(' ')[1])).toEqual(
+        expect.arrayContaining(['INVITE', 'ACK', 'BYE']),
+      );
     } finally {
       collector.stop();
     }

@@ -38,7 +38,10 @@ export type Steered = Pick<StaticPod, 'name' | 'place'>;
 /** A minimal operator for static clusters: sends pods their desired state and reads their reports. */
 export class Steering {
   /** The desired state that all pods get. */
-  shared: Pick<ControlState, 'roster' | 'peers' | 'shards' | 'routes' | 'targets' | 'rehoming' | 'callMove'>;
+  shared: Pick<
+    ControlState,
+    'roster' | 'peers' | 'shards' | 'routes' | 'targets' | 'rehoming' | 'callMove' | 'capture'
+  >;
   readonly #pods: readonly Steered[];
   readonly #clients = new Map<string, ControlClient>();
   readonly #addresses = new Map<string, PodSpecificState['addresses']>();
