@@ -18,7 +18,7 @@ import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, writeToOutput, type Runtime } from './base/runtime.ts';
 import { watchCapture, type ConfigFile } from './capture/followed-config.ts';
-import { HepExport } from './capture/hep/hep-export.ts';
+import { HepExport } from './capture/hep-export.ts';
 import { MeshView } from './cluster/mesh-view.ts';
 import type { Control } from './control/control.ts';
 import { ReportFeed } from './control/control-reports.ts';
@@ -64,24 +64,12 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
   const runtime = newRuntime(log, new ProxyMetrics(), (cdr) => {
     writeToOutput(cdr);
-    hep.sendCdr(cdr);
+    built.hep.sendCdr(cdr);
   });
   keepRunning(runtime);
   reportOutput(log, runtime.metrics);
-  const {
-    admin,
-    applyCapture,
-    assignment,
-    control,
-    feed,
-    hep,
-    keys,
-    node,
-    pod,
-    saved,
-    transports,
-    voterFile,
-  } = await build(written, runtime);
+  const built = await build(written, runtime);
+  const { admin, applyCapture, assignment, control, feed, keys, node, pod, transports, voterFile } = built;
   const { config } = pod.base;
   const { mesh } = pod.cluster;
   const stop = untilStop(mesh, log);
@@ -107,6 +95,13 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   warmUp?.stop();
 
   log.info('shutting down');
+  await drainAndStop(built);
+  log.info('stopped');
+  return mesh.isRemoved ? EXIT_REMOVED : 0;
+}
+
+async function drainAndStop(built: ProxyProcess): Promise<void> {
+  const { admin, control, feed, hep, keys, node, pod, saved, voterFile } = built;
   admin.readiness.isDraining = true;
   feed.touch();
   await pod.takeover.newDrain(() => control?.plannedMoves ?? []).run();
@@ -118,8 +113,6 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   voterFile.stop();
   await node.stop();
   await admin.server.stop();
-  log.info('stopped');
-  return mesh.isRemoved ? EXIT_REMOVED : 0;
 }
 
 /** Builds the pod and what surrounds it, without opening a socket. */

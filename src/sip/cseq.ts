@@ -18,3 +18,10 @@ export function parseCSeq(value: string): CSeq | undefined {
   if (isToken(method)) return { number, method };
   return isToken(method.trimStart()) ? { number, method: method.trimStart() } : undefined;
 }
+
+const CSEQ_METHOD = /\ncseq[ \t]*:\s*\d+\s+(\S+)/i;
+
+/** The method in the CSeq of a message, found without parsing it; '' if it has none. */
+export function cseqMethodIn(text: string): string {
+  return CSEQ_METHOD.exec(text)?.[1] ?? '';
+}

@@ -2,7 +2,7 @@ export { flat } from '../common/flat.ts';
 export { agreedCodec, audioStreamOf } from './audio-stream.ts';
 export { buildRequest, buildResponse, type Body, type RequestParts, type ResponseParts } from './build.ts';
 export { callIdIn } from './call-id.ts';
-export { parseCSeq, type CSeq } from './cseq.ts';
+export { cseqMethodIn, parseCSeq, type CSeq } from './cseq.ts';
 export { sdpOf, withDescription } from './description-body.ts';
 export {
   answerDigest,
@@ -19,6 +19,7 @@ export { splitList } from './header-list.ts';
 export { H, headerId, headerName, type HeaderId, type HeaderLine } from './header-names.ts';
 export { isGroupAddress, parseHostPort } from './host.ts';
 export { identifyingPart } from './identifying-part.ts';
+export { masked, maskCredentials } from './mask-credentials.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
 export { MessageEdit } from './message-edit.ts';
 export type { MessageSource } from './message-source.ts';

@@ -2,8 +2,7 @@ import { stat } from 'node:fs/promises';
 import type { Logger } from '../../runtime/logger.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
 import type { CaptureSettings } from '../../schema/capture-settings.ts';
-import type { Parsed } from '../../schema/problem.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { parseProxyConfig } from '../../schema/proxy-config.ts';
 
 /** Calls wait while the file is parsed, so a larger one is read only at the start. */
 const MAX_FOLLOWED_BYTES = 64 * 1024;
@@ -11,7 +10,7 @@ const MAX_FOLLOWED_BYTES = 64 * 1024;
 /** The config file of a process. */
 export interface ConfigFile {
   readonly path: string;
-  read(): Parsed<ProxyConfig>;
+  read(): ReturnType<typeof parseProxyConfig>;
 }
 
 /** What changes with each write to a file, and when it is replaced. */

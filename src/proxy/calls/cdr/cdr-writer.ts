@@ -7,7 +7,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Peers } from '../../cluster/peers.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
-import { endText } from '../end-text.ts';
+import { endText } from './end-text.ts';
 import { cdrLine, cdrOfCall, type CallEnd } from './cdr.ts';
 
 /** How long a CDR waits until its pod knows who owns the shard, in ms. */

@@ -66,10 +66,9 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const [caller, callee] = legs;
   const { start, ring, answer, end: endTime, durationMs } = timesOf(record, hangUp?.atMs ?? nowMs, offsetMs);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
-  const callerAudio = audioStreamOf(descriptionOf(caller) || (end.offer ?? ''));
-  const calleeAudio = audioStreamOf(descriptionOf(callee));
-  const statusLine = statusLineOf(end.status, record.reasonPhrase);
-  const wasSent = callee.localCSeq !== 0;
+  const { callerMedia, calleeMedia, codec } = audioOf(record, end);
+  const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
+  const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record);
   return {
     cdr: publicPartOf(record.id),
     cluster,
@@ -80,7 +79,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     durationMs,
     status: end.status,
     statusLine,
-    calleeStatusLine: record.answeredMs === 0 ? textOf(end.calleeStatusLine ?? '') : statusLine,
+    calleeStatusLine,
     cause: end.cause,
     rule: end.rule ?? '',
     endedBy: hangUp ? PARTIES[hangUp.by] : 'pod',
@@ -88,23 +87,23 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     from: addressOf(caller.remote),
     to: addressOf(caller.local),
     requestUri: textOf(record.requestUri || uriOf(caller.local)),
-    sentRequestUri: wasSent ? textOf(maskSecrets(record.sentRequestUri)) : '',
+    sentRequestUri,
     assertedIdentity: addressesOf(caller.assertedIdentity || caller.remotePartyId),
     privacy: textOf(caller.privacy),
     callId: textOf(caller.callId),
     calleeCallId: textOf(callee.callId),
     source: firstPeerOf(caller),
     sourceTransport: caller.transport,
-    destination: wasSent ? firstPeerOf(callee) : '',
-    destinationTransport: wasSent ? sentTransportOf(record) : '',
+    destination,
+    destinationTransport,
     listener: caller.listener,
     target: record.target,
     via: callee.listener,
     shard: record.shard,
     pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
-    callerMedia: callerAudio.address,
-    calleeMedia: calleeAudio.address,
-    codec: textOf(agreedCodec(callerAudio, calleeAudio)),
+    callerMedia,
+    calleeMedia,
+    codec,
     mediaRelay,
     callerPackets,
     calleePackets,
@@ -164,8 +163,38 @@ function statusLineOf(status: number, phrase: string): string {
   return textOf(`${String(status)} ${phrase || reasonPhrase(status)}`.trimEnd());
 }
 
-function sentTransportOf({ legs, wasSentOverTcp }: DialogRecord): string {
-  return wasSentOverTcp ? 'TCP' : legs[1].transport;
+function statusLinesOf(record: DialogRecord, end: CallEnd): Pick<Cdr, 'statusLine' | 'calleeStatusLine'> {
+  const statusLine = statusLineOf(end.status, record.reasonPhrase);
+  return {
+    statusLine,
+    calleeStatusLine: record.answeredMs === 0 ? textOf(end.calleeStatusLine ?? '') : statusLine,
+  };
+}
+
+function sentInviteOf({
+  legs: [, callee],
+  sentRequestUri,
+  wasSentOverTcp,
+}: DialogRecord): Pick<Cdr, 'sentRequestUri' | 'destination' | 'destinationTransport'> {
+  if (callee.localCSeq === 0) return { sentRequestUri: '', destination: '', destinationTransport: '' };
+  return {
+    sentRequestUri: textOf(maskSecrets(sentRequestUri)),
+    destination: firstPeerOf(callee),
+    destinationTransport: wasSentOverTcp ? 'TCP' : callee.transport,
+  };
+}
+
+function audioOf(
+  { legs }: DialogRecord,
+  { offer = '' }: CallEnd,
+): Pick<Cdr, 'callerMedia' | 'calleeMedia' | 'codec'> {
+  const caller = audioStreamOf(descriptionOf(legs[0]) || offer);
+  const callee = audioStreamOf(descriptionOf(legs[1]));
+  return {
+    callerMedia: caller.address,
+    calleeMedia: callee.address,
+    codec: textOf(agreedCodec(caller, callee)),
+  };
 }
 
 /** What the endpoint itself has sent, before a media relay changed it. */

@@ -1,6 +1,6 @@
 import { addressPair } from '../../../common/address-bytes.ts';
 import { fnv1a } from '../../../common/fnv.ts';
-import type { AddressAndPort } from '../../../schema/address.ts';
+import type { PeerAddress } from '../../../dialog/record.ts';
 
 /** The kinds of payload. Collectors know 100, although the specification does not list it. */
 export const PAYLOAD = { sip: 1, cdr: 60, log: 100 } as const;
@@ -41,8 +41,8 @@ export interface HepContent {
   /** Milliseconds since 1970. */
   readonly atMs: number;
   readonly protocol: keyof typeof PROTOCOL;
-  readonly source: AddressAndPort;
-  readonly destination: AddressAndPort;
+  readonly source: PeerAddress;
+  readonly destination: PeerAddress;
   readonly correlationId: string;
   readonly payload: string;
 }

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { HepExport } from '../../../../../src/proxy/capture/hep/hep-export.ts';
-import type { HepSettings } from '../../../../../src/schema/capture-settings.ts';
-import { until } from '../../../../../workbench/until.ts';
-import { HepCollector } from '../../../../hep-collector.ts';
-import { proxyConfig } from '../../fakes.ts';
-import { CALLER, requestText, TestPod } from '../../test-pod.ts';
+import { HepExport } from '../../../../src/proxy/capture/hep-export.ts';
+import type { HepSettings } from '../../../../src/schema/capture-settings.ts';
+import { until } from '../../../../workbench/until.ts';
+import { HepCollector } from '../../../hep-collector.ts';
+import { proxyConfig } from '../fakes.ts';
+import { CALLER, requestText, TestPod } from '../test-pod.ts';
 
 const LAST = JSON.stringify({ callId: 'last-ü' });
 

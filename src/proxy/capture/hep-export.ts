@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import { MEMORY_SHARES } from '../../../runtime/memory-shares.ts';
-import type { HepSettings } from '../../../schema/capture-settings.ts';
-import { podNameOf } from '../../../schema/member-id.ts';
-import type { ProxyConfig } from '../../../schema/proxy-config.ts';
-import type { Runtime } from '../../base/runtime.ts';
-import type { CapturedEvent } from '../captured-event.ts';
-import type { CapturedEvents } from '../captured-events.ts';
-import { cdrContent, decisionContent, messageContent, methodOf } from './event-content.ts';
-import { HepSender } from './hep-sender.ts';
+import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
+import type { HepSettings } from '../../schema/capture-settings.ts';
+import { podNameOf } from '../../schema/member-id.ts';
+import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { cseqMethodIn } from '../../sip/index.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { CapturedEvent } from './captured-event.ts';
+import type { CapturedEvents } from './captured-events.ts';
+import { cdrContent, decisionContent, messageContent } from './hep-content.ts';
+import { HepSender } from './hep/hep-sender.ts';
 
 /** Probes would outnumber the calls of most clusters. */
 const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
@@ -74,7 +75,7 @@ export class HepExport {
       sender.send(decisionContent(event, this.#parts.config.mesh.bind));
       return;
     }
-    const method = methodOf(event);
+    const method = cseqMethodIn(event.text);
     if (!excluded.has(method)) sender.send(messageContent(event, method));
   }
 }

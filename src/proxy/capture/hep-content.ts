@@ -1,16 +1,10 @@
-import type { AddressAndPort } from '../../../schema/address.ts';
-import type { Cdr } from '../../../schema/cdr.ts';
-import type { CapturedDecision, CapturedMessage } from '../captured-event.ts';
-import { PAYLOAD, type HepContent } from './hep-encoder.ts';
+import type { PeerAddress } from '../../dialog/record.ts';
+import type { Cdr } from '../../schema/cdr.ts';
+import type { CapturedDecision, CapturedMessage } from './captured-event.ts';
+import { PAYLOAD, type HepContent } from './hep/hep-encoder.ts';
 
-const CSEQ_METHOD = /\ncseq[ \t]*:\s*\d+\s+(\S+)/i;
 /** Collectors drop a log without a correlation id. */
 const NO_CALL_ID = 'unknown';
-
-/** The method of a request or response; '' if it has no valid CSeq. */
-export function methodOf({ text }: CapturedMessage): string {
-  return CSEQ_METHOD.exec(text)?.[1] ?? '';
-}
 
 /** A message as a packet between its real addresses. Collectors drop SIP without a Call-ID or CSeq, so that becomes a log. */
 export function messageContent(message: CapturedMessage, method: string): HepContent {
@@ -30,7 +24,7 @@ export function messageContent(message: CapturedMessage, method: string): HepCon
 /** A decision as a log from the pod to itself. */
 export function decisionContent(
   { atMs, code, correlationId, text }: CapturedDecision,
-  pod: AddressAndPort,
+  pod: PeerAddress,
 ): HepContent {
   return {
     kind: PAYLOAD.log,
@@ -44,7 +38,7 @@ export function decisionContent(
 }
 
 /** A CDR, given as its line of JSON. */
-export function cdrContent(line: string, atMs: number, pod: AddressAndPort): HepContent {
+export function cdrContent(line: string, atMs: number, pod: PeerAddress): HepContent {
   const payload = Buffer.from(line).toString('latin1');
   return {
     kind: PAYLOAD.cdr,

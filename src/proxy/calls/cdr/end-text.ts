@@ -1,7 +1,7 @@
-import type { DialogRecord } from '../../dialog/record.ts';
-import type { CdrCause } from '../../schema/cdr.ts';
-import { REFUSAL_RULES } from '../base/refusal-rules.ts';
-import type { CallEnd } from './cdr/cdr.ts';
+import type { DialogRecord } from '../../../dialog/record.ts';
+import type { CdrCause } from '../../../schema/cdr.ts';
+import { REFUSAL_RULES } from '../../base/refusal-rules.ts';
+import type { CallEnd } from './cdr.ts';
 
 /** What the cause adds to who ended a call. */
 const CAUSES: Readonly<Partial<Record<CdrCause, string>>> = {

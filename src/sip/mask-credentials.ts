@@ -1,0 +1,56 @@
+/** Valid in a token, in a URI and in Base64, so that other programs can still parse a masked message. */
+const MASK = 'x';
+/** Parts of the names of headers and parameters that hold credentials. */
+const SECRET_NAME = 'authorization|password|passwd|secret|token|api[-_]?key|cookie';
+/** The rest of a line, with its continuation lines (RFC 3261 §7.3.1). */
+const FOLDED = String.raw`.*(?:\r?\n[ \t].*)*`;
+
+/**
+ * Each pattern has two groups: what announces a secret, and the secret. They need no parsed message, so they also find
+ * what stands in a malformed one, in a part of a body, or escaped in a URI. Each takes linear time.
+ */
+const SECRETS: readonly RegExp[] = [
+  // Digest (RFC 7616 §3.4, §3.5), and the keys of AKA (RFC 3310 §3.4, 3GPP TS 24.229 §7.2A.1).
+  /((?:response|rspauth)\s*(?:=|%3d)\s*(?:\\?"|%22)?|\b(?:auts|[ci]k)\s*=\s*")([\w+/=-]+)/,
+  // Other schemes, such as Basic and Bearer, and headers such as X-API-Key.
+  new RegExp(
+    String.raw`((?:${SECRET_NAME})(?<=^[ \t]*[\w-]{1,64})[\w-]{0,40}[ \t]*:(?!\s*digest\s)(?:\s*(?:basic|bearer)\b)?)(${FOLDED})`,
+  ),
+  // Parameters, including the address of a phone at its push service (RFC 8599 §8.7).
+  new RegExp(String.raw`([;?&][\w.-]{0,40}(?:${SECRET_NAME}|pn-prid|pn-tok)="?)([^\s;&>,"\\]+)`),
+  // The password in a URI (RFC 3261 §19.1.1).
+  /((?:sips?:|:\/\/)[^\s:@<>"]{1,256}:)([^\s:;?/@<>"]{1,256})(?=@)/,
+  // SDP: keys of SRTP (RFC 4568 §6.1), ICE (RFC 8839 §5.4), MIKEY (RFC 4567 §3.1) and k= (RFC 4566 §5.12).
+  /(inline:[ \t]*|ice-pwd:[ \t]*|key-mgmt:[ \t]*\w+[ \t]+)([^\s|;"\\]+)/,
+  /^(k=(?:clear:|base64:|uri:)?)(.+)/,
+].map(({ source }) => new RegExp(source, 'gim'));
+
+/** Announces content in which no pattern can find a key. */
+const ENCODED =
+  /^(?:(?:content-encoding|e)[ \t]*:\s*(?:gzip|deflate)|content-transfer-encoding[ \t]*:\s*base64)/im;
+const EMPTY_LINE = /\n\r?\n/g;
+
+/** Overwrites the credentials in a message and the keys in its SDP. The length stays. */
+export function maskCredentials(text: string): string {
+  let result = maskEncoded(text);
+  for (const pattern of SECRETS) result = result.replace(pattern, maskSecondGroup);
+  return result;
+}
+
+/** What stands for a secret: as many characters, with its spaces and line breaks. */
+export function masked(secret: string): string {
+  return secret.replace(/[^ \t\r\n]/g, MASK);
+}
+
+function maskSecondGroup(_match: string, before: string, secret: string): string {
+  return before + masked(secret);
+}
+
+/** Masks all that follows the headers of the first compressed or encoded body, except the boundaries of parts. */
+function maskEncoded(text: string): string {
+  EMPTY_LINE.lastIndex = text.search(ENCODED) + 1;
+  if (EMPTY_LINE.lastIndex === 0 || !EMPTY_LINE.test(text)) return text;
+  const body = text.slice(EMPTY_LINE.lastIndex);
+  const hidden = body.replace(/^(?!--[ -~]+$).+/gm, (line) => MASK.repeat(line.length));
+  return text.slice(0, EMPTY_LINE.lastIndex) + hidden;
+}
