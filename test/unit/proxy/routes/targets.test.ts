@@ -67,7 +67,8 @@ beforeEach(() => {
     ],
   });
   const listeners = new Listeners(config.listeners, runtime.random);
-  targets = new Targets(runtime, { listeners, targetHosts: new TargetHosts(runtime), transactions });
+  const paused = { has: ({ address }: TargetServer) => address === SECOND.address };
+  targets = new Targets(runtime, { listeners, paused, targetHosts: new TargetHosts(runtime), transactions });
 });
 
 function inOrder(addresses: readonly TargetAddress[], callId: string): readonly TargetServer[] {
@@ -278,4 +279,15 @@ describe('the availability of an address with thresholds of 3 failures and 2 suc
     }
     expect(shownStates).toBe(states);
   });
+});
+
+test('the report of targets says why probes fail, which servers pause, and which targets have no probes', () => {
+  answers.delete(FIRST.address);
+  targets.replace({ routes: ROUTES, targets: [PBX, { name: 'plain', addresses: [SECOND] }] });
+  clock.advance(20_000);
+  expect(targets.reports).toEqual([
+    { target: 'pbx', address: '10.0.0.1:5060', health: 'down', why: 'no answer', paused: false },
+    { target: 'pbx', address: '10.0.0.2:5060', health: 'up', why: '', paused: true },
+    { target: 'plain', address: '10.0.0.2:5060', health: 'unprobed', why: '', paused: true },
+  ]);
 });
