@@ -30,7 +30,7 @@ export async function complete(
   given: readonly string[],
   listNames: ListNames,
 ): Promise<Completion> {
-  const [name = '', ...words] = given;
+  const [name = '', ...words] = given[0] === 'help' && given.length === 2 ? given.slice(1) : given;
   const current = given.at(-1) ?? '';
   const found = await candidates(commands, name, words, listNames);
   return { ...found, words: found.words.filter(([word]) => word.startsWith(current)) };
@@ -42,7 +42,7 @@ function candidates(
   words: readonly string[],
   listNames: ListNames,
 ): Promise<Completion> | Completion {
-  if (words.length === 0 || (name === 'help' && words.length === 1))
+  if (words.length === 0)
     return listed(Object.entries(commands).map(([each, { summary }]) => [each, summary]));
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command === undefined) return listed([]);

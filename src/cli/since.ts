@@ -16,7 +16,7 @@ export function sinceMs(text: string, nowMs: number, option = 'since'): number {
 
 function ago(text: string, nowMs: number): number | undefined {
   if (!DURATION.test(text)) return undefined;
-  const parts = [...text.matchAll(/(\d+)(\w)/g)];
+  const parts = [...text.matchAll(/(\d{1,6})([smhd])/g)];
   return parts.reduce((ms, [, count, unit = '']) => ms - Number(count) * (UNITS_MS[unit] ?? 0), nowMs);
 }
 

@@ -19,7 +19,7 @@ export interface PhoneNumber {
 
 /** Reads a number such as `+49 (0)30 123456`, `0049-30-123456` or `030/123456`; undefined for other text. */
 export function parsePhoneNumber(text: string): PhoneNumber | undefined {
-  const plain = text.replace(/(?<=\d\s*)\(0\)/, '').replaceAll(SEPARATORS, '');
+  const plain = text.replace(/(?<=\d ?)\(0\)/, '').replaceAll(SEPARATORS, '');
   if (!/^\+?\d+$/.test(plain) || DOTTED_ADDRESS.test(text)) return undefined;
   if (/^(?:\+|00)/.test(plain))
     return { plain, international: plain.replace(/^(?:\+|00)/, ''), national: '' };

@@ -36,13 +36,12 @@ function factsOf(cdr: Cdr): CallFacts {
   const [source = '', destination = ''] = [cdr.source, cdr.destination].map(
     (each) => splitHostPort(each)?.host,
   );
-  // A pod of an earlier release may have made the CDR.
-  const { sentRequestUri = '' }: Partial<Cdr> = cdr;
   return {
     shard: cdr.shard,
     callIds: [cdr.callId, cdr.calleeCallId],
     from: [cdr.from, cdr.assertedIdentity],
-    to: [cdr.to, dialledIn(cdr.requestUri), dialledIn(sentRequestUri)],
+    // A CDR that a pod of an earlier release has made has no sentRequestUri.
+    to: [cdr.to, dialledIn(cdr.requestUri), dialledIn(cdr.sentRequestUri)],
     source,
     endpoints: [source, destination],
     listeners: [cdr.listener, cdr.via],

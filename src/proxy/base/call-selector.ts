@@ -1,3 +1,4 @@
+import { parseUri } from '../../sip/index.ts';
 import { PartyPattern, type NumberExtent } from './party-pattern.ts';
 
 /** The keys of a query that select calls, whether they are live or have ended. */
@@ -64,9 +65,9 @@ export class CallSelector {
   }
 }
 
-/** The number in a Request-URI, without the host: that is the pod's own in every call. */
-export function dialledIn(requestUri: string): string {
-  return /^(?:tel:.*|[^@]*(?=@))/i.exec(requestUri)?.[0] ?? '';
+/** The user or number in a Request-URI, without the host: that is the pod's own in every call. */
+export function dialledIn(requestUri: string | undefined): string {
+  return parseUri(requestUri ?? '')?.user ?? '';
 }
 
 function isAmong(wanted: string | undefined, values: readonly string[]): boolean {

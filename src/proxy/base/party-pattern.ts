@@ -5,10 +5,7 @@ import {
   parsePhoneNumber,
   type PhoneNumber,
 } from '../../common/phone-number.ts';
-
-/** The user part of a SIP URI or the number of a tel URI, if it looks like a number, and the host. */
-const NUMBER_IN_URI =
-  /\b(?:sips?|tel):((?:\+|%2B)?[\d\-.() ]{1,64})(?:;[^@>\s,]{0,256})?(?:@(\[[\da-f:.]+\]|[\w.-]+)|(?=[>\s,]|$))/gi;
+import { parseUri, splitList, uriOf } from '../../sip/index.ts';
 
 /** How much of a number a pattern has to name in another spelling: a search takes a part, an action needs all of it. */
 export type NumberExtent = 'part' | 'whole';
@@ -28,11 +25,11 @@ export class PartyPattern {
 
   constructor(text: string, extent: NumberExtent = 'part') {
     this.#texts = [...new Set([text, Buffer.from(text).toString('latin1')])];
-    this.#wanted = typedNumber(text.trim());
+    this.#wanted = typedNumber(text);
     this.#extent = extent;
   }
 
-  /** `value` is a URI, or a header value with one or more addresses. */
+  /** `value` is a number, a URI, or a header value with one or more addresses. */
   matches(value: string): boolean {
     if (this.#texts.some((text) => value.includes(text))) return true;
     const wanted = this.#wanted;
@@ -50,13 +47,18 @@ export class PartyPattern {
 
 /** The number in what a user has typed: by itself, with a host, or in a URI or an address. */
 export function typedNumber(text: string): NumberAtHost | undefined {
-  const number = parsePhoneNumber(text);
-  return number ? { number, host: '' } : (numbersIn(text)[0] ?? numbersIn(`sip:${text}`)[0]);
+  const joined = text.replaceAll(/\s/g, '');
+  return numberIn(joined) ?? (joined.includes('@') ? numberIn(`sip:${joined}`) : undefined);
 }
 
 function numbersIn(value: string): NumberAtHost[] {
-  return [...value.matchAll(NUMBER_IN_URI)].flatMap(([, user = '', host = '']) => {
-    const number = parsePhoneNumber(user.replace(/^%2B/i, '+'));
-    return number ? [{ number, host: host.toLowerCase() }] : [];
-  });
+  return splitList(value).flatMap((address) => numberIn(address) ?? []);
+}
+
+function numberIn(address: string): NumberAtHost | undefined {
+  const { host = '', user = address } = parseUri(uriOf(address)) ?? {};
+  // A number may have parameters, such as `;npdi` (RFC 3261 §19.1.6).
+  const [digits = ''] = user.split(';', 1);
+  const number = parsePhoneNumber(digits.replace(/^%2B/i, '+'));
+  return number && { number, host: host.toLowerCase() };
 }

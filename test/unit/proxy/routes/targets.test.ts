@@ -281,10 +281,10 @@ describe('the availability of an address with thresholds of 3 failures and 2 suc
   });
 });
 
-test('the report of targets says why probes fail, which servers pause, and which targets have no probes', () => {
+test('the report of targets says why probes fail, which servers pause, and which targets have no probes', async () => {
   answers.delete(FIRST.address);
   targets.replace({ routes: ROUTES, targets: [PBX, { name: 'plain', addresses: [SECOND] }] });
-  clock.advance(20_000);
+  await clock.advance(20_000);
   expect(targets.reports).toEqual([
     { target: 'pbx', address: '10.0.0.1:5060', health: 'down', why: 'no answer', paused: false },
     { target: 'pbx', address: '10.0.0.2:5060', health: 'up', why: '', paused: true },
