@@ -1,5 +1,8 @@
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { REHOME } from '../../workbench/rehome-command.ts';
 import { Fleet, type HeldCall } from './fleet.ts';
 import { openUi, type UiPage } from './ui-page.ts';
 import { findChromium } from './web-page.ts';
@@ -60,6 +63,13 @@ const chromium = findChromium();
     expect(await file.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
     expect(await file.locator('img').count()).toBe(0);
     await file.close();
+  });
+
+  test('rehome trace -o html writes the same ladder', async () => {
+    const argv = ['trace', '--url', fleet.pod(0).url, '--party', '+442079460123', '-o', 'html'];
+    const { stdout } = await promisify(execFile)(REHOME, argv);
+    expect(stdout).toMatch(/^<!doctype html>.*<summary.*&lt;img src=x/s);
+    expect(stdout).not.toContain('<img');
   });
 
   test('shows a kill -9, the calls at the other pods, and the end of the open call', async () => {
