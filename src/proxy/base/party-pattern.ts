@@ -47,7 +47,7 @@ export class PartyPattern {
 
 /** The number in what a user has typed: by itself, with a host, or in a URI or an address. */
 export function typedNumber(text: string): NumberAtHost | undefined {
-  const joined = text.replaceAll(/\s/g, '');
+  const joined = text.replaceAll(' ', '');
   return numberIn(joined) ?? (joined.includes('@') ? numberIn(`sip:${joined}`) : undefined);
 }
 
