@@ -230,7 +230,9 @@ export class TargetRegistration {
     const { own, stale } = registeredContacts(response, contact, this.#parts);
     const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
     const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
-    if (own === undefined || seconds === 0) {
+    // Some registrars never list Contacts.
+    const isImplied = !response.has(H.Contact) && attempt.removed.length === 0;
+    if ((own === undefined && !isImplied) || seconds === 0) {
       this.#unlisted(attempt, grantedMs);
       return;
     }

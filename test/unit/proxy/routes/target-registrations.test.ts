@@ -189,7 +189,7 @@ describe('the owner of the shard', () => {
     },
   );
 
-  test.each([[[]], [[`${OWN_CONTACT};expires=0`]], [['<sip:account@192.0.2.99>;expires=600']]])(
+  test.each([[[`${OWN_CONTACT};expires=0`]], [['<sip:account@192.0.2.99>;expires=600']]])(
     'is not registered by a 200 with the Contacts %j, and tries again',
     async (listed) => {
       accept(listed);
@@ -199,6 +199,11 @@ describe('the owner of the shard', () => {
       expect(registers(SECOND)).toHaveLength(1);
     },
   );
+
+  test('is registered by a registrar that lists no Contacts at all', async () => {
+    answer(200, [[H.Expires, '600']]);
+    expect(await gauge()).toBe(1);
+  });
 
   test('is registered if the registrar lists the address of a NAT that it has named in Via', () => {
     const headers: HeaderLine[] = [[H.Contact, '<sip:account@192.0.2.50:1035>;expires=60']];
