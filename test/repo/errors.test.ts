@@ -59,7 +59,7 @@ describe('docs/reference/errors.md', () => {
   });
 
   test('lists all other reasons for drops', () => {
-    const counted = inProxy(/(?:\bdrops\.inc\(\{|\bkind: '(?:drop|refuse)',) reason: '([\w-]+)'[ ,]/g);
+    const counted = inProxy(/(?:\bdrops\.inc\(\{|\bkind: '(?:drop|refuse)',)\s+reason: '([\w-]+)'[ ,]/g);
     const handedOn = inProxy(
       /(?:events\.(?:broken|drop|limit|refused)|(?<!writer\.)giveUp|#refuse|limitReports\.(?:add|drop|refuse)|this\.drop)\('([\w-]+)'[,)]/g,
     );
