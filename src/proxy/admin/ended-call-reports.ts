@@ -4,7 +4,7 @@ import type { Cdr } from '../../schema/cdr.ts';
 import type { CdrsReport } from '../../schema/pod-report.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
-import type { RecentCdrs } from '../calls/recent-cdrs.ts';
+import type { RecentCdrs } from '../calls/cdr/recent-cdrs.ts';
 
 /** Lists the last CDRs that a query selects, or says what is wrong with the query. Calls go on between the batches. */
 export async function reportEndedCalls(

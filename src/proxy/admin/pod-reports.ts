@@ -15,7 +15,7 @@ import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { DialogFilter } from '../calls/dialog-filter.ts';
-import type { RecentCdrs } from '../calls/recent-cdrs.ts';
+import type { RecentCdrs } from '../calls/cdr/recent-cdrs.ts';
 import type { TraceReports } from '../capture/trace-reports.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';

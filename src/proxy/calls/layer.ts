@@ -10,11 +10,11 @@ import { AbsentEndpoints } from './absent-endpoints.ts';
 import { CallCloser } from './call-closer.ts';
 import { CallTable } from './call-table.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
+import { RecentCdrs } from './cdr/recent-cdrs.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
 import { OwnRequests } from './own-requests.ts';
-import { keepingCdrs, RecentCdrs } from './recent-cdrs.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
 import { Replicator } from './replicator.ts';
 import { RequestClaims } from './request-claims.ts';
@@ -60,12 +60,8 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
   });
   const former = new FormerCalls();
   const absent = new AbsentEndpoints(runtime, { connections, mesh, nextHops, reconnections });
-  const recentCdrs = new RecentCdrs(
-    MEMORY_SHARES.recentCdrs,
-    () => runtime.wallMs() + runtime.clock.offsetMs(),
-  );
-  const cdrRuntime = keepingCdrs(runtime, recentCdrs);
-  const cdrs = new CdrWriter(cdrRuntime, { config, mesh, peers, stalled });
+  const recentCdrs = new RecentCdrs(runtime, MEMORY_SHARES.recentCdrs);
+  const cdrs = new CdrWriter(runtime, { config, mesh, peers, recentCdrs, stalled });
   const transfers = new Transfers(runtime);
   const lateByes = new LateByes(runtime, { backlog, mesh, stalled });
   const layer: CallsLayer = {
@@ -76,7 +72,7 @@ export function newCallsLayer({ base, transport, cluster, transactions, routes, 
     former,
     lateByes,
     recentCdrs,
-    refused: new RefusedCalls(cdrRuntime, { config, limitReports, mesh }),
+    refused: new RefusedCalls(runtime, { config, limitReports, mesh, recentCdrs }),
     replaced: new ReplacedCalls({ calls: table, config, peers }),
     replicator: new Replicator(runtime, { config, formerCalls: former, mesh, peers }),
     requests: new OwnRequests({

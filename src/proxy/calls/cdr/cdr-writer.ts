@@ -9,6 +9,7 @@ import type { Peers } from '../../cluster/peers.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import { endText } from './end-text.ts';
 import { cdrLine, cdrOfCall, type CallEnd } from './cdr.ts';
+import type { RecentCdrs } from './recent-cdrs.ts';
 
 /** How long a CDR waits until its pod knows who owns the shard, in ms. */
 const MAX_WAIT_MS = 60_000;
@@ -40,6 +41,7 @@ export interface CdrWriterParts {
   readonly config: Pick<ProxyConfig, 'cluster'>;
   readonly mesh: MeshView;
   readonly peers: Peers;
+  readonly recentCdrs: RecentCdrs;
   readonly stalled: StalledPods;
 }
 
@@ -65,7 +67,7 @@ export class CdrWriter {
   /** A call ended without an answer. No other pod knows of it. */
   unanswered(record: DialogRecord, end: CallEnd): void {
     this.#noteEnd(record, end);
-    this.#runtime.writeLine(this.#lineOf(record, end));
+    this.#parts.recentCdrs.write(this.#lineOf(record, end));
   }
 
   /** An answered call ended on this pod. */
@@ -73,7 +75,7 @@ export class CdrWriter {
     const { formerPods, id, shard } = record;
     this.#noteEnd(record, end);
     const cdr = { shard, id, line: this.#lineOf(record, end) };
-    if (formerPods.length === 0 && this.#parts.mesh.mayAct(shard)) this.#runtime.writeLine(cdr.line);
+    if (formerPods.length === 0 && this.#parts.mesh.mayAct(shard)) this.#parts.recentCdrs.write(cdr.line);
     else this.#wait(cdr);
   }
 
@@ -132,7 +134,7 @@ export class CdrWriter {
   #write({ id, line }: AnsweredCdr): void {
     if (this.#written.has(id)) return;
     this.#written.add(id);
-    this.#runtime.writeLine(line);
+    this.#parts.recentCdrs.write(line);
   }
 
   #wait(cdr: AnsweredCdr): void {

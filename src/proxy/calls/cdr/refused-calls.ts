@@ -7,6 +7,7 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import { requestHash } from '../../transactions/request-hash.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
+import type { RecentCdrs } from './recent-cdrs.ts';
 
 /** Anyone can cause such CDRs, and they take disk space. */
 const MAX_PER_SECOND = 10;
@@ -18,6 +19,7 @@ export interface RefusedCallParts {
   readonly config: Pick<ProxyConfig, 'cluster'>;
   readonly limitReports: LimitReports;
   readonly mesh: MeshView;
+  readonly recentCdrs: RecentCdrs;
 }
 
 /** Writes the CDRs of calls that the pod refuses: ten in a second at most. The others are counted. */
@@ -48,7 +50,7 @@ export class RefusedCalls {
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
-    this.#runtime.writeLine(cdrLine(cdrOfRefusal(request, flow, { id, rule, status }, context)));
+    this.#parts.recentCdrs.write(cdrLine(cdrOfRefusal(request, flow, { id, rule, status }, context)));
   }
 
   #hasRoom(): boolean {

@@ -2,10 +2,11 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { endedCallsText } from '../../../../src/cli/ended-calls-text.ts';
 import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
 import { cdrLine, cdrOfCall } from '../../../../src/proxy/calls/cdr/cdr.ts';
-import { RecentCdrs } from '../../../../src/proxy/calls/recent-cdrs.ts';
+import { RecentCdrs } from '../../../../src/proxy/calls/cdr/recent-cdrs.ts';
 import type { Cdr } from '../../../../src/schema/cdr.ts';
 import type { CdrsReport } from '../../../../src/schema/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
+import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 const MAX_BYTES = 1024 * 1024;
 
@@ -14,7 +15,7 @@ let recent: RecentCdrs;
 
 beforeEach(() => {
   nowMs = 0;
-  recent = new RecentCdrs(MAX_BYTES, () => nowMs);
+  recent = new RecentCdrs({ ...fakeRuntime(new ManualClock()), wallMs: () => nowMs }, MAX_BYTES);
 });
 
 /** A call ends a second after the last one. */
@@ -22,7 +23,7 @@ function end(id: string, changes: Partial<Cdr> = {}): void {
   nowMs += 1_000;
   const context = { cluster: 'edge', pod: 'edge-0', nowMs, offsetMs: 0 };
   const cdr = cdrOfCall(sampleRecord(), { cause: 'bye', status: 200 }, context);
-  recent.add(cdrLine({ ...cdr, cdr: id, end: new Date(nowMs).toISOString(), ...changes }));
+  recent.write(cdrLine({ ...cdr, cdr: id, end: new Date(nowMs).toISOString(), ...changes }));
 }
 
 async function report(query: string): Promise<CdrsReport> {

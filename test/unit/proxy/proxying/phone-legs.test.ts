@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
+import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { LegReport } from '../../../../src/schema/pod-report.ts';
@@ -73,7 +74,8 @@ function answer(request: SipMessage | undefined): void {
 
 function reported(): LegReport | undefined {
   const listed = { calls: pod.pod.calls.table, mesh: pod.mesh.view, rehoming: pod.pod.rehoming.jobs };
-  return reportDialogs(listed, { limit: 1 }, pod.runtime.wallMs()).dialogs[0]?.legs[leg];
+  const filter = readDialogFilter(new URLSearchParams());
+  return reportDialogs(listed, filter, pod.runtime.wallMs()).dialogs[0]?.legs[leg];
 }
 
 function podDies(): void {

@@ -1,4 +1,4 @@
-import type { Runtime } from '../base/runtime.ts';
+import type { Runtime } from '../../base/runtime.ts';
 
 /** CDRs are forgotten, and searched, this many at a time. */
 const BATCH_SIZE = 100;
@@ -12,19 +12,19 @@ interface Batch {
   lastMs: number;
 }
 
-/** The last CDRs that this pod has written, as lines, within a fixed amount of memory. */
+/** Writes the CDRs of this pod, and keeps the last ones as lines, within a fixed amount of memory. */
 export class RecentCdrs {
+  readonly #runtime: Runtime;
   readonly #maxBytes: number;
-  readonly #systemMs: () => number;
   /** Oldest first. */
   readonly #batches: Batch[] = [];
   #bytes = 0;
   #keptSinceMs: number;
 
-  constructor(maxBytes: number, systemMs: () => number) {
+  constructor(runtime: Runtime, maxBytes: number) {
+    this.#runtime = runtime;
     this.#maxBytes = maxBytes;
-    this.#systemMs = systemMs;
-    this.#keptSinceMs = systemMs();
+    this.#keptSinceMs = this.#systemMs();
   }
 
   /** All CDRs that were written after this time are there. */
@@ -32,7 +32,8 @@ export class RecentCdrs {
     return this.#keptSinceMs;
   }
 
-  add(line: string): void {
+  write(line: string): void {
+    this.#runtime.writeLine(line);
     let batch = this.#batches.at(-1);
     if (batch === undefined || batch.lines.length === BATCH_SIZE) {
       batch = { lines: [], bytes: 0, lastMs: 0 };
@@ -52,19 +53,14 @@ export class RecentCdrs {
     return recent.map(({ lines }) => lines.toReversed()).reverse();
   }
 
+  #systemMs(): number {
+    return this.#runtime.wallMs() + this.#runtime.clock.offsetMs();
+  }
+
   #forgetOldest(): void {
     const oldest = this.#batches.shift();
     if (oldest === undefined) return;
     this.#bytes -= oldest.bytes;
     this.#keptSinceMs = oldest.lastMs;
   }
-}
-
-/** The runtime for those who write CDRs: each line is also kept. */
-export function keepingCdrs(runtime: Runtime, recent: RecentCdrs): Runtime {
-  const writeLine = (line: string): void => {
-    runtime.writeLine(line);
-    recent.add(line);
-  };
-  return { ...runtime, writeLine };
 }
