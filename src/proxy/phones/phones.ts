@@ -51,13 +51,17 @@ export class Phones {
   }
 
   find(request: SipMessage, id: string, shard: string): PhoneLocation {
-    const { keepAlive, mesh, registrations } = this.#parts;
+    const { mesh } = this.#parts;
     const forwarded = this.#forwarded.get(request);
     if (forwarded && this.#isOpen(forwarded)) {
       const canTake = request.method !== 'INVITE' || this.#hasShard(mesh.pod, shard);
       return canTake ? { kind: 'here', binding: forwarded } : { kind: 'owner' };
     }
-    if (!mesh.isReady(shard)) return { kind: 'owner', ended: forwarded };
+    return mesh.isReady(shard) ? this.#findAsOwner(id, shard) : { kind: 'owner', ended: forwarded };
+  }
+
+  #findAsOwner(id: string, shard: string): PhoneLocation {
+    const { keepAlive, mesh, registrations } = this.#parts;
     const binding = registrations.reachedBy(id);
     if (binding === undefined || binding.untilMs <= this.#runtime.wallMs()) return { kind: 'unregistered' };
     if (keepAlive.isGone(binding)) return { kind: 'gone', binding };

@@ -47,8 +47,7 @@ export function newRecord(
 ): DialogRecord {
   const destination = targets.current;
   const callerLeg = legAt(flow, mesh.pod);
-  const sender = knownTargets.senderOf(request, flow);
-  callerLeg.target = sender?.name ?? '';
+  callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
   callerLeg.serverName = flow.serverName ?? '';
   // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
   const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
@@ -66,7 +65,7 @@ export function newRecord(
     nowMs: wallMs(),
     mask: isMasked ? newMask(random) : undefined,
   });
-  record.legs[0].stableContact = sender ? knownTargets.contactOf(sender, flow.listener) : '';
+  record.legs[0].stableContact = knownTargets.contactOf(callerLeg.target, flow.listener);
   record.clock = clock.stamp;
   return record;
 }

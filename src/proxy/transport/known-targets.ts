@@ -56,8 +56,9 @@ export class KnownTargets {
    * That Contact for a call which a target begins; '' for none. At a listener that does not lead to the target, its address may be that of a
    * node which forwards the calls of others.
    */
-  contactOf({ contact = '', name }: TargetConfig, listener: string): string {
-    return this.#senders.get(name)?.has(listener) === false ? '' : contact;
+  contactOf(target: string, listener: string): string {
+    const contact = this.named(target)?.contact ?? '';
+    return this.#senders.get(target)?.has(listener) === false ? '' : contact;
   }
 
   named(name: string | undefined): TargetConfig | undefined {

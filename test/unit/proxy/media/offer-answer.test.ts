@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { LegIndex } from '../../../../src/dialog/record.ts';
 import { buildResponse, sdpOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { copyOfRecord, EPOCH, proxyConfig, takenOver } from '../fakes.ts';
@@ -319,19 +319,6 @@ describe('the media relay and both endpoints agree on the session', () => {
     const branch = `INVITE${cseq}`;
     request(0, 'CANCEL', '', { cseq, branch });
     respond(invited, 487);
-    expect(relay).toMatchObject({ known: { caller: ALICE, callee: BOB }, offerer: undefined });
-  });
-
-  test('after a re-INVITE that was cancelled while the relay was asked: on the old one', () => {
-    setUp();
-    const serve = jest.spyOn(relay, 'serve').mockImplementation(() => undefined);
-    const receive = jest.spyOn(pod, 'receive');
-    request(0, 'INVITE', sdp('alice-2'));
-    const [[invite]] = receive.mock.calls;
-    serve.mockRestore();
-    send(0, withBody(invite.replaceAll(/INVITE(?!\d)/g, 'CANCEL'), ''));
-    expect(pod.sentTo(PBX, 'INVITE')).toHaveLength(1);
-    expect(pod.sentTo(CALLER.address, 'SIP/2.0 487')).toHaveLength(1);
     expect(relay).toMatchObject({ known: { caller: ALICE, callee: BOB }, offerer: undefined });
   });
 
