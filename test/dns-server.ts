@@ -6,7 +6,8 @@ import { SocketAddress } from 'node:net';
 const TYPES = { A: 1, AAAA: 28, SRV: 33, NAPTR: 35 } as const;
 const HEADER_BYTES = 12;
 const CLASS_IN = 1;
-const TTL_S = 60;
+/** The resolver of Node 20 caches answers, and tests change their zones. */
+const TTL_S = 0;
 const AUTHORITATIVE_ANSWER = 0x8400;
 const [SERVER_FAILURE, NO_SUCH_NAME] = [2, 3];
 
