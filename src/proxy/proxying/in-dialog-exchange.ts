@@ -283,14 +283,17 @@ export class InDialogExchange {
     const { mesh, responder, transactions } = this.#parts;
     const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
     const { id, shard } = call.record;
-    // A call that was ending at a handover has no new owner.
-    const remedy = remedyFor500(call, sent, mesh.mayAct(shard) || mesh.hasEnded(shard, id));
+    const remedy = remedyFor500(call, sent, {
+      hasLease: mesh.mayAct(shard),
+      hasEnded: mesh.hasEnded(shard, id),
+    });
     if (remedy === undefined) return false;
     this.#giveUp();
     if (remedy === 'refuse') {
       responder.respond(server, 491);
     } else if (remedy === 'confirm') {
       responder.respond(server, 200);
+      if (call.phase.name !== 'ended') this.#end('bye');
     } else if (remedy === 'repeat') {
       this.#sendAgain();
     } else {

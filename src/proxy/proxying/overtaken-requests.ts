@@ -1,5 +1,5 @@
 import { nextCSeq } from '../../dialog/epoch-cseq.ts';
-import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import { makesOffer } from './refused-request.ts';
@@ -16,6 +16,13 @@ export interface PassedRequest {
   readonly sendings: number;
 }
 
+/** What this pod knows of the call's shard. */
+export interface Ownership {
+  readonly hasLease: boolean;
+  /** The call has no owner any more: it was ending at a handover, or the next owner has ended it. */
+  readonly hasEnded: boolean;
+}
+
 /**
  * `refuse`: the sender gets 491 and tries again. `confirm`: it gets 200, since the call has ended anyway. `repeat`: with the next CSeq.
  * `postpone`: until the pod has its lease or knows the new owner.
@@ -29,14 +36,23 @@ export type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
 export function remedyFor500(
   { phase, record }: Call,
   passed: PassedRequest,
-  hasLease: boolean,
+  { hasEnded, hasLease }: Ownership,
 ): Remedy | undefined {
-  const { cseq, from, request, sendings } = passed;
-  if (phase.name === 'ended') return request.method === 'BYE' ? 'confirm' : undefined;
+  const { cseq, from, request } = passed;
+  const ended = request.method === 'BYE' ? 'confirm' : undefined;
+  if (phase.name === 'ended') return ended;
   if (phase.name === 'ringing') return undefined;
-  if (hasLease && nextCSeq(record.legs[otherLeg(from)], record.epoch) === cseq + 1) return undefined;
+  const isLast = nextCSeq(record.legs[otherLeg(from)], record.epoch) === cseq + 1;
+  if (isLast && hasEnded) return ended;
+  if (isLast && hasLease) return undefined;
   if (makesOffer(request)) return 'refuse';
-  if (!hasLease) return 'postpone';
+  return hasLease || hasEnded ? repeatUnlessOutdated(record, passed) : 'postpone';
+}
+
+function repeatUnlessOutdated(
+  record: DialogRecord,
+  { from, request, sendings }: PassedRequest,
+): Remedy | undefined {
   // The state in a NOTIFY must not replace a newer one.
   const isOutdated = request.method === 'NOTIFY' && record.legs[from].remoteCSeq > request.cseq;
   return isOutdated || sendings >= MAX_SENDINGS ? undefined : 'repeat';

@@ -145,6 +145,18 @@ describe('Trace 38: a BYE waits in the socket of a stalled owner', () => {
     await expectNoHarm();
     expect(run.cdrs).toMatchObject([{ endedBy: 'caller' }]);
   });
+
+  it('and gets 200 even if the next owner ends the call while the callee rejects its CSeq', async () => {
+    const call = await talk();
+    const { loop } = run.proxy('A');
+    loop.onMessage = () => loop.stop(3_000);
+    call.caller?.hangUp();
+    await run.run(1_700);
+    loop.messageMs = 100;
+    await run.run(1_600);
+    call.callee?.hangUp();
+    await expectNoHarm();
+  });
 });
 
 describe('Trace 39: an owner stalls while another pod is about to leave', () => {
