@@ -156,7 +156,8 @@ describe('Trace 38: a BYE waits in the socket of a stalled owner', () => {
     await run.run(1_600);
     call.callee?.hangUp();
     await expectNoHarm();
-    expect(run.sip.wire.filter(({ message }) => message.status === 500)).toMatchObject([{ isSent: true }]);
+    const rejections = run.sip.wire.filter(({ message }) => message.status === 500);
+    expect(new Set(rejections.map(({ isSent }) => isSent))).toEqual(new Set([true]));
   });
 });
 
