@@ -5,16 +5,18 @@ import { sipClusterSchema } from '../schema/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import { canonicalText, digest } from './digest.ts';
 import { podVolumes } from './pod-template.ts';
-import { withoutDefaults } from './template-hash.ts';
+import { HASHED_MEMBERS, withoutDefaults } from './template-hash.ts';
 
 /**
  * Hash of what no running pod can take: the fields with the mark `restart`, and the volumes for those with the mark `mount`. Defaults are
  * left out, so that a new version of the operator, with new fields, does not replace any pod.
  */
 export const restartHash: (spec: SipClusterSpec) => string = memoised((spec) => {
-  const { members = [] } = sipClusterSchema;
-  const written = withoutDefaults(sipClusterSchema.write({ ...spec, routes: [], targets: [] }), members);
-  return digest([spec.image, podVolumes('', spec).volumes, markedValues(written, members, '').sort()]);
+  const written = withoutDefaults(
+    sipClusterSchema.write({ ...spec, routes: [], targets: [] }),
+    HASHED_MEMBERS,
+  );
+  return digest([spec.image, podVolumes('', spec).volumes, markedValues(written, HASHED_MEMBERS, '').sort()]);
 });
 
 /** One text for each marked value, and one for each entry of a list that has some; their order does not matter. */

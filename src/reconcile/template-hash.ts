@@ -24,13 +24,21 @@ const LIVE_FIELDS: readonly (keyof SipClusterSpec)[] = [
 ];
 
 /**
+ * The fields of a spec with the defaults that hashes leave out. The default image changes with each release, but all operators must compute
+ * the same hashes, so it is that of the first release here.
+ */
+export const HASHED_MEMBERS: readonly ObjectMember[] = (sipClusterSchema.members ?? []).map((member) =>
+  member.name === 'image' ? { ...member, field: { ...member.field, default: 'rehome:0.1.0' } } : member,
+);
+
+/**
  * Hash of all that a pod is given when it starts, as an operator of 35dc2ae6 computes it. Fields with their default are left out, so that a
  * new version of the operator, with new fields, does not replace any pod.
  */
 export const templateHash: (spec: SipClusterSpec) => string = memoised((spec) => {
   const { image, replication, failover } = spec;
   const { lagMs, podNames } = spec.dns ?? {};
-  const members = sipClusterSchema.members?.filter(({ name }) => !LIVE_FIELDS.some((live) => live === name));
+  const members = HASHED_MEMBERS.filter(({ name }) => !LIVE_FIELDS.some((live) => live === name));
   const template = sipClusterSchema.write({
     ...spec,
     listeners: spec.listeners.map((listener) => ({ ...listener, reservedAddresses: undefined })),

@@ -261,7 +261,7 @@ export const controlReportSchema = object({
   revision: { schema: count, doc: 'Revision of the state in force; 0 before the first.', default: 0 },
   understands: {
     schema: list(anyText),
-    doc: 'The fields and words of routes, targets and settings that the pod knows. Pods of 35dc2ae6 leave it out.',
+    doc: 'The fields and words of routes, targets and settings that the pod knows. Pods of 0.2 leave it out.',
     optional: true,
   },
   voterId: { schema: anyText, doc: 'Identifies the voter file of the pod.', default: '' },

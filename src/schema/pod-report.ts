@@ -109,7 +109,7 @@ export const podStatusSchema = object({
   reason: { schema: anyText, doc: 'Why the pod is not ready; empty if it is.', default: '' },
   advertised: {
     schema: advertisedList,
-    doc: 'The addresses in use, by listener; empty while the pod waits for one. Pods of 35dc2ae6 leave it out.',
+    doc: 'The addresses in use, by listener; empty while the pod waits for one. Pods of 0.2 leave it out.',
     optional: true,
   },
   draining: { schema: flag, doc: 'Whether the pod is shutting down.', default: false },

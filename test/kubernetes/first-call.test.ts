@@ -18,7 +18,7 @@ function blocksOf(heading: string): string[] {
   const { image } = readSettings();
   const sections = readFileSync('docs/install.md', 'utf8')
     .replaceAll('telephony', NAMESPACE)
-    .replaceAll('registry.example/rehome:0.1.0', image)
+    .replaceAll('registry.example/rehome:0.4.0', image)
     .replaceAll('{ repository: registry.example/rehome }', JSON.stringify(imageParts(image)))
     .split(/^## /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';

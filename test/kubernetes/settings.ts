@@ -31,7 +31,7 @@ export function readSettings(
   const text = (name: string, usual = ''): string => environment[name] ?? usual;
   if (text('KUBECONFIG') === '') throw new Error('KUBECONFIG does not name a cluster (docs/testing.md)');
   const settings: Settings = {
-    image: text('REHOME_E2E_IMAGE', 'rehome:0.1.0'),
+    image: text('REHOME_E2E_IMAGE', 'rehome:0.4.0'),
     nextImage: text('REHOME_E2E_NEXT_IMAGE'),
     relayImage: text('REHOME_E2E_RELAY_IMAGE'),
     serverImage: text('REHOME_E2E_SERVER_IMAGE'),

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { restartHash } from '../../../src/reconcile/restart-hash.ts';
 import { templateHash } from '../../../src/reconcile/template-hash.ts';
 import { specOf } from './sample-cluster.ts';
 
@@ -26,6 +27,14 @@ describe('the template hash', () => {
       log: { level: 'debug' },
     });
     expect(templateHash(spec)).toBe('b85ab9d410e7ec8e');
+  });
+
+  it.each([
+    ['rehome:0.1.0', '57efcc7e9178e610', '1df3fea60ae46638'],
+    ['rehome:0.4.0', '60c0dfdeeda674e0', '056db4b142f7cbe7'],
+  ])('is the one that release 0.3 computes for the default image %s', (image, template, restart) => {
+    const spec = specOf({ image });
+    expect([templateHash(spec), restartHash(spec)]).toEqual([template, restart]);
   });
 
   it('changes with settings that take effect only in new pods', () => {
