@@ -1,23 +1,42 @@
 import type { IncomingMessage } from 'node:http';
-import type { Socket } from 'node:net';
 import { areEqualSecrets } from '../../runtime/equal-secrets.ts';
+import { isFromBrowser, namesForeignHost } from './web-pages.ts';
 
-/** Whether a client may use the private pages: on the machine of the pod always, from elsewhere with the token, if there is one. */
-export function hasAccess(
-  { localAddress, remoteAddress = '' }: Pick<Socket, 'localAddress' | 'remoteAddress'>,
-  given: string | null,
-  token: string | undefined,
-): boolean {
-  if (remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress))) return true;
-  return given !== null && token !== undefined && areEqualSecrets(given, token);
+/** What a page needs to be protected from. */
+export interface Protection {
+  /** Whether only clients with access may use it. */
+  readonly isPrivate?: true;
+  /** Whether a request for it changes something. */
+  readonly changes?: true;
 }
 
-/**
- * Whether a web page tries to change something. Its browser may run on the machine of the pod, and names the origin of every request but GET
- * and HEAD, even if the page's own host name leads to the pod.
- */
-export function isChangeByWebPage({ headers, method }: Pick<IncomingMessage, 'headers' | 'method'>): boolean {
-  return method === 'PUT' && headers.origin !== undefined;
+/** Who has sent a request. */
+export interface Client {
+  readonly request: IncomingMessage;
+  readonly hasToken: boolean;
+  /** Whether it has the token, or runs on the machine of the pod. */
+  readonly hasAccess: boolean;
+}
+
+/** `given` is the token of the request, and `token` that of the pod. */
+export function clientOf(request: IncomingMessage, given: string | null, token: string | undefined): Client {
+  const { localAddress, remoteAddress = '' } = request.socket;
+  const isLocal = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
+  const hasToken = given !== null && token !== undefined && areEqualSecrets(given, token);
+  return { request, hasToken, hasAccess: isLocal || hasToken };
+}
+
+/** Why a client may not use a page; undefined if it may. */
+export function refusalOf({ changes, isPrivate }: Protection, client: Client): string | undefined {
+  const { headers } = client.request;
+  if (isPrivate && !client.hasAccess) return 'only for clients on the machine of the pod, or with its token';
+  if (changes && (headers.origin ?? headers['sec-fetch-site']) !== undefined) return 'not for web pages';
+  if (client.hasToken) return undefined;
+  if (changes && isFromBrowser(headers))
+    return 'not for web pages; a client with the headers of a browser needs the token';
+  if (isPrivate && namesForeignHost(headers))
+    return 'name the pod by its IP address or as localhost, or give its token';
+  return undefined;
 }
 
 function isLoopback(address: string): boolean {

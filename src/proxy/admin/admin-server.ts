@@ -11,8 +11,8 @@ import type { BindingsReport, CdrsReport, DialogsReport, PodDetails } from '../.
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
 import type { OrderDesk } from '../steering/order-desk.ts';
-import { hasAccess, isChangeByWebPage } from './access.ts';
-import type { Client, DrainRequests } from './drain-requests.ts';
+import { clientOf, refusalOf, type Client, type Protection } from './access.ts';
+import type { DrainRequests } from './drain-requests.ts';
 
 const MAX_BODY_BYTES = 4096;
 const JSON_TYPE = 'application/json';
@@ -30,7 +30,7 @@ export interface AdminSource {
   readonly desk: Pick<OrderDesk, 'take'>;
   readonly drains: Pick<DrainRequests, 'answer'>;
   metrics(): Promise<string>;
-  /** Counts and logs a client that was disconnected because of a limit. */
+  /** Counts and logs a client that was refused, or disconnected because of a limit. */
   limitReached(reason: string, address: string): void;
   /** One of error, warn, info, debug. */
   logLevel: string;
@@ -42,10 +42,8 @@ interface Answer {
   readonly body: string;
 }
 
-interface Page {
+interface Page extends Protection {
   readonly method: 'GET' | 'PUT';
-  /** Whether only clients with access to the private pages may use it. */
-  readonly isPrivate?: true;
   answer(query: URLSearchParams, body: string, client: Client): Answer | Promise<Answer>;
 }
 
@@ -55,9 +53,11 @@ export class AdminServer {
   token: string | undefined;
   readonly #server: Server;
   readonly #pages: ReadonlyMap<string, Page>;
+  readonly #source: AdminSource;
   readonly #log: Logger;
 
   constructor(source: AdminSource, log: Logger) {
+    this.#source = source;
     this.#log = log;
     this.#pages = pagesOf(source);
     const listener: RequestListener = (request, response) => {
@@ -103,10 +103,12 @@ export class AdminServer {
   }
 
   async #answer(page: Page, request: IncomingMessage, { searchParams }: URL): Promise<Answer> {
-    const client = { request, hasAccess: hasAccess(request.socket, searchParams.get('token'), this.token) };
-    if (page.isPrivate && !client.hasAccess)
-      return text(403, 'only for clients on the machine of the pod, or with its token');
-    if (isChangeByWebPage(request)) return text(403, 'not for web pages');
+    const client = clientOf(request, searchParams.get('token'), this.token);
+    const refusal = refusalOf(page, client);
+    if (refusal !== undefined) {
+      this.#source.limitReached('http_forbidden', request.socket.remoteAddress ?? '');
+      return text(403, refusal);
+    }
     searchParams.delete('token');
     const body = await bodyOf(request);
     if (body === undefined) return text(413, 'too long');
@@ -138,12 +140,16 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
     ],
     ['/debug/trace', tracePage((query) => source.traces.search(query))],
     ['/debug/trace/events', tracePage((query) => source.traces.events(query))],
-    ['/log/level', { method: 'PUT', isPrivate: true, answer: (_query, body) => setLevel(source, body) }],
+    [
+      '/log/level',
+      { method: 'PUT', isPrivate: true, changes: true, answer: (_query, body) => setLevel(source, body) },
+    ],
     [ORDERS_PAGE, ordersPage(source)],
     [
       '/servers/drain',
       {
         method: 'GET',
+        changes: true,
         answer: async (query, _body, client) => text(...(await source.drains.answer(query, client))),
       },
     ],
@@ -179,7 +185,7 @@ function ordersPage(source: AdminSource): Page {
     const taken = await source.desk.take(body, request.socket.remoteAddress ?? '');
     return 'problem' in taken ? text(taken.status, taken.problem) : json(200, taken);
   };
-  return { method: 'PUT', isPrivate: true, answer };
+  return { method: 'PUT', isPrivate: true, changes: true, answer };
 }
 
 function setLevel(source: AdminSource, body: string): Answer {
@@ -214,6 +220,7 @@ function send(response: ServerResponse, { status, type, body }: Answer, isHead: 
     'Content-Type': type,
     'Content-Length': Buffer.byteLength(body),
     'Cache-Control': 'no-store',
+    'X-Content-Type-Options': 'nosniff',
   });
   response.end(isHead ? undefined : body);
 }

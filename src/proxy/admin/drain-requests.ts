@@ -1,4 +1,3 @@
-import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { splitHostPort } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
@@ -6,6 +5,7 @@ import type { ServerSelector } from '../cluster/server-messages.ts';
 import type { Servers } from '../routes/servers.ts';
 import type { DrainOutcome, DrainWaits } from '../servers/drain-waits.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
+import type { Client } from './access.ts';
 
 /** A waiting connection is silent, so TCP has to show that it is in use, and whether its client is still there. In ms. */
 const KEEP_ALIVE_MS = 30_000;
@@ -20,13 +20,6 @@ const RESPONSES: Readonly<Record<DrainOutcome, DrainResponse>> = {
   full: [503, 'too many requests are waiting; ask again'],
   expired: [503, 'there are still calls; ask again'],
 };
-
-/** Who has sent a request. */
-export interface Client {
-  readonly request: IncomingMessage;
-  /** Whether it may use the private pages. */
-  readonly hasAccess: boolean;
-}
 
 /** Dependencies of `DrainRequests`. */
 export interface DrainRequestParts {
@@ -44,9 +37,7 @@ export class DrainRequests {
   }
 
   async answer(query: URLSearchParams, client: Client): Promise<DrainResponse> {
-    const { headers, socket } = client.request;
-    // Any web page can make a browser send a GET.
-    if (headers['sec-fetch-site'] ?? headers.origin) return [403, 'not for web pages'];
+    const { socket } = client.request;
     const selector = this.#selectorOf(query, client);
     if (!('host' in selector)) return selector;
     const { timeout = 0 } = socket;

@@ -1,7 +1,13 @@
+import { hostname } from 'node:os';
 import { expect, test } from '@jest/globals';
-import { hasAccess } from '../../../../src/proxy/admin/access.ts';
+import { clientOf, refusalOf } from '../../../../src/proxy/admin/access.ts';
 
 const POD = '10.0.0.7';
+const NODE = { 'accept-language': '*', 'sec-fetch-mode': 'cors', 'user-agent': 'node' };
+
+const from = (remoteAddress, headers = {}) => ({ headers, socket: { localAddress: POD, remoteAddress } });
+const mayUse = (page, headers, given = null) =>
+  refusalOf(page, clientOf(from(POD, headers), given, 'secret')) === undefined;
 
 test.each([
   ['127.0.0.1', null, true],
@@ -14,9 +20,49 @@ test.each([
   ['10.0.0.8', 'secret', true],
   [undefined, null, false],
 ])('a client at %s with the token %s has access: %s', (remoteAddress, given, expected) => {
-  expect(hasAccess({ localAddress: POD, remoteAddress }, given, 'secret')).toBe(expected);
+  expect(clientOf(from(remoteAddress), given, 'secret').hasAccess).toBe(expected);
 });
 
 test('without a token, nobody has access from elsewhere', () => {
-  expect(hasAccess({ localAddress: POD, remoteAddress: '10.0.0.8' }, '', undefined)).toBe(false);
+  expect(refusalOf({ isPrivate: true }, clientOf(from('10.0.0.8', NODE), '', undefined))).toContain('token');
+});
+
+test.each([
+  { origin: 'null' },
+  { referer: 'http://site.example/' },
+  { 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'no-cors' },
+  { 'accept-language': 'de' },
+  { 'accept-language': '', 'user-agent': 'curl/8.5.0' },
+  { 'accept-language': '*', 'user-agent': 'node' },
+  { 'user-agent': 'Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0' },
+])('a request with %j changes nothing', (headers) => {
+  expect(mayUse({ changes: true }, headers)).toBe(false);
+});
+
+test.each([
+  NODE,
+  { 'user-agent': 'curl/8.5.0', host: 'edge-mesh:9090' },
+  { 'user-agent': 'kube-lifecycle/1.34', 'accept-encoding': 'gzip' },
+  { 'user-agent': 'Mozilla/5.0 (Linux; Debian; en-US) PowerShell/7.4.0' },
+])('a program with %j may drain a server', (headers) => {
+  expect(mayUse({ changes: true }, headers)).toBe(true);
+});
+
+test('the token admits a program with the headers of a browser, but no web page', () => {
+  expect(mayUse({ changes: true }, { 'accept-language': '*' }, 'secret')).toBe(true);
+  expect(mayUse({ changes: true }, { origin: 'http://site.example' }, 'secret')).toBe(false);
+});
+
+test.each(['site.example:9090', 'site.example', '10.0.0.7.site.example', 'localhost.site.example:9090'])(
+  'a private page under the name %s is only for the token and the commands',
+  (host) => {
+    expect(mayUse({ isPrivate: true }, { host })).toBe(false);
+    expect(mayUse({ isPrivate: true }, { host }, 'secret')).toBe(true);
+    expect(mayUse({ isPrivate: true }, { ...NODE, host })).toBe(true);
+  },
+);
+
+test('a browser shows a private page under an address, localhost or the name of the machine', () => {
+  const hosts = [POD, `${POD}:9090`, '[::1]', '[::1]:9090', 'LocalHost:9090', `${hostname()}:9090`];
+  expect(hosts.filter((host) => !mayUse({ isPrivate: true }, { host, 'accept-language': 'de' }))).toEqual([]);
 });

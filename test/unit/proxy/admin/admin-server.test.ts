@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { once } from 'node:events';
+import { get } from 'node:http';
 import { connect } from 'node:net';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
 import type { DialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
@@ -78,6 +80,15 @@ describe('AdminServer', () => {
       ]);
     },
   );
+
+  test.each([
+    ['/servers/drain', { 'Accept-Language': 'de' }],
+    ['/debug/trace/events', { Host: 'site.example' }],
+  ])('%s refuses and counts a GET with %j', async (path, headers) => {
+    source.limitReached = (code) => errors.push(code);
+    const [response] = await once(get(url + path, { headers, agent: false }), 'response');
+    expect([response.resume().statusCode, errors]).toEqual([403, ['http_forbidden']]);
+  });
 
   test('/metrics has the text format of Prometheus', async () => {
     const response = await fetch(`${url}/metrics`);

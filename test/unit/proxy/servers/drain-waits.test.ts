@@ -20,12 +20,12 @@ interface Asked {
 class AskedFarm extends ServerFarm {
   answerOfB: Partial<DrainAnswer> | undefined = {};
 
-  ask(query: string, remoteAddress: string = ONE, { hasAccess = false, headers = {} } = {}): Asked {
+  ask(query: string, remoteAddress: string = ONE, { hasAccess = false } = {}): Asked {
     const { routes, servers, transport } = this.pod;
     const parts = { ...transport, servers: routes.targets.servers, waits: servers.drainWaits };
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: remoteAddress });
     const asked: Asked = { socket };
-    const client = { hasAccess, request: { headers, socket } as IncomingMessage };
+    const client = { hasAccess, request: { socket } as IncomingMessage };
     void new DrainRequests(parts).answer(new URLSearchParams(query), client).then(([status]) => {
       asked.status = status;
     });
@@ -148,12 +148,5 @@ describe('a drain request', () => {
     const asked = farm.ask(query, STRANGER);
     await farm.pass(2_000);
     expect(asked.status).toBe(status);
-  });
-
-  test('of a web page is refused', async () => {
-    const farm = new AskedFarm();
-    const asked = farm.ask('', ONE, { headers: { 'sec-fetch-site': 'cross-site' } });
-    await farm.pass(500);
-    expect([asked.status, farm.shown[ONE]]).toEqual([403, 'up 0']);
   });
 });
