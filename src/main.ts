@@ -83,7 +83,7 @@ function signalling(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Command {
 async function runProxy(line: CommandLine): Promise<number> {
   catchReloadSignal();
   const file = line.text('config');
-  const { problemsText, readProxyConfig } = await import('./cli/proxy-config-file.ts');
+  const { problemsText, readProxyConfig, verdictLine } = await import('./cli/proxy-config-file.ts');
   // Taken before the file is read, so that no change is missed.
   const firstState = await fileState(file);
   const config = readProxyConfig(file, process.env);
@@ -99,7 +99,7 @@ async function runProxy(line: CommandLine): Promise<number> {
   const tables = await (await import('./cli/offline-tables.ts')).tablesOfConfig(config.value, file);
   const problems = [...(await checkNamedFiles(config.value, Date.now())), ...tables.problems];
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
-  return print(`${file}: no problems\n`);
+  return print(verdictLine(file, config.value));
 }
 
 async function runOperator(line: CommandLine): Promise<number> {

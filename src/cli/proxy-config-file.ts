@@ -16,7 +16,15 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export function readProxyConfig(file: string, environment: Environment): Parsed<ProxyConfig> {
   const loaded = loadDocument(file);
   if (!loaded.ok) return loaded;
-  const { document, problems: unknown } = expandEnvironment(loaded.value, podEnvironment(environment));
+  const { lineOf, typed, value } = loaded.value;
+  const read = readDocument(cleanSpelling(value, typed, proxySchema.json), environment);
+  if (!read.ok || read.value.mistakes === undefined) return read;
+  const mistakes = read.value.mistakes.map((mistake) => ({ ...mistake, line: lineOf(mistake.path) }));
+  return { ok: true, value: { ...read.value, mistakes } };
+}
+
+function readDocument(written: unknown, environment: Environment): Parsed<ProxyConfig> {
+  const { document, problems: unknown } = expandEnvironment(written, podEnvironment(environment));
   const parsed = parseProxyConfig(document);
   const mesh = readKeyFile(document, 'mesh') ?? { ok: true, value: undefined };
   const tokens = readKeyFile(document, 'tokens') ?? { ok: true, value: undefined };
@@ -45,16 +53,22 @@ export function problemsText(file: string, problems: readonly Problem[]): string
   return `${file}: ${count}\n${lines.join('\n')}\n`;
 }
 
-/** The only document of a config file, in its clean spelling. */
-function loadDocument(file: string): Parsed<unknown> {
+/** The last line of a check of a file that a pod starts with. */
+export function verdictLine(file: string, { mistakes = [] }: ProxyConfig): string {
+  if (mistakes.length === 0) return `${file}: no problems\n`;
+  const count = mistakes.length === 1 ? '1 mistake' : `${mistakes.length} mistakes`;
+  return `${file}: a pod starts with it, but it has ${count}\n`;
+}
+
+/** The only document of a config file. */
+function loadDocument(file: string): Parsed<YamlDocument> {
   const loaded = loadDocuments(file);
   if (!loaded.ok) return loaded;
   const [first, second] = loaded.value;
   if (first === undefined) return refused({ path: '', code: 'CONFIG_REQUIRED', message: 'is empty' });
   const manifest = manifestProblem(loaded.value);
   if (manifest !== undefined) return refused(manifest);
-  if (second === undefined)
-    return { ok: true, value: cleanSpelling(first.value, first.typed, proxySchema.json) };
+  if (second === undefined) return { ok: true, value: first };
   const message = 'a second document begins here, but a config file has the settings of one pod';
   return refused({ path: '', code: 'CONFIG_SYNTAX', message, line: second.lineOf('') });
 }

@@ -28,11 +28,11 @@ export class DocumentPosition {
     return new DocumentPosition(`${this.path}[${position}]`, this.problems, this.ignoresUnknownKeys);
   }
 
-  /** Whether this value or one inside it has a problem. */
+  /** Whether this value or one inside it has a problem that is not tolerated. */
   hasProblem(): boolean {
     const troubled = TROUBLED.get(this.problems) ?? { read: 0, paths: new Set<string>() };
     TROUBLED.set(this.problems, troubled);
-    for (const { path } of this.problems.slice(troubled.read))
+    for (const { path } of this.problems.slice(troubled.read).filter((each) => each.tolerated === undefined))
       for (const { index } of path.matchAll(/[.[]|$/g)) troubled.paths.add(path.slice(0, index));
     troubled.read = this.problems.length;
     return troubled.paths.has(this.path);
@@ -40,5 +40,14 @@ export class DocumentPosition {
 
   problem(code: ProblemCode, message: string): void {
     this.problems.push({ path: this.path, code, message });
+  }
+
+  /**
+   * Reports a mistake that a release has accepted, so the pod must be able to run with it. It is a warning in a config file, and a SipCluster
+   * may keep it; anywhere else it is a problem like others. `subject` tells apart entries that get the same message.
+   */
+  tolerate(code: ProblemCode, message: string, subject = ''): void {
+    const tolerated = [this.path.replaceAll(/\[\d+\]/g, ''), subject, message].join(' ');
+    this.problems.push({ path: this.path, code, message, tolerated });
   }
 }

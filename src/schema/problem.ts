@@ -22,6 +22,8 @@ export interface Problem {
   message: string;
   /** Line in the file, for a problem that has no path. */
   line?: number;
+  /** Set for a mistake that a release has accepted. It identifies the mistake, wherever its entry stands in a list. */
+  tolerated?: string;
 }
 
 /** The value of a document, or all of its problems. */

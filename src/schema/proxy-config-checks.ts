@@ -33,8 +33,7 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   checkRouting(document, root);
   checkNumbers(document.routes, document.managed === true ? 'configMaps' : 'file', root);
   checkRelays(document, root);
-  // The operator keeps patterns that were in force before they were checked.
-  if (document.managed !== true) checkRequestUriPatterns(document.routes, root);
+  checkRequestUriPatterns(document.routes, root);
   checkRehoming(document.rehoming, root.key('rehoming'));
   // The operator reports this itself: the endpoints of a Service must not keep a pod from starting.
   if (document.managed !== true) checkTransports(document, root);

@@ -34,7 +34,7 @@ import {
 } from './shared-settings.ts';
 import { withoutScheme } from './sip-address.ts';
 import { siteFields, siteName } from './site-settings.ts';
-import { targetAddress, targetAddressDoc } from './target-address.ts';
+import { longTargetAddress, targetAddressDoc } from './target-address.ts';
 import { listenerTls, targetTls } from './tls-settings.ts';
 
 const MAX_SHARDS = 1024;
@@ -146,7 +146,7 @@ const listener = object({
 const target = object({
   ...targetFields,
   addresses: {
-    schema: list(targetAddress, { minItems: 1 }),
+    schema: list(longTargetAddress, { minItems: 1 }),
     doc: targetAddressDoc,
   },
   credentials: targetCredentials,

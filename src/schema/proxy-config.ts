@@ -6,7 +6,7 @@ import { freeze } from './freeze.ts';
 import { DocumentPosition } from './document-position.ts';
 import { memberId } from './member-id.ts';
 import type { ObservedServers } from './observed-servers.ts';
-import type { Parsed } from './problem.ts';
+import type { Parsed, Problem } from './problem.ts';
 import { checkProxyDocument } from './proxy-config-checks.ts';
 import { proxySchema } from './proxy-config-schema.ts';
 import type { ListenerDocument, MemberConfig, MeshKey, ProxyDocument } from './proxy-config-schema.ts';
@@ -55,6 +55,8 @@ export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
   siteMap?: SiteMap | undefined;
   /** One line for each deprecated setting of the document. */
   deprecations?: readonly string[];
+  /** The tolerated problems of the document. */
+  mistakes?: readonly Problem[];
   mesh: Omit<ProxyDocument['mesh'], 'bind' | 'keys'> & { bind: AddressAndPort; keys: readonly MeshKey[] };
   listeners: readonly ListenerConfig[];
   /** `keys` has the public keys of the operator. */
@@ -69,9 +71,11 @@ export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
   checkRecordTransports(document, draft?.targets, root);
   // The operator has checked the targets of its pods.
   if (draft !== undefined && draft.managed !== true) checkSecuredTargets(draft, root);
-  if (root.problems.length > 0) return { ok: false, problems: root.problems };
-  // Without problems the draft is complete.
+  const { problems } = root;
+  if (problems.some(({ tolerated }) => tolerated === undefined)) return { ok: false, problems };
+  // Without other problems the draft is complete.
   const config = complete(draft as ProxyDocument);
+  if (problems.length > 0) config.mistakes = problems;
   const used = deprecations(document, DEPRECATED_SETTINGS);
   return { ok: true, value: freeze(used.length === 0 ? config : { ...config, deprecations: used }) };
 }

@@ -43,6 +43,8 @@ const PLACEHOLDERS: readonly RegExp[] = [
   /[\d?]\?/, // 1??
 ];
 const URI_PARAMETER = /;(?:lr|maddr|method|transport|ttl|user)(?:[=;*]|$)/;
+/** A pattern whose characters a user may have (RFC 3261 §25.1), although nobody dials 0900XXXX. */
+const LITERAL = /^(?:sips?:)?[-\w.!~*'()&=+$,?/]+(?:@[\w*][-\w.*]*)?$/;
 const HOST = /^(?:[-\w.*]+|[[*][\da-f:.*]*(?:\]\**)?)$/;
 
 /** A pattern without `@` is also compared with the host, which may be an IPv6 address. */
@@ -62,7 +64,8 @@ const MISTAKES: readonly Mistake[] = [
     advice: 'it is a regular expression, but the only wildcard is *; write a prefix as +4930*',
   },
   {
-    isIn: ({ host = '', user }) => /\||,[\s+\d]/.test(user) || /[|,@]/.test(host),
+    // A comma between digits is a pause.
+    isIn: ({ host = '', user }) => /\||,[\s+]|\*,\d/.test(user) || /[|,@]/.test(host),
     advice:
       'it is a list in one text; write the patterns as [one, other], for the Request-URI in requestUris',
   },
@@ -109,15 +112,12 @@ const MISTAKES: readonly Mistake[] = [
   },
 ];
 
-/**
- * Reports each pattern for a URI, and each name of a header, that can never match. A `requestUri` of the `former` routes stays valid: an
- * upgrade of the operator must not reject a cluster whose other routes work.
- */
-export function checkRequestUriPatterns(routes: Routes, document: DocumentPosition, former?: Routes): void {
-  const inForce = new Set(former?.map((route) => route?.match?.requestUri));
+/** Reports the patterns for URIs and headers that cannot match what they are meant to. */
+export function checkRequestUriPatterns(routes: Routes, document: DocumentPosition): void {
   for (const [index, { match = {} } = {}] of (routes ?? []).entries()) {
     const at = document.key('routes').index(index).key('match');
-    if (!inForce.has(match.requestUri)) checkPattern(match.requestUri, at.key('requestUri'));
+    const mistake = mistakeIn(match.requestUri);
+    if (mistake !== undefined) at.key('requestUri').tolerate('CONFIG_VALUE', mistake);
     for (const setting of LISTS) {
       const given = match[setting];
       for (const [position, text] of patternsIn(given).entries())
@@ -145,8 +145,14 @@ function checkHeaders(headers: Draft<NonNullable<RouteMatch['headers']>>, at: Do
 }
 
 function checkPattern(text: string | undefined, at: DocumentPosition): void {
-  if (text === undefined) return;
+  const mistake = mistakeIn(text);
+  if (mistake !== undefined) at.problem('CONFIG_VALUE', mistake);
+}
+
+function mistakeIn(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
   const pattern = parseRequestUriPattern(text);
   const mistake = MISTAKES.find((each) => each.isIn(pattern));
-  if (mistake) at.problem('CONFIG_VALUE', `${JSON.stringify(text)} can never match: ${mistake.advice}`);
+  const effect = LITERAL.test(text) ? 'is taken literally' : 'can never match';
+  return mistake && `${JSON.stringify(text)} ${effect}: ${mistake.advice}`;
 }

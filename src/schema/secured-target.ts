@@ -1,4 +1,3 @@
-import { byName } from '../common/by-name.ts';
 import { defaultPort, isSecure } from '../common/transport.ts';
 import type { DocumentPosition } from './document-position.ts';
 import type { TargetAddress } from './target-address.ts';
@@ -16,28 +15,13 @@ function securedAddress(address: TargetAddress): TargetAddress {
   return { ...address, port: defaultPort('TLS'), transport: 'TLS', byDns: ['TLS'] };
 }
 
-/**
- * Reports targets with `tls` that would get requests in plain text. One that does so in `former`, the spec in force, is tolerated: an
- * upgrade of the operator must not stop a cluster.
- */
-export function checkSecuredTargets(
-  document: Transported,
-  root: DocumentPosition,
-  former: Transported = {},
-): void {
+/** Reports targets with `tls` that would get requests in plain text. */
+export function checkSecuredTargets(document: Transported, root: DocumentPosition): void {
   const causesOf = plainTextCauses(document);
-  const formerCausesOf = plainTextCauses(former);
-  const formerTargets = byName(former.targets);
-  for (const [index, target] of (document.targets ?? []).entries()) {
-    const before = formerTargets.get(target?.name);
-    const tolerated = new Set(before === undefined ? [] : formerCausesOf(before));
-    for (const cause of target === undefined ? [] : causesOf(target))
-      if (!tolerated.has(cause))
-        root
-          .key('targets')
-          .index(index)
-          .key('tls')
-          .problem('CONFIG_CONFLICT', `has no effect, because ${cause}`);
+  for (const [index, target = {}] of (document.targets ?? []).entries()) {
+    const at = root.key('targets').index(index).key('tls');
+    for (const cause of causesOf(target))
+      at.tolerate('CONFIG_CONFLICT', `has no effect, because ${cause}`, target.name);
   }
 }
 

@@ -8,6 +8,7 @@ import type { KubeObject } from './object-type.ts';
 import type { Parsed, Problem } from './problem.ts';
 import { checkRecordTransports } from './register-checks.ts';
 import { checkRequestUriPatterns } from './request-uri-checks.ts';
+import type { Draft } from './schema.ts';
 import { checkSecuredTargets, securedTarget } from './secured-target.ts';
 import { checkSipClusterSpec } from './sip-cluster-checks.ts';
 import { sipClusterSchema } from './sip-cluster-schema.ts';
@@ -52,20 +53,32 @@ export const MAX_CLUSTER_NAME_LENGTH = 48;
 
 /**
  * Reads `spec` of a SipCluster: all its problems, each with a path such as `spec.listeners[0].port`, or the spec. `former` is the last
- * valid spec as it was written. A cluster may be scaled down below the `replication.factor` that `former` already had.
+ * valid spec as it was written. A cluster may be scaled down below the `replication.factor` that `former` already had, and may keep
+ * its tolerated problems: an upgrade of the operator must not reject a cluster that runs.
  */
 export function parseSipClusterSpec(spec: unknown, former?: unknown): Parsed<SipClusterSpec> {
-  const at = new DocumentPosition('spec');
-  const draft = sipClusterSchema.read(upgraded({ spec }, DEPRECATED_CLUSTER_FIELDS).spec, at);
-  const before =
-    former === undefined ? undefined : sipClusterSchema.read(former, new DocumentPosition('spec'));
-  if (draft !== undefined) checkSipClusterSpec(draft, at, before?.replication?.factor);
-  checkRecordTransports(spec, draft?.targets, at);
-  if (draft !== undefined) checkSecuredTargets(draft, at, before);
-  checkRequestUriPatterns(draft?.routes, at, before?.routes);
-  if (at.problems.length > 0) return { ok: false, problems: at.problems };
+  const before = former === undefined ? undefined : readSpec(former, undefined);
+  const { draft, problems: found } = readSpec(spec, before?.draft?.replication?.factor);
+  const kept = new Set(before?.problems.map(({ tolerated }) => tolerated));
+  const problems = found.flatMap(({ tolerated, ...problem }) =>
+    tolerated !== undefined && kept.has(tolerated) ? [] : [problem],
+  );
+  if (problems.length > 0) return { ok: false, problems };
   // Without problems the draft is complete.
   return { ok: true, value: freeze(complete(draft as SipClusterDocument)) };
+}
+
+function readSpec(
+  spec: unknown,
+  formerFactor: number | undefined,
+): { draft: Draft<SipClusterDocument> | undefined; problems: Problem[] } {
+  const at = new DocumentPosition('spec');
+  const draft = sipClusterSchema.read(upgraded({ spec }, DEPRECATED_CLUSTER_FIELDS).spec, at);
+  if (draft !== undefined) checkSipClusterSpec(draft, at, formerFactor);
+  checkRecordTransports(spec, draft?.targets, at);
+  if (draft !== undefined) checkSecuredTargets(draft, at);
+  checkRequestUriPatterns(draft?.routes, at);
+  return { draft, problems: at.problems };
 }
 
 /** Fills in the defaults that depend on other fields. */

@@ -29,6 +29,8 @@ const TRANSPORT_NAMES = TRANSPORTS.map((transport) => transport.toLowerCase());
 
 /** Low enough for the rule by which the API server explains a malformed address. */
 const MAX_ADDRESS_LENGTH = 120;
+/** Room for the longest name in DNS, with a port and parameters. */
+const MAX_LONG_ADDRESS_LENGTH = 400;
 
 const MAX_WEIGHT = 1_000;
 
@@ -36,18 +38,25 @@ const WEIGHT = /; *weight *(?:=([^;>]*)|(?=[;>]|$))/gi;
 const SITE = /; *site *(?:=([^;>]*)|(?=[;>]|$))/gi;
 
 /** An address of a target, as `host:port;transport=tcp` or as a SIP URI. */
-export const targetAddress: Schema<TargetAddress> = text({
-  expected: `host:port such as 192.0.2.1:5060 or a SIP URI without a user, optionally with ;transport= and one of ${TRANSPORT_NAMES.join(', ')}`,
-  parse: parseTarget,
-  write: (address) =>
-    withSite(formatTarget(address), address.site) +
-    (address.weight === undefined ? '' : `;weight=${address.weight}`),
-  json: {
-    // A longer pattern would exceed the cost limit of the API server.
-    pattern: `${BEFORE_ADDRESS}${PEER}${AFTER_ADDRESS}`,
-    maxLength: MAX_ADDRESS_LENGTH,
-  },
-});
+export const targetAddress: Schema<TargetAddress> = addressOfLength(MAX_ADDRESS_LENGTH);
+
+/** The same in a config file. */
+export const longTargetAddress: Schema<TargetAddress> = addressOfLength(MAX_LONG_ADDRESS_LENGTH);
+
+function addressOfLength(maxLength: number): Schema<TargetAddress> {
+  return text({
+    expected: `host:port such as 192.0.2.1:5060 or a SIP URI without a user, optionally with ;transport= and one of ${TRANSPORT_NAMES.join(', ')}`,
+    parse: parseTarget,
+    write: (address) =>
+      withSite(formatTarget(address), address.site) +
+      (address.weight === undefined ? '' : `;weight=${address.weight}`),
+    json: {
+      // A longer pattern would exceed the cost limit of the API server.
+      pattern: `${BEFORE_ADDRESS}${PEER}${AFTER_ADDRESS}`,
+      maxLength,
+    },
+  });
+}
 
 /** What an address of a target can be. */
 export const targetAddressDoc =

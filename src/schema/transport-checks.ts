@@ -60,7 +60,7 @@ function checkRoutes({ listeners, routes, targets }: Transported, list: Document
       const missing = needed.find((transport) => transport !== 'TLS' && !transports.includes(transport));
       if (missing === undefined) continue;
       const message = `is ${via}, which has no ${missing}, but target ${name} has an address with ${missing}`;
-      list.index(index).key('via').problem('CONFIG_CONFLICT', message);
+      list.index(index).key('via').tolerate('CONFIG_CONFLICT', message);
     }
   }
 }

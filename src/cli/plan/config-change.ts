@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { isPlainObject } from '../../common/plain-object.ts';
+import { mistakeLines } from '../../proxy/base/config-warnings.ts';
 import { decodeUnicode } from '../../runtime/load-config.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { parseYaml } from '../../runtime/yaml-documents.ts';
@@ -9,7 +10,7 @@ import type { CommandLine } from '../command-line.ts';
 import { showMessage } from '../commands/plan-message.ts';
 import { tablesOfConfig } from '../offline-tables.ts';
 import { EXIT_USAGE, type ConsoleOutput } from '../output.ts';
-import { problemsText, readProxyConfig } from '../proxy-config-file.ts';
+import { problemsText, readProxyConfig, verdictLine } from '../proxy-config-file.ts';
 import { changeText, liveConsequences, type ChangeReport } from './change-report.ts';
 import { fieldChanges } from './field-changes.ts';
 
@@ -38,6 +39,7 @@ export async function planConfigChange(
   const after = configIn(file);
   const before = line.has('from') ? configIn(line.text('from')) : after;
   if (before === undefined || after === undefined) return EXIT_USAGE;
+  for (const mistake of mistakeLines(after)) stderr.write(`${file}: warning: ${mistake}\n`);
   const { problems, routes } = await tablesOfConfig(after, file);
   if (problems.length > 0) {
     stderr.write(problemsText(file, problems));
@@ -48,7 +50,7 @@ export async function planConfigChange(
   else if (line.text('output') === 'json')
     stdout.write(`${JSON.stringify([{ file, ...report }], undefined, 2)}\n`);
   else
-    stdout.write(line.has('from') ? changeText(file, report, 'needs a restart') : `${file}: no problems\n`);
+    stdout.write(line.has('from') ? changeText(file, report, 'needs a restart') : verdictLine(file, after));
   return 0;
 }
 

@@ -1,5 +1,6 @@
 import { sitesWithoutShards } from '../../common/first-owners.ts';
 import { scopeOf } from '../../common/ip-address.ts';
+import { printable } from '../../common/printable.ts';
 import { configWarnings } from '../../compat/stored/warnings.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import { formatTarget, type ProxyConfig, type TargetConfig } from '../../schema/proxy-config.ts';
@@ -13,12 +14,20 @@ export function warningsAbout(config: ProxyConfig): string[] {
   const unplaced =
     config.site === undefined ? [] : unplacedAddresses(config.targets, config.sites?.reachable);
   return [
+    ...mistakeLines(config),
     ...configWarnings(config),
     ...sitesWithoutShards(config),
     ...siteRisks(config),
     ...unplaced,
     ...repeatedAddresses(config),
   ];
+}
+
+/** The mistakes that a pod runs with, one line each. */
+export function mistakeLines({ mistakes = [] }: ProxyConfig): string[] {
+  return mistakes.map(({ code, line, message, path }) =>
+    printable(`${path}: ${message}${line === undefined ? '' : ` (line ${line})`} [${code}]`),
+  );
 }
 
 /** A routed address is one host, so the requests for a server of another site would reach the local one. */

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
+import { warningsAbout } from '../../../src/proxy/base/config-warnings.ts';
 import { problemsText, readProxyConfig } from '../../../src/cli/proxy-config-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rehome-config-'));
@@ -133,10 +134,7 @@ describe('a config file has one problem, with its line,', () => {
     ],
     ['[UDP, TCP]', '\n      - UDP\n      - SCTP', 15, 'listeners[0].transports[1]'],
     ['[any]', '10.0.0.x', 14, 'a network such as 10.0.0.0/8, a host name, or any'],
-    ['probe: { intervalSeconds: 5 }', 'probe:', 22, 'targets[0].probe: is empty: add its settings, write {}'],
-    ['probe: { intervalSeconds: 5 }', 'credentials:', 22, 'is empty: add its settings or remove it'],
-    ['probe: { intervalSeconds: 5 }', 'tls:', 22, 'targets[0].tls: is empty'],
-    [' { maxDuration: 24h }', '\n  keepAlive:', 28, 'calls.keepAlive: is empty'],
+    ['to: pbx', 'hook: null, to: pbx', 18, 'routes[0].hook: is empty: add its settings or remove it'],
     ['intervalSeconds: 5', 'intervalSeconds: 1500ms', 22, 'must be whole seconds'],
     ['4930123@', 'sips:4930123@', 23, 'asks for TLS'],
     ['dataDir: data', 'dataDir: $(HOME)', 3, 'is not in the environment'],
@@ -155,6 +153,40 @@ describe('a config file has one problem, with its line,', () => {
       'apiVersion: v1\nkind: Namespace\n---\napiVersion: sip.rehome.dev/v1alpha1\nkind: SipCluster\n';
     expect(problemsOf(manifest)).toEqual([expect.stringMatching(/^this is a SipCluster .*\(edge\.yaml:5\)/)]);
   });
+});
+
+describe('a file that 0.1 or 0.2 accepts is valid', () => {
+  const PROBE = 'probe: { intervalSeconds: 5 }';
+
+  test.each([
+    [PROBE, 'probe:', 22, 'targets[0].probe: is empty, so it is off: add its settings, write {}'],
+    [PROBE, 'credentials:', 22, 'add its settings or remove it'],
+    [PROBE, 'tls:', 22, 'targets[0].tls: is empty'],
+    [PROBE, 'tls: {}', 22, 'targets[0].tls: has no effect'],
+    [' { maxDuration: 24h }', '\n  keepAlive:', 28, 'calls.keepAlive: is empty'],
+    ['to: pbx', 'match: { requestUri: ^49 }, to: pbx', 18, '"^49" can never match'],
+    ['to: pbx', 'match: { requestUri: 1XX }, to: pbx', 18, '"1XX" is taken literally'],
+    ['5070, transports: [UDP, TCP]', '5070, transports: [UDP]', 18, 'which has no TCP'],
+  ])('with a warning if %j is written as %j', (clean, other, line, cause) => {
+    const warnings = warningsAbout(configOf(changed(clean, other)));
+    expect(warnings).toEqual([expect.stringContaining(cause)]);
+    expect(warnings[0]).toContain(`(line ${line})`);
+  });
+
+  test('with an empty section as if it were left out', () => {
+    expect(configOf(changed(PROBE, 'probe:')).targets).toEqual(configOf(changed(PROBE, '')).targets);
+  });
+
+  test('with a long host name', () => {
+    const host = `${'x'.repeat(60)}.`.repeat(4).concat('example');
+    expect(configOf(changed('pbx.example', host)).targets[0]?.addresses[0]?.address).toBe(host);
+  });
+});
+
+test('a tolerated mistake does not hide that a listener lacks its certificate', () => {
+  expect(problemsOf(changed('[UDP, TCP]', '[UDP, WSS]\n    tls:'))).toContainEqual(
+    expect.stringContaining('WSS needs a certificate'),
+  );
 });
 
 test('a problem of a merged setting has the line where the setting is written', () => {

@@ -49,10 +49,10 @@ const MISTAKES: Readonly<Record<string, readonly string[]>> = {
 };
 
 test.each(Object.entries(MISTAKES).flatMap(([cause, patterns]) => patterns.map((each) => [each, cause])))(
-  'the pattern %j is refused with "%s"',
+  'the pattern %j is reported with "%s"',
   (pattern, cause) => {
     const message = expect.stringContaining(cause);
-    expect(problemsOf(pattern)).toEqual([
+    expect(problemsOf(pattern)).toMatchObject([
       { path: 'routes[1].match.requestUri', code: 'CONFIG_VALUE', message },
     ]);
   },
@@ -73,6 +73,8 @@ test.each([
   '1001.*@*',
   'x*',
   'x100',
+  '100,1*@*',
+  '+4930123,,45',
   'maxx',
   '_*',
   '_test@*',

@@ -9,9 +9,9 @@ const routing = (requestUri: string): Record<string, unknown> => ({
   targets: [{ name: 'pbx', addresses: ['192.0.2.9'] }],
 });
 
-test('a config file with a pattern that can never match is refused', () => {
+test('a config file with a pattern that can never match has a mistake', () => {
   expect(parseProxyConfig(sampleDocument(routing('_4930.')))).toMatchObject({
-    problems: [{ path: 'routes[0].match.requestUri' }],
+    value: { mistakes: [{ path: 'routes[0].match.requestUri' }] },
   });
 });
 
