@@ -17,7 +17,7 @@ const otherPurpose = choice('serverAuth', 'sipDomain');
 
 const otherPurposes = {
   schema: list(otherPurpose, { minItems: 1, maxItems: 2 }),
-  doc: 'Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none.',
+  doc: 'Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked. Such a client may send only one issuer of each certificate, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none.',
   optional: true,
 } as const;
 

@@ -13,30 +13,66 @@ const OTHER_PURPOSES: Readonly<Record<OtherPurpose, string>> = {
 /** The longest chain, with its root. Each link costs the check of a signature. */
 const MAX_CHAIN = 8;
 const MIN_RSA_BITS = 2_048;
+const NO_CHAIN = 'no valid chain leads from the certificate to a trusted CA';
 
 /**
  * Judges the clients for which OpenSSL reports INVALID_PURPOSE. It reports only the last error of a chain, so that one hides the result of all
  * earlier checks: the way to a trusted root, the size of the client's key, and the extensions. They are repeated here. The later checks have
- * passed, among them name constraints and the strength of signatures; they count because this class builds the same chain as OpenSSL.
+ * passed: dates, name constraints and the strength of signatures. They count only for the chain that OpenSSL has built, which Node.js does
+ * not show. So this class never chooses between issuers, and accepts a client only if OpenSSL can have built no other chain than a good one.
  */
 export class ClientPurposes {
   readonly #purposes: readonly string[];
   readonly #authorities: readonly X509Certificate[];
+  /** Those in OpenSSL's own format, which may restrict a CA in ways that are not visible here. */
+  readonly #restricted: readonly X509Certificate[];
 
   /** `authorities`: the trusted CA certificates, as PEM. */
   constructor(others: readonly OtherPurpose[], authorities: string) {
+    const all = certificatesIn({ path: '', text: authorities }).filter((each) => each !== undefined);
     this.#purposes = [CLIENT_AUTH, ...others.map((name) => OTHER_PURPOSES[name])];
-    this.#authorities = certificatesIn({ path: '', text: authorities }).flatMap((each) =>
-      // OpenSSL's own format may restrict a CA in ways that are not visible here.
-      each === undefined || each.pem.includes('BEGIN TRUSTED') ? [] : [each.certificate],
-    );
+    this.#authorities = all.map(({ certificate }) => certificate);
+    this.#restricted = all
+      .filter(({ pem }) => pem.includes('BEGIN TRUSTED'))
+      .map(({ certificate }) => certificate);
   }
 
   /** What is wrong with the certificate of a client, which comes with those that it has sent along; undefined if it is accepted. */
-  problemOf(client: X509Certificate, nowMs: number): string | undefined {
-    const chain = this.#chainOf(client, nowMs);
-    if (chain === undefined) return 'no valid chain leads from the certificate to a trusted CA';
-    if ((client.publicKey.asymmetricKeyDetails?.modulusLength ?? Infinity) < MIN_RSA_BITS)
+  problemOf(client: X509Certificate): string | undefined {
+    const sent = sentBy(client);
+    if (sent.length > MAX_CHAIN) return 'the client has sent too many certificates';
+    const shown = sent.filter((each) => !isAmong([client, ...this.#authorities], each));
+    // OpenSSL may take such a certificate for an issuer, while `checkIssued` does not.
+    if (!shown.every(({ ca }) => ca))
+      return 'the client has sent along a certificate that is not that of a CA';
+    return this.#problemAbove(client, [], shown);
+  }
+
+  /** Follows the issuers of `last` to a trusted root. As in OpenSSL, trusted issuers come first, and only trusted ones may follow them. */
+  #problemAbove(
+    last: X509Certificate,
+    below: readonly X509Certificate[],
+    shown: readonly X509Certificate[],
+  ): string | undefined {
+    const chain = [...below, last];
+    if (chain.length > MAX_CHAIN || isAmong(this.#restricted, last)) return NO_CHAIN;
+    if (isSelfIssued(last)) return isAmong(this.#authorities, last) ? this.#problemIn(chain) : NO_CHAIN;
+    const trusted = issuersOf(last, this.#authorities);
+    const issuers = trusted.length > 0 ? trusted : issuersOf(last, shown);
+    if (trusted.length === 0 && issuers.length > 1)
+      return 'the client has sent more than one issuer of a certificate';
+    if (issuers.length === 0 || !issuers.every(({ publicKey }) => last.verify(publicKey))) return NO_CHAIN;
+    // A trusted CA may have been renewed. OpenSSL has taken one of its certificates, so each must do.
+    for (const issuer of issuers) {
+      const problem = this.#problemAbove(issuer, chain, trusted.length > 0 ? [] : shown);
+      if (problem !== undefined) return problem;
+    }
+    return undefined;
+  }
+
+  /** `chain` leads from the client to a trusted root. */
+  #problemIn(chain: readonly X509Certificate[]): string | undefined {
+    if ((chain[0]?.publicKey.asymmetricKeyDetails?.modulusLength ?? Infinity) < MIN_RSA_BITS)
       return 'the key of the certificate is too short';
     if (
       chain.every((each) => allows(each, [CLIENT_AUTH])) ||
@@ -51,37 +87,24 @@ export class ClientPurposes {
       return 'the extensions of a certificate cannot be read';
     }
   }
-
-  /** From the client to a trusted root. As in OpenSSL, trusted issuers come first, and only trusted ones may follow them. */
-  #chainOf(client: X509Certificate, nowMs: number): X509Certificate[] | undefined {
-    const shown = shownBy(client);
-    const chain: X509Certificate[] = [];
-    let next: X509Certificate | undefined = client;
-    while (next !== undefined && chain.length < MAX_CHAIN && isValidAt(next, nowMs)) {
-      const last: X509Certificate = next;
-      chain.push(last);
-      if (isSelfIssued(last))
-        return this.#authorities.some(({ raw }) => raw.equals(last.raw)) ? chain : undefined;
-      const candidates = this.#authorities.includes(last)
-        ? this.#authorities
-        : [...this.#authorities, ...shown];
-      next = candidates.find((each) => last.checkIssued(each) && isValidAt(each, nowMs));
-      if (next && !last.verify(next.publicKey)) return undefined;
-    }
-    return undefined;
-  }
 }
 
-/** The certificates that a client has sent after its own. */
-function shownBy(client: X509Certificate): X509Certificate[] {
-  const shown: X509Certificate[] = [];
-  for (let next = client.issuerCertificate; next && shown.length < MAX_CHAIN; next = next.issuerCertificate)
-    shown.push(next);
-  return shown;
+/** The certificate of a client and those that it has sent along; one more than a chain may have at most. */
+function sentBy(client: X509Certificate): X509Certificate[] {
+  const sent = [client];
+  for (let next = client.issuerCertificate; next && sent.length <= MAX_CHAIN; next = next.issuerCertificate)
+    sent.push(next);
+  return sent;
 }
 
-function isValidAt({ validFrom, validTo }: X509Certificate, nowMs: number): boolean {
-  return Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo);
+/** The different certificates that may have issued this one, whatever their dates. */
+function issuersOf(certificate: X509Certificate, candidates: readonly X509Certificate[]): X509Certificate[] {
+  const issuers = candidates.filter((each) => certificate.checkIssued(each));
+  return issuers.filter((each, index) => !isAmong(issuers.slice(0, index), each));
+}
+
+function isAmong(certificates: readonly X509Certificate[], { raw }: X509Certificate): boolean {
+  return certificates.some((each) => each.raw.equals(raw));
 }
 
 /** OpenSSL may end a chain at such a certificate. It ignores case, spacing and some order in names, and this ignores no less. */

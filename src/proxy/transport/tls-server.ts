@@ -145,7 +145,7 @@ export class TlsServer {
   /** What is wrong with a chain that OpenSSL has refused with this error; undefined if the listener accepts it anyway. */
   #chainProblem(error: string, certificate: X509Certificate): string | undefined {
     if (error !== 'INVALID_PURPOSE') return error;
-    if (this.#purposes) return this.#purposes.problemOf(certificate, Date.now());
+    if (this.#purposes) return this.#purposes.problemOf(certificate);
     return `${error}: the certificate is not for clientAuth; see tls.clients.otherPurposes`;
   }
 }

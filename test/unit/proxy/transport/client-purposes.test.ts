@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { generateKeyPairSync } from 'node:crypto';
+import { appendFileSync } from 'node:fs';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import type { OtherPurpose } from '../../../../src/schema/tls-settings.ts';
@@ -46,8 +47,11 @@ function identity(purpose: string, client: Client = {}): ConnectionOptions {
   );
 }
 
-async function startPod(otherPurposes?: OtherPurpose[]): Promise<Loopback & { port: number }> {
-  const clients = { directory: root.directory, names: ['trunk.example'], otherPurposes };
+async function startPod(
+  otherPurposes?: OtherPurpose[],
+  { directory } = root,
+): Promise<Loopback & { port: number }> {
+  const clients = { directory, names: ['trunk.example'], otherPurposes };
   const tls = new ListenerTls({ directories, clients }, fakeRuntime(new ManualClock()));
   const port = await freePort(POD);
   const pod = new Loopback([{ name: 'public', bind: POD, port, transports: ['TLS'], tls }]);
@@ -174,3 +178,38 @@ describe.each(['clientAuth', 'serverAuth'])(
     );
   },
 );
+
+describe('a client with a certificate for serverAuth', () => {
+  const keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
+  const stranger = authority('Stranger', {});
+  const issuing = authority('Issuing', { issuer: root, keys });
+  const twin = (validity = VALID, ...more) =>
+    authority('Issuing', { issuer: stranger, keys, extensions: [extensions.ca(), ...more] }, validity);
+
+  async function isHeardWith(sentAlong, by = issuing, trusted = root) {
+    const { cert, key } = identity('serverAuth', { by });
+    const chain = [cert, ...sentAlong.map(({ certificate }) => certificate)].join('');
+    return (await dial(await startPod(['serverAuth'], trusted), { cert: chain, key })).isHeard;
+  }
+
+  it.each([
+    ['that is valid', () => [twin()]],
+    ['that has expired', () => [twin([-2, -1])]],
+    ['that is not yet valid', () => [twin([1, 2])]],
+    ['that may not sign', () => [twin(VALID, extensions.keyUsage(0x80))]],
+    ['after many other certificates', () => [...Array(9).fill(stranger), twin()]],
+  ])('is refused if it sends a twin of its CA %s', async (_, sentAlong) => {
+    expect(await isHeardWith(sentAlong())).toBe(false);
+  });
+
+  it('may send its CA twice, the root, and a root that another CA has signed', async () => {
+    expect(await isHeardWith([issuing, root, authority('Test Authority', { issuer: stranger })])).toBe(true);
+  });
+
+  it('is accepted under a renewed root, and refused under one that has expired', async () => {
+    const expired = authority('Root', { keys }, [-2, -1]);
+    expect(await isHeardWith([], expired, expired)).toBe(false);
+    appendFileSync(`${expired.directory}/ca.crt`, authority('Root', { keys }).certificate);
+    expect(await isHeardWith([], expired, expired)).toBe(true);
+  });
+});
