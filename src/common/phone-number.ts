@@ -11,6 +11,10 @@ const OPTIONAL_ZERO = /(?<=\d[\s.-]?)\(0\)/;
 const DOTTED_ADDRESS = /^[1-9]\d{0,2}(?:\.\d{0,3}){1,3}$/;
 /** No country code is the beginning of another one (ITU-T E.164). */
 const COUNTRY_CODE = /^(?:[17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]|\d{1,3})/;
+/** That prefix where it belongs: after a whole country code. In Italy, the zero is dialled from abroad, too. */
+const TRUNK_ZERO = /^\(?(?:\+|00)(?!39)(\d{1,3})\)?[\s.-]?\(0\)/;
+/** Emergency numbers and other services, which no prefix makes global. */
+const SERVICE_NUMBER = /^(?:11\d|116\d{3}|911|999|000)$/;
 
 /** A telephone number and what it may mean, since the country in which it was dialled is not known. */
 export interface PhoneNumber {
@@ -25,6 +29,31 @@ export interface PhoneNumber {
 /** A number as people write it, without its separators. */
 export function plainNumber(text: string): string {
   return text.replace(OPTIONAL_ZERO, '').replace(SEPARATORS, '');
+}
+
+/** The number of a call without its separators. A zero in brackets is a digit, except after the country code. */
+export function dialledNumber(text: string): string {
+  const [, code] = TRUNK_ZERO.exec(text) ?? [];
+  return (code !== undefined && isCountryCode(code) ? text.replace('(0)', '') : text).replace(SEPARATORS, '');
+}
+
+/** Whether a number with separators is too long for an extension. */
+export function isLongNumber(text: string): boolean {
+  return dialledNumber(text).length >= MIN_PUBLIC_DIGITS && !DOTTED_ADDRESS.test(text);
+}
+
+/** The global number of a local one that is dialled where numbers have this prefix, such as `+49`; undefined if it has none. */
+export function inContext(local: string, prefix: string): string | undefined {
+  if (!/^\+\d*$/.test(prefix) || !/^\d/.test(local)) return undefined;
+  if (SERVICE_NUMBER.test(local) && prefix.length <= MIN_PUBLIC_DIGITS) return undefined;
+  const leadsAbroad = local.startsWith(prefix === '+1' ? '011' : '00');
+  if (leadsAbroad && isCountryCode(prefix.slice(1))) return undefined;
+  const global = dialledNumber(prefix + local.replace(/\D.*/s, '').replace(/^0/, '(0)'));
+  return global.length > MIN_PUBLIC_DIGITS ? global : undefined;
+}
+
+function isCountryCode(digits: string): boolean {
+  return COUNTRY_CODE.exec(`${digits}00`)?.[0] === digits;
 }
 
 /** Reads a number such as `+49 (0)30 123456`, `0049-30-123456` or `030/123456`; undefined for other text. */

@@ -1,4 +1,5 @@
 import { isIPv6 } from './ip-address.ts';
+import { dialledNumber } from './phone-number.ts';
 
 /** The parts of a `match.requestUri`, in lower case. In each, `*` stands for any text. */
 export interface RequestUriPattern {
@@ -30,5 +31,5 @@ export function parseRequestUriPattern(text: string): RequestUriPattern {
 
 /** A global number, or a pattern for one, without its visual separators (RFC 3966 §5.1.1). Any other text stays. */
 export function withoutSeparators(user: string): string {
-  return /^\(?\+[-\d.() *]*$/.test(user) ? user.replace(/[-.() ]/g, '') : user;
+  return /^\(?\+[-\d.() *]*$/.test(user) ? dialledNumber(user) : user;
 }

@@ -16,6 +16,7 @@ import {
   withVerstat,
   type SipUri,
 } from '../sip/index.ts';
+import { numberIn, withClearNumber, withNumber } from './uri-number.ts';
 
 /** How one address is changed. */
 export interface AddressRewrite {
@@ -123,14 +124,16 @@ function names(pattern: string, parameter: string): boolean {
   return lower.endsWith('*') ? name.startsWith(lower.slice(0, -1)) : name === lower;
 }
 
-function withUserOf({ scheme, text, user: given }: UriParts, { prefixes, user }: AddressRewrite): string {
+function withUserOf(uri: UriParts, { prefixes, user }: AddressRewrite): string {
+  const { scheme, text } = uri;
   // The parameters of a tel URI belong to its number, and would become part of the user in a SIP URI.
   if (user !== undefined && scheme === 'tel') return TEL + user;
   // `verstat` says whether the former number was verified.
   if (user !== undefined) return withoutUriParam(withUser(text, user), 'verstat');
+  const given = numberIn(uri) ?? '';
   const prefix = isTelephoneNumber(given) ? prefixOf(given, prefixes) : undefined;
-  if (prefix === undefined || prefix.strip === prefix.add) return text;
-  return withUser(text, prefix.add + given.slice(prefix.strip.length));
+  if (prefix === undefined || prefix.strip === prefix.add) return withClearNumber(uri);
+  return withNumber(uri, prefix.add, given.slice(prefix.strip.length));
 }
 
 function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefined {

@@ -1,4 +1,4 @@
-import { MIN_PUBLIC_DIGITS, plainNumber } from '../common/phone-number.ts';
+import { dialledNumber, MIN_PUBLIC_DIGITS } from '../common/phone-number.ts';
 
 /** What a pattern is compared by: two patterns with one key match the same calls. A public number is the same with and without `+`. */
 export function keyOf(pattern: string): string {
@@ -9,7 +9,7 @@ export function keyOf(pattern: string): string {
 
 /** The number in the user part of a URI, whose escapes have been replaced. */
 export function dialledIn(user: string): string {
-  return plainNumber(user.split(';', 1)[0] ?? '');
+  return dialledNumber(user.split(';', 1)[0] ?? '');
 }
 
 /** The pattern that a spreadsheet makes of a national number; undefined for other numbers. */

@@ -1,6 +1,6 @@
+import { wholeNumberIn } from '../../dialog/uri-number.ts';
 import { HOOK_VERSION, type HookRequest } from '../../schema/hook-messages.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
-import { publicNumberIn, unescaped } from '../routes/matching/called.ts';
 import type { Route } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -28,8 +28,7 @@ export function hookRequest(route: Route, request: SipMessage, flow: Flow): Hook
 function addressOf(uri: string): HookRequest['from'] {
   const [user = ''] = (parseUri(uri)?.user ?? '').split(';');
   // No spelling of a number may take it past the block list of a service.
-  const number = publicNumberIn(unescaped(user.toLowerCase())) ?? '';
-  return { uri: decoded(uri), user: /^\+?\d+$/.test(number) ? number : decoded(user) };
+  return { uri: decoded(uri), user: wholeNumberIn(uri) ?? decoded(user) };
 }
 
 /** A message has one character for each byte of its UTF-8. */

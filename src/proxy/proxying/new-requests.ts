@@ -146,7 +146,7 @@ export class NewRequests {
       if (isCancelled) return;
       const targets = new RequestTargets(
         parts,
-        request,
+        server,
         { addressee, destination },
         this.#runtime.monotonicMs,
       );

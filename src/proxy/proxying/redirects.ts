@@ -3,6 +3,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Destinations, RoutedDestination } from '../routes/destinations.ts';
 import { redirectUris } from '../routes/redirect-contacts.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
+import type { Flow } from '../transport/flow.ts';
 
 /** Contacts that count, in all 3xx to one request together. */
 const MAX_CONTACTS = 16;
@@ -16,7 +17,7 @@ export interface RedirectParts {
   readonly routes: RouteTable;
 }
 
-/** `loop`: the request has been everywhere that the 3xx names, or at too many Contacts. `unlisted`: the 3xx names no allowed target. */
+/** `loop`: the request has been everywhere that the 3xx names, or at too many Contacts. `unlisted`: the 3xx names no allowed target and number. */
 export type RedirectResult = 'followed' | 'loop' | 'unlisted';
 
 /** Whether a response of a target is a redirect that the pod may follow. */
@@ -28,13 +29,15 @@ export function mayFollow({ status }: SipMessage, { redirects }: Route): boolean
 export class Redirects {
   readonly #parts: RedirectParts;
   readonly #request: SipMessage;
+  readonly #flow: Flow;
   readonly #known: string[] = [];
   #waiting: RoutedDestination[] = [];
   #room = MAX_CONTACTS;
 
-  constructor(parts: RedirectParts, request: SipMessage) {
+  constructor(parts: RedirectParts, request: SipMessage, flow: Flow) {
     this.#parts = parts;
     this.#request = request;
+    this.#flow = flow;
   }
 
   /** The Contacts that have not been tried, the next one first. */
@@ -61,6 +64,7 @@ export class Redirects {
     const found: RoutedDestination[] = [];
     let isListed = false;
     for (const uri of uris) {
+      if (routes.rejects(uri, { flow: this.#flow, request: this.#request }, from)) continue;
       const next = destinations.atContact(uri, this.#request, { from, allowed });
       isListed ||= next !== undefined;
       if (!next || this.#known.some((known) => isSameUri(known, uri.text))) continue;

@@ -8,7 +8,8 @@ import type { LimitReports } from '../base/limit-reports.ts';
 import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
-import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
+import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
+import type { Flow } from '../transport/flow.ts';
 import { mayFollow, Redirects, type RedirectParts } from './redirects.ts';
 
 /** Dependencies of `RequestTargets`. */
@@ -33,6 +34,7 @@ type TurnCause = 'failed' | 'full';
 export class RequestTargets {
   readonly #parts: RequestTargetParts;
   readonly #request: SipMessage;
+  readonly #flow: Flow;
   readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
   readonly #untilMs: number;
@@ -47,7 +49,7 @@ export class RequestTargets {
 
   constructor(
     parts: RequestTargetParts,
-    request: SipMessage,
+    { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
     { addressee, destination }: { addressee: Addressee; destination: Destination },
     nowMs: () => number,
   ) {
@@ -55,6 +57,7 @@ export class RequestTargets {
     this.#untilMs = request.method === 'INVITE' ? Infinity : nowMs() + SENDER_TIMEOUT_MS;
     this.#parts = parts;
     this.#request = request;
+    this.#flow = flow;
     this.#route = addressee.kind === 'route' ? addressee.route : undefined;
     this.#current = { route: this.#route, destination };
   }
@@ -172,7 +175,7 @@ export class RequestTargets {
   }
 
   #follow(response: SipMessage, from: Route): number | undefined {
-    this.#redirects ??= new Redirects(this.#parts, this.#request);
+    this.#redirects ??= new Redirects(this.#parts, this.#request, this.#flow);
     const result = this.#redirects.add(response, from);
     if (result === 'unlisted' && this.#redirects.waiting.length === 0) return undefined;
     // The other addresses of the target would say the same.

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { rewriteAddress, rewriteUri } from '../../dialog/rewrite.ts';
+import { wholeNumberIn } from '../../dialog/uri-number.ts';
 import type { BalanceSettings } from '../../schema/balance-settings.ts';
 import { parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
 import { plainHeaderName, RoutedRequest } from './matching/routed-request.ts';
@@ -68,7 +69,7 @@ export function isShared(key: string): boolean {
 /** A number may have parameters, such as `;npdi` (RFC 3261 §19.1.6). */
 function userIn(uri: string): string {
   const [user = ''] = (parseUri(uri)?.user ?? '').split(';');
-  return user.toLowerCase();
+  return wholeNumberIn(uri) ?? user.toLowerCase();
 }
 
 function digestOf(text: string): string {

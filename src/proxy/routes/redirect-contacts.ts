@@ -1,4 +1,5 @@
 import { defaultPort, isSecure } from '../../common/transport.ts';
+import { contextsIn, withClearNumber } from '../../dialog/uri-number.ts';
 import {
   asRequestUri,
   H,
@@ -22,7 +23,8 @@ export function redirectUris(response: SipMessage, most: number): SipUri[] {
     .sort((one, other) => other.q - one.q)
     .slice(0, most)
     .flatMap(({ contact }) => parseUri(asRequestUri(uriOf(contact))) ?? [])
-    .filter(({ scheme }) => scheme !== 'tel');
+    .filter(({ scheme, text }) => scheme !== 'tel' && contextsIn(text).length <= 1)
+    .flatMap((uri) => parseUri(withClearNumber(uri)) ?? []);
 }
 
 function preferenceOf(contact: string): number {

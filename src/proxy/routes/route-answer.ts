@@ -20,6 +20,13 @@ export function tooLong(header: string): RouteAnswer {
   return { status: 400, rule: 'invalid_request', chosenBy: `the limits of routes for the header ${header}` };
 }
 
+/** The response to a Request-URI with several contexts, of which a target might read another one than the routes (RFC 3966 §3). */
+export const SEVERAL_CONTEXTS: RouteAnswer = {
+  status: 400,
+  rule: 'invalid_request',
+  chosenBy: 'more than one phone-context in the Request-URI',
+};
+
 /** The response of a route with `reject`. */
 export function rejection(
   { reason, status }: NonNullable<RouteConfig['reject']>,

@@ -1,7 +1,8 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { finish, type Steps } from '../../common/steps.ts';
 import type { BalanceSettings } from '../../schema/balance-settings.ts';
-import type { Rewrite } from '../../dialog/rewrite.ts';
+import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
+import { contextsIn, globalNumberIn, numberIn } from '../../dialog/uri-number.ts';
 import type { StatusPattern } from '../../schema/next-on.ts';
 import type {
   ListenerConfig,
@@ -10,12 +11,14 @@ import type {
   TargetAddress,
   TargetConfig,
 } from '../../schema/proxy-config.ts';
-import type { SipMessage, SipUri } from '../../sip/index.ts';
+import { parseUri, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
+import { asJudged } from './judged-numbers.ts';
+import { calledBy } from './matching/called.ts';
 import { RouteMatcher } from './matching/route-matcher.ts';
 import { RoutedRequest } from './matching/routed-request.ts';
-import { redirection, rejection, tooLong, type RouteAnswer } from './route-answer.ts';
+import { redirection, rejection, SEVERAL_CONTEXTS, tooLong, type RouteAnswer } from './route-answer.ts';
 import { tableKey, tableOutcome } from './table-outcome.ts';
 
 /** Where a route leads. */
@@ -170,15 +173,46 @@ export class RouteTable {
 
   /** Undefined if no route matches. */
   find(request: SipMessage, flow: Flow): Route | RouteAnswer | undefined {
-    const isTrusted = this.#config.listeners?.find(({ name }) => name === flow.listener)?.trusted !== false;
-    const routed = new RoutedRequest(request, flow, isTrusted);
+    if (contextsIn(request.requestUri).length > 1) return SEVERAL_CONTEXTS;
+    const routed = this.#routed(request, flow);
     for (const position of this.#matcher.positionsFor(routed, flow.listener)) {
       const route = this.#routes[position];
       if (!route || routed.oversized !== '') break;
-      const found = (route.outcome ??= this.#outcomeOf(route.origin))(request);
-      if (found) return found;
+      const { origin } = route;
+      const found = (route.outcome ??= this.#outcomeOf(origin))(request);
+      if (!found) continue;
+      const config = asJudged(origin.config, request, (called) =>
+        [...this.#matcher.positionsFor(routed.calling(called), flow.listener)].includes(position),
+      );
+      return config === origin.config ? found : this.#outcomeOf({ ...origin, config })(request);
     }
     return routed.oversized === '' ? undefined : tooLong(routed.oversized);
+  }
+
+  /** Whether a route before `taken` would have rejected the request, had its sender dialled the number in this Contact of a redirect. */
+  rejects(contact: SipUri, { flow, request }: { flow: Flow; request: SipMessage }, taken: Route): boolean {
+    const sent = parseUri(rewriteUri(request.requestUri, taken.rewrites, 'requestUri') ?? '');
+    const judged = sent ? [numberIn(sent), globalNumberIn(sent)] : [];
+    const end = this.#routes.findIndex(({ origin }) => origin.key === taken.key);
+    return [numberIn(contact), globalNumberIn(contact)].some((number) => {
+      if (number === undefined || judged.includes(number)) return false;
+      const called = calledBy(request);
+      const routed = this.#routed(request, flow).calling({
+        ...called,
+        address: `${number}@${called.host}`,
+        users: [number],
+      });
+      for (const position of this.#matcher.positionsFor(routed, flow.listener)) {
+        const { numbers, reject } = this.#routes[position]?.origin.config ?? {};
+        if (!numbers || numbers.table?.find(number)) return position < end && reject !== undefined;
+      }
+      return false;
+    });
+  }
+
+  #routed(request: SipMessage, flow: Flow): RoutedRequest {
+    const isTrusted = this.#config.listeners?.find(({ name }) => name === flow.listener)?.trusted !== false;
+    return new RoutedRequest(request, flow, isTrusted);
   }
 
   /**

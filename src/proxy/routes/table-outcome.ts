@@ -1,3 +1,4 @@
+import { globalNumberIn } from '../../dialog/uri-number.ts';
 import type { NumbersConfig } from '../../schema/number-settings.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { calledBy } from './matching/called.ts';
@@ -17,12 +18,31 @@ export function tableOutcome<Route>(
 ): (request: SipMessage) => Route | RouteAnswer | undefined {
   if (table === undefined) return () => ({ status: 503, rule: 'no_number_table', chosenBy });
   return (request) => {
-    const [user] = calledBy(request).users;
+    const user = globalNumberFor({ table }, request) ?? calledBy(request).users[0];
     const row = user === undefined ? undefined : table.find(user);
     return (
       row && lead(row.target, `${row.pattern} in line ${row.line} of ${row.file.slice(-MAX_FILE_LENGTH)}`)
     );
   };
+}
+
+/** The global form of a local number with a context, if its row covers more of the number than that of the local form. */
+export function globalNumberFor(
+  { table }: Pick<NumbersConfig, 'table'>,
+  request: SipMessage,
+): string | undefined {
+  const global = request.target && globalNumberIn(request.target);
+  if (global === undefined) return undefined;
+  const uncovered = (number: string): number => {
+    const pattern = table?.find(number)?.pattern ?? '*';
+    if (pattern === '*') return Infinity;
+    return pattern.endsWith('*') ? digitsIn(number) - digitsIn(pattern) : 0;
+  };
+  return uncovered(global) < uncovered(calledBy(request).users[0] ?? '') ? global : undefined;
+}
+
+function digitsIn(number: string): number {
+  return number.replace(/^00|;.*|\D/gs, '').length;
 }
 
 /** What a table adds to the key of its route, of which it is a condition. It stays the same when a ConfigMap is added. */

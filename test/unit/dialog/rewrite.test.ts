@@ -28,7 +28,7 @@ describe('rewriteUri', () => {
     ['sip:030123:secret@pod', 'sip:+4930123@pod'],
     ['tel:030123;isub=1', 'tel:+4930123;isub=1'],
     ['tel:(030)-12.3', 'tel:+4930123'],
-    ['sip:%300%349-30@pod', 'sip:%300%349-30@pod'],
+    ['sip:%300%349-30@pod', 'sip:+4930@pod'],
     ['sip:%30%304930123@pod', 'sip:+4930123@pod'],
     ['sip:112@pod', 'sip:112@pod'],
     ['sip:0alice@pod', 'sip:0alice@pod'],

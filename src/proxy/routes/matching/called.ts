@@ -1,10 +1,6 @@
 import { bracketed } from '../../../common/host-port.ts';
-import { plainNumber } from '../../../common/phone-number.ts';
-import { withoutSeparators } from '../../../common/request-uri-pattern.ts';
-import { isTelephoneNumber, uriPort, type SipMessage } from '../../../sip/index.ts';
-
-/** How a global or a national number begins. */
-const PUBLIC_NUMBER = /^[+0]\d/;
+import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../dialog/uri-number.ts';
+import { uriPort, type SipMessage } from '../../../sip/index.ts';
 
 /** What patterns see of a Request-URI, in lower case. It is read once for all routes. */
 export interface Called {
@@ -31,38 +27,21 @@ export function calledBy({
     const [scheme = '', ...name] = requestUri.toLowerCase().split(':');
     return { scheme, address: '', users: [name.join(':')], host: '', port: '', isRegister };
   }
-  const user = target.user.toLowerCase();
+  const uri = { scheme: target.scheme, text: target.text, user: target.user.toLowerCase() };
+  const user = (uri.scheme === 'tel' ? numberIn(uri) : undefined) ?? uri.user;
   const host = bracketed(target.host);
   return {
     scheme: target.scheme,
     address: user === '' || host === '' ? user + host : `${user}@${host}`,
-    users: user === '' ? [] : spellingsOf(user),
+    users: user === '' ? [] : spellingsOf(user, uri),
     host,
     port: host === '' ? '' : String(uriPort(target)),
     isRegister,
   };
 }
 
-/**
- * A number may have parameters, such as `;npdi` (RFC 3261 §19.1.6). A public one is also read as number tables read it, so that no separator
- * takes it past a route that rejects it. In other users, such as `100-1`, a dash may count.
- */
-function spellingsOf(escaped: string): string[] {
-  const user = unescaped(escaped);
-  if (/^\+?\d+$/.test(user)) return [user];
-  const [written = ''] = user.split(';', 1);
-  const numbers = [withoutSeparators(written)].filter(isTelephoneNumber);
-  return [...new Set([user, ...numbers, publicNumberIn(written) ?? user])];
-}
-
-/** A global or national number without its separators; undefined for other users. */
-export function publicNumberIn(user: string): string | undefined {
-  const plain = plainNumber(user);
-  return PUBLIC_NUMBER.test(plain) ? plain : undefined;
-}
-
-/** The text in lower case, with each escape replaced by its byte. */
-export function unescaped(text: string): string {
-  const plain = text.replace(/%([\da-f]{2})/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
-  return plain.toLowerCase();
+function spellingsOf(user: string, uri: UserOfUri): string[] {
+  const [number, global] = [numberIn(uri), globalNumberIn(uri)];
+  if (number === user && global === undefined) return [user];
+  return [...new Set([unescaped(user), number, global])].filter((each) => each !== undefined);
 }

@@ -1,5 +1,7 @@
+import { dialledNumber } from '../../../common/phone-number.ts';
 import { parseRequestUriPattern, withoutSeparators } from '../../../common/request-uri-pattern.ts';
-import { unescaped, type Called } from './called.ts';
+import { unescaped } from '../../../dialog/uri-number.ts';
+import type { Called } from './called.ts';
 import type { Clue, Field } from './clue.ts';
 import { Glob } from './glob.ts';
 
@@ -21,7 +23,7 @@ export class RequestUriMatch {
   constructor(text: string) {
     const { host, port = '*', scheme, user } = parseRequestUriPattern(text);
     const whole = host === undefined ? user : text;
-    const number = scheme === 'tel' ? user.replace(/[-.()]/g, '') : withoutSeparators(user);
+    const number = scheme === 'tel' ? dialledNumber(user) : withoutSeparators(user);
     this.#scheme = scheme;
     this.#address = new Glob(whole.toLowerCase().split('*'));
     this.#user = new Glob(number.split('*').map((piece) => unescaped(Buffer.from(piece).toString('latin1'))));

@@ -47,6 +47,13 @@ export class RoutedRequest {
     return [...(this.#lines ??= linesOf(this.message)).keys()];
   }
 
+  /** The same request, if its Request-URI were read like this. */
+  calling(called: Called): RoutedRequest {
+    const other = new RoutedRequest(this.message, { address: this.source }, this.#isTrusted);
+    other.#uris.requestUri = [called];
+    return other;
+  }
+
   uris(party: Party): readonly Called[] {
     return (this.#uris[party] ??= this.#readUris(party));
   }
