@@ -113,6 +113,7 @@ function saveDescriptions(dialogs: EarlyDialogs, record: DialogRecord): void {
   current.sdpSent = [caller.sdpSent, callee.sdpSent];
   current.sdpReceived = [caller.sdpReceived, callee.sdpReceived];
   current.sdpOriginal = [caller.sdpOriginal, callee.sdpOriginal];
+  current.contactUser = caller.contactUser;
   current.remoteTarget = callee.remoteTarget;
   const { offer, settled } = openInvite(record) ?? current.exchange;
   current.exchange = { offer, settled };

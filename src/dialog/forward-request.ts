@@ -11,6 +11,7 @@ import {
   type HeaderId,
   type SipMessage,
 } from '../sip/index.ts';
+import { anonymousMessage } from './anonymous-message.ts';
 import { initialCSeq, takeCSeq } from './epoch-cseq.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
 import { MAX_FORWARDS } from './max-forwards.ts';
@@ -22,7 +23,7 @@ import { routedTarget } from './route-set.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from './rewrite.ts';
 import { showTimerInRequest } from './separate-timers.ts';
 import { isLastNotify } from './subscription.ts';
-import { hideIdentities } from './withheld-identity.ts';
+import { hideIdentities, noteWithheld } from './withheld-identity.ts';
 
 /** A forwarded request. */
 export interface ForwardedRequest {
@@ -64,7 +65,7 @@ export function forwardRequest(
   hop: Hop,
 ): ForwardedRequest {
   const leg = record.legs[otherLeg(from)];
-  if (request.method === 'INVITE' || request.method === 'UPDATE') noteNewIdentity(record, from, request);
+  if (request.method === 'INVITE' || request.method === 'UPDATE') noteNewIdentity(record, from, request, hop);
   if (request.method !== 'ACK') {
     const cseqOut = takeCSeq(leg, record.epoch);
     noteRefer(record, from, request, cseqOut);
@@ -93,12 +94,13 @@ export function noteFailedRefer({ refers }: DialogRecord, from: LegIndex, { cseq
 }
 
 /** RFC 4916 §4: an endpoint may change the identity in From if the other one supports that. Later requests then use it too. */
-function noteNewIdentity(record: DialogRecord, from: LegIndex, request: SipMessage): void {
+function noteNewIdentity(record: DialogRecord, from: LegIndex, request: SipMessage, hop: Hop): void {
   const sender = record.legs[from];
   const recipient = record.legs[otherLeg(from)];
   if (request.from === withTag(sender.remote, sender.remoteTag) || !supports(recipient, 'from-change'))
     return;
   sender.remote = flat(withoutParam(request.from, 'tag'));
+  if (noteWithheld(record, otherLeg(from), hop, request)) return;
   recipient.local = from === 0 ? rewriteAddress(sender.remote, record.rewrites, 'from') : sender.remote;
 }
 
@@ -116,6 +118,7 @@ function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedR
   const { requestUri, routes } = routedTarget(leg);
   const rewrites = to === 1 ? record.rewrites : [];
   const request = withoutRemoved(withoutOwnHeaders(numbered.request), rewrites);
+  const withheld = noteWithheld(record, to, hop, numbered.request);
   const edit = new MessageEdit(request);
   rewriteHeaders(edit, request, rewrites);
   edit.requestLine(request.method, requestUri);
@@ -136,7 +139,7 @@ function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedR
   if (request.method === 'PRACK') mapRAck(record, numbered, edit);
   if (record.refers.length > 0) noteReport(record, numbered, edit);
   if (credentials) addCredentials(edit, credentials);
-  return { text: edit.toString(), cseqOut, branch, credentials };
+  return { text: anonymousMessage(edit.toString(), withheld), cseqOut, branch, credentials };
 }
 
 /** They replace those of the sender, which the receiver would not accept. */

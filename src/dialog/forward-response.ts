@@ -1,11 +1,12 @@
 import { H, MessageEdit, withTag, type SipMessage } from '../sip/index.ts';
+import { anonymousMessage } from './anonymous-message.ts';
 import { CREATES_DIALOG } from './forward-request.ts';
 import { contactOf, type LegHop } from './hop.ts';
 import { withoutOwnHeaders } from './own-headers.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from './record.ts';
 import { rewriteHeaders, withoutRemoved } from './rewrite.ts';
 import { showTimerInResponse } from './separate-timers.ts';
-import { hideIdentities } from './withheld-identity.ts';
+import { hideIdentities, noteWithheld } from './withheld-identity.ts';
 
 /** A response from one endpoint, and the request from the other endpoint that it answers. */
 export interface Exchange {
@@ -44,7 +45,7 @@ export function forwardResponse(
   if (needsOwnContact(response)) edit.set(H.Contact, contactOf(record, to, hop, response));
   hideIdentities(edit, response, hop);
   showTimerInResponse(edit, record, record.legs[to], exchange);
-  return edit.toString();
+  return anonymousMessage(edit.toString(), noteWithheld(record, to, hop, exchange.response));
 }
 
 function visibleTag(record: DialogRecord, to: LegIndex, response: SipMessage): string {

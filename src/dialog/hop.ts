@@ -59,6 +59,9 @@ export function viaOver(request: string, transport: Transport): string {
   return new MessageEdit(message).setAll(H.Via, vias).toString();
 }
 
+/** The `contactUser` of a leg whose endpoint must not see who the other one is. Pods of 0.2 and 0.3 show it in place of the number. */
+export const WITHHELD_USER = 'withheld';
+
 /** The Contact of an endpoint: in a message, or as its leg has it. */
 export interface FarContact {
   readonly contact?: NameAddr | undefined;
@@ -71,7 +74,7 @@ export interface FarContact {
  */
 export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, far: FarContact): string {
   const { contactUser, stableContact } = record.legs[shownTo];
-  const user = contactUser === '' ? '' : `${contactUser}@`;
+  const user = contactUser === '' || contactUser === WITHHELD_USER ? '' : `${contactUser}@`;
   const side = shownTo === 0 ? 'b' : 'a';
   const token = record.id + side + record.legs[otherLeg(shownTo)].secret;
   // RFC 5630 §5.1.1: an endpoint with a SIPS URI expects another one, which implies TLS.

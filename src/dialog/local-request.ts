@@ -1,4 +1,5 @@
 import { buildRequest, H, withTag, type HeaderLine } from '../sip/index.ts';
+import { anonymousMessage } from './anonymous-message.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
 import { MAX_FORWARDS } from './max-forwards.ts';
 import { supports } from './peer-capabilities.ts';
@@ -6,7 +7,7 @@ import { otherLeg, type DialogRecord, type Leg, type LegIndex } from './record.t
 import { routedTarget } from './route-set.ts';
 import { rewriteOwnRequest } from './rewrite.ts';
 import { sessionExpiresOf } from './session-timer.ts';
-import { isWithheld } from './withheld-identity.ts';
+import { isWithheld, noteWithheld } from './withheld-identity.ts';
 
 /** An in-dialog request that the pod itself sends on one leg. */
 export interface LegRequest {
@@ -25,6 +26,7 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
   const leg = record.legs[index];
   const { method, hop, sdp } = request;
   const { requestUri, routes } = routedTarget(leg);
+  const withheld = noteWithheld(record, index, hop);
   const headers: HeaderLine[] = [
     [H.Via, viaOf(hop)],
     [H.MaxForwards, String(MAX_FORWARDS)],
@@ -40,7 +42,7 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
   if (request.extraHeaders !== undefined) headers.push(...request.extraHeaders);
   const body = { type: 'application/sdp', text: sdp ?? '' };
   const text = buildRequest({ method, uri: requestUri, headers, body });
-  return index === 1 ? rewriteOwnRequest(text, record.rewrites) : text;
+  return anonymousMessage(index === 1 ? rewriteOwnRequest(text, record.rewrites) : text, withheld);
 }
 
 /** Adds the header fields of a target refresh: Contact, and the capabilities and identity of the far endpoint. */

@@ -7,8 +7,10 @@ import {
   withTag,
   type HeaderLine,
 } from '../sip/index.ts';
+import { anonymousMessage } from './anonymous-message.ts';
 import { contactOf, type LegHop } from './hop.ts';
 import type { DialogRecord, OpenRequest } from './record.ts';
+import { noteWithheld } from './withheld-identity.ts';
 
 /** A final response by the pod itself to a request that a dead owner left unfinished. */
 export interface LegResponse {
@@ -41,5 +43,5 @@ export function repeatAnswer(record: DialogRecord, open: OpenRequest, hop: LegHo
   if (!(answer instanceof SipMessage)) return undefined;
   const edit = new MessageEdit(answer);
   edit.setAll(H.Contact, [contactOf(record, open.from, hop, answer)]);
-  return edit.toString();
+  return anonymousMessage(edit.toString(), noteWithheld(record, open.from, hop));
 }

@@ -1,5 +1,6 @@
 import { flat, H, type HeaderId, type SipMessage } from '../sip/index.ts';
 import type { Leg } from './record.ts';
+import { isWithheld } from './withheld-identity.ts';
 
 /** Stores the capabilities and the identity in an endpoint's message; header fields that are absent change nothing. */
 export function noteCapabilities(leg: Leg, message: SipMessage): void {
@@ -27,9 +28,11 @@ function noteIdentity(leg: Leg, message: SipMessage): void {
   const remotePartyId = valueOf(message, H.RemotePartyId);
   const privacy = valueOf(message, H.Privacy);
   if (assertedIdentity === undefined && remotePartyId === undefined && privacy === undefined) return;
+  leg.privacy = privacy ?? '';
+  // The number that stays withheld is needed to find it in other headers.
+  if ((assertedIdentity ?? remotePartyId) === undefined && isWithheld('', leg.privacy)) return;
   leg.assertedIdentity = assertedIdentity ?? '';
   leg.remotePartyId = remotePartyId ?? '';
-  leg.privacy = privacy ?? '';
 }
 
 function valueOf(message: SipMessage, header: HeaderId): string | undefined {

@@ -1,19 +1,104 @@
 import {
   H,
   headerParam,
+  headerId,
+  splitList,
   uriHeader,
   uriOf,
   type HeaderId,
   type MessageEdit,
   type SipMessage,
 } from '../sip/index.ts';
-import type { LegHop } from './hop.ts';
+import { anonymousFrom, type Withheld } from './anonymous-message.ts';
+import { WITHHELD_USER, type LegHop } from './hop.ts';
+import { otherLeg, type DialogRecord, type Leg, type LegIndex } from './record.ts';
+import type { Rewrite } from './rewrite.ts';
 
 /** Headers with the identity of a caller, or of someone who diverted the call. */
 const IDENTITIES: readonly HeaderId[] = [H.PAssertedIdentity, H.RemotePartyId, H.Diversion];
 
 /** The history of a request is withheld by this in Privacy, or in the URI of an entry (RFC 7044 §10.1). */
 const HISTORY = ['history', 'header'];
+
+/** Each of these in Privacy withholds the sender's number (RFC 3323 §4.2, RFC 3325 §9.3). */
+const WITHHOLDING = ['id', 'user', 'header'];
+const ANONYMOUS = /sips?:anonymous@|@anonymous\.invalid/i;
+
+/** What an endpoint has said about itself. */
+type Party = Pick<Leg, 'assertedIdentity' | 'privacy' | 'remote' | 'remotePartyId' | 'remoteTarget'>;
+
+/**
+ * What the endpoint of leg `to` must not see of the other one, whose `message` it may be about to get; undefined if it may see all.
+ * The leg notes it for the rest of the call, since endpoints do not repeat Privacy in each message.
+ */
+export function noteWithheld(
+  record: DialogRecord,
+  to: LegIndex,
+  hop: LegHop,
+  message?: SipMessage,
+): Withheld | undefined {
+  if (hop.isUntrusted !== true) return undefined;
+  const leg = record.legs[to];
+  const rewrites = to === 1 ? record.rewrites : [];
+  const parties: Party[] = [record.legs[otherLeg(to)]];
+  if (message) parties.push(senderOf(message));
+  const withheld = withheldOf(parties, rewrites, leg.contactUser === WITHHELD_USER);
+  if (!withheld) return undefined;
+  leg.contactUser = WITHHELD_USER;
+  // Within a dialog, From must stay what the endpoint has already seen (RFC 3261 §12.2.1.1).
+  if (to === 1 && leg.remoteTag === '') leg.local = anonymousFrom(leg.local, withheld);
+  return withheld;
+}
+
+/** The same for a message outside dialogs. A registrar has to know who registers. */
+export function withheldIn(
+  message: SipMessage,
+  hop: LegHop | undefined,
+  rewrites: readonly Rewrite[],
+): Withheld | undefined {
+  if (hop?.isUntrusted !== true || message.method === 'REGISTER') return undefined;
+  return withheldOf([senderOf(message)], rewrites, false);
+}
+
+function withheldOf(
+  parties: readonly Party[],
+  rewrites: readonly Rewrite[],
+  isKnown: boolean,
+): Withheld | undefined {
+  const privacy = [...parties.map((party) => party.privacy), ...rewrites.flatMap(privacySetBy)].join(';');
+  if (!isKnown && !names(privacy, WITHHOLDING) && !parties.some((party) => isAnonymous(party, privacy)))
+    return undefined;
+  const addresses = parties.flatMap((party) => [
+    party.remote,
+    party.remoteTarget,
+    ...splitList(party.assertedIdentity),
+    ...splitList(party.remotePartyId),
+  ]);
+  return { addresses, hidesDetails: names(privacy, ['user']), rewrites };
+}
+
+function senderOf(message: SipMessage): Party {
+  return {
+    assertedIdentity: [...message.all(H.PAssertedIdentity), ...message.all(H.PPreferredIdentity)].join(),
+    privacy: message.all(H.Privacy).join(';'),
+    remote: message.isRequest ? message.from : '',
+    remotePartyId: message.all(H.RemotePartyId).join(),
+    remoteTarget: message.isRequest || message.status < 300 ? (message.contact?.uri ?? '') : '',
+  };
+}
+
+function privacySetBy({ firstHeaders = [], setHeaders }: Rewrite): string[] {
+  const lines = [...firstHeaders, ...setHeaders.map(({ name, value }) => [name, value] as const)];
+  return lines.filter(([name]) => headerId(String(name)) === H.Privacy).map(([, value]) => value);
+}
+
+/** Endpoints that do not know Privacy say it in From or Remote-Party-ID. */
+function isAnonymous({ remote, remotePartyId }: Party, privacy: string): boolean {
+  return (
+    /;\s*privacy\s*=\s*"?(?:full|uri|on)/i.test(remotePartyId) ||
+    (ANONYMOUS.test(remote) && !names(privacy, ['none']))
+  );
+}
 
 /**
  * Whether a header value must not leave the trust domain: the Privacy of its message withholds the identity (RFC 3325 §7),

@@ -1,3 +1,4 @@
+import { anonymousFrom, anonymousMessage } from '../../dialog/anonymous-message.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { initialCSeq } from '../../dialog/epoch-cseq.ts';
 import { addCredentials, nextMaxForwards } from '../../dialog/forward-request.ts';
@@ -6,7 +7,7 @@ import { withoutOwnHeaders } from '../../dialog/own-headers.ts';
 import { rewriteAddress, rewriteHeaders, withoutRemoved } from '../../dialog/rewrite.ts';
 import { routedTarget } from '../../dialog/route-set.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
-import { hideIdentities } from '../../dialog/withheld-identity.ts';
+import { hideIdentities, withheldIn } from '../../dialog/withheld-identity.ts';
 import { H, MessageEdit, withParam, withTag, type SipMessage } from '../../sip/index.ts';
 import type { Credentials, SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
@@ -109,7 +110,9 @@ export class StandaloneRequest {
     const edit = new MessageEdit(request);
     rewriteHeaders(edit, request, rewrites);
     edit.requestLine(request.method, requestUri);
-    const from = rewriteAddress(request.from, rewrites, 'from');
+    const withheld = withheldIn(this.#server.request, hop, rewrites);
+    const rewritten = rewriteAddress(request.from, rewrites, 'from');
+    const from = withheld ? withTag(anonymousFrom(rewritten, withheld), request.fromTag) : rewritten;
     edit.set(H.From, this.#mask ? withParam(from, 'tag', this.#mask.tag) : from);
     if (this.#mask) edit.set(H.CallId, this.#mask.callId);
     edit.set(H.To, rewriteAddress(request.to, rewrites, 'to'));
@@ -123,7 +126,7 @@ export class StandaloneRequest {
     const cseq = (mayRepeat ? initialCSeq(request.cseq, true) : request.cseq) + this.#repeats;
     if (cseq !== request.cseq) edit.set(H.CSeq, `${String(cseq)} ${request.method}`);
     if (hop.credentials) addCredentials(edit, hop.credentials);
-    return edit.toString();
+    return anonymousMessage(edit.toString(), withheld);
   }
 
   #receive(response: SipMessage, attempt: Attempt, sent: SentRequest): void {
@@ -158,8 +161,9 @@ export class StandaloneRequest {
     const senderHop = this.#parts.listeners.hop(flow.listener, flow.transport);
     if (senderHop) hideIdentities(edit, response, senderHop);
     this.#translation.response(edit, response);
+    const text = anonymousMessage(edit.toString(), withheldIn(response, senderHop, []));
     if (this.#translation.isRefused) this.#parts.responder.respond(this.#server, 503);
-    else this.#parts.transactions.respond(this.#server, response.status, edit.toString());
+    else this.#parts.transactions.respond(this.#server, response.status, text);
   }
 }
 
