@@ -42,6 +42,9 @@ rbac:
   nodes: true
   # -- Add permissions for SipClusters and DialogShards to the roles `view`, `edit` and `admin`.
   aggregate: true
+  # -- Create the role `NAMESPACE:NAME-commands` for `rehome status`, `calls`, `registrations`, `trace` and `ui`, bound to nobody.
+  # Its holder can send a GET to any port of any pod where it is bound, and so read calls and drain servers.
+  commands: true
   # -- Allow the operator to write the finalizers of SipClusters and to delete the Secret `rehome-keys`. Needed only with the
   # admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift.
   finalizers: true

@@ -7,6 +7,7 @@ import { containerPort } from '../kube/objects.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
+import { explainRefusal, MissingRoleError } from './missing-role.ts';
 import { printable } from '../common/printable.ts';
 
 const ANSWER_WITHIN_MS = 5_000;
@@ -37,13 +38,13 @@ export class PageError extends Error {
 /** What pods answered. */
 export interface Answers<T> {
   reports: T[];
-  /** One line for each pod that did not answer. */
+  /** One line for each pod that did not answer, and for each namespace whose pods may not be asked. */
   failures: string[];
 }
 
 /**
  * Finds the pods that a command line asks for: those at its `--url`s, else the proxies of a SipCluster or of all of them. Rejects
- * with UsageError and KubeconfigError; the finder rejects with KubeError.
+ * with UsageError and KubeconfigError; the finder rejects with KubeError and MissingRoleError.
  */
 export async function podFinder(
   line: CommandLine,
@@ -71,7 +72,7 @@ export async function proxiesIn(
   namespace: string | undefined,
   cluster: string | undefined,
 ): Promise<PodSource[]> {
-  const { items } = await api.list(PODS, namespace === undefined ? {} : { namespace });
+  const { items } = await api.list(PODS, namespace === undefined ? {} : { namespace }).catch(explainRefusal);
   const proxies = items.filter(({ metadata, status }) => {
     const owner = metadata.labels?.[LABELS.cluster.key];
     return owner !== undefined && owner === (cluster ?? owner) && status?.podIP !== undefined;
@@ -82,19 +83,24 @@ export async function proxiesIn(
       const ref = { namespace: pod.metadata.namespace ?? '', name: pod.metadata.name };
       const port = containerPort(pod, PORT_NAMES.http, HTTP_PORT);
       const token = pod.metadata.uid ?? '';
-      return sourceOf(ref.name, token, (path) => readPod(ref, port, path));
+      return sourceOf(ref.name, token, (path) => readPod(ref, port, path).catch(explainRefusal));
     });
 }
 
-/** Asks all pods for a page at once; the reports are in the order of the pods. */
+/** Asks all pods for a page at once; the reports are in the order of the pods. Rejects with MissingRoleError if none may be asked. */
 export async function askPods<T>(pods: readonly PodSource[], page: string): Promise<Answers<T>> {
   const results = await Promise.allSettled(
     pods.map(async ({ read }) => upgradedReport(parsed(await read(page))) as T),
   );
-  const answers: Answers<T> = { reports: [], failures: [] };
+  const refusals = results.flatMap((result) =>
+    result.status === 'rejected' && result.reason instanceof MissingRoleError ? [result.reason] : [],
+  );
+  if (refusals[0] && refusals.length === pods.length) throw refusals[0];
+  const answers: Answers<T> = { reports: [], failures: [...new Set(refusals.map(({ message }) => message))] };
   for (const [index, result] of results.entries()) {
     if (result.status === 'fulfilled') answers.reports.push(result.value);
-    else answers.failures.push(`${pods[index]?.name ?? ''}: ${printable(reasonOf(result.reason as Error))}`);
+    else if (!(result.reason instanceof MissingRoleError))
+      answers.failures.push(`${pods[index]?.name ?? ''}: ${printable(reasonOf(result.reason as Error))}`);
   }
   return answers;
 }

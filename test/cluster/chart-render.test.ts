@@ -98,7 +98,7 @@ describe('rehome-operator', () => {
     });
     expect(objects.filter(({ kind }) => WIDE.includes(kind))).toEqual([]);
     const roles = ofKind(objects, 'Role').map(({ metadata }) => metadata.namespace);
-    expect(roles.sort()).toEqual(['sip', 'telephony']);
+    expect(roles.sort()).toEqual(['sip', 'telephony', 'telephony']);
   });
 
   test('has the same rules in a Role as in a ClusterRole', async () => {

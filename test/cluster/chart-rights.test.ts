@@ -141,6 +141,65 @@ test('the role view can read resources, and edit can change them, but not their 
   expect(edit?.rules.flatMap(({ resources }) => resources).join()).not.toContain('status');
 });
 
+describe('the role for the commands', () => {
+  const PROXIES = ['edge-0', 'edge-1'];
+
+  /** Runs a command as a ServiceAccount. */
+  async function rehome(account: string, ...args: string[]): Promise<Ended> {
+    const config = JSON.parse(readFileSync(api.address.kubeconfig, 'utf8'));
+    config.users[0].user.token = (await outputOf(kubectl('create', 'token', account, '-n', SYSTEM))).trim();
+    const env = { KUBECONFIG: join(folder, account), NODE_OPTIONS: '' };
+    writeFileSync(env.KUBECONFIG, JSON.stringify(config));
+    return runTool(join(ROOT, 'bin/rehome'), [...args, '-n', OTHER], { env });
+  }
+
+  async function bind(account: string, role: string, namespace: string): Promise<void> {
+    const subject = `--serviceaccount=${SYSTEM}:${account}`;
+    await outputOf(kubectl('create', 'serviceaccount', account, '-n', SYSTEM));
+    await outputOf(kubectl('create', 'rolebinding', account, role, subject, '-n', namespace));
+  }
+
+  beforeAll(async () => {
+    await bind('viewer', '--clusterrole=system:aggregate-to-view', OTHER);
+    await bind('support', `--clusterrole=${SYSTEM}:wide-commands`, OTHER);
+    await bind('tenant', `--role=${SYSTEM}:narrow-commands`, SERVED);
+    const running = ['--subresource=status', '-p', '{"status":{"podIP":"127.0.0.79"}}'];
+    for (const pod of PROXIES) {
+      await outputOf(kubectl('run', pod, '--image=rehome', '-l', 'sip.rehome.dev/cluster=edge', '-n', OTHER));
+      await outputOf(kubectl('patch', 'pod', pod, ...running, '-n', OTHER));
+    }
+  });
+
+  test('gets the requests of a command past the authorization', async () => {
+    // An API server connects to no pod at a loopback address.
+    const { stderr } = await rehome('support', 'status');
+    expect(stderr).toBe(PROXIES.map((pod) => `${pod}: address not allowed\n`).join(''));
+    expect(await may('tenant', 'get pods --subresource=proxy', SERVED)).toBe('yes');
+  });
+
+  test('has two permissions, and is part of no standard role', async () => {
+    const role = await outputOf(kubectl('get', 'clusterrole', `${SYSTEM}:wide-commands`, '-o', 'json'));
+    expect(role).not.toContain('aggregate-to');
+    expect(JSON.parse(role).rules).toEqual([
+      { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
+      { apiGroups: [''], resources: ['pods/proxy'], verbs: ['get'] },
+    ]);
+  });
+
+  test.each([
+    ['viewer', 'status --watch', 'get resource "pods/proxy"'],
+    ['viewer', 'trace --from 4930', 'get resource "pods/proxy"'],
+    ['tenant', 'calls', 'list resource "pods"'],
+  ])('is named in one line if a %s runs `rehome %s` without it', async (account, command, right) => {
+    const line = `^error: User .* cannot ${right} .* the role ${SYSTEM}:rehome-operator-commands .*\n$`;
+    expect(await rehome(account, ...command.split(' '))).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringMatching(line),
+    });
+  });
+});
+
 /** Runs `rehome operator` with the permissions of a release. */
 async function startOperator(account: string): Promise<{ log: string; token: string }> {
   const [log, token] = [join(folder, 'log'), join(folder, 'token')];

@@ -46,7 +46,7 @@ async function granted(): Promise<Set<string>> {
     ]),
   );
   const roles = objectsIn(rendered).filter(
-    ({ kind, metadata }) => /^(Cluster)?Role$/.test(kind) && !isForPeople(metadata.labels),
+    ({ kind, metadata }) => /^(Cluster)?Role$/.test(kind) && !isForPeople(metadata.name),
   );
   const rules = roles.flatMap((role) => role['rules'] as Rule[]);
   const rights = rules.flatMap(({ apiGroups, resources, resourceNames = [''], verbs }) =>
@@ -59,8 +59,8 @@ async function granted(): Promise<Set<string>> {
   return new Set(rights);
 }
 
-function isForPeople(labels: Readonly<Record<string, string>> = {}): boolean {
-  return Object.keys(labels).some((key) => key.startsWith('rbac.authorization.k8s.io/aggregate-to-'));
+function isForPeople(name: string): boolean {
+  return /-(view|edit|commands)$/.test(name);
 }
 
 /** The other worker may still be busy with the longest file. */

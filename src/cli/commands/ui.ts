@@ -1,21 +1,29 @@
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MAX_PORT } from '../../common/host-port.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import { untilShutdownSignal } from '../../runtime/shutdown-signal.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import { podFinder } from '../ask-pods.ts';
+import { askPods, podFinder, type PodSource } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
+import { MissingRoleError } from '../missing-role.ts';
 import { EXIT_FAILED } from '../output.ts';
 import { openBrowser } from '../ui/open-browser.ts';
 import { uiResources } from '../ui/resources.ts';
 import { UiServer } from '../ui/ui-server.ts';
 
+/** How long the start waits to learn whether the user may ask the pods. */
+const ROLE_CHECK_MS = 3000;
+
 /** `rehome ui` */
 export async function runUi(line: CommandLine, context: ConsoleContext): Promise<number> {
   const { stdout, stderr, interrupted } = context;
   const port = portIn(line);
-  const server = new UiServer(await uiResources(await podFinder(line, context)));
+  const findPods = await podFinder(line, context);
+  if (!line.has('url'))
+    await Promise.race([checkRole(findPods), sleep(ROLE_CHECK_MS, undefined, { ref: false })]);
+  const server = new UiServer(await uiResources(findPods));
   let url: string;
   try {
     url = await server.listen(port);
@@ -30,6 +38,15 @@ export async function runUi(line: CommandLine, context: ConsoleContext): Promise
   if (!interrupted.aborted) await Promise.race([once(interrupted, 'abort'), untilShutdownSignal()]);
   await server.close();
   return 0;
+}
+
+/** Any other failure may pass, and the page shows it. */
+async function checkRole(findPods: () => Promise<PodSource[]>): Promise<void> {
+  try {
+    await askPods(await findPods(), '/readyz');
+  } catch (error) {
+    if (error instanceof MissingRoleError) throw error;
+  }
 }
 
 function portIn(line: CommandLine): number {
