@@ -81,14 +81,18 @@ voter:
   enabled: true
   # -- Run nothing but the voter, in a location without proxies. That needs neither the operator nor its definitions.
   alone: false
+  # -- TCP and UDP port on the voter's node, in place of the Service. Choose the node with `nodeSelector`. Needs Pod Security `privileged`.
+  hostPort: 0
   service:
     # -- Type of the Service through which all sites reach the voter. Its address belongs into `spec.sites.voters`.
     type: LoadBalancer
+    # -- Create one load balancer for TCP and one for UDP. Give them the same address, by `loadBalancerIP` or an annotation.
+    splitProtocols: false
     # -- TCP and UDP port of the Service.
     port: 7946
     # -- TCP and UDP port on the nodes. Default: Kubernetes chooses.
     nodePort: 0
-    # -- Annotations of the Service, such as those for an internal load balancer with a fixed address.
+    # -- Annotations of the Service. Most clouds need one to keep the load balancer internal: see examples/recipes/two-sites.
     annotations: {}
     # -- Fixed address of the load balancer, where the provider takes it from this field.
     loadBalancerIP: ""

@@ -236,6 +236,14 @@ export const VALUES_CASES: readonly ValuesCase[] = [
     values: { spec: { ...TO_MEDIA, sites: SITES } },
   },
   {
+    name: 'cluster, a voter with a Service for each protocol',
+    chart: 'rehome-cluster',
+    values: {
+      spec: { sites: SITES },
+      voter: { alone: true, service: { splitProtocols: true, loadBalancerIP: '10.1.0.250' } },
+    },
+  },
+  {
     name: 'cluster, a voter alone with everything on',
     chart: 'rehome-cluster',
     values: {

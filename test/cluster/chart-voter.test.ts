@@ -82,6 +82,50 @@ describe('the voter of the chart rehome-cluster', () => {
     expect(monitorsIn(alone)).toMatchObject([ofVoter]);
   });
 
+  test.each([
+    ['eks', [['TCP', 'UDP']], undefined],
+    ['gke', [['TCP'], ['UDP']], '10.1.0.250'],
+    ['aks', [['TCP'], ['UDP']], '10.1.0.250'],
+  ])('has internal load balancers with the example for %s', async (cloud, protocols, address) => {
+    const files = ['common', 'fra', cloud].flatMap((name) => [
+      '-f',
+      `examples/recipes/two-sites/${name}.yaml`,
+    ]);
+    const text = await outputOf(runTool(HELM, ['template', 'edge', 'helm/rehome-cluster', ...files]));
+    const services = objectsIn(text).filter(({ kind }) => kind === 'Service');
+    expect(services).toMatchObject(
+      protocols.map((own) => ({ spec: { ports: own.map((protocol) => ({ protocol, port: 7946 })) } })),
+    );
+    for (const { metadata, spec } of services) {
+      expect(JSON.stringify(metadata.annotations)).toMatch(/internal/i);
+      expect((spec as { loadBalancerIP?: string }).loadBalancerIP).toBe(address);
+    }
+  });
+
+  test('has no Service with a host port', async () => {
+    const objects = await rendered({ spec: { sites: SITES }, voter: { hostPort: 7900 } });
+    const ports = [
+      { protocol: 'TCP', hostPort: 7900 },
+      { protocol: 'UDP', hostPort: 7900 },
+      { name: 'http' },
+    ];
+    expect(objects.filter(({ kind }) => ['Service', 'StatefulSet'].includes(kind))).toMatchObject([
+      { spec: { template: { spec: { containers: [{ ports }] } } } },
+    ]);
+  });
+
+  test.each([
+    [{}, ['providers refuse', 'may be public']],
+    [{ service: { splitProtocols: true, annotations: { 'example.com/lb': 'Internal' } } }, []],
+    [{ service: { type: 'NodePort' } }, []],
+    [{ hostPort: 7900 }, ['changes with its node']],
+  ])('with %j has the warnings %j in the notes', async (voter, warnings) => {
+    const input = JSON.stringify({ spec: { sites: SITES }, voter });
+    const args = ['install', 'calls', 'helm/rehome-cluster', '--dry-run=client', '-f', '-'];
+    const [, notes] = (await outputOf(runTool(HELM, args, { input }))).split('NOTES:');
+    expect(notes.match(/providers refuse|may be public|changes with its node/g) ?? []).toEqual(warnings);
+  });
+
   // After `helm upgrade --reuse-values` from an earlier release, the values have no `voter`.
   test.each([{}, { voter: null }, { spec: { sites: SITES }, voter: { enabled: false } }])(
     'is left out with %j',
@@ -97,6 +141,11 @@ describe('the voter of the chart rehome-cluster', () => {
       'self is lon, but spec.sites.voters has only fra, ams, par',
     ],
     [{ spec: { sites: { ...SITES, voters: SITES.voters.slice(0, 2) } } }, 'an odd number of voters'],
+    [{ spec: { sites: SITES }, voter: { service: { splitProtocols: true } } }, 'one address for both'],
+    [
+      { spec: { sites: SITES }, voter: { service: { splitProtocols: true, nodePort: 30_946 } } },
+      'no nodePort',
+    ],
   ])('names the mistake in %j', async (values, message) => {
     expect((await template(values)).stderr).toContain(message);
   });

@@ -100,8 +100,10 @@ function voterSchema(): ValuesSchema {
   return closed({
     enabled: { type: 'boolean' },
     alone: { type: 'boolean' },
+    hostPort: { ...port, minimum: 0 },
     service: closed({
       type: { enum: ['LoadBalancer', 'NodePort', 'ClusterIP'] },
+      splitProtocols: { type: 'boolean' },
       port,
       nodePort: { ...port, minimum: 0 },
       annotations: TEXTS,

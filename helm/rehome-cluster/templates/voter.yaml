@@ -74,8 +74,8 @@ spec:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
           ports:
-            - { name: mesh-tcp, protocol: TCP, containerPort: 7946 }
-            - { name: mesh-udp, protocol: UDP, containerPort: 7946 }
+            - { name: mesh-tcp, protocol: TCP, containerPort: 7946{{ with .hostPort }}, hostPort: {{ . }}{{ end }} }
+            - { name: mesh-udp, protocol: UDP, containerPort: 7946{{ with .hostPort }}, hostPort: {{ . }}{{ end }} }
             - { name: http, protocol: TCP, containerPort: 9090 }
           startupProbe:
             httpGet: { port: http, path: /livez }
@@ -120,33 +120,49 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ .volume.size | quote }} }
+{{- $service := .service }}
+{{- $services := dict "" (list "TCP" "UDP") }}
+{{- if .hostPort }}
+{{- $services = dict }}
+{{- else if $service.splitProtocols }}
+{{- if or (ne $service.type "LoadBalancer") $service.nodePort }}
+{{- fail "voter.service.splitProtocols needs the type LoadBalancer and no nodePort: two Services cannot share a cluster IP or a node port" }}
+{{- end }}
+{{- if not (or $service.loadBalancerIP $service.annotations) }}
+{{- fail "voter.service.splitProtocols needs one address for both Services: set loadBalancerIP or the annotation of your provider" }}
+{{- end }}
+{{- /* Both have a suffix, because a merge patch cannot remove one of two ports with the same number. */}}
+{{- $services = dict "-tcp" (list "TCP") "-udp" (list "UDP") }}
+{{- end }}
+{{- range $suffix, $protocols := $services }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name | quote }}
+  name: {{ print $name $suffix | quote }}
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- $labels | nindent 4 }}
-  {{- with .service.annotations }}
+  {{- with $service.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  {{- range $field, $value := omit .service "annotations" "port" "nodePort" }}
+  {{- range $field, $value := omit $service "annotations" "port" "nodePort" "splitProtocols" }}
   {{- if $value }}
   {{ $field }}: {{ toJson $value }}
   {{- end }}
   {{- end }}
   selector: {{- $selector | nindent 4 }}
   ports:
-    {{- range $protocol := list "TCP" "UDP" }}
+    {{- range $protocol := $protocols }}
     - name: mesh-{{ lower $protocol }}
       protocol: {{ $protocol }}
-      port: {{ $.Values.voter.service.port }}
+      port: {{ $service.port }}
       targetPort: mesh-{{ lower $protocol }}
-      {{- with $.Values.voter.service.nodePort }}
+      {{- with $service.nodePort }}
       nodePort: {{ . }}
       {{- end }}
     {{- end }}
+{{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,0 +1,7 @@
+# An internal load balancer for the voter on AKS. Written from its documentation, and not run there.
+# In every install and upgrade, add this file after that of the location, whose loadBalancerIP both Services share.
+voter:
+  service:
+    splitProtocols: true
+    annotations:
+      service.beta.kubernetes.io/azure-load-balancer-internal: 'true'
