@@ -5,10 +5,14 @@ import { randomUUID } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { clearInterval, setInterval } from 'node:timers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Tone } from './tone.mjs';
 
 const PORT = 5060;
 const REPEAT_MS = 500;
+const CHECK_MS = 2000;
+/** Together they take 32 s, in which another pod would have taken the call over. */
+const MAX_UNANSWERED_CHECKS = 8;
 const COPIED = /^(via|from|to|call-id|cseq):/i;
 const ALLOW = { Allow: 'INVITE, ACK, BYE, CANCEL, OPTIONS' };
 
@@ -39,7 +43,7 @@ async function receive(message, onCall) {
 }
 
 class Call {
-  /** Gets the Reason of the BYE, '' if it has none, and undefined if the call was never set up. */
+  /** Gets the Reason of the BYE, '' if it has none, and undefined without a BYE. */
   onEnd = () => {};
   #invite;
   #tag = randomUUID();
@@ -71,16 +75,27 @@ class Call {
     this.#tone.play(hertz);
   }
 
+  /** Resolves when the call has ended. Its BYE may be lost, so this asks whether it still exists (RFC 3261 §12.2.1.2). */
+  async untilGone() {
+    let unanswered = 0;
+    while (this.isUp) {
+      await sleep(CHECK_MS);
+      const status = this.isUp && (await this.request('OPTIONS'));
+      unanswered = status === undefined ? unanswered + 1 : 0;
+      if (status === 481 || unanswered === MAX_UNANSWERED_CHECKS) this.#end(undefined);
+    }
+  }
+
   /** Resolves to the status of the response, or to undefined without one. */
-  async info(headers) {
+  async request(method, headers) {
     const [, uri, address, port = PORT] = /<(sip:(?:[^@>]*@)?([^:;>]+)(?::(\d+))?[^>]*)>/.exec(this.#contact);
-    const text = write([`INFO ${uri} SIP/2.0`], {
+    const text = write([`${method} ${uri} SIP/2.0`], {
       Via: `SIP/2.0/UDP ${socket.address().address}:${PORT};branch=z9hG4bK${randomUUID()}`,
       'Max-Forwards': 70,
       From: `${this.header('To')};tag=${this.#tag}`,
       To: this.header('From'),
       'Call-ID': this.header('Call-ID'),
-      CSeq: `${++this.#cseq} INFO`,
+      CSeq: `${++this.#cseq} ${method}`,
       ...headers,
     });
     return (await repeat(text, { address, port: Number(port) }, 4))?.status;

@@ -1,4 +1,4 @@
-# docs/recipes/rolling-servers.md. Set both images and the readiness probe, and apply it to one namespace.
+# docs/recipes/rolling-servers.md. Set both images, and apply it to one namespace.
 apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: edge }
@@ -36,7 +36,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: agent
-          # The hook needs sh and curl.
+          # Built from examples/voice-agent. Your own image needs sh and curl for the hook, and its own readiness probe.
           image: registry.example/agent:1.0.0
           ports:
             - { name: sip, containerPort: 5060, protocol: UDP }
@@ -49,7 +49,8 @@ spec:
                 command:
                   - sh
                   - -c
-                  - until curl -fsS "http://edge-mesh:9090/servers/drain?address=$POD_IP"; do sleep 1; done
+                  # Without -m, curl waits for minutes at a proxy whose node is gone.
+                  - until curl -fsS -m 15 "http://edge-mesh:9090/servers/drain?address=$POD_IP"; do sleep 1; done
           resources: { requests: { cpu: 100m } }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 ---

@@ -95,3 +95,10 @@ test('after SIGTERM an agent keeps its call until that has gone on elsewhere', a
   expect(call.ledger.requests('received', 'BYE')).toEqual([]);
   expect(await replace(key, 1).established).toBe(200);
 }, 60_000);
+
+test('after SIGTERM an agent does not wait for a call whose BYE it has missed', async () => {
+  const { call } = await callUntilPayment();
+  infoStatus = 481;
+  await first.stop('SIGTERM');
+  expect(call.ledger.requests('received', 'OPTIONS')).not.toEqual([]);
+}, 60_000);
