@@ -37,9 +37,17 @@ export class DrainRequests {
   }
 
   async answer(query: URLSearchParams, client: Client): Promise<DrainResponse> {
+    const source = sourceOf(client.request);
+    const response = await this.#respond(query, client);
+    if (!client.request.socket.destroyed) this.#parts.waits.log.answered(source, ...response);
+    return response;
+  }
+
+  async #respond(query: URLSearchParams, client: Client): Promise<DrainResponse> {
     const { socket } = client.request;
     const selector = this.#selectorOf(query, client);
     if (!('host' in selector)) return selector;
+    this.#parts.waits.log.received(sourceOf(client.request), selector);
     const { timeout = 0 } = socket;
     socket.setTimeout(0).setKeepAlive(true, KEEP_ALIVE_MS);
     let leave = (): void => undefined;
@@ -68,7 +76,7 @@ export class DrainRequests {
   }
 
   #atAddress(address: string | null, { hasAccess, request }: Client): ServerSelector | DrainResponse {
-    const source = canonicalHost((request.socket.remoteAddress ?? '').replace(/^::ffff:(?=[\d.]+$)/, ''));
+    const source = sourceOf(request);
     const isServer = this.#parts.servers.at(source).length > 0;
     // The source may be that of a node or a gateway in between.
     if (address === null && !isServer)
@@ -77,6 +85,10 @@ export class DrainRequests {
     if (!named) return [400, 'address must be an IP address, optionally with a port'];
     return { ...named, target: '', drains: hasAccess || (isServer && named.host === source) };
   }
+}
+
+function sourceOf({ socket }: Client['request']): string {
+  return canonicalHost((socket.remoteAddress ?? '').replace(/^::ffff:(?=[\d.]+$)/, ''));
 }
 
 /** Without a port, it is 0. */

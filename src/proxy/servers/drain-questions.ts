@@ -42,7 +42,7 @@ export class DrainQuestions {
     };
   }
 
-  /** The servers that a selector from `site` names. For a target, those whose pods are terminating. */
+  /** The servers that a selector from `site` names. For a target, those whose pods are terminating, or all if it has been removed. */
   select({ host, port, target }: ServerSelector, site: string): readonly Server[] {
     const { servers, sites } = this.#parts;
     if (target === '') {
@@ -53,6 +53,7 @@ export class DrainQuestions {
       return [...there].filter((server) => port === 0 || server.port === port);
     }
     const ofTarget = [...servers.troubled].filter((each) => each.target === target);
+    if (!servers.hasTarget(target)) return ofTarget;
     if (site === sites.own) return ofTarget.filter(({ listing }) => listing === 'terminating');
     // Only the operator of the asking site sees those pods. An endpoint without a site is one that this pod does not list.
     return ofTarget.filter((each) =>
@@ -66,7 +67,8 @@ export class DrainQuestions {
     const selected = this.select(selector, site);
     if (selector.drains) for (const server of selected) this.#drain(server);
     // The operator has not seen the pod terminate yet.
-    if (selector.target !== '' && selected.length === 0) return site === this.#parts.sites.own;
+    if (this.#parts.servers.hasTarget(selector.target) && selected.length === 0)
+      return site === this.#parts.sites.own;
     return selected.some((server) => server.ownCalls > 0 || server.mayGetCalls);
   }
 

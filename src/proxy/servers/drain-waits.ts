@@ -6,6 +6,7 @@ import type { OtherSites } from '../cluster/other-sites.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { ShardTable } from '../cluster/placement.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
+import { DrainLog } from './drain-log.ts';
 import type { DrainQuestions } from './drain-questions.ts';
 
 /** Time between two questions to all pods, in ms. */
@@ -18,6 +19,9 @@ const QUIET_ROUNDS_OF_TARGET = 12;
 export const MAX_DRAIN_WAITS = 256;
 /** How long a wait lasts at most, in ms. */
 const MAX_WAIT_MS = 24 * 3_600_000;
+/** Time until the log first says why a request waits, and between its later lines, in ms. */
+const FIRST_LOG_MS = 10_000;
+const NEXT_LOG_MS = 60_000;
 
 /** How a wait has ended. */
 export type DrainOutcome = 'drained' | 'stopping' | 'full' | 'expired';
@@ -27,6 +31,7 @@ interface Wait {
   readonly untilMs: number;
   readonly done: (outcome: DrainOutcome) => void;
   quietRounds: number;
+  logAtMs: number;
 }
 
 /** A question to all pods, and their answers so far. */
@@ -48,6 +53,7 @@ export interface DrainWaitParts {
 
 /** Waits until servers have no calls. It asks all pods again and again, and so never relies on a count from before the wait. */
 export class DrainWaits {
+  readonly log: DrainLog;
   readonly #runtime: Runtime;
   readonly #parts: DrainWaitParts;
   readonly #waits = new Set<Wait>();
@@ -58,6 +64,7 @@ export class DrainWaits {
   #isStopped = false;
 
   constructor(runtime: Runtime, parts: DrainWaitParts) {
+    this.log = new DrainLog(runtime);
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
@@ -65,7 +72,14 @@ export class DrainWaits {
 
   /** Calls `done` once, unless the function that this returns is called before. */
   wait(selector: ServerSelector, done: (outcome: DrainOutcome) => void): () => void {
-    const wait = { selector, done, untilMs: this.#runtime.monotonicMs() + MAX_WAIT_MS, quietRounds: 0 };
+    const nowMs = this.#runtime.monotonicMs();
+    const wait = {
+      selector,
+      done,
+      untilMs: nowMs + MAX_WAIT_MS,
+      logAtMs: nowMs + FIRST_LOG_MS,
+      quietRounds: 0,
+    };
     const alike = [...this.#waits].filter((each) => each.selector.drains === selector.drains);
     if (this.#isStopped || alike.length >= MAX_DRAIN_WAITS) done(this.#isStopped ? 'stopping' : 'full');
     else this.#waits.add(wait);
@@ -108,8 +122,24 @@ export class DrainWaits {
       const needed = wait.selector.target === '' ? QUIET_ROUNDS : QUIET_ROUNDS_OF_TARGET;
       if (wait.quietRounds >= needed) this.#finish(wait, 'drained');
       else if (nowMs >= wait.untilMs) this.#finish(wait, 'expired');
+      else this.#explain(wait, index, nowMs);
     }
     this.#owners = owners;
+  }
+
+  #explain(wait: Wait, index: number, nowMs: number): void {
+    if (nowMs < wait.logAtMs || wait.quietRounds > 0) return;
+    wait.logAtMs = nowMs + NEXT_LOG_MS;
+    this.log.waiting(wait.selector, this.#obstacleOf(index));
+  }
+
+  #obstacleOf(index: number): string {
+    const { answers } = this.#question;
+    const busy = [...answers].filter(([, answer]) => answer.busy.includes(index)).map(([pod]) => pod);
+    if (busy.length > 0) return `the server has calls or does not drain yet at ${busy.join(', ')}`;
+    const silent = this.#parts.mesh.alivePods().filter((pod) => !answers.has(pod));
+    if (silent.length > 0) return `no answer from ${silent.join(', ')}`;
+    return 'a shard has no acting owner, or a silent pod may still have calls';
   }
 
   /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of 35dc2ae6 give none. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
 import { DrainRequests } from '../../../../src/proxy/admin/drain-requests.ts';
@@ -42,6 +42,16 @@ class AskedFarm extends ServerFarm {
       }
       await Promise.resolve();
     }
+  }
+
+  removeTargets(): void {
+    this.pod.base.live.replace({ ...this.pod.base.config, routes: [], targets: [], servers: undefined });
+  }
+
+  /** Returns what gives the fields of the lines with a message that are logged from here on. */
+  watchLog(): (message: string) => unknown[] {
+    const { mock } = jest.spyOn(this.pod.base.runtime.log, 'info');
+    return (message) => mock.calls.filter(([text]) => text === message).map(([, fields]) => fields);
   }
 
   hangUp(): void {
@@ -148,5 +158,54 @@ describe('a drain request', () => {
     const asked = farm.ask(query, STRANGER);
     await farm.pass(2_000);
     expect(asked.status).toBe(status);
+  });
+});
+
+test.each([`address=${ONE}`, 'target=agents'])(
+  'a request with %s whose target is removed meanwhile returns after the last call',
+  async (query) => {
+    const farm = new AskedFarm();
+    farm.call();
+    farm.change({ addresses: [TWO] }, { [ONE]: 'terminating' });
+    const asked = farm.ask(query);
+    farm.removeTargets();
+    await farm.pass();
+    expect(asked.status).toBeUndefined();
+    farm.hangUp();
+    await farm.pass();
+    expect(asked.status).toBe(200);
+  },
+);
+
+describe('the log', () => {
+  test('has each request for a server that drains already, why it waits, and its answer', async () => {
+    const farm = new AskedFarm();
+    farm.call();
+    farm.change({ addresses: [TWO] }, { [ONE]: 'terminating' });
+    const lines = farm.watchLog();
+    farm.ask('');
+    await farm.pass(30_000);
+    farm.ask('');
+    farm.hangUp();
+    await farm.pass();
+    expect(lines('drain request received')).toEqual(
+      Array(2).fill({ source: ONE, address: ONE, drains: true }),
+    );
+    expect(lines('drain request still waits')).toEqual([
+      { address: ONE, why: expect.stringContaining('has calls') },
+    ]);
+    expect(lines('drain request answered')).toEqual(
+      Array(2).fill({ source: ONE, status: 200, why: 'no calls' }),
+    );
+  });
+
+  test('has 20 of a flood of refused requests, and the number of the others', async () => {
+    const farm = new AskedFarm();
+    const lines = farm.watchLog();
+    for (let count = 0; count < 500; count++) farm.ask('', STRANGER);
+    await farm.pass(11_000);
+    farm.ask('', STRANGER);
+    await farm.pass(500);
+    expect(lines('drain request answered').slice(20)).toMatchObject([{ status: 404, skipped: 480 }]);
   });
 });
