@@ -89,7 +89,6 @@ export class ServerSearch {
     if (this.#isConnecting || this.#isChoosing || !this.#mayAct()) return;
     // A queued call is checked in its turn. Each check parses its SDP, which would slow down the calls ahead of it.
     if (this.search.phase !== 'queued') this.#perform(this.#nextStep());
-    this.#start.call.isReplacing ||= this.search.phase !== 'waiting';
   }
 
   /** Ends what has been begun at a new server. */
@@ -174,7 +173,6 @@ export class ServerSearch {
       const step = this.#isChoosing && this.#mayAct() ? this.#nextStep() : undefined;
       this.#isChoosing = false;
       if (step?.type === 'queue') this.#queue(step.server);
-      call.isReplacing ||= step !== undefined && this.search.phase !== 'waiting';
     };
     this.#isChoosing = true;
     this.#parts.turns.take({ key, settings, choose });
@@ -186,6 +184,7 @@ export class ServerSearch {
     const { candidates, pacing } = this.#parts;
     if (!candidates.enter(call)) return;
     this.search.phase = 'queued';
+    call.isReplacing = true;
     noteCalling(call.record, server, this.cause);
     call.measure();
     const queuedAtMs = this.#runtime.monotonicMs();
