@@ -55,9 +55,14 @@ export class Candidates {
       })
       .sort((one, other) => one.rank - other.rank);
     const inOrder = ranked.map(({ address }) => address);
+    // New calls with a shared key go to a server that has restarted, even if it drains. The forgotten ones must meet them there.
+    const mayReturn = cause === 'lost' && isShared(key) && own.silences === 0 && this.#hasSite(own, own);
     const mayJoin = (each: RoutedServer): boolean =>
-      inOrder.includes(each) && targets.servers.get(target, each) !== own;
-    const { servers } = balancer.rank({ target, via: listener, settings, key, mayJoin }, inOrder);
+      targets.servers.get(target, each) === own ? mayReturn : inOrder.includes(each);
+    const { servers } = balancer.rank(
+      { target, via: listener, settings, key, mayJoin, former: own },
+      inOrder,
+    );
     return servers.map(({ address, port, routeSet, serverName = '', transport, uriHost }) => {
       const requestUri = uriAtNewServer(record, hosts, uriHost ?? formatHostPort(address, port));
       return {

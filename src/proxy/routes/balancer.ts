@@ -26,6 +26,8 @@ export interface BalancedCall {
   readonly key: string;
   /** Whether the call may follow its key to a server. That one need not take new calls. */
   readonly mayJoin: (server: RoutedServer) => boolean;
+  /** The server that is being replaced. It counts the call already, and its other calls with the key may be forgotten. */
+  readonly former?: Server;
 }
 
 /** Why the first server is the first, or why there is none. */
@@ -81,7 +83,12 @@ export class Balancer {
       if (!address || server.isLost || !server.isReached || !mayJoin(address)) return [];
       // A key that is only remembered must not bring a call to a server that others avoid.
       if (calls === 0 && (server.state !== 'up' || !this.#hasRoom(call, address))) return [];
-      return { address, calls, name: server.name, trouble: calls === 0 ? Infinity : this.#troubleOf(server) };
+      return {
+        address,
+        calls,
+        name: server.name,
+        trouble: calls === 0 ? Infinity : this.#troubleOf(call, server),
+      };
     });
     holders.sort(
       (one, other) =>
@@ -90,11 +97,13 @@ export class Balancer {
     return holders[0]?.address;
   }
 
-  #troubleOf(server: Server): number {
+  #troubleOf({ former }: BalancedCall, server: Server): number {
+    if (server === former) return 3;
     return server.state === 'up' ? Number(this.#parts.paused.has(server)) : 2;
   }
 
-  #hasRoom({ settings, target }: BalancedCall, server: PeerAddress): boolean {
+  #hasRoom({ former, settings, target }: BalancedCall, server: PeerAddress): boolean {
+    if (former && former === this.#parts.servers.get(target, server)) return true;
     return this.callsAt(target, server) < (settings.maxCallsPerAddress ?? Infinity);
   }
 

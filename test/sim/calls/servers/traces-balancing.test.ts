@@ -154,6 +154,35 @@ describe('balance: Hash', () => {
     expect([there > 1, elsewhere]).toEqual([true, [0, 0]]);
   });
 
+  it.each([
+    ['at one pod', ['A', 'A', 'A'], {}, false],
+    ['at three pods', PODS, {}, false],
+    ['that fills its server', PODS, { maxCallsPerAddress: 5 }, false],
+    ['whose server drains', PODS, STAYING, true],
+  ])('keeps a conference %s together if one dials in after a restart', async (_, pods, target, drains) => {
+    await start({ ...BY_ROOM, ...target });
+    const room = inRoom('room');
+    const first = servers.agents[spread(await burst(['A'], room)).indexOf(1)];
+    if (drains) servers.drain(first);
+    await burst(pods, room, 3_000);
+    servers.kill(first);
+    first.start();
+    await burst(pods.slice(-1), room, REPLACED_MS);
+    expect(spread().sort()).toEqual([0, 0, 5]);
+    expect(await servers.finish()).toEqual([]);
+  });
+
+  it('moves a whole conference on if its restarted server refuses calls', async () => {
+    await start(BY_ROOM);
+    await burst([...PODS, ...PODS], await conferenceOffItsHash(), 3_000);
+    const [first] = servers.agents;
+    servers.kill(first);
+    first.status = 503;
+    first.start();
+    await servers.run.run(REPLACED_MS);
+    expect(spread().sort()).toEqual([0, 0, 7]);
+  });
+
   it('gives all members the same new server when theirs is lost', async () => {
     await start(BY_ROOM);
     const room = await conferenceOffItsHash();
