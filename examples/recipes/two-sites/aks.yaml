@@ -1,5 +1,5 @@
 # An internal load balancer for the voter on AKS. Written from its documentation, and not run there.
-# In every install and upgrade, add this file after that of the location, whose loadBalancerIP both Services share.
+# Merge this into the file of the location, whose loadBalancerIP both Services share.
 voter:
   service:
     splitProtocols: true

@@ -1,5 +1,5 @@
 # An internal load balancer for the voter on EKS, by the AWS Load Balancer Controller. Written from its documentation, and not run there.
-# In every install and upgrade, add this file after that of the location. Put in a subnet, its zone, and the voter's address in it.
+# Merge this into the file of the location. Put in a subnet, its zone, and the voter's address in it.
 voter:
   # A load balancer sends only to its own zones.
   nodeSelector: { topology.kubernetes.io/zone: eu-central-1a }

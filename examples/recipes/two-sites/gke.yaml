@@ -1,5 +1,5 @@
 # Internal load balancers for the voter on GKE. Written from its documentation, and not run there.
-# In every install and upgrade, add this file after that of the location. Reserve its loadBalancerIP first, with the purpose SHARED_LOADBALANCER_VIP.
+# Merge this into the file of the location. Reserve its loadBalancerIP first, with the purpose SHARED_LOADBALANCER_VIP.
 voter:
   service:
     splitProtocols: true
