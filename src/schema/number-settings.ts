@@ -98,3 +98,8 @@ export function checkNumbers(
       at.key(setting).problem('CONFIG_REQUIRED', 'is missing');
   }
 }
+
+/** Whether a route names a table that the pod does not have. */
+export function lacksTable({ numbers }: { readonly numbers?: NumbersConfig | undefined }): boolean {
+  return numbers !== undefined && numbers.table === undefined;
+}

@@ -6,6 +6,7 @@ import { ClusterAddresses } from './cluster-addresses.ts';
 import { Gateways } from './gateways.ts';
 import { LeavingPods } from './leaving-pods.ts';
 import type { MeshView } from './mesh-view.ts';
+import { MissingTables } from './missing-tables.ts';
 import { OtherSites } from './other-sites.ts';
 import { Peers } from './peers.ts';
 import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
@@ -28,6 +29,7 @@ export interface ClusterLayer {
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
   readonly otherSites: OtherSites;
   readonly outages: SiteOutages;
   readonly peers: Peers;
@@ -56,6 +58,10 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     shards.replace(groupedShards(changed));
   });
   const leaving = new LeavingPods(runtime.monotonicMs);
+  const missingTables = new MissingTables(runtime, peers);
+  live.follow(['routes'], ({ routes }) => {
+    missingTables.follow(routes);
+  });
   const otherSites = new OtherSites(runtime, { config, mesh, sites });
   const outages = new SiteOutages(runtime, { mesh, otherSites, sites });
   const layer: ClusterLayer = {
@@ -65,10 +71,11 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     inbox: new PodInbox(runtime),
     leaving,
     mesh,
+    missingTables,
     otherSites,
     outages,
     peers,
-    placement: new NewCallPlacement(shards, mesh, sites, runtime.monotonicMs),
+    placement: new NewCallPlacement({ mesh, missingTables, shards, sites }, runtime.monotonicMs),
     reconnections: new Reconnections({ mesh, peers, sites }, runtime.monotonicMs),
     records: new RecordKinds(),
     registered: new RegisteredServers({ mesh, monotonicMs: runtime.monotonicMs, peers }),
@@ -115,6 +122,9 @@ function handlePodMessages(layer: ClusterLayer, sites: Sites): void {
   });
   inbox.on('cannotVote', (from) => {
     unwritable.add(from);
+  });
+  inbox.on('tables', (from, { areMissing }) => {
+    layer.missingTables.learn(from, areMissing);
   });
   inbox.on('leaving', (from, { hasCalls }) => {
     leaving.add(from, hasCalls);

@@ -2,6 +2,7 @@ import { shardHash } from '../../dialog/token.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from './mesh-view.ts';
+import type { MissingTables } from './missing-tables.ts';
 
 /** How long a cordoned pod still takes new calls, in ms: until its callers have noticed (design §8). */
 export const CORDON_GRACE_MS = 3_000;
@@ -64,12 +65,21 @@ export type Placement =
 
 type PlacementSites = Pick<Sites, 'exist' | 'homeOf' | 'own' | 'siteOf'>;
 
+/** Dependencies of `NewCallPlacement`. */
+export interface PlacementParts {
+  readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
+  readonly shards: ShardTable;
+  readonly sites: PlacementSites;
+}
+
 /** Chooses the pod and the shard of each new call. */
 export class NewCallPlacement {
   /** Refuses all new calls: no pod could continue them. */
   isClosed = false;
   readonly #shards: ShardTable;
   readonly #mesh: MeshView;
+  readonly #missingTables: MissingTables;
   readonly #sites: PlacementSites;
   readonly #monotonicMs: Runtime['monotonicMs'];
   #isCordoned = false;
@@ -80,15 +90,11 @@ export class NewCallPlacement {
   /** For each group, the index of the shard that got the last call. */
   readonly #lastTurns = new Map<string, number>();
 
-  constructor(
-    shards: ShardTable,
-    mesh: MeshView,
-    sites: PlacementSites,
-    monotonicMs: Runtime['monotonicMs'],
-  ) {
+  constructor({ mesh, missingTables, shards, sites }: PlacementParts, monotonicMs: Runtime['monotonicMs']) {
     this.#sites = sites;
     this.#shards = shards;
     this.#mesh = mesh;
+    this.#missingTables = missingTables;
     this.#monotonicMs = monotonicMs;
   }
 
@@ -137,12 +143,17 @@ export class NewCallPlacement {
     const mayStay = owns && !this.isPastGrace();
     if (mayStay && shards.some((shard) => this.#isHome(shard) && this.#isOwned(shard, group)))
       return { kind: 'here' };
-    const others = this.#withoutBusy(this.#nearest(this.#othersWith(group)));
-    const other = others[parseInt(shardHash(callId), 16) % others.length];
+    const other = this.otherOwner(group, callId);
     if (other !== undefined && (!mayStay || this.#distanceOf(other) === 0)) return { kind: 'pod', ...other };
     if (owns) return { kind: 'here' };
     const shard = this.#unsettled(group);
     return shard === undefined ? { kind: 'nowhere' } : { kind: 'later', shard };
+  }
+
+  /** Another pod that can take a call of this group, the same one for a repeated INVITE. */
+  otherOwner(group: string, callId: string): { pod: string; shard: string } | undefined {
+    const others = this.#withoutBusy(this.#nearest(this.#othersWith(group)));
+    return others[parseInt(shardHash(callId), 16) % others.length];
   }
 
   /** The shard of a new call here: this pod's shards of the group in turn, those with a lease first, and among them those of this site. */
@@ -193,9 +204,9 @@ export class NewCallPlacement {
     return this.#shards.groupOf(shard) === group && this.#mesh.owns(shard);
   }
 
-  /** Shards of the group that other live pods own. */
+  /** Shards of the group that other live pods own, if these have their number tables. */
   #othersWith(group: string): { pod: string; shard: string }[] {
-    const alive = new Set(this.#mesh.alivePods());
+    const alive = new Set(this.#mesh.alivePods().filter((pod) => !this.#missingTables.at(pod)));
     return this.#shards.inGroup(group).flatMap((shard) => {
       const pod = this.#mesh.ownerOf(shard)?.pod;
       return pod !== undefined && alive.has(pod) ? [{ pod, shard }] : [];
@@ -212,12 +223,12 @@ export class NewCallPlacement {
     return calm.length > 0 ? calm : owners;
   }
 
-  /** A shard of the group that is being handed over, or taken over from a dead pod. */
+  /** A shard of the group that is being handed over or taken over from a dead pod, or whose owner waits for a number table. */
   #unsettled(group: string): string | undefined {
     return this.#shards.inGroup(group).find((shard) => {
       if (this.#mesh.owns(shard)) return !this.#mesh.isReady(shard);
       const owner = this.#mesh.ownerOf(shard)?.pod;
-      return owner !== undefined && !this.#mesh.isAlive(owner);
+      return owner !== undefined && (!this.#mesh.isAlive(owner) || this.#missingTables.at(owner));
     });
   }
 }

@@ -88,6 +88,7 @@ import { siteStandingFields, type SiteStanding } from './site-standing.ts';
  * - `siteStanding`: in a cluster with sites, each second and after a change.
  * - `orders`: all orders that the sender knows.
  * - `cannotVote`: the sender cannot write its voter file.
+ * - `tables`: whether the sender waits for a number table. It repeats this while it does.
  * - `leaving`: the sender is stopping and takes nothing over any more. It needs the receiver's vote while it still has calls.
  */
 export type PodMessage =
@@ -118,6 +119,7 @@ export type PodMessage =
   | { kind: 'moved'; shard: string; record: Uint8Array }
   | { kind: 'ended'; shard: string; id: string; line: string }
   | { kind: 'cannotVote' }
+  | { kind: 'tables'; areMissing: boolean }
   | ({ kind: 'standing' } & Standing)
   | ({ kind: 'siteStanding' } & SiteStanding)
   | { kind: 'orders'; orders: Order[] }
@@ -267,6 +269,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   catchUp: [21, { question: [1, uint] }],
   caughtUp: [22, { question: [1, uint] }],
   cannotVote: [24, {}],
+  tables: [70, { areMissing: [1, flag] }],
   drainQuestion: [41, { question: [1, uint], selectors: [2, list(serverSelector)] }],
   drainAnswer: [42, { question: [1, uint], answer: [2, drainAnswer] }],
   servers: [40, { notes: [1, list(serverNote)], shards: [2, list(ownText)] }],

@@ -28,6 +28,8 @@ interface Queue {
   readonly entries: Map<string, Entry>;
   /** How much of its quota each call has used. */
   readonly callBytes: Map<string, number>;
+  /** The Call-IDs of its INVITEs outside dialogs. */
+  readonly newCalls: Set<string>;
 }
 
 interface Entry {
@@ -70,7 +72,11 @@ export class HeldRequests {
   /** Holds a request, or drops it if there is no room. */
   hold(shard: string, held: HeldRequest, nowMs: number): void {
     const { request } = held;
-    const queue: Queue = this.#byShard.get(shard) ?? { entries: new Map(), callBytes: new Map() };
+    const queue: Queue = this.#byShard.get(shard) ?? {
+      entries: new Map(),
+      callBytes: new Map(),
+      newCalls: new Set(),
+    };
     if (queue.entries.has(request.text)) return;
     const call = quotaKeyOf(request);
     const callBytes = (queue.callBytes.get(call) ?? 0) + Math.max(request.text.length, MIN_REQUEST_BYTES);
@@ -80,9 +86,15 @@ export class HeldRequests {
       return;
     }
     if (priority === PRIORITY.inCall) queue.callBytes.set(call, callBytes);
+    if (request.method === 'INVITE' && request.toTag === '') queue.newCalls.add(request.callId);
     if (!this.#deadlines.has(request)) this.#deadlines.set(request, nowMs + SENDER_TIMEOUT_MS);
     this.#byShard.set(shard, queue);
     this.#add({ held, priority, queue });
+  }
+
+  /** Whether the INVITE of a new call is held. */
+  hasCall(shard: string, callId: string): boolean {
+    return this.#byShard.get(shard)?.newCalls.has(callId) === true;
   }
 
   /** Whether this request was held before. */

@@ -4,7 +4,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NewCallPlacement, ShardTable } from '../cluster/placement.ts';
+import { NO_GROUP, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import type { SiteOutages } from '../cluster/site-outages.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
@@ -13,7 +13,7 @@ import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
-import { beyond, UNAVAILABLE, type RequestLocation } from './request-location.ts';
+import { beyond, UNAVAILABLE, UNTIL_TABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PodLocator`. */
 export interface PodLocatorParts {
@@ -35,6 +35,9 @@ const NEW_CALL_WAIT_MS = 2_000;
 
 /** How long a request waits for a call that a former owner may still give to this pod, in ms. */
 const LATE_CALL_WAIT_MS = 8_000;
+
+/** How long a request waits for the number table of its route, in ms. */
+const TABLE_WAIT_MS = 8_000;
 
 /** Over UDP, the sender repeats the request, or the pod that forwarded it does. */
 const POD_STALLED: RequestLocation = { kind: 'drop', reason: 'pod_stalled' };
@@ -122,6 +125,15 @@ export class PodLocator {
     const pod = forwarded.podOf(request);
     if (pod !== undefined || forwarded.hasReturned(request)) return pod;
     return remote.podOf((request.method === 'CANCEL' ? cancelKey(request) : serverKey(request)) ?? '');
+  }
+
+  /** The route of a request has no number table yet. A call goes to a pod that has it; all else waits, and gets the `refusal` in the end. */
+  withoutTable(request: SipMessage, flow: Flow, refusal: RequestLocation): RequestLocation {
+    const { held, placement } = this.#parts;
+    if (held.waitedMs(request, this.#monotonicMs()) >= TABLE_WAIT_MS) return refusal;
+    const mayGo = request.method === 'INVITE' && flow.via === undefined;
+    const pod = mayGo ? placement.otherOwner(NO_GROUP, request.callId)?.pod : undefined;
+    return pod === undefined ? UNTIL_TABLE : { kind: 'pod', pod, call: undefined, otherwise: UNTIL_TABLE };
   }
 
   /** Whether a new call has been held for as long as it may. */

@@ -24,6 +24,7 @@ import {
   beyond,
   NOT_ALLOWED,
   UNAVAILABLE,
+  UNTIL_TABLE,
   type RequestLocation,
   type RouteAnswered,
 } from './request-location.ts';
@@ -124,7 +125,10 @@ export class RequestLocator {
     const { transactions } = this.#parts;
     const server = transactions.find(request);
     if (server) return { kind: 'transaction', server };
-    return this.#pods.unlessRepeated(this.#locateNew(request, flow), request, flow);
+    const found = this.#locateNew(request, flow);
+    const lacksTable = found.kind === 'routeAnswer' && found.answer.rule === 'no_number_table';
+    const location = lacksTable ? this.#pods.withoutTable(request, flow, found) : found;
+    return this.#pods.unlessRepeated(location, request, flow);
   }
 
   /** Whether the calls of every shard are known to a pod that is heard. */
@@ -133,19 +137,22 @@ export class RequestLocator {
   }
 
   #locateNew(request: SipMessage, flow: Flow): RequestLocation {
-    const { transactions } = this.#parts;
     const verdict = validateRequest(request, this.#rulesFor(request));
     if (!verdict.ok)
       return { kind: 'refuse', reason: 'invalid_request', answer: { ...verdict, rule: 'invalid_request' } };
     if (WITH_CONTACT.has(request.method) && this.#leadsBack(request)) return LOOP;
-    if (request.method === 'CANCEL') {
-      const invite = transactions.findCancelled(request);
-      return invite ? { kind: 'cancel', invite } : this.#unknownHere(request, flow);
-    }
+    if (request.method === 'CANCEL') return this.#cancel(request, flow);
     if (!this.#mayBegin(request, flow)) return FORBIDDEN;
     const phone = request.toTag === '' ? phoneToken(request) : undefined;
     if (phone) return this.#phones.locate(request, flow, phone);
     return unlessUnrewritable(this.#byDialog(request, flow, tokenOfUri(request.requestUri)), request);
+  }
+
+  #cancel(request: SipMessage, flow: Flow): RequestLocation {
+    const { held, transactions } = this.#parts;
+    const invite = transactions.findCancelled(request);
+    if (invite) return { kind: 'cancel', invite };
+    return held.hasCall(UNTIL_TABLE.shard, request.callId) ? UNTIL_TABLE : this.#unknownHere(request, flow);
   }
 
   /** Whether the source may begin calls. The pod that received the request has checked this already for a forwarded one. A token proves nothing: everyone who was ever called has one. */

@@ -2,7 +2,13 @@ import { podNameOf } from '../../schema/member-id.ts';
 import { callIdIn, type SipMessage } from '../../sip/index.ts';
 import type { Decisions } from '../base/decisions.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
-import type { RequestLocation } from './request-location.ts';
+import { UNTIL_TABLE, type RequestLocation } from './request-location.ts';
+
+/** What requests wait for that are not held for a shard. */
+const AWAITED: ReadonlyMap<string, string> = new Map([
+  ['', 'the other pods have answered'],
+  [UNTIL_TABLE.shard, 'the pod has the number table of its route'],
+]);
 
 const DROPS: Readonly<Record<(RequestLocation & { kind: 'drop' })['reason'], string>> = {
   pod_stalled: 'the pod that had it first does not respond',
@@ -30,7 +36,7 @@ export class LocationNotes {
     request: SipMessage,
     { lost, shard }: Pick<RequestLocation & { kind: 'hold' }, 'lost' | 'shard'>,
   ): void {
-    const owner = shard === '' ? 'the other pods have answered' : `a pod can act for shard ${shard}`;
+    const owner = AWAITED.get(shard) ?? `a pod can act for shard ${shard}`;
     const until = lost ? 'the phone is reachable again' : owner;
     this.#decisions.aboutRequest(request, 'held', `holds the ${request.method} until ${until}`);
   }

@@ -84,3 +84,6 @@ export function mayBeInCall({ kind }: RequestLocation, { toTag }: SipMessage): b
   if (kind === 'pod' || kind === 'hold') return toTag !== '';
   return kind === 'transaction' || kind === 'cancel' || kind === 'call' || kind === 'offer';
 }
+
+/** Requests that wait for a number table are held under a name that no shard can have. */
+export const UNTIL_TABLE = { kind: 'hold', shard: 'number table' } as const;

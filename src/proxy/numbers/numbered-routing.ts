@@ -1,4 +1,4 @@
-import { sourceOf, type NumberLookup } from '../../schema/number-settings.ts';
+import { lacksTable, sourceOf, type NumberLookup } from '../../schema/number-settings.ts';
 import { calledTargets, type ProxyConfig, type RouteConfig } from '../../schema/proxy-config.ts';
 
 export type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
@@ -14,16 +14,12 @@ export function numberedRouting(wanted: Routing, former: Routing, tableOf: Table
   const routes = withTables(wanted.routes, tableOf);
   const names = new Set(wanted.targets.map(({ name }) => name));
   const removed = former.targets.filter(({ name }) => !names.has(name));
-  if (routes.some(lacksTable) && !former.routes.some(lacksTable))
+  // A pod whose routes are too many for its config file starts without any, and must not pass for ready.
+  if (routes.some(lacksTable) && former.routes.length > 0 && !former.routes.some(lacksTable))
     return { routes: withTables(former.routes, tableOf), targets: [...wanted.targets, ...removed] };
   const calledBy = calledTargets([...wanted.targets, ...removed]);
   const needed = new Set(routes.flatMap((route) => (route.numbers ? [...calledBy(route)] : [])));
   return { routes, targets: [...wanted.targets, ...removed.filter(({ name }) => needed.has(name))] };
-}
-
-/** Whether a route names a table that the pod does not have. */
-export function lacksTable({ numbers }: RouteConfig): boolean {
-  return numbers !== undefined && numbers.table === undefined;
 }
 
 /** The routes, each with the table that it names if there is one. */

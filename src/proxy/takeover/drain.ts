@@ -5,6 +5,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MissingTables } from '../cluster/missing-tables.ts';
 import type { Peers } from '../cluster/peers.ts';
 import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
 import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
@@ -51,6 +52,7 @@ export interface DrainParts {
   readonly held: HeldRequests;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
   readonly peers: Peers;
   readonly placement: NewCallPlacement;
   readonly shards: ShardTable;
@@ -185,10 +187,20 @@ export class Drain {
     if (!this.#hasSuccessor()) {
       this.#successorSinceMs = undefined;
       if (this.#parts.mesh.isRemoved) return true;
-      return !this.#ownsCalls() || nowMs - this.#beganMs >= this.#parts.config.drain.deletionWaitMs;
+      return !this.#ownsCalls() || this.#isOverdue;
     }
-    this.#successorSinceMs ??= nowMs;
+    if (this.#successorSinceMs === undefined || this.#awaitsTables()) this.#successorSinceMs = nowMs;
     return nowMs - this.#successorSinceMs >= HANDOVER_LIMIT_MS;
+  }
+
+  get #isOverdue(): boolean {
+    return this.#runtime.monotonicMs() - this.#beganMs >= this.#parts.config.drain.deletionWaitMs;
+  }
+
+  /** Whether this pod keeps its shards, and so takes the new calls, until a successor has its number tables. */
+  #awaitsTables(): boolean {
+    const { mesh, missingTables } = this.#parts;
+    return !this.#isOverdue && mesh.alivePods().some((pod) => missingTables.isBehind(pod));
   }
 
   /** Plans to hand over all shards; true if none is left. */
@@ -198,7 +210,9 @@ export class Drain {
     const known = new Set([...shards.all, ...mesh.ownedShards()]);
     const owned = [...known].filter((shard) => mesh.owns(shard));
     const chosen = new Map(this.#chosenMoves().map((move) => [move.shard, move]));
-    const moves = owned.map((shard) => chosen.get(shard) ?? { shard, ...SHUTDOWN });
+    const moves = owned.map(
+      (shard) => chosen.get(shard) ?? { shard, ...SHUTDOWN, isOverdue: this.#isOverdue },
+    );
     handovers.plan(this.#hasSuccessor() ? moves : []);
     return owned.length === 0;
   }

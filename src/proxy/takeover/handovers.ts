@@ -6,6 +6,7 @@ import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MissingTables } from '../cluster/missing-tables.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
@@ -26,6 +27,8 @@ export interface PlannedMove {
   reason: string;
   /** `to` has just become a standby. The handover begins as soon as its copy is complete. */
   awaitsCopy?: boolean;
+  /** This pod cannot wait any longer, so one without its number tables will do. */
+  isOverdue?: boolean;
 }
 
 /** A handover that has not begun, and why. */
@@ -40,6 +43,7 @@ export interface HandoversParts {
   readonly calls: CallTable;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
   readonly rehoming: Rehoming;
   readonly sites: Sites;
   /** Called when a handover is refused, or no longer refused. */
@@ -145,7 +149,7 @@ export class Handovers {
     }
     if (work.awaitsCopy === true && !this.#isLate(work) && !mesh.standbysInSync(shard).includes(to)) return;
     work.triedMs = this.#runtime.monotonicMs();
-    const why = mesh.handOver(shard, to);
+    const why = this.#mayGet(work, to) ? mesh.handOver(shard, to) : `${to} waits for a number table`;
     if (why !== undefined) {
       this.#refuse(work, to, why);
       return;
@@ -158,11 +162,15 @@ export class Handovers {
   /** A standby in another site gets the shard only if no pod of this site stays, or none gets in sync in time. */
   #successor(work: Work): string | undefined {
     const { leaving, mesh, sites } = this.#parts;
-    const stays = (pod: string): boolean => !leaving.has(pod);
+    const stays = (pod: string): boolean => !leaving.has(pod) && this.#mayGet(work, pod);
     const staysHere = (pod: string): boolean => stays(pod) && sites.isLocal(pod);
     const local = mesh.successor(work.shard, staysHere);
     if (local !== undefined || (mesh.alivePods().some(staysHere) && !this.#isLate(work))) return local;
     return mesh.successor(work.shard, stays);
+  }
+
+  #mayGet({ isOverdue }: Work, pod: string): boolean {
+    return isOverdue === true || !this.#parts.missingTables.isBehind(pod);
   }
 
   #refuse({ shard, cause }: Work, to: string, why: string): void {

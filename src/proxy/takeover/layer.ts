@@ -78,6 +78,7 @@ export function newTakeoverLayer(below: Below): TakeoverLayer {
     changed: touchReport,
     leaving,
     mesh,
+    missingTables: cluster.missingTables,
     rehoming: jobs,
     sites,
   });
@@ -93,6 +94,7 @@ export function newTakeoverLayer(below: Below): TakeoverLayer {
       inbox,
       leaving,
       mesh,
+      missingTables: cluster.missingTables,
       owners,
       replicator,
       stalled: cluster.stalled,
@@ -319,6 +321,7 @@ function drainParts(
     held: inbound.held,
     leaving,
     mesh,
+    missingTables: cluster.missingTables,
     peers,
     placement,
     shards,

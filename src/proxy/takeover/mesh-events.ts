@@ -4,6 +4,7 @@ import type { Replicator } from '../calls/replicator.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
+import type { MissingTables } from '../cluster/missing-tables.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Dispatcher } from '../inbound/dispatcher.ts';
@@ -22,6 +23,7 @@ export interface MeshEventParts {
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
+  readonly missingTables: MissingTables;
   readonly owners: OwnerChanges;
   readonly replicator: Replicator;
   readonly stalled: StalledPods;
@@ -105,6 +107,7 @@ export class MeshEvents {
         else addresses.announce();
         return;
       case 'member':
+        this.#parts.missingTables.noteMember(effect.pod, effect.alive);
         if (!effect.alive) this.#podDied(effect.pod);
         return;
       case 'payload':

@@ -20,7 +20,10 @@ beforeEach(() => {
     { shard: 'more', group: '' },
     { shard: 'gold', group: 'premium' },
   ]);
-  placement = new NewCallPlacement(shards, mesh.view, NO_SITES, () => nowMs);
+  placement = new NewCallPlacement(
+    { mesh: mesh.view, missingTables: { at: () => false }, shards, sites: NO_SITES },
+    () => nowMs,
+  );
 });
 
 describe('a new call', () => {
@@ -132,7 +135,10 @@ describe('a new call in a cluster with sites', () => {
       else mesh.owners.set(shard, pod);
     const shards = new ShardTable(Object.keys(owners).map((shard) => ({ shard, group: '' })));
     const sites = { exist: true, own: 'fra', homeOf: siteOf, siteOf };
-    placement = new NewCallPlacement(shards, mesh.view, sites, () => nowMs);
+    placement = new NewCallPlacement(
+      { mesh: mesh.view, missingTables: { at: () => false }, shards, sites },
+      () => nowMs,
+    );
   }
 
   /** The shards that many calls get. */

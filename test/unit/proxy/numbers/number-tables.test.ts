@@ -94,9 +94,11 @@ describe('a route with numbers', () => {
     expect([HOSTS.a, HOSTS.b].map((host) => pod.sentTo(host, 'OPTIONS').length > 0)).toEqual([false, true]);
   });
 
-  test('refuses all calls while the pod has no table', () => {
+  test('refuses a call that has waited in vain for the table', () => {
     const pod = new TablePod();
-    expect([pod.call('sip:1@x'), pod.tables.missing.length]).toEqual([503, 1]);
+    expect([pod.call('sip:1@x'), pod.tables.missing.length]).toEqual([undefined, 1]);
+    pod.clock.advance(8_200);
+    expect(pod.sentTo(CALLER.address).map(({ status }) => status)).toEqual([503]);
   });
 });
 
@@ -159,9 +161,36 @@ test('a pod asks its operator for a table once, and takes only the bytes with th
   const { digest, table } = await tableOf(`${HEADER}1,b`);
   tables.expect([{ source: 'n.csv', digest }]);
   expect(await tables.put(digest, table.bytes.subarray(1))).toMatchObject({ status: 400 });
-  expect([tables.wanted, pod.call('sip:1@x')]).toEqual([[digest], 503]);
+  expect([tables.wanted, pod.call('sip:1@x')]).toEqual([[digest], undefined]);
   await tables.put(digest, table.bytes);
   tables.expect([{ source: 'n.csv', problem: 'a duplicate' }]);
   expect([tables.wanted, pod.call('sip:1@x'), tables.get(digest)]).toEqual([[], 'b', table.bytes]);
   expect(pod.tables.statuses).toEqual([{ source: 'n.csv', numbers: 1, digest, problem: 'a duplicate' }]);
+});
+
+describe('a call at a pod that waits for its first table', () => {
+  test('goes on when the table arrives', async () => {
+    const pod = new TablePod();
+    pod.call('sip:1@x');
+    pod.clock.advance(5_000);
+    await pod.write('1,a');
+    pod.clock.advance(200);
+    expect(pod.sentTo(HOSTS.a, 'INVITE')).toHaveLength(1);
+  });
+
+  test('can be cancelled', async () => {
+    const pod = new TablePod();
+    for (const method of ['INVITE', 'CANCEL']) pod.receive(requestText(method, 'sip:1@x', { branch: '1' }));
+    pod.clock.advance(1_000);
+    await pod.write('1,a');
+    pod.clock.advance(200);
+    expect(pod.sentTo(CALLER.address).map(({ status }) => status)).toEqual([100, 200, 487]);
+  });
+
+  test('also waits if the pod has started without routes, and the pod is not ready', () => {
+    const pod = new TablePod({ routes: [] });
+    pod.configure({ routes: [BY_TABLE], targets: targets('a') });
+    expect(pod.call('sip:1@x')).toBeUndefined();
+    expect(pod.tables.missing).toHaveLength(1);
+  });
 });

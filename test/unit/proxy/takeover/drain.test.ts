@@ -80,6 +80,7 @@ beforeEach(() => {
     handovers: { plan },
     held,
     leaving,
+    missingTables: pod.pod.cluster.missingTables,
     placement,
     shards,
     transactions: {

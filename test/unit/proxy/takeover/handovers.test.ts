@@ -27,6 +27,7 @@ beforeEach(() => {
     calls: table,
     changed,
     leaving,
+    missingTables: pod.pod.cluster.missingTables,
     mesh,
     rehoming,
     sites: pod.pod.base.sites,

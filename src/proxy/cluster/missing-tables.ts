@@ -1,0 +1,67 @@
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { lacksTable } from '../../schema/number-settings.ts';
+import type { RouteConfig } from '../../schema/proxy-config.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Peers } from './peers.ts';
+
+const ANNOUNCE_INTERVAL_MS = 250;
+/** How long an announcement is valid, in ms: as long as its pod may stall. */
+const TTL_MS = 5_000;
+/** A new pod may have its copies before its first announcement arrives. In ms. */
+const NEW_POD_MS = 1_000;
+
+/** The pods that cannot route new calls yet, because they wait for a number table. */
+export class MissingTables {
+  readonly #peers: Pick<Peers, 'broadcast'>;
+  readonly #monotonicMs: Runtime['monotonicMs'];
+  readonly #announcements: RepeatedTask;
+  /** Until when each of the other ones counts as waiting. */
+  readonly #untilMs = new Map<string, number>();
+  #areUsed = false;
+  #areMissingHere = false;
+
+  constructor({ monotonicMs, wheel }: Runtime, peers: Pick<Peers, 'broadcast'>) {
+    this.#peers = peers;
+    this.#monotonicMs = monotonicMs;
+    this.#announcements = new RepeatedTask(wheel, ANNOUNCE_INTERVAL_MS, () => {
+      this.#announce();
+      return this.#areMissingHere;
+    });
+  }
+
+  /** These routes are in force on this pod. */
+  follow(routes: readonly RouteConfig[]): void {
+    const wereMissing = this.#areMissingHere;
+    this.#areUsed = routes.some(({ numbers }) => numbers !== undefined);
+    this.#areMissingHere = routes.some(lacksTable);
+    if (this.#areMissingHere !== wereMissing) this.#announce();
+    if (this.#areMissingHere) this.#announcements.wake();
+  }
+
+  #announce(): void {
+    this.#peers.broadcast({ kind: 'tables', areMissing: this.#areMissingHere });
+  }
+
+  /** Another pod has announced this. */
+  learn(pod: string, areMissing: boolean): void {
+    if (areMissing) this.#untilMs.set(pod, this.#monotonicMs() + TTL_MS);
+    else this.#untilMs.delete(pod);
+  }
+
+  /** Another pod has appeared or died. */
+  noteMember(pod: string, isAlive: boolean): void {
+    if (isAlive && this.#areUsed) this.#untilMs.set(pod, this.#monotonicMs() + NEW_POD_MS);
+    else this.#untilMs.delete(pod);
+  }
+
+  /** Whether another pod is one of them. */
+  at(pod: string): boolean {
+    const untilMs = this.#untilMs.get(pod);
+    return untilMs !== undefined && this.#monotonicMs() < untilMs;
+  }
+
+  /** Whether another pod would refuse calls that this one can route. */
+  isBehind(pod: string): boolean {
+    return !this.#areMissingHere && this.at(pod);
+  }
+}
