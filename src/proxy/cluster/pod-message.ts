@@ -31,10 +31,12 @@ import {
   keyPlace,
   serverNote,
   serverSelector,
+  triedServer,
   type DrainAnswer,
   type KeyPlace,
   type ServerNote,
   type ServerSelector,
+  type TriedServer,
   type TurnAnswer,
   type TurnQuestion,
 } from './server-messages.ts';
@@ -77,6 +79,7 @@ import { siteStandingFields, type SiteStanding } from './site-standing.ts';
  * - `drainQuestion`: drain requests wait at the sender. The receiver sends a `drainAnswer`.
  * - `turnQuestion`: the sender wants to choose servers for calls. The receiver sends `servers`, and then a `turnAnswer`.
  * - `keyPlaces`: where the sender, a pod of another site, has the calls with these `keys` now.
+ * - `challenged`: the last of these servers has asked for credentials, which the receiver may get.
  * - `relays`: the working media relays in the site of the sender.
  * - `relayCommand`: the receiver gives this to a media relay that the sender must not send to, and answers `relayReply`.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.
@@ -145,6 +148,7 @@ export type PodMessage =
   | ({ kind: 'turnQuestion' } & TurnQuestion)
   | ({ kind: 'turnAnswer' } & TurnAnswer)
   | { kind: 'keyPlaces'; keys: string[]; places: KeyPlace[] }
+  | { kind: 'challenged'; key: string; tried: TriedServer[] }
   | { kind: 'relays'; notes: RelayNote[] }
   | ({ kind: 'relayCommand' } & RelayCommand)
   | ({ kind: 'relayReply' } & RelayReply)
@@ -269,6 +273,7 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   catchUp: [21, { question: [1, uint] }],
   caughtUp: [22, { question: [1, uint] }],
   cannotVote: [24, {}],
+  challenged: [71, { key: [1, ownText], tried: [2, list(triedServer)] }],
   tables: [70, { areMissing: [1, flag] }],
   drainQuestion: [41, { question: [1, uint], selectors: [2, list(serverSelector)] }],
   drainAnswer: [42, { question: [1, uint], answer: [2, drainAnswer] }],

@@ -68,6 +68,19 @@ export interface KeyPlace {
   calls: number;
 }
 
+/** A server that a request was sent to. */
+export interface TriedServer {
+  target: string;
+  address: string;
+  port: number;
+}
+
+export const triedServer: FieldType<TriedServer> = struct<TriedServer>({
+  target: [1, ownText],
+  address: [2, ownText],
+  port: [3, uint],
+});
+
 export const serverNote: FieldType<ServerNote> = struct<ServerNote>({
   target: [1, ownText],
   address: [2, ownText],

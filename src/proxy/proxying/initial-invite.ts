@@ -100,7 +100,7 @@ export class InitialInvite implements SearchUser, Setup {
   #begin(): void {
     if (this.#call.phase.name !== 'ringing') return;
     this.#runtime.metrics.callsStarted.inc();
-    this.#targets.avoidDown();
+    this.#targets.begin();
     countWithTarget(this.#parts.calls, this.#call, this.#targets);
     const { media } = this.#targets.current;
     if (media === '') this.#seekCallee(this.#invite);

@@ -53,7 +53,7 @@ export class InitialSubscribe {
   }
 
   start(): void {
-    this.#start.targets.avoidDown();
+    this.#start.targets.begin();
     this.#tryNext(this.#start.targets.current.refusal);
   }
 

@@ -137,6 +137,7 @@ function buildNewRequests(
     callLimits: admission.callLimits,
     calls: calls.table,
     cdrs: calls.cdrs,
+    challenges: routes.challenges,
     choices,
     claims: calls.claims,
     closer: calls.closer,

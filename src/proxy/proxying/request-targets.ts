@@ -5,16 +5,20 @@ import { listsStatus } from '../../schema/next-on.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
+import type { TriedServer } from '../cluster/server-messages.ts';
+import type { Challenges } from '../routes/challenges.ts';
 import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import { mayFollow, Redirects, type RedirectParts } from './redirects.ts';
+import { afterChallenge, serverOf } from './resumed-search.ts';
 
 /** Dependencies of `RequestTargets`. */
 export interface RequestTargetParts extends RedirectParts {
   readonly callLimits: CallLimits;
+  readonly challenges: Challenges;
   readonly limitReports: LimitReports;
 }
 
@@ -29,7 +33,8 @@ type TurnCause = 'failed' | 'full';
 
 /**
  * Where a request outside dialogs is sent: the addresses of its target in order, then the further targets of its route, each
- * once. Those that are down come last. The Contacts of a redirect take the place of the target that has sent it.
+ * once. Those that are down come last. The Contacts of a redirect take the place of the target that has sent it. A request
+ * that answers a challenge goes on where the one without credentials has stopped.
  */
 export class RequestTargets {
   readonly #parts: RequestTargetParts;
@@ -38,6 +43,10 @@ export class RequestTargets {
   readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
   readonly #untilMs: number;
+  /** Set if the request answers a challenge, which the last of these servers has made. */
+  readonly #triedBefore: readonly TriedServer[] | undefined;
+  /** The addresses that have got this request, except those that have redirected it. */
+  readonly #sentTo: CalleeStart[] = [];
   /** The last of the route's own targets that was looked at. */
   #route: Route | undefined;
   #current: Stop;
@@ -60,6 +69,7 @@ export class RequestTargets {
     this.#flow = flow;
     this.#route = addressee.kind === 'route' ? addressee.route : undefined;
     this.#current = { route: this.#route, destination };
+    this.#triedBefore = this.#route && parts.challenges.take(request);
   }
 
   get current(): Destination {
@@ -101,9 +111,11 @@ export class RequestTargets {
   /** Undefined if this target has no other address, or the sender has given up. */
   nextAddress(): CalleeStart | undefined {
     const index = this.#openAddress;
-    if (this.#isOver || index < 0) return undefined;
+    const hop = this.current.hops[index];
+    if (this.#isOver || !hop) return undefined;
     this.#nextAddress = index + 1;
-    return this.current.hops[index];
+    this.#sentTo.push(hop);
+    return hop;
   }
 
   /** Set if the next address of this target depends on the calls of its servers, so that {@link nextBalanced} has to choose it. */
@@ -113,7 +125,9 @@ export class RequestTargets {
 
   nextBalanced(balancing: Balancing): BalancedHop {
     const next = balancing.next(this.#tried);
-    if (next.hop) this.#tried.push(next.hop.peer);
+    if (!next.hop) return next;
+    this.#tried.push(next.hop.peer);
+    this.#sentTo.push(next.hop);
     return next;
   }
 
@@ -130,11 +144,23 @@ export class RequestTargets {
     return this.#nowMs() >= this.#untilMs;
   }
 
-  /** Leaves the first target for later if it is down. */
-  avoidDown(): void {
+  /** Chooses the first target: that of a challenger, or else one that is not down. */
+  begin(): void {
+    if (this.#triedBefore && this.#resume(this.#triedBefore.at(-1)?.target)) return;
     if (this.current.isDown !== true) return;
     this.#down.push(this.#current);
     this.turn();
+  }
+
+  /** Turns to this target; false if the route does not lead there, or it has no room. */
+  #resume(target: string | undefined): boolean {
+    this.#turnTo(this.#current);
+    let route = this.#route;
+    while (route && route.target !== target) route = route.next;
+    if (route === this.#route) return true;
+    if (!route || !this.#enter(route)) return false;
+    this.#route = route;
+    return this.#turnTo({ route, destination: this.#parts.destinations.atRoute(route, this.#request) });
   }
 
   /** Turns to the next Contact of a redirect, or else to the next target; false if there is none. */
@@ -154,7 +180,15 @@ export class RequestTargets {
     const goesOn = route?.nextOn
       ? listsStatus(route.nextOn, status) && this.#goOn()
       : this.#goesOnAfter(status);
-    return goesOn ? relayedStatus(status) : undefined;
+    if (goesOn) return relayedStatus(status);
+    if (route && (status === 401 || status === 407)) this.#noteChallenge();
+    return undefined;
+  }
+
+  /** The former challenger has not failed, unless it has got this request, too. */
+  #noteChallenge(): void {
+    const failed = this.#triedBefore?.slice(0, -1) ?? [];
+    this.#parts.challenges.add(this.#request, [...failed, ...this.#sentTo.map(serverOf)]);
   }
 
   /** After a status in `nextOn`, another phone may ring. False if there is nothing left to try. */
@@ -175,6 +209,7 @@ export class RequestTargets {
   }
 
   #follow(response: SipMessage, from: Route): number | undefined {
+    this.#sentTo.pop();
     this.#redirects ??= new Redirects(this.#parts, this.#request, this.#flow);
     const result = this.#redirects.add(response, from);
     if (result === 'unlisted' && this.#redirects.waiting.length === 0) return undefined;
@@ -187,7 +222,8 @@ export class RequestTargets {
 
   #turnTo(next: Stop | undefined): boolean {
     if (!next) return false;
-    this.#current = next;
+    const tried = this.#triedBefore;
+    this.#current = tried ? { ...next, destination: afterChallenge(next.destination, tried) } : next;
     this.#nextAddress = 0;
     this.#tried = [];
     return true;

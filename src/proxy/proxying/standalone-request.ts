@@ -68,7 +68,7 @@ export class StandaloneRequest {
   }
 
   start(): void {
-    this.#targets.avoidDown();
+    this.#targets.begin();
     this.#tryNext(this.#targets.current.refusal ?? 503);
   }
 

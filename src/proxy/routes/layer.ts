@@ -6,6 +6,7 @@ import type { ClusterLayer } from '../cluster/layer.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import { Balancer } from './balancer.ts';
+import { Challenges } from './challenges.ts';
 import { Credentials } from './credentials.ts';
 import { Destinations } from './destinations.ts';
 import { KeyPlaces } from './key-places.ts';
@@ -17,6 +18,7 @@ import { Targets } from './targets.ts';
 /** Where requests go: routes, targets and next hops, and what the pod needs to be known at a target. */
 export interface RoutesLayer {
   readonly balancer: Balancer;
+  readonly challenges: Challenges;
   readonly credentials: Credentials;
   readonly destinations: Destinations;
   readonly keyPlaces: KeyPlaces;
@@ -66,6 +68,7 @@ export function newRoutesLayer({ base, transport, cluster, transactions }: Below
   const balancer = new Balancer({ keyPlaces, paused, servers: targets.servers, sites });
   const layer: RoutesLayer = {
     balancer,
+    challenges: newChallenges(cluster, runtime.monotonicMs),
     credentials,
     destinations: new Destinations({ addresses, balancer, nextHops, paused, targets }),
     keyPlaces,
@@ -89,6 +92,14 @@ export function newRoutesLayer({ base, transport, cluster, transactions }: Below
   };
   followConfig(layer, base);
   return layer;
+}
+
+function newChallenges({ inbox, peers }: ClusterLayer, nowMs: () => number): Challenges {
+  const challenges = new Challenges(peers, nowMs);
+  inbox.on('challenged', (_from, { key, tried }) => {
+    challenges.learn(key, tried);
+  });
+  return challenges;
 }
 
 function followConfig(

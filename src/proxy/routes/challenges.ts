@@ -1,0 +1,60 @@
+import { hash } from 'node:crypto';
+import { H, type SipMessage } from '../../sip/index.ts';
+import type { Peers } from '../cluster/peers.ts';
+import type { TriedServer } from '../cluster/server-messages.ts';
+
+/** How long the sender of a request has to answer a challenge, in ms. */
+const TTL_MS = 32_000;
+/** Beyond this number, the oldest challenge is forgotten. */
+const MAX_CHALLENGES = 10_000;
+/** Of more servers that one request has tried, the first ones are forgotten. */
+const MAX_TRIED = 32;
+
+/**
+ * The servers that requests have tried until one of them asked for credentials. Only that one knows its nonce (RFC 3261 §22.2), and each of
+ * the others would answer with a challenge of its own, without end.
+ */
+export class Challenges {
+  readonly #peers: Pick<Peers, 'broadcast'>;
+  readonly #nowMs: () => number;
+  /** The oldest first. */
+  readonly #open = new Map<string, { tried: readonly TriedServer[]; untilMs: number }>();
+
+  constructor(peers: Pick<Peers, 'broadcast'>, nowMs: () => number) {
+    this.#peers = peers;
+    this.#nowMs = nowMs;
+  }
+
+  /** The last of these servers has challenged a request. If it was the first, any pod would choose it again, and need not be told. */
+  add(request: SipMessage, servers: readonly TriedServer[]): void {
+    const key = keyOf(request);
+    const tried = servers.slice(-MAX_TRIED);
+    this.learn(key, tried);
+    if (tried.length > 1) this.#peers.broadcast({ kind: 'challenged', key, tried });
+  }
+
+  learn(key: string, tried: readonly TriedServer[]): void {
+    const nowMs = this.#nowMs();
+    this.#open.delete(key);
+    for (const [oldest, { untilMs }] of this.#open) {
+      if (untilMs > nowMs && this.#open.size < MAX_CHALLENGES) break;
+      this.#open.delete(oldest);
+    }
+    this.#open.set(key, { tried, untilMs: nowMs + TTL_MS });
+  }
+
+  /** The servers that a request with credentials has tried without them; undefined for any other request. */
+  take(request: SipMessage): readonly TriedServer[] | undefined {
+    if (this.#open.size === 0) return undefined;
+    if ((request.get(H.Authorization) ?? request.get(H.ProxyAuthorization)) === undefined) return undefined;
+    const key = keyOf(request);
+    const found = this.#open.get(key);
+    this.#open.delete(key);
+    return found && found.untilMs > this.#nowMs() ? found.tried : undefined;
+  }
+}
+
+/** Some phones change their tag when they add credentials. */
+function keyOf({ callId, method }: SipMessage): string {
+  return hash('sha256', `${method} ${callId}`, 'base64url');
+}
