@@ -11,7 +11,7 @@ import { isWithheld, noteWithheld } from './withheld-identity.ts';
 
 /** An in-dialog request that the pod itself sends on one leg. */
 export interface LegRequest {
-  method: 'INVITE' | 'UPDATE' | 'ACK' | 'BYE' | 'PRACK' | 'OPTIONS' | 'SUBSCRIBE' | 'NOTIFY';
+  method: 'INVITE' | 'UPDATE' | 'ACK' | 'BYE' | 'PRACK' | 'OPTIONS' | 'INFO' | 'SUBSCRIBE' | 'NOTIFY';
   hop: Hop;
   /** CSeq number: from `takeCSeq`, for an ACK the one of its INVITE. */
   cseq: number;
