@@ -14,11 +14,13 @@ import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
 import { type ExchangeParts, type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import { saveChanges } from './save-changes.ts';
+import type { ReconnectedCallers } from './reconnected-callers.ts';
 
 /** Dependencies of `InDialogRequests`. */
 export interface InDialogParts extends ExchangeParts {
   readonly consents: Consents;
   readonly formerLegs: FormerLegs;
+  readonly reconnected: ReconnectedCallers;
   readonly send: Send;
 }
 
@@ -53,7 +55,10 @@ export class InDialogRequests {
   #begin({ call, from, server, postpone }: Omit<ExchangeStart, 'back' | 'request'>): void {
     const { consents, listeners, rehoming, responder } = this.#parts;
     const { request } = server;
-    if (request.method === 'INVITE') responder.respond(server, 100);
+    if (request.method === 'INVITE') {
+      responder.respond(server, 100);
+      this.#parts.reconnected.watch(call, from, server);
+    }
     const refusal = statusOfRefusal(call, from, request) ?? rehoming.refusal(call, from, request);
     if (refusal !== undefined) {
       responder.respond(server, refusal);

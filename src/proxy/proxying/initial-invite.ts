@@ -31,6 +31,7 @@ import { type ExclusiveInviteParts, ExclusiveInvite } from './exclusive-invite.t
 import { Forks } from '../calls/forks.ts';
 import { LateAnswers } from './late-answers.ts';
 import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
+import type { ReconnectedCallers } from './reconnected-callers.ts';
 import { repeatAnswer } from './repeated-answer.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { RETRY_AFTER, type Responder } from './responder.ts';
@@ -41,6 +42,7 @@ export interface InitialInviteParts extends CalleeSearchParts, ExclusiveInvitePa
   readonly consents: Consents;
   readonly limitReports: LimitReports;
   readonly media: MediaSessions;
+  readonly reconnected: ReconnectedCallers;
   readonly replicator: Replicator;
   readonly requests: OwnRequests;
   readonly responder: Responder;
@@ -90,6 +92,7 @@ export class InitialInvite implements SearchUser, Setup {
   /** Sends the INVITE to the first target. Only over UDP does a caller repeat it. */
   start({ isLate, isResumed }: NewCall): void {
     this.#parts.responder.respond(this.#server, TRYING);
+    this.#parts.reconnected.watch(this.#call, 0, this.#server);
     this.#server.cancel = (cancel) => {
       this.#exclusive.beforeCancelling(cancel, this.#cancel.bind(this, cancel));
     };

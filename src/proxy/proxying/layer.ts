@@ -15,6 +15,7 @@ import { CallTimers } from './call-timers.ts';
 import { InDialogRequests } from './in-dialog.ts';
 import { NewRequests } from './new-requests.ts';
 import { PhoneLegs } from './phone-legs.ts';
+import { ReconnectedCallers } from './reconnected-callers.ts';
 import { Responder } from './responder.ts';
 import { TargetChoices } from './target-choices.ts';
 
@@ -63,10 +64,11 @@ export function newProxyingLayer(below: Below): ProxyingLayer {
     { calls: calls.table, flowSearch: phones.flowSearch, mesh: cluster.mesh, routes: routes.table },
     base.runtime.monotonicMs,
   );
+  const reconnected = buildReconnectedCallers(below);
   return {
     choices,
-    inDialog: buildInDialogRequests(below, responder),
-    newRequests: buildNewRequests(below, responder, choices),
+    inDialog: buildInDialogRequests(below, responder, reconnected),
+    newRequests: buildNewRequests(below, responder, choices, reconnected),
     responder,
     timers: new CallTimers(base.runtime, {
       calls: calls.table,
@@ -86,9 +88,20 @@ export function newProxyingLayer(below: Below): ProxyingLayer {
   };
 }
 
+function buildReconnectedCallers({ base, cluster, routes, transactions }: Below): ReconnectedCallers {
+  return new ReconnectedCallers({
+    mesh: cluster.mesh,
+    reconnections: cluster.reconnections,
+    routes: routes.table,
+    transactions: transactions.table,
+    wheel: base.runtime.wheel,
+  });
+}
+
 function buildInDialogRequests(
   { base, transport, cluster, transactions, routes, media, calls, rehoming, replacement }: Below,
   responder: Responder,
+  reconnected: ReconnectedCallers,
 ): InDialogRequests {
   return new InDialogRequests(base.runtime, {
     absent: calls.absent,
@@ -104,6 +117,7 @@ function buildInDialogRequests(
     mesh: cluster.mesh,
     nextHops: routes.nextHops,
     otherSites: cluster.otherSites,
+    reconnected,
     rehoming: rehoming.jobs,
     replaced: calls.replaced,
     replacements: replacement.jobs,
@@ -132,6 +146,7 @@ function buildNewRequests(
   }: Below,
   responder: Responder,
   choices: TargetChoices,
+  reconnected: ReconnectedCallers,
 ): NewRequests {
   return new NewRequests(base.runtime, {
     callLimits: admission.callLimits,
@@ -156,6 +171,7 @@ function buildNewRequests(
     metrics: base.runtime.metrics,
     peers: cluster.peers,
     placement: cluster.placement,
+    reconnected,
     reconnections: cluster.reconnections,
     refreshes: phones.refreshes,
     registrationRoom: phones.room,

@@ -1,5 +1,6 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { SipMessage, TimerName } from '../../sip/index.ts';
+import type { Flow } from '../transport/flow.ts';
 import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import type { TransactionAccount } from './transaction-bytes.ts';
 
@@ -32,6 +33,8 @@ export interface Running {
   /** Whether a received INVITE has had a final response. */
   isAnswered: boolean;
   isOver: boolean;
+  /** Set if the sender of a received request has another flow by now. */
+  newFlow?: Flow;
 }
 
 /** A transaction that has no user and no timers yet. */

@@ -155,6 +155,13 @@ export class Transactions {
     this.#measure(running);
   }
 
+  /** Sends the last response and all later ones along another flow, too. A pod that has forwarded the request still waits for them. */
+  respondAlong(key: string, flow: Flow, last: string): void {
+    const running = this.#servers.get(key);
+    if (running) running.newFlow = flow;
+    this.#send(flow, last);
+  }
+
   /** Drops an INVITE that has got its 2xx and needs no other response, and what its CANCEL would have called. */
   release(server: ServerHandle): void {
     const running = this.#runningOf(server);
@@ -318,6 +325,7 @@ export class Transactions {
     // A response that could not be sent changes nothing (RFC 6026 §8.8), so its failure is not reported.
     if (running.user === undefined) {
       this.#send(running.handle.flow, text);
+      if (running.newFlow) this.#send(running.newFlow, text);
       if (running.handle.tx.kind === 'invite-server') this.#repeatToSentBy(running, text);
       return;
     }
