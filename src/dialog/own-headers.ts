@@ -13,6 +13,11 @@ import {
 const PREFIX = 'x-rehome-';
 const FILTER = new HeaderFilter([`${PREFIX}*`]);
 
+/** Whether a header is one that only a pod may send to a server. */
+export function isOwnHeader(name: string): boolean {
+  return name.toLowerCase().startsWith(PREFIX);
+}
+
 /** A message without its `X-Rehome-*` headers. They are between a pod and a server, so no endpoint gets those of another one. */
 export function withoutOwnHeaders(message: SipMessage): SipMessage {
   const rest = hasOwnHeader(message) ? FILTER.apply(message) : message;

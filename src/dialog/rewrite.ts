@@ -16,6 +16,7 @@ import {
   type AddressRewrite,
   type Rewritten,
 } from './address-rewrite.ts';
+import { isOwnHeader } from './own-headers.ts';
 
 /** How requests are changed on their way to a target. */
 export interface Rewrite {
@@ -97,7 +98,7 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
   }
   if (!message.isRequest) return;
   for (const { firstHeaders, setHeaders } of rewrites) {
-    for (const { name, value } of setHeaders) edit.setNamed(name, value);
+    for (const { name, value } of setHeaders) if (!isOwnHeader(name)) edit.setNamed(name, value);
     if (firstHeaders && message.toTag === '') setLines(edit, firstHeaders);
   }
 }
@@ -105,8 +106,8 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
 function setLines(edit: MessageEdit, lines: readonly HeaderLine[]): void {
   for (const header of new Set(lines.map(([each]) => each))) {
     const values = lines.filter(([each]) => each === header).map(([, value]) => value);
-    if (typeof header === 'string') edit.setNamed(header, values.join(', '));
-    else edit.setAll(header, values);
+    if (typeof header !== 'string') edit.setAll(header, values);
+    else if (!isOwnHeader(header)) edit.setNamed(header, values.join(', '));
   }
 }
 
