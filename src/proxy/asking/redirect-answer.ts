@@ -56,7 +56,9 @@ export function readRedirectAnswer(
 
 function followRedirect(response: SipMessage, call: AskedCall, parts: RedirectAnswerParts): TargetChoice {
   const { invite, route } = call;
-  const identities = [...response.all(H.Identity), ...response.allNamed('X-Identity')];
+  const identities = [...response.all(H.Identity), ...response.allNamed('X-Identity')].filter(
+    (each) => each !== '',
+  );
   const asserted = response.list(H.PAssertedIdentity);
   const verstat = [...asserted, response.from].map(verstatOf).find((each) => each !== '');
   const firstHeaders = [

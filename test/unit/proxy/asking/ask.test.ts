@@ -48,6 +48,13 @@ describe('the redirect server', () => {
     expect(pod.decisions.join()).toContain('hook chose agents: ask got 302, Identity leads to target agents');
   });
 
+  test('adds no empty Identity to the call', () => {
+    const pod = asking();
+    pod.call();
+    pod.respond(SIGNER, 302, [H.Identity, ''], ['X-Identity', ' ']);
+    expect(pod.inviteAt(PBX).all(H.Identity)).toEqual([]);
+  });
+
   test('gets a large INVITE over TCP', () => {
     const pod = asking();
     pod.connections.add(`${SIGNER}:5060`);
