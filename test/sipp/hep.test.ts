@@ -94,9 +94,13 @@ test(
       await configure({ address: `localhost:${String(collector.port)}`, transport: 'TCP' }, 'HEP turned on');
       await configure({ address: 'no address' }, 'CONFIG_RELOAD');
       const callId = await makeCall();
-      await until(() => collector.packets.some(({ kind }) => kind === 60), WITHIN_MS, 'the CDR');
+      await until(
+        () => collector.packets.some(({ payload }) => payload.startsWith('{"cdr"')),
+        WITHIN_MS,
+        'the CDR',
+      );
       const kinds = collector.packets.map(({ correlationId, kind }) => `${correlationId} ${String(kind)}`);
-      expect(new Set(kinds)).toEqual(new Set([`${callId} 1`, `${callId} 100`, `${callId} 60`]));
+      expect(new Set(kinds)).toEqual(new Set([`${callId} 1`, `${callId} 100`]));
 
       await configure(undefined, 'HEP turned off');
       const before = await metricOf(pod, 'rehome_hep_packets_total');
@@ -117,7 +121,11 @@ test(
       steered.steering.shared.capture = { hep: { address: `127.0.0.1:${String(collector.port)}` } };
       await steered.tellAll();
       const callId = await makeCall();
-      await until(() => collector.packets.some(({ kind }) => kind === 60), WITHIN_MS, 'the CDR');
+      await until(
+        () => collector.packets.some(({ payload }) => payload.startsWith('{"cdr"')),
+        WITHIN_MS,
+        'the CDR',
+      );
       const script = '"$0" trace --url "$1" --call-id "$2" -o pcap | tshark -n -r - -T fields -e sip.CSeq';
       const read = execFileSync('sh', ['-c', script, REHOME, pod.url, callId], {
         encoding: 'utf8',

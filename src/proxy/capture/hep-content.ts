@@ -37,11 +37,11 @@ export function decisionContent(
   };
 }
 
-/** A CDR, given as its line of JSON. */
+/** A CDR, given as its line of JSON. It is a log, because Homer takes the type for CDRs for a report of media quality. */
 export function cdrContent(line: string, atMs: number, pod: PeerAddress): HepContent {
   const payload = Buffer.from(line).toString('latin1');
   return {
-    kind: PAYLOAD.cdr,
+    kind: PAYLOAD.log,
     atMs,
     protocol: 'UDP',
     source: pod,

@@ -3,7 +3,7 @@ import { fnv1a } from '../../../common/fnv.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
 
 /** The kinds of payload. Collectors know 100, although the specification does not list it. */
-export const PAYLOAD = { sip: 1, cdr: 60, log: 100 } as const;
+export const PAYLOAD = { sip: 1, log: 100 } as const;
 
 /** The types of chunks in HEP version 3. */
 const CHUNK = {

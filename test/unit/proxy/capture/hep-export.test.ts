@@ -41,7 +41,7 @@ describe('HepExport', () => {
     pod.arrive(requestText('INVITE', 'sip:c@203.0.113.1'));
     expect(await messages()).toEqual(['INVITE', 'SIP/2.0', 'INVITE']);
     const [cdr, ...others] = collector.packets.toReversed();
-    expect(cdr).toMatchObject({ kind: 60, correlationId: 'last-ü', sender: 'a' });
+    expect(cdr).toMatchObject({ kind: 100, correlationId: 'last-ü', sender: 'a' });
     expect(new Set(others.map(({ correlationId }) => correlationId))).toEqual(new Set(['x']));
     expect(others).toContainEqual(
       expect.objectContaining({ kind: 100, payload: expect.stringMatching(/^route: /) }),
