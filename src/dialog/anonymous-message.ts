@@ -1,5 +1,15 @@
 import { dialledNumber, MIN_PUBLIC_DIGITS } from '../common/phone-number.ts';
-import { H, headerId, parseUri, splitList, uriOf, type HeaderId } from '../sip/index.ts';
+import {
+  H,
+  headerId,
+  parseUri,
+  splitList,
+  uriOf,
+  uriParamName,
+  usersIn,
+  withoutUser,
+  type HeaderId,
+} from '../sip/index.ts';
 import { ANONYMOUS_URI } from './address-rewrite.ts';
 import type { Rewrite } from './rewrite.ts';
 import { numberIn, unescaped } from './uri-number.ts';
@@ -47,8 +57,8 @@ const NEEDED: ReadonlySet<HeaderId> = new Set([
   H.ProxyAuthenticate,
 ]);
 const FREE_TEXT: readonly HeaderId[] = [H.Other, H.Subject];
-/** A parameter of the pod's Contact that comes from the endpoint. */
-const PARAMETER = /;(?!rh=|transport=)(?:"[^"]*"|[^;>"])*/g;
+/** The parameters of the pod's Contact that do not come from the endpoint. */
+const OWN_PARAMETERS = ['rh', 'transport'];
 
 /** From without its tag, for a caller who withholds it (RFC 3323 §4.1.1.3). An account that a rule has put there stays: trunks need it. */
 export function anonymousFrom(from: string, { addresses, rewrites }: Withheld): string {
@@ -98,9 +108,10 @@ function isShown({ id, name, value }: Field, users: readonly string[], withheld:
 }
 
 function ownContact(line: string, users: readonly string[]): string {
-  return line
-    .replace(/(<sips?:)[^@<>]*@/, '$1')
-    .replace(PARAMETER, (parameter) => (showsAny(parameter, users, true) ? '' : parameter));
+  return withoutUser(
+    line,
+    (each) => OWN_PARAMETERS.includes(uriParamName(each)) || !showsAny(each, users, true),
+  );
 }
 
 /** A public number is known by its last digits, which are the same in all formats. */
@@ -123,9 +134,7 @@ function userOf(address: string): string {
 function showsAny(value: string, users: readonly string[], isFreeText: boolean): boolean {
   const text = unescaped(value);
   const digits = dialledNumber(text);
-  const words = isFreeText
-    ? text.split(/[^\w.+-]/)
-    : Array.from(text.matchAll(/(?:sips?|tel):([^@;>:]*)/g), ([, user]) => user);
+  const words = isFreeText ? text.split(/[^\w.+-]/) : usersIn(text);
   return users.some((user) =>
     user.length === MIN_PUBLIC_DIGITS && /^\d+$/.test(user) ? digits.includes(user) : words.includes(user),
   );

@@ -1,5 +1,5 @@
 import { dialledNumber, inContext, isLongNumber } from '../common/phone-number.ts';
-import { parseUri, uriParam, withUser, type SipUri } from '../sip/index.ts';
+import { parseUri, phoneContexts, uriParam, userParams, withUser, type SipUri } from '../sip/index.ts';
 
 // Routes, tables, hooks, hash keys and rewriting all read the number in a URI here, so that no spelling takes it past one of them.
 
@@ -8,7 +8,6 @@ export type UserOfUri = Pick<SipUri, 'scheme' | 'text' | 'user'>;
 
 /** Receivers disagree on whether this is a digit (RFC 3966 §5.1.1) or a trunk prefix that is not dialled. */
 const BRACKETED_ZERO = /(?:\(|%28)(?:0|%30)(?:\)|%29)/;
-const CONTEXT = /;phone-context=([^;@?:]*)/g;
 
 /**
  * The telephone number in a URI without escapes, separators and parameters; undefined for other users. In a short one, such as `100-1`,
@@ -20,9 +19,12 @@ export function numberIn({ scheme, text, user }: UserOfUri): string | undefined 
   const number = dialledNumber(written);
   if (/^[+0]\d/.test(number)) return number;
   if (!/^\+?[\d*#]+$/.test(number)) return undefined;
-  const isDeclared = scheme === 'tel' || uriParam(text, 'user')?.toLowerCase() === 'phone';
   const isEvident = number === written || written.includes('(') || isLongNumber(written);
-  return isDeclared || isEvident || contextsIn(text).length > 0 ? number : undefined;
+  return isEvident || scheme === 'tel' || declaresNumber(text) ? number : undefined;
+}
+
+function declaresNumber(uri: string): boolean {
+  return uriParam(uri, 'user')?.toLowerCase() === 'phone' || contextsIn(uri).length > 0;
 }
 
 /** The global number that a local one makes with the prefix in its `phone-context` (RFC 3966 §5.1.5); undefined for all others. */
@@ -39,10 +41,10 @@ export function wholeNumberIn(text: string): string | undefined {
   return /^\+?\d+$|^(?:\+|0\d{6})[!-~]+$/.test(number ?? '') ? number : undefined;
 }
 
-/** The different values of `phone-context` in a URI. Senders write it before or after the host. */
+/** The different values of `phone-context` in a URI. */
 export function contextsIn(uri: string): string[] {
   if (!/phone-context|%/i.test(uri)) return [];
-  return [...new Set(Array.from(unescaped(uri).matchAll(CONTEXT), ([, context = '']) => context))];
+  return [...new Set(phoneContexts(unescaped(uri)))];
 }
 
 /** Whether a URI or an address has `(0)`. */
@@ -62,7 +64,7 @@ export function withNumber({ text, user }: UserOfUri, prefix: string, number: st
     /[^\w+*,]/g,
     (sign) => `%${sign.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
-  return withUser(text, prefix + escaped + (/(?:;|%3b).*/i.exec(user)?.[0] ?? ''));
+  return withUser(text, prefix + escaped + userParams(user));
 }
 
 /** The text in lower case, with each escape replaced by its byte. */

@@ -95,7 +95,7 @@ function privacySetBy({ firstHeaders = [], setHeaders }: Rewrite): string[] {
 /** Endpoints that do not know Privacy say it in From or Remote-Party-ID. */
 function isAnonymous({ remote, remotePartyId }: Party, privacy: string): boolean {
   return (
-    /;\s*privacy\s*=\s*"?(?:full|uri|on)/i.test(remotePartyId) ||
+    splitList(remotePartyId).some((value) => /full|uri|^on/i.test(headerParam(value, 'privacy') ?? '')) ||
     (ANONYMOUS.test(remote) && !names(privacy, ['none']))
   );
 }

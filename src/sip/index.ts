@@ -20,6 +20,7 @@ export { H, headerId, headerName, type HeaderId, type HeaderLine } from './heade
 export { isGroupAddress, parseHostPort } from './host.ts';
 export { identifyingPart } from './identifying-part.ts';
 export { masked, maskCredentials } from './mask-credentials.ts';
+export { maskInput } from './mask-input.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
 export { MessageEdit } from './message-edit.ts';
 export type { MessageSource } from './message-source.ts';
@@ -78,6 +79,7 @@ export {
   type SipUri,
 } from './uri.ts';
 export { isSameDestination, isSameHost, isSameUri } from './uri-equality.ts';
+export { phoneContexts, userParams, usersIn, withoutUser } from './user-part.ts';
 export { verstatOf, withVerstat } from './verstat.ts';
 export { parseVia, type Via } from './via.ts';
 export {

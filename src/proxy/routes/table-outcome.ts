@@ -1,4 +1,5 @@
 import { globalNumberIn } from '../../dialog/uri-number.ts';
+import { dialledIn } from '../../numbers/number-keys.ts';
 import type { NumbersConfig } from '../../schema/number-settings.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { calledBy } from './matching/called.ts';
@@ -42,7 +43,7 @@ export function globalNumberFor(
 }
 
 function digitsIn(number: string): number {
-  return number.replace(/^00|;.*|\D/gs, '').length;
+  return dialledIn(number).replace(/^00|\D/g, '').length;
 }
 
 /** What a table adds to the key of its route, of which it is a condition. It stays the same when a ConfigMap is added. */
