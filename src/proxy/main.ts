@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { maskSecrets } from '../dialog/mask-secrets.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
@@ -70,7 +71,7 @@ interface ProxyProcess {
 
 /** Runs a proxy until SIGTERM or SIGINT, or until its cluster gives it up, then drains and stops it. Returns the exit code. */
 export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<number> {
-  const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod });
+  const log = newLogger(written.log.level, { cluster: written.cluster, pod: written.pod }, maskSecrets);
   const runtime = newRuntime(log, new ProxyMetrics(), (cdr) => {
     writeToOutput(cdr);
     built.hep.sendCdr(cdr);

@@ -13,12 +13,16 @@ export interface OutputMetrics {
   onScrape(sample: () => void): void;
 }
 
-/** Returns a logger that writes one JSON object per line to standard output. */
-export function newLogger(level: string, fields: Record<string, unknown>): Logger {
+/** Returns a logger that writes one JSON object per line to standard output, after `mask` has taken the secrets out. */
+export function newLogger(
+  level: string,
+  fields: Record<string, unknown>,
+  mask = (line: string): string => line,
+): Logger {
   const stream = new Writable({
     decodeStrings: false,
     write: (line: string, _encoding, done) => {
-      standardOutput().write('log', line.trimEnd());
+      standardOutput().write('log', mask(line.trimEnd()));
       done();
     },
   });

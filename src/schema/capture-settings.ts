@@ -1,7 +1,7 @@
 import { parsePeer, PEER, type AddressAndPort } from './address.ts';
 import { memorySize } from './memory-size.ts';
 import { list, MAX_ENTRIES, object, type Schema, type ValueOf } from './schema.ts';
-import { choice, host, line, matching, text } from './schema-value.ts';
+import { choice, flag, host, line, matching, text } from './schema-value.ts';
 
 const HEP_PORT = 9060;
 const MAX_CA_LENGTH = 32_768;
@@ -51,6 +51,11 @@ export const capture = {
     recent: {
       schema: memorySize,
       doc: 'Memory in which each pod keeps its recent messages and decisions for `rehome trace`, such as `64Mi`; 0 keeps none. A pod takes at most an eighth of its memory limit. Default: 16Mi, or 1/32 of the memory limit if that is less.',
+      optional: true,
+    },
+    maskInput: {
+      schema: flag,
+      doc: 'Masks the bodies of INFO requests and the digits of KPML, which may be PINs, and `X-Rehome-State`, before a message is kept for traces or sent as HEP. Default: false.',
       optional: true,
     },
     hep: {

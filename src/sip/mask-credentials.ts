@@ -17,9 +17,9 @@ const SECRETS: readonly RegExp[] = [
     String.raw`((?:${SECRET_NAME})(?<=^[ \t]*[\w-]{1,64})[\w-]{0,40}[ \t]*:(?!\s*digest\s)(?:\s*(?:basic|bearer)\b)?)(${FOLDED})`,
   ),
   // Parameters, including the address of a phone at its push service (RFC 8599 §8.7).
-  new RegExp(String.raw`([;?&][\w.-]{0,40}(?:${SECRET_NAME}|pn-prid|pn-tok)="?)([^\s;&>,"\\]+)`),
+  new RegExp(String.raw`([;?&][\w.-]{0,40}(?:${SECRET_NAME}|pn-prid|pn-tok|pwd)=(?:\\?")?)([^\s;&>,"\\]+)`),
   // The password in a URI (RFC 3261 §19.1.1).
-  /((?:sips?:|:\/\/)[^\s:@<>"]{1,256}:)([^\s:;?/@<>"]{1,256})(?=@)/,
+  /((?:sips?:|:\/\/)[^\s:@<>"]*:)([^\s:;?/@<>"]+)(?=@)/,
   // SDP: keys of SRTP (RFC 4568 §6.1), ICE (RFC 8839 §5.4), MIKEY (RFC 4567 §3.1) and k= (RFC 4566 §5.12).
   /(inline:[ \t]*|ice-pwd:[ \t]*|key-mgmt:[ \t]*\w+[ \t]+)([^\s|;"\\]+)/,
   /^(k=(?:clear:|base64:|uri:)?)(.+)/,

@@ -230,6 +230,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },
     capture: {
       recent: '32Mi',
+      maskInput: true,
       hep: {
         address: 'homer.monitoring:9061',
         transport: 'TLS',

@@ -1,4 +1,5 @@
 import { formatHostPort } from '../../common/host-port.ts';
+import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../../schema/pod-report.ts';
@@ -65,9 +66,9 @@ function reportLeg(call: Call, leg: LegIndex, rehoming: Rehoming, nowMs: number)
     call.record.legs[leg];
   return {
     side: leg === 0 ? 'caller' : 'callee',
-    party: userAtHost(uriOf(remote)),
+    party: userAtHost(maskSecrets(uriOf(remote))),
     callId,
-    remoteTarget,
+    remoteTarget: maskSecrets(remoteTarget),
     address: formatHostPort(peer.address, peer.port),
     listener,
     transport,

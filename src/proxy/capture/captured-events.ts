@@ -1,6 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/trace-report.ts';
-import { callIdIn, flat } from '../../sip/index.ts';
+import { callIdIn, flat, maskInput } from '../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
@@ -24,6 +24,8 @@ export interface CapturedEventParts {
 
 /** Gives every message and decision of the pod to the buffer of recent events, and to whoever listens. */
 export class CapturedEvents implements MessageTap, DecisionTap {
+  /** `capture.maskInput` */
+  masksInput = false;
   readonly #runtime: Runtime;
   readonly #parts: CapturedEventParts;
   /** The caller's Call-ID, by the one that hides it. */
@@ -43,12 +45,14 @@ export class CapturedEvents implements MessageTap, DecisionTap {
     };
   }
 
-  received(text: string, flow: Flow): void {
+  received(message: string, flow: Flow): void {
+    const text = this.masksInput ? maskInput(message) : message;
     this.#parts.recent.received(text, flow);
     this.#showMessage('received', text, flow);
   }
 
-  sent(text: string, flow: Flow): void {
+  sent(message: string, flow: Flow): void {
+    const text = this.masksInput ? maskInput(message) : message;
     this.#parts.recent.sent(text, flow);
     this.#showMessage('sent', text, flow);
   }

@@ -34,6 +34,7 @@ export function newCaptureLayer({ base, transport, cluster, calls: { table: call
   const share = memory.shares.recent;
   live.follow(['capture'], ({ capture }) => {
     const bytes = capture?.recent ?? Math.min(DEFAULT_BYTES, DEFAULT_PART * share);
+    events.masksInput = capture?.maskInput === true;
     recent.resize(Math.min(bytes, share));
   });
   wire.tap(events);

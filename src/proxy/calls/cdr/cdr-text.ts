@@ -1,3 +1,4 @@
+import { maskSecrets } from '../../../dialog/mask-secrets.ts';
 import { splitList, uriBracket, uriOf } from '../../../sip/index.ts';
 
 /** Longer strings from endpoints are cut off. */
@@ -9,24 +10,35 @@ const SEPARATOR = ', ';
 const AROUND_NAME = 3;
 /** The start of a UTF-8 sequence without its end. */
 const CUT_CHARACTER = /(?:[\xc0-\xff]|[\xe0-\xff][\x80-\xbf]|[\xf0-\xff][\x80-\xbf]{2})$/;
+/** Most values are words or an address without password, parameters and token, and need no search for secrets. */
+const PLAIN = /^[^:=]{0,32}(?::[^:=@]{0,32}@[^:=@]{1,32}(?::\d+\W?)?)?$/;
 
-/** A string of an endpoint. SIP messages are read as Latin-1, so that no byte is lost, but their text is UTF-8. */
+/** A string of an endpoint for a CDR or a list. It is masked before it is cut, or the rest of a secret would not be found. */
 export function textOf(text: string): string {
+  return unmaskedTextOf(withoutSecrets(text));
+}
+
+function withoutSecrets(text: string): string {
+  return PLAIN.test(text) ? text : maskSecrets(text);
+}
+
+/** The same for a Call-ID, by which calls are found. SIP messages are read as Latin-1, so that no byte is lost, but their text is UTF-8. */
+export function unmaskedTextOf(text: string): string {
   const bounded = cut(text, MAX_TEXT);
   return /[\u0080-\u00ff]/.test(bounded) ? Buffer.from(bounded, 'latin1').toString() : bounded;
 }
 
 /** An address of an endpoint. If it is too long, it loses the end of its display name first, and the start of its URI last. */
 export function addressOf(value: string): string {
-  return textOf(shortened(value, MAX_TEXT));
+  return unmaskedTextOf(shortened(withoutSecrets(value), MAX_TEXT));
 }
 
 /** A list of addresses. If it is too long, each gets the same room. */
 export function addressesOf(list: string): string {
   if (list.length <= MAX_TEXT) return textOf(list);
-  const values = splitList(list).slice(0, MAX_ADDRESSES);
+  const values = splitList(withoutSecrets(list)).slice(0, MAX_ADDRESSES);
   const room = Math.floor((MAX_TEXT + SEPARATOR.length) / values.length) - SEPARATOR.length;
-  return textOf(values.map((value) => shortened(value, room)).join(SEPARATOR));
+  return unmaskedTextOf(values.map((value) => shortened(value, room)).join(SEPARATOR));
 }
 
 function shortened(value: string, room: number): string {

@@ -1,7 +1,6 @@
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
 import { DAY_MS } from '../../../common/time-units.ts';
-import { maskSecrets } from '../../../dialog/mask-secrets.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
@@ -20,7 +19,7 @@ import type { RefusalRule } from '../../base/refusal-rules.ts';
 import type { MediaQuality } from '../../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
 import type { Flow } from '../../transport/flow.ts';
-import { addressesOf, addressOf, textOf } from './cdr-text.ts';
+import { addressesOf, addressOf, textOf, unmaskedTextOf } from './cdr-text.ts';
 
 const CLOCK = '00:00:00.000Z';
 const PARTIES = { 0: 'caller', 1: 'callee' } as const satisfies Record<LegIndex, Cdr['endedBy']>;
@@ -92,15 +91,15 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     sentRequestUri,
     assertedIdentity: addressesOf(caller.assertedIdentity || caller.remotePartyId),
     privacy: textOf(caller.privacy),
-    callId: textOf(caller.callId),
-    calleeCallId: textOf(firstCallIdOf(record)),
+    callId: unmaskedTextOf(caller.callId),
+    calleeCallId: unmaskedTextOf(firstCallIdOf(record)),
     source: firstPeerOf(caller),
     sourceTransport: caller.transport,
     destination,
     destinationTransport,
     listener: caller.listener,
     target: record.target,
-    chosenBy: record.chosenBy,
+    chosenBy: textOf(record.chosenBy),
     via: callee.listener,
     shard: record.shard,
     pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
@@ -145,7 +144,7 @@ export function cdrOfRefusal(
     sentRequestUri: '',
     assertedIdentity: addressesOf(valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId)),
     privacy: textOf(valueOf(H.Privacy)),
-    callId: textOf(invite.callId),
+    callId: unmaskedTextOf(invite.callId),
     calleeCallId: '',
     source: formatHostPort(address, port),
     sourceTransport: transport,
@@ -153,7 +152,7 @@ export function cdrOfRefusal(
     destinationTransport: '',
     listener,
     target: '',
-    chosenBy,
+    chosenBy: textOf(chosenBy),
     via: '',
     shard: '',
     pods: [podNameOf(pod)],
@@ -185,7 +184,7 @@ function sentInviteOf({
 }: DialogRecord): Pick<Cdr, 'sentRequestUri' | 'destination' | 'destinationTransport'> {
   if (callee.localCSeq === 0) return { sentRequestUri: '', destination: '', destinationTransport: '' };
   return {
-    sentRequestUri: textOf(maskSecrets(sentRequestUri)),
+    sentRequestUri: textOf(sentRequestUri),
     destination: replacement?.formerServers[0] ?? firstPeerOf(callee),
     destinationTransport: wasSentOverTcp ? 'TCP' : callee.transport,
   };

@@ -53,6 +53,11 @@ beforeEach(() => {
   pod = new TestPod();
 });
 
+test('the list of dialogs masks the secrets in a Contact', () => {
+  add('one', { legs: [{ ...leg('a', POD), remoteTarget: 'sip:a:pass@b;pn-prid=abc' }, leg('b', POD)] });
+  expect(report('').dialogs[0]?.legs[0]?.remoteTarget).toBe('sip:a:xxxx@b;pn-prid=xxx');
+});
+
 describe('the list of dialogs', () => {
   beforeEach(() => {
     pod.mesh.owners.set(SHARD, 'b');
