@@ -442,7 +442,7 @@ spec:
                                 items:
                                   type: string
                               otherPurposes:
-                                description: "Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none. Values: serverAuth, sipDomain."
+                                description: "Purposes (extended key usage) that are accepted besides clientAuth. serverAuth: the certificate of a server, as public CAs issue it. sipDomain: the purpose of RFC 5924. Chain, dates and names are still checked. Such a client may send only one issuer of each certificate, and TLS sessions are not resumed. With a public CA, also set `names`. Default: none. Values: serverAuth, sipDomain."
                                 minItems: 1
                                 maxItems: 2
                                 type: array
