@@ -2327,6 +2327,9 @@ spec:
                       minimum: 0
                       maximum: 0
                       x-kubernetes-int-or-string: true
+                    maskInput:
+                      description: "Masks the bodies of INFO requests and the digits of KPML, which may be PINs, and `X-Rehome-State`, before a message is kept for traces or sent as HEP. Default: false."
+                      type: boolean
                     hep:
                       description: Sends SIP messages, decisions and CDRs to a collector such as Homer, as HEP version 3. Secrets are masked.
                       required:
@@ -2710,6 +2713,9 @@ spec:
                         type: string
                       address:
                         description: IP address of the pod.
+                        type: string
+                      version:
+                        description: Version of Rehome that the pod runs; absent before 0.4, and until the pod has answered.
                         type: string
                       advertised:
                         description: The addresses that endpoints must reach and allow, by listener. A listener is missing until it has one.

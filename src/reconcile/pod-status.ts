@@ -18,11 +18,13 @@ export function podStatuses(
     const found = draining.get(pod.name);
     const isOutdated = !pod.dead && world.outdated.has(pod);
     const advertised = advertisedStatus(pod, world);
+    const version = pod.report?.status.version;
     return {
       name: pod.name,
       uid: pod.uid,
       node: pod.node,
       address: pod.object.podIP,
+      ...(version !== undefined && { version }),
       ...(advertised.length > 0 && { advertised }),
       ready: pod.ready && !pod.dead,
       ...(found === undefined ? phaseOf(pod, world, roster) : drainingPhase(found, isLost(pod, world))),

@@ -20,6 +20,11 @@ const clusterPod = object({
   uid: { schema: anyText, doc: 'Uid of the pod.', default: '' },
   node: { schema: anyText, doc: 'Node that the pod runs on.', default: '' },
   address: { schema: anyText, doc: 'IP address of the pod.', default: '' },
+  version: {
+    schema: anyText,
+    doc: 'Version of Rehome that the pod runs; absent before 0.4, and until the pod has answered.',
+    optional: true,
+  },
   advertised: {
     schema: advertisedList,
     doc: 'The addresses that endpoints must reach and allow, by listener. A listener is missing until it has one.',

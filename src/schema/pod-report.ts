@@ -104,6 +104,11 @@ export const podStatusSchema = object({
   cluster: { schema: anyText, doc: 'Name of the cluster.', default: '' },
   role,
   site: { schema: anyText, doc: 'Site of this pod; absent without sites.', optional: true },
+  version: {
+    schema: anyText,
+    doc: 'Version of Rehome that this pod runs; absent before 0.4.',
+    optional: true,
+  },
   boot: { schema: anyText, doc: 'Identifies the process; it changes with every restart.', default: '' },
   ready: { schema: flag, doc: 'Whether the pod accepts new calls.', default: false },
   reason: { schema: anyText, doc: 'Why the pod is not ready; empty if it is.', default: '' },

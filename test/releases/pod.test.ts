@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { decodeVoterFile } from '../../src/mesh/protocol/voter-file.ts';
+import { VERSION } from '../../src/runtime/version.ts';
 import { ROOT } from '../repo/repository.ts';
 import { shapeOf } from './leaves.ts';
 import { recorded, RELEASES } from './recordings.ts';
@@ -33,6 +34,7 @@ describe.each(RELEASES)('release %s', (release) => {
     const [was, is] = [before, now].map(({ voter }) => decodeVoterFile(Buffer.from(voter, 'base64')));
     expect(is?.voterId).toBe(was?.voterId ?? 'unreadable');
     expect(is?.grants[0]?.epoch).toBeGreaterThan(was?.grants[0]?.epoch ?? Infinity);
+    expect(now.pages['/debug/status']).toMatchObject({ version: VERSION });
     expect(now.routes).toEqual(expect.arrayContaining(before.routes));
     expect(shapeOf(now.pages)).toEqual(expect.arrayContaining(shapeOf(before.pages)));
     expect(seen['/metrics']).toContain('\nrehome_tags{role="owner"} 1\n');

@@ -65,7 +65,17 @@ function siteTables(pods: readonly PodDetails[], prefix: string): string[] {
 
 function podTable(pods: readonly PodStatus[]): string {
   const hasSites = pods.some(({ site }) => site !== undefined);
-  const header = ['ROLE', 'READY', 'ANSWERED', 'RINGING', 'LEGS AWAY', 'SHARDS', 'PEERS UP', 'REASON'];
+  const header = [
+    'ROLE',
+    'READY',
+    'ANSWERED',
+    'RINGING',
+    'LEGS AWAY',
+    'SHARDS',
+    'PEERS UP',
+    'VERSION',
+    'REASON',
+  ];
   const rows = pods.map((pod) => [
     podNameOf(pod.pod),
     ...(hasSites ? [pod.site ?? ''] : []),
@@ -121,6 +131,7 @@ function podCells(pod: PodStatus): string[] {
     String(legs.away),
     String(shards.filter((shard) => shard.acting).length),
     `${members.filter(isAlive).length} of ${members.length}`,
+    pod.version ?? '<0.4',
     pod.reason,
   ];
 }

@@ -1,5 +1,6 @@
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
+import { VERSION } from '../../runtime/version.ts';
 import {
   CANNOT_VOTE,
   SITE_DRAINED,
@@ -229,6 +230,7 @@ export class PodReports {
       cluster: config.cluster,
       role: config.role,
       ...(sites.exist && { site: sites.own }),
+      version: VERSION,
       boot: report.boot,
       ready: reason === '',
       reason,

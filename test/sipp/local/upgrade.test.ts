@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../src/kube/objects.ts';
+import { VERSION } from '../../../src/runtime/version.ts';
 import type { TalkCall } from '../../../workbench/phones/talk.ts';
 import { until } from '../../../workbench/until.ts';
 import { Releases, type Version } from '../releases.ts';
@@ -78,6 +79,8 @@ describe('a SipCluster of the last release, with live calls,', () => {
 
   test('gets the current image pod by pod without a lost message', async () => {
     expect(await fleet.faultsWhile([...calls], () => applyImage('current'))).toEqual([]);
+    const { status } = await fleet.cluster.sipCluster();
+    expect(status?.pods.map(({ version }) => version)).toEqual([VERSION, VERSION, VERSION]);
   });
 
   test('is rolled back, the operator first, without a lost message', async () => {

@@ -40,6 +40,7 @@ function report(pod: string, changes: Partial<PodDetails> = {}): PodDetails {
     pod,
     cluster: 'edge',
     role: 'proxy',
+    version: '0.4.1',
     boot: 'b',
     ready: true,
     reason: '',
@@ -66,8 +67,8 @@ describe('rehome status', () => {
     const ran = await run(['--url', url]);
     expect(ran).toMatchObject({ code: 0, stderr: '' });
     expect(ran.stdout.split('\n')).toEqual([
-      'POD     ROLE   READY  ANSWERED  RINGING  LEGS AWAY  SHARDS  PEERS UP  REASON',
-      'edge-0  proxy  yes    41        2        6          1       1 of 2',
+      'POD     ROLE   READY  ANSWERED  RINGING  LEGS AWAY  SHARDS  PEERS UP  VERSION  REASON',
+      'edge-0  proxy  yes    41        2        6          1       1 of 2    0.4.1',
       '',
       expect.stringContaining('LEGS AWAY are endpoints'),
       '',
