@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { runPlan } from '../../src/cli/commands/plan.ts';
 import { readProxyConfig } from '../../src/cli/proxy-config-file.ts';
@@ -8,14 +8,17 @@ import { pathOf, RELEASES } from './recordings.ts';
 describe.each(RELEASES)('release %s', (release) => {
   const files = readdirSync(pathOf(release, 'examples'), { recursive: true, encoding: 'utf8' });
   const examples = files.filter((file) => file.endsWith('.yaml'));
+  const isManifest = (file) =>
+    readFileSync(pathOf(release, `examples/${file}`), 'utf8').includes('apiVersion:');
 
-  test.each(examples.filter((file) => file.includes('/')))('has the valid config file %s', (file) => {
+  test.each(examples.filter((file) => !isManifest(file)))('has the valid config file %s', (file) => {
+    const POD_NAME = file.startsWith('sites/') ? 'fra-0' : 'edge-0';
     expect(
-      readProxyConfig(pathOf(release, `examples/${file}`), { POD_NAME: 'edge-0', POD_IP: '127.0.0.11' }),
+      readProxyConfig(pathOf(release, `examples/${file}`), { POD_NAME, POD_IP: '127.0.0.11' }),
     ).toMatchObject({ ok: true });
   });
 
-  test.each(examples.filter((file) => !file.includes('/')))('has the valid manifest %s', async (file) => {
+  test.each(examples.filter(isManifest))('has the valid manifest %s', async (file) => {
     let errors = '';
     const output = { stdout: { write: () => true }, stderr: { write: (text: string) => (errors += text) } };
     const argv = ['-f', pathOf(release, `examples/${file}`)];

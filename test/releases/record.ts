@@ -1,8 +1,9 @@
 // Records what a release promises: node test/releases/record.ts NAME [CHECKOUT]. The checkout is this one by default.
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ROOT } from '../repo/repository.ts';
 import { commandsOf } from './commands.ts';
+import { dataDirectoryOf } from './data-directory.ts';
 import { envelopesOf, RESET_VOTER, VOTER, voterFileOf } from './fixed-bytes.ts';
 import { formatsOf } from './formats.ts';
 import { runLocalCluster } from './local-cluster.ts';
@@ -28,6 +29,7 @@ function json(value: unknown, depth: number): string {
 }
 
 const files: Record<string, string> = {
+  'version.json': json(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version, 0),
   'surface.json': json(surfaceOf(root), 2),
   'commands.json': json(commandsOf(root), 1),
   'sip.json': json(resultsOf((await import(sipEntryOf(root))) as never), 1),
@@ -49,10 +51,13 @@ if (existsSync(join(root, 'src/common/codec.ts'))) {
   );
 }
 
+if (existsSync(join(root, 'src/mesh/node/call-file.ts')))
+  files['data.json'] = json(await dataDirectoryOf(root), 2);
+
 mkdirSync(pathOf(release, ''));
 for (const [file, text] of Object.entries(files)) writeFileSync(pathOf(release, file), `${text}\n`);
-// The files of further pods differ only in names and addresses.
+// The files of further pods differ only in names and addresses, and surface.json has the values of charts.
 cpSync(join(root, 'examples'), pathOf(release, 'examples'), {
   recursive: true,
-  filter: (path) => !/\.xml$|-[1-9]\.yaml$/.test(path),
+  filter: (path) => !/\.(?:xml|mjs|service)$|\/(?:two-sites|voice-agent)$|-[1-9]\.yaml$/.test(path),
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseControlState } from '../../src/schema/control.ts';
+import { controlStateText, parseControlState } from '../../src/schema/control.ts';
 import type { DialogShard } from '../../src/schema/dialog-shard.ts';
 import { parseProxyConfig } from '../../src/schema/proxy-config.ts';
 import { expandEnvironment } from '../../src/schema/proxy-config-environment.ts';
@@ -62,7 +62,7 @@ describe.each(RELEASES)('the operator reads what %s has stored:', (release) => {
 describe.each(releasesWith('messages.json'))('a running cluster of %s keeps', (release) => {
   test('the saved state of its pods', () => {
     const { state } = recorded<ClusterRecording>(release, 'cluster.json');
-    expect(parseControlState(state)).toMatchObject({ ok: true, value: state });
+    expect(JSON.parse(controlStateText(parseControlState(state).value))).toMatchObject(state);
   });
 
   test('its routes and targets under the next operator', () => {

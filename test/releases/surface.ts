@@ -28,7 +28,7 @@ interface Definition {
 export function surfaceOf(root: string): Surface {
   const read = (file: string): string =>
     existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : '';
-  const schema = (file: string): Record<string, string> => fieldsOf(JSON.parse(read(file)) as Schema);
+  const schema = (file: string): Record<string, string> => fieldsOf(JSON.parse(read(file) || '{}') as Schema);
   const resource = (plural: string): Record<string, string> => {
     const { spec } = parse(read(`crds/${plural}.sip.rehome.dev.yaml`), { maxAliasCount: -1 }) as Definition;
     const root = spec.versions[0]?.schema.openAPIV3Schema ?? {};
@@ -44,6 +44,8 @@ export function surfaceOf(root: string): Surface {
     DialogShard: resource('dialogshards'),
     'values of rehome-cluster': Object.fromEntries(values.filter(([path]) => !path.startsWith('.spec.'))),
     'values of rehome-operator': schema('helm/rehome-operator/values.schema.json'),
+    'request to a hook': schema('docs/reference/hook-request.schema.json'),
+    'answer of a hook': schema('docs/reference/hook-answer.schema.json'),
     metrics: metricsIn(read('docs/reference/metrics.md')),
     other: {
       'control API': firstCells('control').replaceAll(' /', '/'),

@@ -4,21 +4,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The release whose pods must be able to share a cluster with today's. */
-export const LAST_RELEASE = '35dc2ae6';
+export const LAST_RELEASE = 'e3e6ba27';
+/** The releases whose pods must be able to share a cluster with today's. */
+export const MESH_RELEASES = ['35dc2ae6', LAST_RELEASE];
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 export type Version = 'released' | 'current';
 
-/** The last release, unpacked from the history of the clone, beside the current code. Both run on the packages of the clone. */
+/** A release, unpacked from the history of the clone, beside the current code. Both run on the packages of the clone. */
 export class Releases {
   readonly #folder = mkdtempSync(join(tmpdir(), 'rehome-release-'));
-  readonly #released = join(this.#folder, LAST_RELEASE);
+  readonly #released = join(this.#folder, 'released');
 
-  constructor() {
+  constructor(release: string) {
     const archive = join(this.#folder, 'release.tar');
     const paths = ['bin', 'src', 'workbench', 'package.json'];
-    execFileSync('git', ['archive', '--output', archive, LAST_RELEASE, ...paths], { cwd: ROOT });
+    execFileSync('git', ['archive', '--output', archive, release, ...paths], { cwd: ROOT });
     mkdirSync(this.#released);
     execFileSync('tar', ['-xf', archive, '-C', this.#released]);
     symlinkSync(join(ROOT, 'node_modules'), join(this.#released, 'node_modules'));

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { useCall } from '../../workbench/demo/demo-calls.ts';
 import { TalkLedger } from '../../workbench/phones/talk-ledger.ts';
@@ -7,18 +8,20 @@ import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
 import { ENDS, Fleet, type HeldCall } from './fleet.ts';
 import { PATIENT } from './patient-phones.ts';
-import { Releases, type Version } from './releases.ts';
+import { LAST_RELEASE, MESH_RELEASES, Releases, type Version } from './releases.ts';
 
 const CALLS_PER_STEP = 4;
 const WITHIN_MS = 90_000;
+/** A call file is written each second. */
+const SAVED_AFTER_MS = 3_000;
 
-describe('static pods of the last release, with live calls,', () => {
+describe.each(MESH_RELEASES)('static pods of release %s, with live calls,', (release) => {
   const calls: HeldCall[] = [];
   let releases: Releases;
   let fleet: Fleet;
 
   beforeAll(async () => {
-    releases = new Releases();
+    releases = new Releases(release);
     fleet = await Fleet.start({
       program: releases.install('released'),
       caller: { timing: PATIENT },
@@ -107,3 +110,29 @@ describe('static pods of the last release, with live calls,', () => {
     expect(lines.filter((line) => line.includes('"level":"error"') || line.includes('damaged'))).toEqual([]);
   });
 });
+
+test('calls go on from the call files of the last release, and from the current ones after a rollback', async () => {
+  const releases = new Releases(LAST_RELEASE);
+  const phone = { timing: PATIENT };
+  const fleet = await Fleet.start({ program: releases.install('released'), caller: phone, callee: phone });
+  try {
+    for (const version of ['current', 'released'] as const) {
+      const calls = await fleet.hold(CALLS_PER_STEP, fleet.pod(0));
+      await setTimeout(SAVED_AFTER_MS);
+      await Promise.all(fleet.pods.map((pod) => pod.kill()));
+      releases.install(version);
+      for (const pod of fleet.pods) pod.start();
+      await fleet.cluster.ready();
+      await until(async () => (await legsAtHome(fleet)) === 2 * calls.length, WITHIN_MS, 'the calls');
+      for (const call of calls) expect(await useCall(call, true)).toEqual([]);
+    }
+  } finally {
+    await fleet.stop();
+    releases.remove();
+  }
+});
+
+async function legsAtHome({ pods }: Fleet): Promise<number> {
+  const reports = await Promise.all(pods.map((pod) => pod.status()));
+  return reports.reduce((sum, report) => sum + (report?.legs.home ?? 0), 0);
+}

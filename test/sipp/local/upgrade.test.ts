@@ -3,19 +3,19 @@ import type { Pod } from '../../../src/kube/objects.ts';
 import { VERSION } from '../../../src/runtime/version.ts';
 import type { TalkCall } from '../../../workbench/phones/talk.ts';
 import { until } from '../../../workbench/until.ts';
-import { Releases, type Version } from '../releases.ts';
+import { MESH_RELEASES, Releases, type Version } from '../releases.ts';
 import { LocalFleet } from './local-fleet.ts';
 
 const CALLS = 12;
 const WITHIN_MS = 240_000;
 
-describe('a SipCluster of the last release, with live calls,', () => {
+describe.each(MESH_RELEASES)('a SipCluster of release %s, with live calls,', (release) => {
   let releases: Releases;
   let fleet: LocalFleet;
   let calls: TalkCall[];
 
   beforeAll(async () => {
-    releases = new Releases();
+    releases = new Releases(release);
     // The operator has the image `rehome`.
     const programs = {
       rehome: releases.install('released'),
@@ -25,7 +25,7 @@ describe('a SipCluster of the last release, with live calls,', () => {
     const REHOME_LOCAL_IMAGES = Object.entries(programs)
       .map((entry) => entry.join('='))
       .join();
-    // The released operator refuses the newer parts of the default policy.
+    // The operator of 0.2 refuses the newer parts of the default policy.
     const env = { REHOME_LOCAL_IMAGES, REHOME_POLICY: '{}' };
     fleet = await LocalFleet.start({ spec: '  image: rehome:released', env });
     calls = await fleet.hold(CALLS);
