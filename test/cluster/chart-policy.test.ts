@@ -137,7 +137,8 @@ describe('the API server with the policy of the chart', () => {
     ])
       await outputOf(api.kubectl(['create', ...args, '-n', NAMESPACE]));
     await until(async () => (await patch('own', {})) === '', ENFORCED_WITHIN_MS, 'the role to be in force');
-    const unready = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
+    const conditions = ['Ready', 'ContainersReady'].map((type) => ({ type, status: 'False' }));
+    const unready = { status: { conditions } };
     const refusal = 'only of pods of SipClusters';
     expect(await patch('own', unready)).toBe('');
     expect(await patch('other', unready)).toContain(refusal);

@@ -33,7 +33,12 @@ describe('no call is lost during', () => {
     async () => {
       const { name, uid } = (await scene.anyPod()).metadata;
       const lastTransitionTime = new Date(Date.now() - 60_000).toISOString();
-      const conditions = [{ type: 'Ready', status: 'False', reason: 'DeadForMesh', lastTransitionTime }];
+      const conditions = ['Ready', 'ContainersReady'].map((type) => ({
+        type,
+        status: 'False',
+        reason: 'DeadForMesh',
+        lastTransitionTime,
+      }));
       const patch = JSON.stringify({ status: { conditions } });
       const selector = `--field-selector=reason=PodPutBack,involvedObject.uid=${uid}`;
       const isBack = async (): Promise<boolean> =>
@@ -41,7 +46,8 @@ describe('no call is lost during', () => {
       const faults = await scene.fleet.faultsWhile(scene.calls, async () => {
         await scene.fleet.kubectl('patch', 'pod', name, '--subresource=status', '-p', patch);
         await until(isBack, TIMEOUT_MS, 'the operator to put the pod back');
-        await scene.fleet.kubectl('wait', `pod/${name}`, '--for=condition=Ready');
+        for (const { type } of conditions)
+          await scene.fleet.kubectl('wait', `pod/${name}`, `--for=condition=${type}`);
       });
       expect(faults).toEqual([]);
     },

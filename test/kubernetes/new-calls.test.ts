@@ -152,12 +152,17 @@ withPower('new calls through the Service', () => {
       const inNamespace = ['-n', cluster.namespace];
       const object = `pod/${pod?.metadata.name}`;
       await kubectl('annotate', ...inNamespace, 'sipcluster', CLUSTER, 'sip.rehome.dev/paused=a test');
-      const conditions = [{ type: 'Ready', status: 'False', reason: 'DeadForMesh' }];
+      const conditions = ['Ready', 'ContainersReady'].map((type) => ({
+        type,
+        status: 'False',
+        reason: 'DeadForMesh',
+      }));
       const patch = ['--subresource=status', '-p', JSON.stringify({ status: { conditions } })];
-      const reason = ['-o', 'jsonpath={.status.conditions[?(@.type=="Ready")].reason}'];
-      expect(await kubectl('patch', ...inNamespace, object, ...patch, ...reason)).toBe('DeadForMesh');
-      await kubectl('wait', ...inNamespace, object, '--for=condition=Ready', '--timeout=50s');
-      expect(await kubectl('get', ...inNamespace, object, ...reason)).toBe('');
+      const marked = ['-o', 'jsonpath={.status.conditions[?(@.reason=="DeadForMesh")].status}'];
+      expect(await kubectl('patch', ...inNamespace, object, ...patch, ...marked)).toBe('False False');
+      for (const { type } of conditions)
+        await kubectl('wait', ...inNamespace, object, `--for=condition=${type}`, '--timeout=50s');
+      expect(await kubectl('get', ...inNamespace, object, ...marked)).toBe('');
     },
     TIMEOUT_MS,
   );

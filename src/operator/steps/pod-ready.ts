@@ -7,8 +7,11 @@ import type { StepContext } from './step-context.ts';
 
 type PodReadyContext = Pick<StepContext, 'api' | 'namespace' | 'wallMs' | 'writes' | 'event'>;
 
+/** Services follow Ready. The AWS Load Balancer Controller keeps an unready pod as a target while it has ContainersReady. */
+const TYPES: readonly string[] = ['Ready', 'ContainersReady'];
+
 /**
- * Writes the condition Ready of a pod, and an Event. It never makes a pod ready that its kubelet has made unready. If the kubelet or
+ * Writes the readiness of a pod, and an Event. It never makes a pod ready that its kubelet has made unready. If the kubelet or
  * another operator writes first, nothing happens: their change leads to a new plan.
  */
 export async function setPodReady(context: PodReadyContext, step: StepOf<'setPodReady'>): Promise<void> {
@@ -22,15 +25,19 @@ async function writeReady(context: PodReadyContext, step: StepOf<'setPodReady'>)
   if (pod.metadata.uid !== uid) return;
   writes.record(PODS, pod);
   const conditions = pod.status?.conditions ?? [];
-  const index = conditions.findIndex(({ type }) => type === 'Ready');
-  const isDue = ready ? conditions[index]?.reason === TAKEN_OUT : conditions[index]?.status === 'True';
-  if (!isDue) return;
+  const due = conditions.filter(
+    (each) => TYPES.includes(each.type) && (ready ? each.reason === TAKEN_OUT : each.status === 'True'),
+  );
+  if (!due.some(({ type }) => type === 'Ready')) return;
+  const value = conditions.map((each) =>
+    due.includes(each) ? readyCondition(each.type, ready, wallMs()) : each,
+  );
   const written = await api.patch(
     PODS,
     { namespace, name },
     [
       { op: 'replace', path: '/metadata/resourceVersion', value: pod.metadata.resourceVersion },
-      { op: 'replace', path: `/status/conditions/${index}`, value: readyCondition(ready, wallMs()) },
+      { op: 'replace', path: '/status/conditions', value },
     ],
     { subresource: 'status' },
   );
@@ -38,9 +45,9 @@ async function writeReady(context: PodReadyContext, step: StepOf<'setPodReady'>)
   context.event(eventStep({ kind: 'Pod', name, uid }, ready ? 'PodPutBack' : 'PodTakenOut', reason));
 }
 
-function readyCondition(ready: boolean, nowMs: number): PodCondition {
+function readyCondition(type: string, ready: boolean, nowMs: number): PodCondition {
   const lastTransitionTime = new Date(nowMs).toISOString();
-  if (ready) return { type: 'Ready', status: 'True', lastTransitionTime };
+  if (ready) return { type, status: 'True', lastTransitionTime };
   const message = 'other pods of the SipCluster consider this pod dead';
-  return { type: 'Ready', status: 'False', reason: TAKEN_OUT, message, lastTransitionTime };
+  return { type, status: 'False', reason: TAKEN_OUT, message, lastTransitionTime };
 }

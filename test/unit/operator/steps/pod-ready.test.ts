@@ -7,6 +7,7 @@ import { NAMESPACE, newKubernetes } from '../memory.ts';
 
 const REF = { namespace: NAMESPACE, name: 'edge-0' };
 const OTHER = { type: 'ContainersReady', status: 'True' };
+const OUT = { status: 'False', reason: 'DeadForMesh' };
 const UNREADY = { type: 'Ready', status: 'False', reason: 'ContainersNotReady' };
 
 let api: KubeApi;
@@ -21,8 +22,8 @@ beforeEach(async () => {
   await kubeletWrites({ type: 'Ready', status: 'True' });
 });
 
-async function kubeletWrites(ready: PodCondition): Promise<void> {
-  const value = { conditions: [OTHER, ready] };
+async function kubeletWrites(ready: PodCondition, other: PodCondition = OTHER): Promise<void> {
+  const value = { conditions: [other, ready] };
   await api.patch(PODS, REF, [{ op: 'add', path: '/status', value }], { subresource: 'status' });
 }
 
@@ -46,11 +47,23 @@ function setReady(ready: boolean): Promise<void> {
 describe('writing the condition Ready', () => {
   test('takes a pod out and puts it back, each with an Event', async () => {
     await setReady(false);
-    expect(await conditions()).toMatchObject([OTHER, { status: 'False', reason: 'DeadForMesh' }]);
+    expect(await conditions()).toMatchObject([
+      { type: 'ContainersReady', ...OUT },
+      { type: 'Ready', ...OUT },
+    ]);
     await setReady(true);
     expect(await conditions()).toMatchObject([OTHER, { type: 'Ready', status: 'True' }]);
     expect(events).toEqual(['PodTakenOut', 'PodPutBack']);
   });
+
+  test.each([OTHER, { ...UNREADY, type: 'ContainersReady' }])(
+    'keeps a ContainersReady of the kubelet that is $status when it puts a pod back',
+    async (other) => {
+      await kubeletWrites({ type: 'Ready', ...OUT }, other);
+      await setReady(true);
+      expect(await conditions()).toEqual([other, expect.objectContaining({ status: 'True' })]);
+    },
+  );
 
   test('happens once if two operators do it at the same time', async () => {
     await Promise.all([setReady(false), setReady(false)]);
