@@ -68,7 +68,7 @@ export interface KubeApi {
   create<T extends KubeObject>(
     kind: ResourceKind<T>,
     object: T,
-    options?: { isStrict?: boolean },
+    options?: { isStrict?: boolean; isDryRun?: boolean },
   ): Promise<T>;
   /**
    * Server-side apply: creates the object or sets these fields. Fields that this manager applied before and that are missing now

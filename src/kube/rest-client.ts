@@ -95,9 +95,10 @@ export class RestClient implements KubeApi {
   async create<T extends KubeObject>(
     kind: ResourceKind<T>,
     object: T,
-    { isStrict = false }: { isStrict?: boolean } = {},
+    { isStrict = false, isDryRun = false }: { isStrict?: boolean; isDryRun?: boolean } = {},
   ): Promise<T> {
-    const query = isStrict ? '?fieldValidation=Strict' : '';
+    const options = [...(isStrict ? ['fieldValidation=Strict'] : []), ...(isDryRun ? ['dryRun=All'] : [])];
+    const query = options.length === 0 ? '' : `?${options.join('&')}`;
     const path = collectionPath(kind, object.metadata.namespace ?? '') + query;
     return parsed(await this.transport.request({ method: 'POST', path, body: object })) as T;
   }

@@ -1,6 +1,7 @@
 import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import { allowsNode } from './node-affinity.ts';
 import type { ObservedNode } from './observed.ts';
+import { podResources } from './pod-resources.ts';
 import { quantityValue } from './quantity.ts';
 
 /** Whether the scheduler may place a new pod on a node unless other pods are in its way, as far as the operator can tell. */
@@ -19,7 +20,7 @@ export function isSelected({ nodeSelector }: SipClusterSpec, { metadata }: Obser
 
 function isLargeEnough({ podTemplate }: SipClusterSpec, { allocatable }: ObservedNode): boolean {
   if (allocatable === undefined) return true;
-  const { limits, requests } = podTemplate.resources;
+  const { limits, requests } = podResources(podTemplate);
   // Kubernetes uses a limit as the request if there is none.
   return Object.entries({ ...limits, ...requests }).every(
     ([name, amount]) => quantityValue(amount) <= quantityValue(allocatable[name] ?? '0'),

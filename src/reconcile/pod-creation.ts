@@ -2,6 +2,7 @@ import { isLost } from './evidence.ts';
 import { newPod } from './outdated-pods.ts';
 import { countedPods, type MoveReason } from './pods-to-drain.ts';
 import { freeNames } from './pod-names.ts';
+import { defaultRequests } from './pod-resources.ts';
 import type { PodView } from './pod-view.ts';
 import { eventStep, type Step } from './step.ts';
 import type { World } from './world.ts';
@@ -15,11 +16,14 @@ export function creationSteps(world: World, draining: ReadonlyMap<string, MoveRe
     const dead = replaced[index];
     const note = `creating ${name}${dead === undefined ? `: ${reason}` : ` to replace ${dead}`}`;
     const event = eventStep(about, dead === undefined ? 'PodCreated' : 'PodReplaced', note);
-    return [
-      { type: 'createPod', name, object: newPod(world, name), reason: note },
-      { ...event, creationOf: name },
-    ];
+    return [creationStep(world, name, note), { ...event, creationOf: name }];
   });
+}
+
+/** Creates one pod; it must not run on the nodes in `avoided`. */
+export function creationStep(world: World, name: string, reason: string, avoided?: readonly string[]): Step {
+  const defaulted = Object.keys(defaultRequests(world.spec.podTemplate));
+  return { type: 'createPod', name, object: newPod(world, name, avoided), defaulted, reason };
 }
 
 interface Creation {

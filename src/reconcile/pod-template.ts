@@ -29,6 +29,7 @@ import { KEY_RINGS, KEY_SECRET, keyEntry } from './key-secret.ts';
 import { avoidingNodes } from './node-affinity.ts';
 import { ownedMetadata } from './owner.ts';
 import { containerPorts } from './pod-ports.ts';
+import { podResources } from './pod-resources.ts';
 import { podUser } from './pod-user.ts';
 import { ordinalOf, type PodView } from './pod-view.ts';
 import { credentialSecrets, tlsSecrets } from './template-hash.ts';
@@ -162,7 +163,7 @@ function awayFrom(matchLabels: Record<string, string>, weight: number): V1Weight
 function container(spec: SipClusterSpec, name: string, offset: number): Json<V1Container> {
   const httpPort = HTTP_PORT + offset;
   const { podTemplate } = spec;
-  const { resources, imagePullPolicy } = podTemplate;
+  const { imagePullPolicy } = podTemplate;
   const isAlive = { httpGet: { path: '/livez', port: httpPort } };
   return {
     name: 'proxy',
@@ -172,7 +173,7 @@ function container(spec: SipClusterSpec, name: string, offset: number): Json<V1C
     args: ['proxy', '--config', `${CONFIG_DIRECTORY}/${configKeyOf(spec, name)}`],
     env: environment(spec, offset),
     ports: containerPorts(spec, offset),
-    ...(Object.keys(resources).length > 0 && { resources }),
+    resources: podResources(podTemplate),
     securityContext: containerSecurity(podTemplate),
     startupProbe: { ...isAlive, ...STARTUP },
     readinessProbe: { httpGet: { path: '/readyz', port: httpPort }, ...PROBE },

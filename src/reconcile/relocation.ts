@@ -2,7 +2,7 @@ import type { RelocationStatus } from '../schema/sip-cluster.ts';
 import { isLost } from './evidence.ts';
 import { unsettled } from './moves.ts';
 import { fitsNode } from './node-fit.ts';
-import { newPod } from './outdated-pods.ts';
+import { creationStep } from './pod-creation.ts';
 import { freeNames } from './pod-names.ts';
 import type { MoveReason } from './pods-to-drain.ts';
 import { timeOf, type PodView } from './pod-view.ts';
@@ -59,7 +59,7 @@ export function relocationSteps(world: World, relocation: Relocation | undefined
   const { pod: name, reason, avoided } = relocation;
   const about = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' } as const;
   return [
-    { type: 'createPod', name, object: newPod(world, name, avoided), reason },
+    creationStep(world, name, reason, avoided),
     { ...eventStep(about, 'RelocationStarted', reason), creationOf: name },
   ];
 }

@@ -18,39 +18,41 @@ export interface Plan {
 }
 
 /** One action. Its reason appears in the log, in Events and in statuses. */
-export type Step = { reason: string } & (
-  | { type: 'createPod'; name: string; object: KubeObject }
-  /** With the grace period of the pod. */
-  | { type: 'deletePod'; name: string; uid: string }
-  /** Writes the condition Ready, and with it an Event. */
-  | { type: 'setPodReady'; name: string; uid: string; ready: boolean }
-  | { type: 'applyObject'; object: KubeObject }
-  /** Ids of the current and the desired keys of the cluster, the one in use first. Missing keys are created. */
-  | { type: 'writeKeys'; ring: KeyRingName; from: readonly string[]; to: readonly string[] }
-  | { type: 'createShard'; object: KubeObject }
-  /** An object that the operator created. */
-  | { type: 'deleteObject'; kind: string; name: string; uid: string }
-  /** A shard that the operator created and that is no longer needed. */
-  | { type: 'deleteShard'; name: string; uid: string }
-  /**
-   * Compare-and-swap on status.roster. If it fails, the remaining steps are skipped. `previousNumber` is 0 if there is no roster. With an
-   * unchanged number, it only records when a majority adopted the roster.
-   */
-  | { type: 'storeRoster'; status: NonNullable<SipClusterStatus['roster']>; previousNumber: number }
-  | { type: 'sendState'; pod: string; uid: string; state: Omit<ControlState, 'term' | 'revision'> }
-  | { type: 'clusterStatus'; status: Omit<SipClusterStatus, 'roster'> }
-  | { type: 'shardStatus'; name: string; status: Omit<DialogShardStatus, 'vote'> }
-  | { type: 'removeAnnotation'; kind: 'DialogShard' | 'Pod' | 'SipCluster'; name: string; key: string }
-  | {
-      type: 'event';
-      about: EventSubject;
-      eventType: 'Normal' | 'Warning';
-      eventReason: string;
-      note: string;
-      /** The Event is written only if this pod was created. */
-      creationOf?: string;
-    }
-);
+export type Step = { reason: string } &
+  /** `defaulted` names the requests that are the operator's own, and give way to those of the namespace. */
+  (
+    | { type: 'createPod'; name: string; object: KubeObject; defaulted?: readonly string[] }
+    /** With the grace period of the pod. */
+    | { type: 'deletePod'; name: string; uid: string }
+    /** Writes the condition Ready, and with it an Event. */
+    | { type: 'setPodReady'; name: string; uid: string; ready: boolean }
+    | { type: 'applyObject'; object: KubeObject }
+    /** Ids of the current and the desired keys of the cluster, the one in use first. Missing keys are created. */
+    | { type: 'writeKeys'; ring: KeyRingName; from: readonly string[]; to: readonly string[] }
+    | { type: 'createShard'; object: KubeObject }
+    /** An object that the operator created. */
+    | { type: 'deleteObject'; kind: string; name: string; uid: string }
+    /** A shard that the operator created and that is no longer needed. */
+    | { type: 'deleteShard'; name: string; uid: string }
+    /**
+     * Compare-and-swap on status.roster. If it fails, the remaining steps are skipped. `previousNumber` is 0 if there is no roster. With an
+     * unchanged number, it only records when a majority adopted the roster.
+     */
+    | { type: 'storeRoster'; status: NonNullable<SipClusterStatus['roster']>; previousNumber: number }
+    | { type: 'sendState'; pod: string; uid: string; state: Omit<ControlState, 'term' | 'revision'> }
+    | { type: 'clusterStatus'; status: Omit<SipClusterStatus, 'roster'> }
+    | { type: 'shardStatus'; name: string; status: Omit<DialogShardStatus, 'vote'> }
+    | { type: 'removeAnnotation'; kind: 'DialogShard' | 'Pod' | 'SipCluster'; name: string; key: string }
+    | {
+        type: 'event';
+        about: EventSubject;
+        eventType: 'Normal' | 'Warning';
+        eventReason: string;
+        note: string;
+        /** The Event is written only if this pod was created. */
+        creationOf?: string;
+      }
+  );
 
 /** A step of one type. */
 export type StepOf<T extends Step['type']> = Extract<Step, { type: T }>;

@@ -101,7 +101,7 @@ export const podTemplate = {
       schema: object({
         requests: {
           schema: record(quantity, MAX_ENTRIES),
-          doc: 'Resources that the scheduler reserves for a pod. Always request CPU: without a request, a pod on a full node can be starved until the others consider it dead.',
+          doc: 'Resources that the scheduler reserves for a pod. A new pod requests 250m of CPU and 256Mi of memory, each unless a request, a limit or a LimitRange says otherwise. With a CPU request of 0, a pod on a full node can be starved until the others consider it dead.',
           optional: true,
         },
         limits: {

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { KubeObject } from '../../src/schema/object-type.ts';
-import { NETWORK_POLICIES } from '../../src/kube/kinds.ts';
+import { NETWORK_POLICIES, PODS } from '../../src/kube/kinds.ts';
 import { isRejection } from '../../src/operator/rejected-pods.ts';
+import { createPod } from '../../src/operator/steps/objects.ts';
 import type { Step } from '../../src/reconcile/step.ts';
 import { SimulatedCluster } from '../unit/reconcile/world.ts';
 import { ChartApi } from './chart-api.ts';
@@ -113,4 +114,25 @@ test.each(SPECS)('the pods of a cluster that %s satisfy Pod Security restricted'
     const { code, stdout, stderr } = await api.kubectl(create, JSON.stringify(pod));
     expect([code, stdout.trim(), stderr]).toEqual([0, `pod/${pod.metadata.name}`, '']);
   }
+});
+
+test.each([
+  ['no-range', undefined, { cpu: '250m', memory: '256Mi' }],
+  ['low-limit', { default: { cpu: '100m' } }, { cpu: '100m', memory: '256Mi' }],
+  ['high-requests', { defaultRequest: { cpu: '1' }, min: { memory: '1Gi' } }, { cpu: '1', memory: '1Gi' }],
+  ['required-requests', { type: 'Pod', min: { cpu: '100m' } }, { cpu: '250m', memory: '256Mi' }],
+])('in the namespace %s with the LimitRange %j, a pod requests %j', async (namespace, limit, requests) => {
+  const limits = limit === undefined ? [] : [{ type: 'Container', ...limit }];
+  const items = [
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
+    { apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'range', namespace }, spec: { limits } },
+  ];
+  await outputOf(api.kubectl(['create', '-f=-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items })));
+  const [step] = new SimulatedCluster().plan().steps.filter((each) => each.type === 'createPod');
+  step.object.metadata.namespace = namespace;
+  const client = api.client();
+  await createPod({ api: client, writes: { record: () => undefined } }, step);
+  const { spec } = await client.get(PODS, { namespace, name: step.name });
+  client.close();
+  expect(spec.containers[0].resources?.requests).toEqual(requests);
 });

@@ -96,8 +96,12 @@ export class FaultyApi implements KubeApi {
     });
   }
 
-  create<T extends KubeObject>(kind: ResourceKind<T>, object: T): Promise<T> {
-    return this.write(() => this.inner.create(kind, object));
+  create<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    object: T,
+    options?: Parameters<KubeApi['create']>[2],
+  ): Promise<T> {
+    return this.write(() => this.inner.create(kind, object, options));
   }
 
   apply<T extends KubeObject>(

@@ -9,7 +9,9 @@ import {
   SERVICES,
   SIP_CLUSTERS,
 } from '../../kube/kinds.ts';
+import type { Pod } from '../../kube/objects.ts';
 import type { StepOf } from '../../reconcile/step.ts';
+import { yieldingToNamespace } from './namespace-requests.ts';
 import { FIELD_MANAGER, type StepContext } from './step-context.ts';
 
 /** Creates an object, unless one with this name exists. */
@@ -23,13 +25,17 @@ export async function createObject({ api, writes }: StepContext, object: KubeObj
 /**
  * Creates a pod, unless it exists. Rejects with `AlreadyExists` if a pod with this name does not belong to the cluster.
  */
-export async function createPod({ api, cluster, writes }: StepContext, pod: KubeObject): Promise<void> {
+export async function createPod(
+  { api, cluster, writes }: StepContext,
+  { object, defaulted = [] }: StepOf<'createPod'>,
+): Promise<void> {
   try {
+    const pod = await yieldingToNamespace(api, object as Pod, defaulted);
     // Otherwise the API server would silently drop a misspelt field of `podTemplate`.
-    writes.record(PODS, await api.create<KubeObject>(PODS, pod, { isStrict: true }));
+    writes.record(PODS, await api.create(PODS, pod, { isStrict: true }));
   } catch (error) {
     if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
-    const { namespace = '', name } = pod.metadata;
+    const { namespace = '', name } = object.metadata;
     const found = await api.get(PODS, { namespace, name });
     const { ownerReferences = [] } = found.metadata;
     if (!ownerReferences.some(({ uid }) => uid === cluster.uid)) throw error;

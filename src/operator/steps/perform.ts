@@ -16,7 +16,7 @@ import { writeClusterStatus, writeShardStatus } from './status.ts';
 import type { StepContext } from './step-context.ts';
 
 const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>) => Promise<void> | void } = {
-  createPod: (context, { object }) => createPod(context, object),
+  createPod,
   createShard: (context, { object }) => createObject(context, object),
   applyObject: (context, { object }) => applyObject(context, object),
   deletePod,

@@ -20,7 +20,7 @@ export class CrashingApi {
         const signal = AbortSignal.any([options.signal, this.#watches.signal]);
         return read(() => inner.watch(kind, { ...options, signal }, onEvent));
       },
-      create: (kind, object) => write(() => inner.create(kind, object)),
+      create: (kind, object, options) => write(() => inner.create(kind, object, options)),
       apply: (kind, object, options) => write(() => inner.apply(kind, object, options)),
       patch: (kind, ref, operations, options) =>
         // Writes of the Lease are not steps of a plan.

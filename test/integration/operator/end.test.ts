@@ -13,7 +13,7 @@ function but(inner: KubeApi, played: Partial<KubeApi>): KubeApi {
     get: (kind, ref) => inner.get(kind, ref),
     list: (kind, selection) => inner.list(kind, selection),
     watch: (kind, options, onEvent) => inner.watch(kind, options, onEvent),
-    create: (kind, object) => inner.create(kind, object),
+    create: (kind, object, options) => inner.create(kind, object, options),
     apply: (kind, object, options) => inner.apply(kind, object, options),
     patch: (kind, ref, operations, options) => inner.patch(kind, ref, operations, options),
     delete: (kind, ref, options) => inner.delete(kind, ref, options),
@@ -30,9 +30,9 @@ describe('after the end of a cluster, the operator', () => {
       let isEnding = false;
       let refused = 0;
       const api = but(world.api, {
-        create: async (kind, object) => {
-          if (!isEnding) return world.api.create(kind, object);
-          refused++;
+        create: async (kind, object, options) => {
+          if (!isEnding) return world.api.create(kind, object, options);
+          if (options?.isDryRun !== true) refused++;
           const why = `unable to create new content in namespace ${NAMESPACE} because it is being terminated`;
           throw new KubeError(403, 'Forbidden', `${kind.plural} "x" is forbidden: ${why}`);
         },

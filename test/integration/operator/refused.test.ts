@@ -10,11 +10,16 @@ function withQuota(inner: KubeApi, quota: { isFull: boolean; asked: number }): K
   return new Proxy(inner, {
     get(api, name, receiver) {
       if (name !== 'create') return (Reflect.get(api, name, receiver) as () => unknown).bind(api);
-      return async <T extends KubeObject>(kind: ResourceKind<T>, object: T): Promise<T> => {
-        if (kind.kind !== 'Pod' || !object.metadata.name.startsWith('edge-')) return api.create(kind, object);
+      return async <T extends KubeObject>(
+        kind: ResourceKind<T>,
+        object: T,
+        options?: Parameters<KubeApi['create']>[2],
+      ): Promise<T> => {
+        if (kind.kind !== 'Pod' || !object.metadata.name.startsWith('edge-'))
+          return api.create(kind, object, options);
         quota.asked++;
         if (quota.isFull) throw new KubeError(403, 'Forbidden', 'pods "edge" is forbidden: exceeded quota');
-        return api.create(kind, object);
+        return api.create(kind, object, options);
       };
     },
   });

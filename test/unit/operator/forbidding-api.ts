@@ -20,7 +20,7 @@ export function forbiddingApi(inner: KubeApi, forbidden: ReadonlySet<string>): K
       check(kind);
       return inner.watch(kind, options, onEvent);
     },
-    create: (kind, object) => inner.create(kind, object),
+    create: (kind, object, options) => inner.create(kind, object, options),
     apply: (kind, object, options) => inner.apply(kind, object, options),
     patch: (kind, ref, operations, options) => inner.patch(kind, ref, operations, options),
     delete: (kind, ref, options) => inner.delete(kind, ref, options),

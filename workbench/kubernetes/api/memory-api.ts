@@ -82,7 +82,12 @@ export class MemoryKubernetes implements KubeApi {
     return settle(() => this.store.watch(collectionOf(kind), options, receive));
   }
 
-  create<T extends KubeObject>(kind: ResourceKind<T>, object: T): Promise<T> {
+  create<T extends KubeObject>(
+    kind: ResourceKind<T>,
+    object: T,
+    options?: Parameters<KubeApi['create']>[2],
+  ): Promise<T> {
+    if (options?.isDryRun === true) return this.dryRun().create(kind, object);
     return settle(() => {
       if (isBinding(object)) return this.bind(object);
       checkBody(kind, object);
