@@ -45,14 +45,14 @@ export class ClusterTables {
       ({ digest }) => digest === undefined,
     );
     if (added.some(({ problem }) => problem === undefined)) return undefined;
-    if (spec && added.length === 0) return { ...observed, numberTables: this.#check(spec) };
+    if (spec && added.length === 0) return { ...observed, ...this.#observe(spec, partOf) };
     const problems = added.flatMap(({ problem = '', source }) =>
       spec ? atRoutes(source, [problem], spec, 'spec') : [],
     );
     return {
       ...observed,
       cluster: { ...cluster, spec: undefined, problems: [...cluster.problems, ...problems] },
-      numberTables: this.#check(accepted?.spec),
+      ...this.#observe(accepted?.spec, partOf),
     };
   }
 
@@ -65,6 +65,22 @@ export class ClusterTables {
   recover(source: string, version: TableVersion): void {
     const entry = this.#entries.get(source);
     if (entry) entry.good ??= version;
+  }
+
+  #observe(
+    spec: SipClusterSpec | undefined,
+    partOf: (name: string) => Watched<ConfigMap>,
+  ): Pick<Observed, 'numberTables' | 'unreadTables' | 'tableVersions'> {
+    const unreadTables: string[] = [];
+    const tableVersions: Record<string, string> = {};
+    for (const [source, { configMaps = [] }] of tablesIn(spec ?? { routes: [] })) {
+      if (this.#entries.get(source)?.isReading !== false) unreadTables.push(source);
+      for (const name of configMaps) {
+        const { hasSynced, objects } = partOf(name);
+        if (hasSynced) tableVersions[name] = objects[0]?.metadata.resourceVersion ?? '';
+      }
+    }
+    return { numberTables: this.#check(spec), unreadTables, tableVersions };
   }
 
   /** Checks the newest contents of the tables of a spec against it. */

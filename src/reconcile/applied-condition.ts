@@ -2,6 +2,7 @@ import { unknownFields } from '../schema/understanding.ts';
 import { isLost } from './evidence.ts';
 import type { OldPod } from './held-routing.ts';
 import { listed } from './listed.ts';
+import { objectProblems } from './object-problems.ts';
 import { followsSettings, hasStartedWith } from './outdated-pods.ts';
 import { settingsOfPods } from './pod-settings.ts';
 import type { PodView } from './pod-view.ts';
@@ -16,7 +17,7 @@ export interface Delivery {
   served: ReadonlySet<PodView>;
 }
 
-/** Whether all running pods have the settings, routes and targets of the current spec. */
+/** Whether all running pods have the settings, routes and targets of the current spec, and the tables and Secrets that it names. */
 export function appliedFinding(world: World, { behind, served }: Delivery, rejected: string): Finding {
   if (rejected !== '') return notApplied('SpecInvalid', 'the pods keep the last valid spec');
   if (behind.length > 0)
@@ -33,19 +34,58 @@ export function appliedFinding(world: World, { behind, served }: Delivery, rejec
     );
   const ignoring = running.flatMap((pod) => ignoredBy(pod, world));
   if (ignoring.length > 0) return tooOld(ignoring, 'set image to a newer release');
-  if (!wasApplied(world)) {
-    const waiting = running.filter((pod) => !served.has(pod) || pod.report?.wantedTables !== undefined);
-    if (running.length === 0) return notApplied('Applying', 'no pod runs yet');
-    if (waiting.length > 0) return notApplied('Applying', `waiting for ${namesOf(waiting)}`);
-  }
-  const message = 'all pods have the current settings, routes and targets';
+  const problem = objectProblems(world).find(({ isSpecInForce }) => isSpecInForce !== true);
+  if (problem !== undefined) return notApplied(problem.reason, problem.message);
+  const awaited = awaitedTable(running, world) ?? awaitedChange(running, served, world);
+  if (awaited !== undefined) return notApplied('Applying', awaited);
+  const message = 'all pods have the current settings, routes, targets and number tables';
   return { type: 'Applied', status: 'True', reason: 'AsDesired', message };
+}
+
+/** The versions of the ConfigMaps with number tables when the condition was last True; undefined if there were none. */
+export function appliedConfigMaps(
+  { observed }: World,
+  isApplied: boolean,
+): Readonly<Record<string, string>> | undefined {
+  const { cluster, tableVersions = {}, unreadTables = [] } = observed;
+  if (!isApplied || unreadTables.length > 0) return cluster.status?.appliedConfigMaps;
+  return Object.keys(tableVersions).length === 0 ? undefined : tableVersions;
+}
+
+function awaitedTable(running: readonly PodView[], { observed }: World): string | undefined {
+  for (const { digest, source } of observed.numberTables ?? []) {
+    if (digest === undefined) continue;
+    const waiting = running.filter(
+      ({ report }) =>
+        report !== undefined &&
+        report.status.numberTables?.find((each) => each.source === source)?.digest !== digest,
+    );
+    if (waiting.length > 0) return `waiting for ${namesOf(waiting)} to take the number table in ${source}`;
+  }
+  return undefined;
+}
+
+function awaitedChange(
+  running: readonly PodView[],
+  served: Delivery['served'],
+  world: World,
+): string | undefined {
+  if (wasApplied(world)) return undefined;
+  const [unread] = world.observed.unreadTables ?? [];
+  if (unread !== undefined) return `reading the number table in ${unread}`;
+  if (running.length === 0) return 'no pod runs yet';
+  const waiting = running.filter((pod) => !served.has(pod));
+  return waiting.length === 0 ? undefined : `waiting for ${namesOf(waiting)}`;
 }
 
 /** States also change with rosters, moves and endpoints, which are no change of the spec. */
 function wasApplied({ observed, generation }: World): boolean {
-  const before = conditionIn(observed.cluster.status?.conditions, 'Applied');
-  return before?.status === 'True' && before.observedGeneration === generation;
+  const { status } = observed.cluster;
+  const before = conditionIn(status?.conditions, 'Applied');
+  if (before?.status !== 'True' || before.observedGeneration !== generation) return false;
+  return Object.entries(observed.tableVersions ?? {}).every(
+    ([name, version]) => status?.appliedConfigMaps?.[name] === version,
+  );
 }
 
 function hasFormerSettings(pod: PodView, { spec }: World): boolean {

@@ -1,5 +1,6 @@
 import { LABELS } from '../schema/annotations.ts';
 import type { SipClusterStatus } from '../schema/sip-cluster.ts';
+import { appliedConfigMaps } from './applied-condition.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from './evidence.ts';
 import { clusterLosses } from './lost-calls.ts';
@@ -23,11 +24,7 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
   const { generation = 0 } = metadata;
   const pods = podStatuses(world, candidates.draining, roster);
   const conditions = conditionsOf(clusterFindings(view), before?.conditions, generation, nowMs);
-  const relocation = relocationStatus(world, view.relocation);
-  const registrations = targetRegistrations(world);
-  const callMove = view.paused === undefined ? callMoveStatus(world) : before?.callMove;
-  const callsLost = clusterLosses(world);
-  const sites = siteStatuses(world);
+  const configMaps = appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True');
   return {
     observedGeneration: generation,
     phase: phaseOf(conditions, before?.phase),
@@ -39,13 +36,27 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
     shards: shards.length,
     pods,
     specInForce: { generation: inForce.generation, json: inForce.json },
+    ...(configMaps !== undefined && { appliedConfigMaps: configMaps }),
+    ...optionalParts(view),
+    conditions,
+    countedAt: new Date(nowMs).toISOString(),
+  };
+}
+
+function optionalParts(view: ConditionView): Partial<ClusterStatus> {
+  const { world } = view;
+  const relocation = relocationStatus(world, view.relocation);
+  const registrations = targetRegistrations(world);
+  const callMove =
+    view.paused === undefined ? callMoveStatus(world) : world.observed.cluster.status?.callMove;
+  const callsLost = clusterLosses(world);
+  const sites = siteStatuses(world);
+  return {
     ...(registrations.length > 0 && { targetRegistrations: registrations }),
     ...(callMove !== undefined && { callMove }),
     ...(callsLost !== undefined && { callsLost }),
     ...(relocation !== undefined && { relocation }),
     ...(sites !== undefined && { sites }),
-    conditions,
-    countedAt: new Date(nowMs).toISOString(),
   };
 }
 

@@ -13,6 +13,8 @@ import type { World } from './world.ts';
 export interface ObjectProblem {
   reason: ConditionReason;
   message: string;
+  /** Set for servers and addresses, which come and go while the spec is in force. */
+  isSpecInForce?: boolean;
 }
 
 /** All of them: first refused number tables, then what is missing, then what belongs to others, what Kubernetes rejected, and what others keep changing. */
@@ -21,9 +23,8 @@ export function objectProblems(world: World): ObjectProblem[] {
     ...keyProblems(world),
     ...world.spec.targets.flatMap((target) => credentialProblems(target, world)),
     ...certificateProblems(world),
-    ...targetProblems(world),
-    ...addressProblems(world),
   ];
+  const awaited = [...targetProblems(world), ...addressProblems(world)];
   const taken = obstructingObjects(world).map(
     ({ kind, name }) => `${kind} ${name} exists, but does not belong to this cluster`,
   );
@@ -36,6 +37,11 @@ export function objectProblems(world: World): ObjectProblem[] {
   return [
     ...tableProblems(world).map((message): ObjectProblem => ({ reason: 'NumberTableRefused', message })),
     ...missing.map((message): ObjectProblem => ({ reason: 'ReferencesMissing', message })),
+    ...awaited.map((message): ObjectProblem => ({
+      reason: 'ReferencesMissing',
+      message,
+      isSpecInForce: true,
+    })),
     ...taken.map((message): ObjectProblem => ({ reason: 'NameTaken', message })),
     ...rejected.map((message): ObjectProblem => ({ reason: 'ObjectRejected', message })),
     ...contested.map((message): ObjectProblem => ({ reason: 'ObjectContested', message })),

@@ -28,6 +28,10 @@ export interface Observed {
   serviceWarnings?: Record<string, string>;
   /** The number tables of the spec in force. */
   numberTables?: DesiredTable[];
+  /** The sources of those whose newest content has not been read yet. */
+  unreadTables?: string[];
+  /** The resourceVersions of their ConfigMaps by name, as far as the API server has answered; empty for one that is missing. */
+  tableVersions?: Record<string, string>;
   /** Why the operator cannot read nodes; undefined if it can. */
   nodesHidden?: string;
   operator: ObservedOperator;

@@ -186,6 +186,11 @@ export const sipClusterStatusSchema = object({
     doc: 'The targets with `register`; absent if there are none.',
     optional: true,
   },
+  appliedConfigMaps: {
+    schema: record(anyText),
+    doc: 'For each ConfigMap of a number table, its resourceVersion when the condition Applied was last True.',
+    optional: true,
+  },
   callMove: {
     schema: callMove,
     doc: 'The last move of calls to a pod or media relay that a user has requested (annotation sip.rehome.dev/move-calls).',

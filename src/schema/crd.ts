@@ -85,6 +85,7 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
     { name: 'Pods', type: 'integer', jsonPath: '.spec.replicas' },
     { name: 'Dialogs', type: 'integer', jsonPath: '.status.dialogs' },
     { name: 'Phase', type: 'string', jsonPath: '.status.phase' },
+    { name: 'Applied', type: 'string', jsonPath: '.status.conditions[?(@.type=="Applied")].status' },
     AGE,
     { name: 'Shards', type: 'integer', jsonPath: '.status.shards', priority: 1 },
     ...(['Accepted', 'Protected'] as const).map((type): PrinterColumn => ({

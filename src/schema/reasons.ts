@@ -41,7 +41,7 @@ export const CLUSTER_CONDITIONS = {
   },
   Applied: {
     meaning:
-      'All running pods have the settings, routes and targets of the current spec. Fields that replace pods count for UpToDate instead.',
+      'All running pods have the settings, routes and targets of the current spec, its Secrets, and the newest content of its number tables. Kubernetes has taken its Services and policies. Fields that replace pods count for UpToDate instead.',
     action: 'If False: see the reason.',
   },
   Spread: {
@@ -188,7 +188,7 @@ export const CONDITION_REASONS = {
     action: 'Check the node, and the network between the pods.',
   },
   Applying: {
-    meaning: 'Some pods have not confirmed the change yet.',
+    meaning: 'Some pods have not confirmed a change of the spec or of a number table yet.',
     action: 'Wait. If it lasts, check the pods in the message.',
   },
   PodsTooOld: {

@@ -378,3 +378,14 @@ test.each([
   ];
   expect(await differences(series, { 6: { RehomeCdrsLost: OF_CLUSTER }, 16: {} })).toBe('');
 });
+
+test('a number table that one pod refuses raises an alert after a minute', async () => {
+  const refused = 'rehome_number_table_refused table=dids';
+  const series = [
+    operator(always(1)),
+    ...['calls-1', 'calls-2'].flatMap((pod) => survivor(pod, { [refused]: always(0) })),
+    ...survivor('calls-0', { [refused]: from(5, 0, 1, 12) }),
+  ];
+  const alerts = { RehomeNumberTableRefused: { ...OF_CLUSTER, table: 'dids' } };
+  expect(await differences(series, { 5: {}, 6: alerts, 14: {} })).toBe('');
+});

@@ -33,12 +33,13 @@ nightlyDescribe('a number table in two ConfigMaps', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** With the command of docs/routing.md. */
-  async function write(name: string, content: string | Buffer): Promise<void> {
+  /** With the command of docs/routing.md; resolves to the resourceVersion. */
+  async function write(name: string, content: string | Buffer): Promise<string> {
     const file = join(folder, 'numbers.csv');
     writeFileSync(file, content);
     const create = ['create', 'configmap', name, `--from-file=${file}`, '--dry-run=client', '-o', 'yaml'];
-    await fleet.kubectlWith(await fleet.kubectl(...create), 'apply', '--server-side', '-f', '-');
+    const apply = ['apply', '--server-side', '-f', '-', '-o', 'jsonpath={.metadata.resourceVersion}'];
+    return fleet.kubectlWith(await fleet.kubectl(...create), ...apply);
   }
 
   const more = (number: string): Buffer =>
@@ -89,8 +90,13 @@ nightlyDescribe('a number table in two ConfigMaps', () => {
       await write('more', more('8'));
       await untilCall('7', 410);
       expect([await call('8'), await call('+49301019999')]).toEqual([200, 200]);
-      await write('more', more('7'));
-      await untilCall('7', 200);
+      const version = await write('more', more('7'));
+      await fleet.kubectl(
+        'wait',
+        'sipcluster/edge',
+        `--for=jsonpath={.status.appliedConfigMaps.more}=${version}`,
+      );
+      expect(await call('7')).toBe(200);
       expect([await call('8'), await uids()]).toEqual([410, before]);
     },
     TIMEOUT_MS,
@@ -102,6 +108,8 @@ nightlyDescribe('a number table in two ConfigMaps', () => {
       await write('more', more('+49 30 1000000'));
       const why = 'more/numbers.csv:2: +49301000000 is a duplicate of main/numbers.csv:4';
       expect(await untilCondition('ReferencesFound', 'NumberTableRefused')).toBe(why);
+      expect(await untilCondition('Applied', 'NumberTableRefused')).toBe(why);
+      expect(await fleet.kubectl('get', 'sipcluster/edge')).toMatch(/Ready +False/);
       await fleet.replaceOperator();
       expect(await fleet.kubectl('get', 'events', '--field-selector=reason=NumberTableRefused')).toContain(
         why,
@@ -111,7 +119,8 @@ nightlyDescribe('a number table in two ConfigMaps', () => {
       expect([await call('7'), await call('8')]).toEqual([200, 410]);
       await write('more', more('8'));
       await untilCondition('ReferencesFound', 'AsDesired');
-      await untilCall('8', 200);
+      await untilCondition('Applied', 'AsDesired');
+      expect(await call('8')).toBe(200);
       expect(fleet.operatorLog()).not.toContain('"level":"error"');
     },
     TIMEOUT_MS,

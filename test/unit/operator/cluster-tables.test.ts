@@ -73,3 +73,10 @@ test('pods keep the last good table until the spec has the target of a new one',
     { source: 'ConfigMap dids', digest: expect.not.stringMatching(digest) },
   ]);
 });
+
+test('the version of a ConfigMap is observed at once, and its table is unread until it has been read', async () => {
+  expect(await new Tables().write('1,a', specWith(BY_TABLE, 'a'))).toMatchObject([
+    { tableVersions: { dids: '1,a' }, unreadTables: ['ConfigMap dids'] },
+    { tableVersions: { dids: '1,a' }, unreadTables: [] },
+  ]);
+});

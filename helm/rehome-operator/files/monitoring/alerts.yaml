@@ -187,6 +187,15 @@ groups:
           summary: 'the spec of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is rejected'
           description: The last valid spec stays in force, if there is one.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomespecrejected
+      # Pods also report a table that the operator has refused.
+      - alert: RehomeNumberTableRefused
+        expr: max by (namespace, job, table) (rehome_number_table_refused) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the number table in {{ $labels.table }} of {{ $labels.job }} is refused'
+          description: The last good content stays in force, if there is one.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomenumbertablerefused
       - alert: RehomeRolloutStuck
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster)
