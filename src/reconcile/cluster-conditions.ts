@@ -2,6 +2,7 @@ import type { RosterStatus } from '../schema/sip-cluster.ts';
 import { disagreement, orphanedVoters, orphanStatus, isLost, isReadyButDead } from './evidence.ts';
 import { appliedFinding, type Delivery } from './applied-condition.ts';
 import type { AssignablePods } from './assignment.ts';
+import { availableFinding } from './available-condition.ts';
 import { isServed } from './lease-gap.ts';
 import { listed } from './listed.ts';
 import { loadBalancerFindings } from './load-balancers.ts';
@@ -51,6 +52,7 @@ export function clusterFindings(view: ConditionView): Finding[] {
     appliedFinding(view.world, view.delivery, view.rejected),
     spreadFinding(view.world, view.roster),
     registeredFinding(view.world),
+    availableFinding(view.world),
     ...tlsFindings(view.world),
     ...mediaFindings(view.world),
     ...loadBalancerFindings(view.world),

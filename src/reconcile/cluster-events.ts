@@ -3,6 +3,7 @@ import type { ClusterPodStatus, SipClusterStatus } from '../schema/sip-cluster.t
 import type { Condition } from '../schema/status-schema.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { isDisagreement } from './evidence.ts';
+import { ALL_RESTARTED } from './full-restart.ts';
 import type { Observed } from './observed.ts';
 import type { RosterPlan } from './rosters.ts';
 import { conditionIn, type Finding } from './status.ts';
@@ -25,6 +26,7 @@ export function clusterEvents(observed: Observed, after: ClusterStatus): Step[] 
     ...rolloutEvents(about, before, after),
     ...quorumEvents(about, before, after),
     ...siteEvents(about, before, after),
+    ...restartEvents(about, before, after),
     ...lossEvents(about, before, after),
     ...pauseEvents(about, before, after),
     ...problemEvents(about, before, after),
@@ -114,13 +116,27 @@ function siteEvents(about: EventSubject, before: SipClusterStatus | undefined, a
   return [...changes, eventStep(about, reason, is.message)];
 }
 
+function restartEvents(
+  about: EventSubject,
+  before: SipClusterStatus | undefined,
+  { lastRestart }: ClusterStatus,
+): Step[] {
+  if (lastRestart === undefined || lastRestart.at === before?.lastRestart?.at) return [];
+  const note = `${ALL_RESTARTED}; ${callsWere(lastRestart.restoredCalls)} restored from disk`;
+  return [eventStep(about, 'AllPodsRestarted', note)];
+}
+
+function callsWere(count: number): string {
+  return count === 1 ? '1 call was' : `${count} calls were`;
+}
+
 function lossEvents(
   about: EventSubject,
   before: SipClusterStatus | undefined,
   { callsLost }: ClusterStatus,
 ): Step[] {
   if (callsLost === undefined || callsLost.at === before?.callsLost?.at) return [];
-  const calls = callsLost.last === 1 ? '1 call was' : `${callsLost.last} calls were`;
+  const calls = callsWere(callsLost.last);
   return [eventStep(about, 'CallsLost', `${calls} lost: no copy was left, so the endpoints get no BYE`)];
 }
 

@@ -3,7 +3,8 @@ import type { SipClusterStatus } from '../schema/sip-cluster.ts';
 import { appliedConfigMaps } from './applied-condition.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
 import { isLost } from './evidence.ts';
-import { clusterLosses } from './lost-calls.ts';
+import { restartStatus } from './full-restart.ts';
+import { clusterLosses, unreportedDialogs } from './lost-calls.ts';
 import type { Observed } from './observed.ts';
 import { callMoveStatus } from './call-move.ts';
 import { podStatuses } from './pod-status.ts';
@@ -24,20 +25,22 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
   const { generation = 0 } = metadata;
   const pods = podStatuses(world, candidates.draining, roster);
   const conditions = conditionsOf(clusterFindings(view), before?.conditions, generation, nowMs);
+  const phase = phaseOf(conditions, before?.phase);
   const configMaps = appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True');
   return {
     observedGeneration: generation,
-    phase: phaseOf(conditions, before?.phase),
-    message: messageOf(conditions),
+    phase,
+    message: (phase === 'Starting' ? '' : outageText(conditions)) + messageOf(conditions),
     replicas: world.pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world)).length,
     selector: `${LABELS.cluster.key}=${world.cluster}`,
     readyReplicas: pods.filter((pod) => pod.ready).length,
-    dialogs: pods.reduce((sum, pod) => sum + pod.dialogs, 0),
+    dialogs: pods.reduce((sum, pod) => sum + pod.dialogs, unreportedDialogs(world)),
     shards: shards.length,
     pods,
     specInForce: { generation: inForce.generation, json: inForce.json },
     ...(configMaps !== undefined && { appliedConfigMaps: configMaps }),
     ...optionalParts(view),
+    ...restartStatus(world),
     conditions,
     countedAt: new Date(nowMs).toISOString(),
   };
@@ -148,6 +151,12 @@ const URGENT: readonly Finding['type'][] = [
   'RemoteCopies',
   'Spread',
 ];
+
+/** The phase Degraded does not tell a total outage from a partial one, so the message begins with that. */
+function outageText(conditions: SipClusterStatus['conditions']): string {
+  const available = conditionIn(conditions, 'Available');
+  return available === undefined || available.status === 'True' ? '' : `${available.message}; `;
+}
 
 /** What the most urgent condition says. A missing object can be the reason why pods are not ready. */
 function messageOf(conditions: SipClusterStatus['conditions']): string {

@@ -1,6 +1,7 @@
 import type { TakeoverReport } from '../schema/control.ts';
 import type { DialogShardStatus, MoveCause, MoveRecord } from '../schema/dialog-shard.ts';
 import { podNameOf } from '../schema/member-id.ts';
+import { ALL_RESTARTED, isFullRestart } from './full-restart.ts';
 import type { MoveReason } from './pods-to-drain.ts';
 import type { ShardView } from './shard-view.ts';
 import { knownMembers } from './site-reports.ts';
@@ -86,6 +87,8 @@ function causeOf(
   draining: ReadonlyMap<string, MoveReason>,
 ): MoveReason {
   const { why: reason } = takeover;
+  if (takeover.claim !== 'handover' && hadOwner(shard, takeover) && isFullRestart(world))
+    return { cause: 'PodRestarted', reason: ALL_RESTARTED };
   switch (takeover.claim) {
     case 'dead':
       return { cause: reason.includes(RESTARTED) ? 'PodRestarted' : 'PodDied', reason };

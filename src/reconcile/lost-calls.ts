@@ -1,4 +1,5 @@
 import type { CallsLostStatus } from '../schema/cluster-status-schema.ts';
+import type { TakeoverReport } from '../schema/control.ts';
 import type { ShardLoss } from '../schema/shard-status-schema.ts';
 import { callsLost } from './last-move.ts';
 import { timeOf } from './pod-view.ts';
@@ -10,6 +11,9 @@ import type { World } from './world.ts';
 
 /** How long a loss waits for other shards that have no owner yet, so that one Event can name the sum. */
 const GATHER_MS = 30_000;
+
+/** A pod counts its calls once a second, so a report this soon after a takeover may have the count from before. */
+const RECOUNT_MS = 2000;
 
 /** The last loss of a shard: a new one if its new owner has found no copy, otherwise the previous one. */
 export function shardLoss({ arrival, resource: { status } }: ShardView, world: World): ShardLoss | undefined {
@@ -42,8 +46,24 @@ export function lossesDueAtMs(world: World): number {
 export function countedDialogs(shard: ShardView): number {
   const { owner, takeover, dialogs } = shard;
   const { status, formerOwnerDialogs } = shard.resource;
-  const isCounted = owner !== undefined && (dialogs > 0 || takeover !== undefined || isRecorded(shard));
-  return isCounted || isServedAbroad(shard) ? dialogs : (formerOwnerDialogs ?? status?.dialogs ?? 0);
+  const former = formerOwnerDialogs ?? status?.dialogs ?? 0;
+  if (owner === undefined) return isServedAbroad(shard) ? dialogs : former;
+  if (dialogs > 0) return dialogs;
+  if (takeover === undefined) return isRecorded(shard) ? 0 : former;
+  return Math.abs(owner.object.reportedAtMs - takeover.startedAtMs) < RECOUNT_MS
+    ? arriving(takeover, former)
+    : 0;
+}
+
+/** Dialogs of the cluster that no pod reports, because their shards are between two owners. */
+export function unreportedDialogs({ shards }: World): number {
+  const here = shards.filter(({ abroad }) => abroad === undefined);
+  return here.reduce((sum, shard) => sum + countedDialogs(shard) - (shard.owner ? shard.dialogs : 0), 0);
+}
+
+/** A takeover is reported before its calls have been added. */
+function arriving({ dialogs, durationMs, lost }: TakeoverReport, former: number): number {
+  return dialogs === 0 && durationMs === undefined ? former : Math.max(0, dialogs - lost);
 }
 
 function isRecorded({ epoch, ownerReport, resource }: ShardView): boolean {

@@ -1,4 +1,5 @@
 import type { DialogShardStatus, MoveCause, MoveRecord, PendingMove } from '../schema/dialog-shard.ts';
+import { ALL_RESTARTED } from './full-restart.ts';
 import { callsLost } from './last-move.ts';
 import type { ObservedShard } from './observed.ts';
 import type { ShardStatusWithoutVote } from './shard-status.ts';
@@ -44,8 +45,10 @@ function recordEvents(
   const steps: Step[] = [];
   if (cause === 'FirstPlacement')
     steps.push(eventStep(about, 'FirstPlacement', `${to} owns ${name} in epoch ${epoch}: ${reason}`));
-  if (FAILOVERS.includes(cause)) {
-    const note = `${to} took over ${name} from ${from} with ${dialogs} dialogs in epoch ${epoch}: ${reason}`;
+  // A restart of all pods has one Event, that of the cluster.
+  if (FAILOVERS.includes(cause) && reason !== ALL_RESTARTED) {
+    const former = from === to ? 'its former process' : from;
+    const note = `${to} took over ${name} from ${former} with ${dialogs} dialogs in epoch ${epoch}: ${reason}`;
     steps.push(eventStep(about, 'FailoverRecorded', note));
   }
   const lost = arrival === undefined ? 0 : callsLost(arrival, resource.status);

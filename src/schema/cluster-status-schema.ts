@@ -158,7 +158,7 @@ export const sipClusterStatusSchema = object({
   observedGeneration,
   phase: {
     schema: choice('Pending', 'Starting', 'Ready', 'Degraded', 'Moving', 'Failed', 'Deleting'),
-    doc: 'Summary of the conditions. Pending, Starting: not ready yet. Ready: all pods accept calls and every shard has an owner. Moving: calls are moving between pods. Degraded: no longer ready; see the condition Ready. Failed: there was no valid spec yet; see the condition Accepted. Deleting: the cluster is being deleted.',
+    doc: 'Summary of the conditions. Pending, Starting: not ready yet. Ready: all pods accept calls and every shard has an owner. Moving: calls are moving between pods. Degraded: no longer ready; the condition Ready says why, and Available whether any pod is left. Failed: there was no valid spec yet; see the condition Accepted. Deleting: the cluster is being deleted.',
     default: 'Pending',
   },
   message: {
@@ -169,7 +169,11 @@ export const sipClusterStatusSchema = object({
   replicas: { schema: count, doc: 'Number of existing pods.', default: 0 },
   selector: { schema: anyText, doc: 'Label selector of the pods, for the scale subresource.', default: '' },
   readyReplicas: { schema: count, doc: 'Number of pods that accept calls.', default: 0 },
-  dialogs: { schema: count, doc: 'Number of dialogs (calls) in all pods.', default: 0 },
+  dialogs: {
+    schema: count,
+    doc: 'Number of dialogs (calls) in all pods. A shard without an owner keeps its last count.',
+    default: 0,
+  },
   shards: { schema: count, doc: 'Number of valid shards (DialogShards).', default: 0 },
   pods: {
     schema: list(clusterPod, { keys: ['name'] }),
@@ -199,6 +203,19 @@ export const sipClusterStatusSchema = object({
   callsLost: {
     schema: callsLost,
     doc: 'Calls that were lost because no copy of them was left; absent if there were none.',
+    optional: true,
+  },
+  lastRestart: {
+    schema: object({
+      at: { schema: time, doc: 'When the operator saw that all shards had owners again.', default: '' },
+      restoredCalls: { schema: count, doc: 'Number of calls that were restored from disk.', default: 0 },
+    }),
+    doc: 'The last time that all pods restarted together; absent if they never did.',
+    optional: true,
+  },
+  processes: {
+    schema: record(anyText),
+    doc: 'Identifies the process of each pod, by member id, when all shards last had owners. It reveals a restart of all pods.',
     optional: true,
   },
   relocation: {

@@ -84,6 +84,12 @@ export const EVENT_REASONS = {
     meaning: 'A standby took over the shard of a dead pod.',
     action: 'See the counts in `status.lastMove`.',
   },
+  AllPodsRestarted: {
+    type: 'Warning',
+    meaning:
+      'All pods were down at the same time, and are back. The note says how many calls they restored from disk.',
+    action: 'Find out why they exited: `kubectl logs --previous`, and the Events of their nodes.',
+  },
   CallsLost: {
     type: 'Warning',
     meaning:

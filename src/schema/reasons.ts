@@ -8,6 +8,10 @@ export const CLUSTER_CONDITIONS = {
     meaning: 'All `replicas` accept calls, and every shard has an owner.',
     action: 'If False: see the reason.',
   },
+  Available: {
+    meaning: 'At least one pod is ready. While Ready is False, this tells a partial outage from a total one.',
+    action: 'If False: see the conditions Ready and Quorum.',
+  },
   Protected: {
     meaning:
       'Every shard has enough complete copies: as many as `replication.factor` and the number of pods allow.',
@@ -116,6 +120,11 @@ export const CONDITION_REASONS = {
   PodsUnready: {
     meaning: 'Pods have stopped accepting calls.',
     action: 'Look at the reason in `status.pods` and at the log of the pod.',
+  },
+  NoPodReady: { meaning: 'No pod accepts new calls.', action: 'See the conditions Ready and Quorum.' },
+  PodsSilent: {
+    meaning: 'Kubernetes has ready pods, but none of them answers the operator.',
+    action: 'Check their nodes, and the connection from the operator to port 7947.',
   },
   ShardsUnowned: {
     meaning: 'Shards have no working owner.',
@@ -276,7 +285,8 @@ export const MOVE_CAUSES = {
   FirstPlacement: { meaning: 'The shard had no owner before.', action: 'Nothing.' },
   PodDied: { meaning: 'The owner died, and a standby took over.', action: 'Find out why it died.' },
   PodRestarted: {
-    meaning: 'The process of the owner restarted in the same pod, and a standby took over.',
+    meaning:
+      'The process of the owner restarted in the same pod. A standby took over, or the shard was restored from disk.',
     action: 'Find out why it exited: `kubectl logs --previous`.',
   },
   PodUnready: {

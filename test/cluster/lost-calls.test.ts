@@ -15,11 +15,15 @@ const LABELS = `{sipcluster_namespace="${NAMESPACE}",sipcluster="edge"}`;
 nightlyDescribe('the operator', () => {
   const scene = openScene();
 
-  async function lossEvents(): Promise<string[]> {
+  async function notesOf(wanted: string, kind = 'SipCluster'): Promise<string[]> {
     const { items } = await scene.fleet.api.list(EVENTS, { namespace: NAMESPACE });
     return items
-      .filter(({ reason, regarding }) => reason === 'CallsLost' && regarding.kind === 'SipCluster')
+      .filter(({ reason, regarding }) => reason === wanted && regarding.kind === kind)
       .map(({ note }) => note);
+  }
+
+  async function areCounted(): Promise<boolean> {
+    return (await scene.fleet.api.get(SIP_CLUSTERS, EDGE)).status?.dialogs === CALLS;
   }
 
   test(
@@ -51,25 +55,31 @@ nightlyDescribe('the operator', () => {
     TIMEOUT_MS,
   );
 
-  test(
-    'reports no loss when all processes are killed and restore their calls from disk',
-    async () => {
+  test.each([
+    ['it runs on', false],
+    ['it is replaced', true],
+  ])(
+    'reports one restart and no loss when all processes are killed and restore their calls from disk, if %s',
+    async (_, isReplaced) => {
       const { fleet } = scene;
-      await pause(COUNTED_MS);
-      const before = new Map(
-        (await fleet.look()).shards.map(({ metadata, status }) => [metadata.name, status?.epoch ?? 0]),
-      );
+      await until(areCounted, TIMEOUT_MS, 'all calls to be counted');
+      await fleet.kubectl('delete', 'events', '--all');
       for (const { metadata } of await fleet.pods()) fleet.kill(metadata.uid ?? '');
-      const areBack = async (): Promise<boolean> =>
-        (await fleet.look()).shards.every(
-          ({ metadata, status }) => (status?.lastMove?.epoch ?? 0) > (before.get(metadata.name) ?? 0),
-        );
-      await until(areBack, TIMEOUT_MS, 'all shards to have new owners');
+      if (isReplaced) await fleet.replaceOperator();
+      const counts = new Set<number | undefined>();
+      const isReported = async (): Promise<boolean> => {
+        counts.add((await fleet.api.get(SIP_CLUSTERS, EDGE)).status?.dialogs);
+        return (await notesOf('AllPodsRestarted')).length > 0;
+      };
+      await until(isReported, TIMEOUT_MS, 'the Event');
       const { shards } = await fleet.settled(3);
       expect(shards.flatMap(({ status }) => status?.lastLoss ?? [])).toEqual([]);
-      const areCounted = async (): Promise<boolean> =>
-        (await fleet.api.get(SIP_CLUSTERS, EDGE)).status?.dialogs === CALLS;
       await until(areCounted, TIMEOUT_MS, 'all calls to be counted again');
+      expect(await notesOf('AllPodsRestarted')).toEqual([
+        `all pods restarted; ${CALLS} calls were restored from disk`,
+      ]);
+      expect(await notesOf('FailoverRecorded', 'DialogShard')).toEqual([]);
+      expect(counts).not.toContain(0);
     },
     TIMEOUT_MS,
   );
@@ -92,13 +102,13 @@ nightlyDescribe('the operator', () => {
       const isCounted = async (): Promise<boolean> =>
         (await fleet.api.get(SIP_CLUSTERS, EDGE)).status?.callsLost !== undefined;
       await until(isCounted, TIMEOUT_MS, 'the loss to be counted');
-      await until(async () => (await lossEvents()).length > 0, TIMEOUT_MS, 'the Event');
+      await until(async () => (await notesOf('CallsLost')).length > 0, TIMEOUT_MS, 'the Event');
       const standby = fleet.startOperator();
       await until(async () => (await standby.metrics()).includes(LABELS), TIMEOUT_MS, 'its metrics');
       const metrics = await standby.metrics();
       expect(metrics).toContain(`cluster_calls_lost_total${LABELS} ${CALLS}\n`);
       expect(metrics).toContain(`cluster_last_loss_calls${LABELS} ${CALLS}\n`);
-      expect(await lossEvents()).toEqual([expect.stringMatching(`^${CALLS} calls were lost`)]);
+      expect(await notesOf('CallsLost')).toEqual([expect.stringMatching(`^${CALLS} calls were lost`)]);
     },
     TIMEOUT_MS,
   );

@@ -34,5 +34,6 @@ test.each([
     resource: { status },
     owner: { name: 'edge-1' },
   } as unknown as ShardView;
-  expect(lastMove(shard, {} as World, new Map())?.cause).toBe(cause);
+  const world = { observed: { cluster: {} }, pods: [] } as unknown as World;
+  expect(lastMove(shard, world, new Map())?.cause).toBe(cause);
 });

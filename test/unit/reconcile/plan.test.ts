@@ -34,6 +34,7 @@ describe('a new cluster', () => {
       'Applied True',
       'Spread True',
       'TargetsRegistered True',
+      'Available True',
     ]);
     expect(cluster.shard('edge-00').status).toMatchObject({ phase: 'Active', epoch: 1 });
   });

@@ -28,6 +28,8 @@ export interface SimPod {
   scheduledAtMs?: number;
   node: string;
   ip: string;
+  /** Set once its process has restarted. */
+  boot?: string;
   /** Ticks until the process has joined the mesh. */
   startsIn: number;
   ready: boolean;
@@ -106,7 +108,7 @@ export function reportOf(
       pod: member,
       cluster: 'edge',
       role: 'proxy',
-      boot: `boot-${member}`,
+      boot: pod.boot ?? `boot-${member}`,
       ready: pod.ready,
       reason: pod.ready ? '' : (pod.sickness ?? 'not yet'),
       ...(pod.isOfEarlierRelease !== true && { advertised: advertisedBy(pod) }),
