@@ -103,7 +103,7 @@ describe('the hash of what replaces pods', () => {
   // Otherwise an upgrade of the operator would replace every pod.
   it('is the same in every version of the operator', () => {
     const targets = [{ name: 'media', addresses: ['10.0.3.1'], credentials: { secretName: 'login' } }];
-    const spec = specOf({ podTemplate: { labels: { team: 'voice' } }, targets });
+    const spec = specOf({ image: 'rehome:0.1.0', podTemplate: { labels: { team: 'voice' } }, targets });
     expect(restartHash(spec)).toBe('352678dc914ab726');
   });
 });
