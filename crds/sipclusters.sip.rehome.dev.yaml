@@ -99,7 +99,7 @@ spec:
                       type: object
                       properties:
                         requests:
-                          description: "Resources that the scheduler reserves for a pod. Always request CPU: without a request, a pod on a full node can be starved until the others consider it dead."
+                          description: Resources that the scheduler reserves for a pod. A new pod requests 250m of CPU and 256Mi of memory, each unless a request, a limit or a LimitRange says otherwise. With a CPU request of 0, a pod on a full node can be starved until the others consider it dead.
                           maxProperties: 64
                           type: object
                           additionalProperties:
@@ -2655,7 +2655,7 @@ spec:
                   minimum: 0
                   type: integer
                 phase:
-                  description: "Summary of the conditions. Pending, Starting: not ready yet. Ready: all pods accept calls and every shard has an owner. Moving: calls are moving between pods. Degraded: no longer ready; see the condition Ready. Failed: there was no valid spec yet; see the condition Accepted. Deleting: the cluster is being deleted."
+                  description: "Summary of the conditions. Pending, Starting: not ready yet. Ready: all pods accept calls and every shard has an owner. Moving: calls are moving between pods. Degraded: no longer ready; the condition Ready says why, and Available whether any pod is left. Failed: there was no valid spec yet; see the condition Accepted. Deleting: the cluster is being deleted."
                   enum:
                     - Pending
                     - Starting
@@ -2682,7 +2682,7 @@ spec:
                   minimum: 0
                   type: integer
                 dialogs:
-                  description: Number of dialogs (calls) in all pods.
+                  description: Number of dialogs (calls) in all pods. A shard without an owner keeps its last count.
                   format: int64
                   minimum: 0
                   type: integer
@@ -2866,6 +2866,11 @@ spec:
                       why:
                         description: Why the last REGISTER failed; empty if it did not.
                         type: string
+                appliedConfigMaps:
+                  description: For each ConfigMap of a number table, its resourceVersion when the condition Applied was last True.
+                  type: object
+                  additionalProperties:
+                    type: string
                 callMove:
                   description: The last move of calls to a pod or media relay that a user has requested (annotation sip.rehome.dev/move-calls).
                   required:
@@ -2967,6 +2972,24 @@ spec:
                       description: When the operator learned of the last loss.
                       format: date-time
                       type: string
+                lastRestart:
+                  description: The last time that all pods restarted together; absent if they never did.
+                  type: object
+                  properties:
+                    at:
+                      description: When the operator saw that all shards had owners again.
+                      format: date-time
+                      type: string
+                    restoredCalls:
+                      description: Number of calls that were restored from disk.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                processes:
+                  description: Identifies the process of each pod, by member id, when all shards last had owners. It reveals a restart of all pods.
+                  type: object
+                  additionalProperties:
+                    type: string
                 relocation:
                   description: The last attempt to move a pod off a node with a majority of the voters. It is repeated after 10 minutes; absent while the pods are spread.
                   required:
@@ -3131,6 +3154,9 @@ spec:
         - name: Phase
           type: string
           jsonPath: .status.phase
+        - name: Applied
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Applied")].status
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
