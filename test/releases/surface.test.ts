@@ -8,11 +8,10 @@ import { recorded, RELEASES } from './recordings.ts';
 import { resultsOf } from './sip-calls.ts';
 import { sipEntryOf, surfaceOf, type Surface } from './surface.ts';
 
-/** What bf64d3f had and 35dc2ae6 had not, and cannot come back. docs/upgrading.md explains each. */
+/** What bf64d3f had and 35dc2ae6 had not, and cannot come back. docs/reference/earlier-releases.md explains each. */
 const GIVEN_UP = [
   'SipCluster .spec.targets[]: addresses<64',
   'SipCluster .spec.targets[]: addresses[]<275',
-  'settings .targets[]: addresses[]<275',
   'other annotations and labels: sip.rehome.dev/key-made',
 ];
 

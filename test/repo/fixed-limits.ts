@@ -83,6 +83,11 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       constant: ['proxy/transport/client-purposes.ts', 'MAX_CHAIN'],
       beyond: 'The connection is closed.',
     },
+    {
+      what: 'challenges whose server a pod remembers',
+      constant: ['proxy/routes/challenges.ts', 'MAX_CHALLENGES'],
+      beyond: 'The oldest is forgotten.',
+    },
   ],
   'Number tables': [
     {
