@@ -83,6 +83,7 @@ export function relaySummaries(pods: readonly PodDetails[]): RelaySummary[] {
 export function targetProblems({
   replacementsOff = [],
   targetRegistrations = [],
+  targets = [],
   tlsFailures = [],
 }: PodDetails): { target: string; why: string }[] {
   const unregistered = targetRegistrations
@@ -93,7 +94,12 @@ export function targetProblems({
     .filter(
       ({ target, why }) => !unregistered.some((each) => each.target === target && each.why.endsWith(why)),
     );
-  return [...unregistered, ...unconnected, ...replacementsOff];
+  const unchecked = targets.flatMap(({ restartsUnnoticed: why, target, ...server }) =>
+    why === undefined
+      ? []
+      : { target, why: `a restart of ${shownAddress(server)} cannot be noticed: ${why}` },
+  );
+  return [...unregistered, ...unconnected, ...replacementsOff, ...unchecked];
 }
 
 /** Two sites may have the same private address. */

@@ -230,6 +230,8 @@ export interface TargetReport {
   state: ServerState;
   /** Why it gets no new calls; absent if it does. */
   drains?: string;
+  /** Why `whenServerLost` misses a restart between two probes; absent if the pod knows no such reason. */
+  restartsUnnoticed?: string;
   /** Its calls on all pods, ringing ones included. */
   calls: number;
 }

@@ -19,6 +19,9 @@ import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;
 
+/** The requests that ask whether an endpoint knows a dialog. */
+export type PingMethod = 'OPTIONS' | 'INFO';
+
 /** A finished request of the pod's own. */
 export interface OwnRequest {
   method: string;
@@ -145,8 +148,13 @@ export class OwnRequests {
     );
   }
 
-  /** Sends an OPTIONS to a leg's endpoint. `done` gets the status of the response, 408 without one. */
-  ping(record: DialogRecord, leg: LegIndex, done: (status: number) => void): void {
+  /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
+  ping(
+    record: DialogRecord,
+    leg: LegIndex,
+    done: (status: number) => void,
+    method: PingMethod = 'OPTIONS',
+  ): void {
     const cseq = takeCSeq(record.legs[leg], record.epoch);
     const failed = (): void => {
       done(408);
@@ -158,8 +166,8 @@ export class OwnRequests {
       record,
       leg,
       (hop, flow) => {
-        const text = buildLegRequest(record, leg, { method: 'OPTIONS', hop, cseq });
-        this.#openAt(flow, record, { method: 'OPTIONS', text, branch: hop.branch }, { response, failed });
+        const text = buildLegRequest(record, leg, { method, hop, cseq });
+        this.#openAt(flow, record, { method, text, branch: hop.branch }, { response, failed });
       },
       failed,
     );

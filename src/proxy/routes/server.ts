@@ -63,6 +63,8 @@ export class Server implements PeerAddress {
   /** It has left its Service. Its pod has ended or has only lost a label, and one probe tells which. */
   mayHaveEnded = false;
   isLost = false;
+  /** Why a restart between two probes cannot be noticed; '' if it can, or if that is not known. */
+  whyRestartsUnnoticed = '';
   /** Its calls on this pod, ringing ones included. */
   ownCalls = 0;
   /** Its calls on the other pods. */

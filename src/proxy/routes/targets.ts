@@ -163,6 +163,7 @@ export class Targets {
       state,
       ...(drainCause && { drains: DRAIN_CAUSES[drainCause] }),
       calls,
+      ...restartReportOf(server),
     };
   }
 
@@ -272,4 +273,11 @@ export class Targets {
     const resolved = servers.filter((server) => isIP(server.address) !== 0);
     return resolved.length > 0 ? resolved : servers;
   }
+}
+
+function restartReportOf({
+  isWatched,
+  whyRestartsUnnoticed: why,
+}: Server): Pick<TargetReport, 'restartsUnnoticed'> {
+  return isWatched && why !== '' ? { restartsUnnoticed: why } : {};
 }

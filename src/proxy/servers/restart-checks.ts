@@ -11,19 +11,17 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { Server } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
+import { CheckMethod } from './check-method.ts';
 import type { LostCalls } from './lost-calls.ts';
 import { PacedCalls, type Turn } from './paced-calls.ts';
 
 const ROUND_MS = 500;
-/** Besides a 2xx, the responses to an OPTIONS that show that its dialog was found. A challenge or an overload may come before the search. */
-const REFUSALS_IN_DIALOG: ReadonlySet<number> = new Set([404, 405, 501]);
 
 /** What the checks have found out about a server. */
 interface Checks {
   /** When the next one is due, in ms of the monotonic clock. */
   dueMs: number;
-  /** Whether it has ever accepted an OPTIONS within a call. Otherwise its 481 may only mean that it takes none. */
-  knowsOptions: boolean;
+  readonly method: CheckMethod;
 }
 
 /** Dependencies of `RestartChecks`. */
@@ -39,7 +37,7 @@ export interface RestartCheckParts {
 }
 
 /**
- * Finds servers that have restarted between two probes. As often as a server is probed, it gets an OPTIONS within its oldest call. If it
+ * Finds servers that have restarted between two probes. As often as a server is probed, it gets a request within its oldest call. If it
  * no longer knows that one, it is asked for each of the others, because a single lost BYE has the same effect.
  */
 export class RestartChecks {
@@ -74,26 +72,31 @@ export class RestartChecks {
       // One that has never answered a probe may take an OPTIONS for an error, and end the call.
       if (!server.hasAnswered || server.silences > 0) continue;
       const checks = this.#checksOf(server);
-      if (nowMs < checks.dueMs || !this.#askOldest(server)) continue;
+      if (nowMs < checks.dueMs || !this.#askOne(server)) continue;
       checks.dueMs = nowMs + (server.settings?.probe ?? DEFAULT_PROBE).intervalSeconds * 1000;
     }
     return busy.length > 0;
   }
 
   #checksOf(server: Server): Checks {
-    const checks = this.#checks.get(server) ?? { dueMs: 0, knowsOptions: false };
+    const checks = this.#checks.get(server) ?? {
+      dueMs: 0,
+      method: new CheckMethod(this.#runtime, this.#parts.requests, server),
+    };
     this.#checks.set(server, checks);
     return checks;
   }
 
-  #askOldest(server: Server): boolean {
+  /** Until the method is proven, the newest call is asked: the older ones may be from before a restart. */
+  #askOne(server: Server): boolean {
     const askOthers = (): void => {
       for (const call of this.#parts.serverCalls.at(server)) {
         this.#doubted.set(call, server);
         this.#queue.add(call);
       }
     };
-    for (const call of this.#parts.serverCalls.at(server))
+    const calls = this.#parts.serverCalls.at(server);
+    for (const call of this.#checksOf(server).method.isProven() ? calls : [...calls].reverse())
       if (this.#ask(call, server, askOthers) === 'sent') return true;
     return false;
   }
@@ -112,11 +115,16 @@ export class RestartChecks {
     if (this.#asked.has(asked) || rehoming.isRehoming(call, leg)) return 'needless';
     if (!mesh.mayAct(call.record.shard) || !replicator.prepareCSeq(call, leg)) return 'later';
     this.#asked.add(asked);
-    requests.ping(call.record, leg, (status) => {
-      const checks = this.#checksOf(server);
-      checks.knowsOptions ||= status < 300 || REFUSALS_IN_DIALOG.has(status);
-      if (status === 481 && checks.knowsOptions) this.#unknown(call, leg, asked, forgotten);
+    const checks = this.#checksOf(server);
+    const { name } = checks.method;
+    const responded = (status: number): void => {
+      checks.method.note(name, status);
+      if (status === 481 && checks.method.isProven(name)) this.#unknown(call, leg, asked, forgotten);
       else this.#asked.delete(asked);
+    };
+    requests.ping(call.record, leg, responded, name);
+    checks.method.review(call.record, leg, () => {
+      checks.dueMs = 0;
     });
     return 'sent';
   }
