@@ -10,6 +10,7 @@ import { nightlyDescribe } from '../nightly.ts';
 import { relaysThere } from './media-relay.ts';
 import { testNetwork } from './network.ts';
 import { RelaySessions } from './relay-sessions.ts';
+import { SrtpKey } from './srtp-key.ts';
 
 const WITHIN_MS = 30_000;
 const CONTROL_PORT = 2223;
@@ -130,6 +131,59 @@ for (const engine of ['rtpengine', 'RTPProxy'] as const) {
         await talk([caller, next], shown);
       }
     });
+
+    test('lets a caller hear only the new server while lost ones go on sending', async () => {
+      const caller = await newSocket();
+      const call = sessions.newCall();
+      const sizes = new Set<number>();
+      caller.on('message', ({ length }) => sizes.add(length));
+      let server = await newSocket();
+      let shown = await sessions.exchange(call, 0, sdpOf([caller]), sdpOf([server]));
+      for (let count = 0; count < 2; count++) {
+        const [lost, { address, port }] = [server, destinationIn(shown[1])];
+        server = await newSocket();
+        await sessions.shutOut(call);
+        const descriptions = await sessions.replaceCallee(call, sdpOf([server]));
+        expect(descriptions?.sdpReceived === shown[0]).toBe(engine === 'rtpengine');
+        Object.assign(call.legs[1], descriptions);
+        await talk([caller, server], [call.legs[1].sdpReceived, call.legs[1].sdpSent]);
+        shown = await sessions.exchange(call, 1, sdpOf([server]), sdpOf([caller]));
+        lost.send(RTP.subarray(0, 100), port, address);
+        await talk([caller, server], shown);
+      }
+      expect([...sizes]).toEqual([RTP.length]);
+      expect((await sessions.end(call))?.calleePackets).toBeGreaterThan(0);
+      expect(await sessions.isThere(call)).toBe(false);
+    });
+
+    if (engine === 'rtpengine')
+      test('keeps the SRTP keys and packet counts of both ends through offers after a replacement', async () => {
+        const ends = [await newSocket(), await newSocket()] as const;
+        const keys = [new SrtpKey(), new SrtpKey()];
+        const secured = (end: Socket | number, key: SrtpKey) => sdpOf([end], key.line).replace('AVP', 'SAVP');
+        const of = (leg: number): string => secured(ends[leg], keys[leg]);
+        const call = sessions.newCall({ media: 'SRTP' }, { media: 'SRTP' });
+        await sessions.exchange(call, 0, of(0), secured(4000, new SrtpKey()));
+        await sessions.shutOut(call);
+        Object.assign(call.legs[1], await sessions.replaceCallee(call, of(1)));
+        const known = call.legs.map(({ sdpSent }) => SrtpKey.in(sdpSent));
+        for (const offerer of [1, 0, 1] as const) {
+          keys[offerer] = new SrtpKey();
+          const shown = await sessions.exchange(call, offerer, of(offerer), of(1 - offerer));
+          expect(shown.map((sdp) => SrtpKey.in(sdp).line)).toEqual(known.map(({ line }) => line));
+          for (const [from, wraps] of [1, 0].entries()) {
+            const arrival = once(ends[1 - from], 'message');
+            await passes(
+              ends[from],
+              destinationIn(shown[from]),
+              ends[1 - from],
+              keys[from].signed(RTP, wraps),
+            );
+            const [packet] = (await arrival) as [Buffer];
+            expect(known[1 - from].accepts(packet, 0)).toBe(true);
+          }
+        }
+      });
 
     test.each([
       ['external', 'internal'],

@@ -115,6 +115,15 @@ export class RelaySessions {
     return from === 0 ? [answered, offered] : [offered, answered];
   }
 
+  /** The callee is lost. */
+  shutOut(record: DialogRecord): Promise<void> {
+    record.media = { target: 'relays', relay: this.relay.at };
+    const call = { record, replication: { gate: undefined }, hasLostMedia: false };
+    return new Promise((resolve) => {
+      this.#newServers.shutOut(call, `branch-${String(++record.version)}`, resolve);
+    });
+  }
+
   /** A new server with this answer replaces the callee. */
   replaceCallee(record: DialogRecord, answer: string): Promise<ServerDescriptions | undefined> {
     record.media = { target: 'relays', relay: this.relay.at };

@@ -61,6 +61,21 @@ export class NewServers {
     this.#prepareNext();
   }
 
+  /**
+   * Shuts a server that is gone out of the call's relay, since its media may outlive its signalling. The record then has other ports to
+   * offer. `name` is unique within the call.
+   */
+  shutOut(call: MediaCall, name: string, done: () => void): void {
+    const { record } = call;
+    const [caller, callee] = record.legs;
+    const offer: Description = { from: 0, role: 'offer', sdp: caller.sdpOriginal, reopening: name };
+    this.#sessions.exchange(call, [offer], ([sdp]) => {
+      if (sdp !== undefined)
+        callee.sdpSent = caller.sdpReceived = flat(descriptionFor(record, 1, asOffer(sdp)));
+      done();
+    });
+  }
+
   #prepareNext(): void {
     while (this.#open < MAX_OPEN && this.#waiting.length > 0) {
       this.#open++;

@@ -115,8 +115,9 @@ export class SessionCommands {
   #sessionOf({ continuedSession, id, legs, media }: DialogRecord, relay: RelayAddress): RelaySession {
     const { listeners, relays } = this.#parts;
     const target = media?.target ?? '';
-    const sideOf = ({ listener, sdpOriginal }: Leg): RelaySide => ({
+    const sideOf = ({ listener, sdpOriginal, sdpSent }: Leg): RelaySide => ({
       sdp: sdpOriginal,
+      sdpSent,
       media: listeners.mediaOf(listener),
       family: mediaFamilyOf(sdpOriginal) ?? listeners.familyOf(listener),
       interface: listeners.mediaInterfaceOf(listener),

@@ -48,7 +48,8 @@ export class LostSessions {
     const relay = relayOf(session);
     if (!relays.isUsable(session.target, relay)) return;
     media.find(record, relay, (isThere) => {
-      if (isThere || call.record.media !== session) return;
+      // A replacement may delete the session and begin it again.
+      if (isThere || call.record.media !== session || call.isReplacing) return;
       media.noteLost(call);
       // Endpoints still send to the ports of their former sessions, which it would give to others.
       relays.avoid(relay);

@@ -199,17 +199,29 @@ export class ServerSearch {
 
   /** The search may stop while a media relay is asked. */
   #prepare(server: CalleeStart): void {
+    const { call } = this.#start;
+    const { newServers } = this.#parts;
     const turn = this.#turn;
     const askedAtMs = this.#runtime.monotonicMs();
     this.#isConnecting = true;
-    this.#parts.newServers.prepare(this.#start.call, server.site ?? '', (relay) => {
+    const prepared = (relay: NextRelay | 'own' | 'none'): void => {
       this.#isConnecting = false;
       this.#nextRelay = typeof relay === 'string' ? undefined : relay;
       if (this.#nextRelay) this.search.deadlineMs += this.#runtime.monotonicMs() - askedAtMs;
       // Without a relay that works, the caller would not hear the new server.
       if (relay !== 'none' && this.#turn === turn && this.#mayAct()) this.#call(server);
       else this.stop();
+    };
+    newServers.prepare(call, server.site ?? '', (relay) => {
+      if (relay === 'own' && call.record.media && this.#isOldGone() && this.#mayAct())
+        newServers.shutOut(call, this.#runtime.random.hex(16), prepared.bind(undefined, relay));
+      else prepared(relay);
     });
+  }
+
+  /** Any other server keeps its media, because the call may stay there. */
+  #isOldGone(): boolean {
+    return this.cause === 'lost' && !this.#start.isStranded;
   }
 
   #call(server: CalleeStart): void {

@@ -70,15 +70,18 @@ class Reader {
     return items;
   }
 
+  /** A repeated key gets a list of its values. rtpengine reports a deleted endpoint under the tag of its successor. */
   #dictionary(depth: number): Record<string, Bencodable> | undefined {
     const items = this.#items(depth);
     if (!items) return undefined;
-    const entries: [string, Bencodable][] = [];
+    const entries = new Map<string, [Bencodable, ...Bencodable[]]>();
     for (let index = 0; index < items.length; index += 2) {
       const [key, value] = [items[index], items[index + 1]];
       if (typeof key !== 'string' || value === undefined) return undefined;
-      entries.push([key, value]);
+      const known = entries.get(key);
+      if (known) known.push(value);
+      else entries.set(key, [value]);
     }
-    return Object.fromEntries(entries);
+    return Object.fromEntries(Array.from(entries, ([key, all]) => [key, all.length > 1 ? all : all[0]]));
   }
 }

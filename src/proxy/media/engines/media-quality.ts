@@ -17,6 +17,7 @@ const MAX_MOS = 5;
 export function qualityIn(reply: unknown): MediaQuality {
   const tags = fieldOf(reply, 'tags');
   const averages = entriesOf(fieldOf(reply, 'SSRC'))
+    .flat()
     .map((source) => numberOf(fieldOf(source, 'average MOS'), 'MOS') / MOS_SCALE)
     .filter((mos) => mos >= 1 && mos <= MAX_MOS);
   return {
@@ -26,10 +27,12 @@ export function qualityIn(reply: unknown): MediaQuality {
   };
 }
 
-function packetsFrom(endpoint: unknown): number {
-  const streams = entriesOf(fieldOf(endpoint, 'medias')).flatMap((media) =>
-    entriesOf(fieldOf(media, 'streams')),
-  );
+/** After a server was lost, several endpoints have had the tag of the callee. */
+function packetsFrom(endpoints: unknown): number {
+  const streams = [endpoints]
+    .flat()
+    .flatMap((endpoint) => entriesOf(fieldOf(endpoint, 'medias')))
+    .flatMap((media) => entriesOf(fieldOf(media, 'streams')));
   return streams
     .filter((stream) => entriesOf(fieldOf(stream, 'flags')).includes('RTP'))
     .reduce((sum: number, stream) => sum + numberOf(fieldOf(stream, 'stats'), 'packets'), 0);

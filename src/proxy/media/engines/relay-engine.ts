@@ -13,12 +13,16 @@ export interface Description {
   readonly sdp: string;
   /** The offer that an answer belongs to, unless that is the description in force of the other endpoint. */
   readonly offer?: string | undefined;
+  /** With an offer of the caller: the relay closes the callee's ports, and opens others. The value is unique within the call. */
+  readonly reopening?: string;
 }
 
 /** One endpoint of a call, and how it reaches the relay. */
 export interface RelaySide {
   /** Its description in force; '' for none. */
   readonly sdp: string;
+  /** The description that it has got last. */
+  readonly sdpSent: string;
   readonly media: EndpointMedia;
   /** IP version of its media: that of its description, or else that of its listener. */
   readonly family: 4 | 6;

@@ -13,6 +13,14 @@ export function forRelay(endpoint: EndpointMedia, sdp: string): string {
   return withoutUnusedConnection(adapted.replace(MUX_ONLY, ''));
 }
 
+/** A description by which the relay sends nothing. */
+export function withoutAddresses(sdp: string): string {
+  return sdp
+    .replace(/^c=IN IP4 .*/gm, 'c=IN IP4 0.0.0.0')
+    .replace(/^c=IN IP6 .*/gm, 'c=IN IP6 ::')
+    .replace(/^a=(?:rtcp|candidate):.*\r?\n/gm, '');
+}
+
 /**
  * A browser that knows no address yet, or hides it, has 0.0.0.0 or :: (RFC 8840 §4.1.1), which the relay would take for a call on hold. It
  * gets one that nobody can reach instead (RFC 5737, RFC 3849).

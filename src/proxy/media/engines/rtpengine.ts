@@ -1,4 +1,4 @@
-import { otherLeg, type PeerAddress } from '../../../dialog/record.ts';
+import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
 import { flat } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
@@ -13,11 +13,14 @@ import {
   type RelaySession,
   type RelaySide,
 } from './relay-engine.ts';
-import { forRelay } from './rtpengine-description.ts';
+import { forRelay, withoutAddresses } from './rtpengine-description.ts';
+import { keptKeys } from './rtpengine-keys.ts';
 import { profileFor } from './rtpengine-profile.ts';
 
 /** By default, someone who still sends to a port of an earlier call could take the place of the endpoint. */
 const LEARNING = 'endpoint-learning-heuristic';
+/** Holds until the endpoint names another address. A source that the relay has learned before that would be ignored for 3 s. */
+const NO_LEARNING = 'endpoint-learning-off';
 /** By default, the relay opens other ports when an endpoint names another address. */
 const SAME_PORTS = 'port-latching';
 /** The result of an offer to a full relay, if the offer says that it is understood. */
@@ -26,6 +29,12 @@ const LOAD_LIMIT = 'load limit';
 const DEFAULT_INTERFACE = 'default';
 
 const NEEDED_LINES = [/^v=/m, /^c=/m, /^m=/m];
+
+/** The commands for one description, and the one of them whose reply is for the other endpoint. */
+interface Steps {
+  readonly commands: readonly NgCommand[];
+  readonly translating: NgCommand;
+}
 
 /** rtpengine, which gets whole session descriptions and rewrites them itself. */
 export class Rtpengine implements RelayEngine {
@@ -46,11 +55,22 @@ export class Rtpengine implements RelayEngine {
     description: Description,
     settled: (outcome: string | RelayFailure) => void,
   ): void {
-    this.#channel.ask(session.relay, NG, commandFor(session, description), (reply, wasWorking) => {
-      if (!reply) settled(wasWorking ? { ...NO_ANSWER, kind: 'suspect' } : NO_ANSWER);
-      else if (reply.result === 'ok' && isTranslation(reply.sdp, description.sdp)) settled(flat(reply.sdp));
-      else settled({ kind: reply.result === LOAD_LIMIT ? 'full' : 'failed', reason: failureIn(reply) });
-    });
+    const { commands, translating } = stepsFor(session, description);
+    const sendFrom = (index: number, translated: string): void => {
+      const command = commands[index];
+      if (!command) {
+        settled(flat(translated));
+        return;
+      }
+      this.#channel.ask(session.relay, NG, command, (reply, wasWorking) => {
+        if (!reply) settled(wasWorking ? { ...NO_ANSWER, kind: 'suspect' } : NO_ANSWER);
+        else if (reply.result === 'ok' && command !== translating) sendFrom(index + 1, translated);
+        else if (reply.result === 'ok' && isTranslation(reply.sdp, description.sdp))
+          sendFrom(index + 1, reply.sdp);
+        else settled({ kind: reply.result === LOAD_LIMIT ? 'full' : 'failed', reason: failureIn(reply) });
+      });
+    };
+    sendFrom(0, '');
   }
 
   find({ id, relay }: RelaySession, settled: (lacking: string | undefined) => void): void {
@@ -60,12 +80,47 @@ export class Rtpengine implements RelayEngine {
   }
 
   end({ id, relay }: RelaySession, settled: (quality: MediaQuality | undefined) => void): void {
-    // By default, the relay would keep the ports for another 30 s.
-    const command: NgCommand = { command: 'delete', 'call-id': id, 'from-tag': TAGS[0], 'delete-delay': 0 };
-    this.#channel.ask(relay, NG, command, (reply) => {
+    this.#channel.ask(relay, NG, deletionOf(id, 0), (reply) => {
       settled(reply?.quality);
     });
   }
+}
+
+function stepsFor(session: RelaySession, description: Description): Steps {
+  const { from, reopening, sdp } = description;
+  if (reopening !== undefined)
+    return reopeningSteps({ ...session, isContinued: true }, description, reopening);
+  const keys = session.isContinued ? keptKeys(sdp, session.sides[otherLeg(from)]) : undefined;
+  const translating = commandFor(session, keys ? { ...description, sdp: keys.shown } : description);
+  const commands = [translating];
+  if (keys) commands.push(commandFor(session, { from, role: 'answer', sdp: keys.real }));
+  return { commands, translating };
+}
+
+/**
+ * The relay forwards whatever reaches an open port, and with `strict-source`, version 10 may choose the wrong one of two senders. So the
+ * call forks, the old branch is deleted, and an answer gives its tag to the new one. That answer has no address, or the old server might
+ * learn the new ports. It also makes the relay drop unused keys, so the offer is repeated.
+ */
+function reopeningSteps(session: RelaySession, offer: Description, branch: string): Steps {
+  const translating = commandFor(session, offer);
+  const { media, sdp } = session.sides[1];
+  const answer = commandFor(
+    { ...session, flags: [...session.flags, NO_LEARNING] },
+    { from: 1, role: 'answer', sdp },
+  );
+  const commands = [
+    { ...translating, 'to-tag': branch, 'via-branch': branch },
+    deletionOf(session.id, 1),
+    { ...answer, 'via-branch': branch, sdp: withoutAddresses(forRelay(media, sdp)) },
+    translating,
+  ];
+  return { commands, translating };
+}
+
+/** Deletes an endpoint, and any other that is left alone. By default, the relay would keep the ports for another 30 s. */
+function deletionOf(id: string, leg: LegIndex): NgCommand {
+  return { command: 'delete', 'call-id': id, 'from-tag': TAGS[leg], 'delete-delay': 0 };
 }
 
 function commandFor(session: RelaySession, { from, role, sdp }: Description): NgCommand {

@@ -67,7 +67,15 @@ export class RtpProxy implements RelayEngine {
         openNext();
       });
     };
-    openNext();
+    if (description.reopening === undefined) {
+      openNext();
+      return;
+    }
+    // After each update, the relay takes packets from any source for a while. It cannot close the ports of one endpoint alone.
+    this.#channel.ask(relay, CONTROL, deletionOf(session), (reply) => {
+      if (reply === undefined) settled(NO_ANSWER);
+      else openNext();
+    });
   }
 
   find(session: RelaySession, settled: (lacking: string | undefined) => void): void {

@@ -18,6 +18,7 @@ export class FakeRelay {
   offerer: Tag | undefined;
   /** Answers without an offer. rtpengine accepts them, and mixes up the capabilities of the two endpoints. */
   strayAnswers = 0;
+  readonly deleted: Tag[] = [];
 
   /** Answers these requests, and removes them. */
   serve(requests: RelayRequest[]): void {
@@ -34,6 +35,8 @@ export class FakeRelay {
       if (this.offerer !== offerer) this.strayAnswers++;
       this.known[tags['to-tag'] as Tag] = String(sdp);
       this.offerer = undefined;
+    } else if (command === 'delete') {
+      this.deleted.push(offerer);
     }
     return reply;
   }

@@ -6,6 +6,10 @@ test('dictionaries are written with sorted keys', () => {
   expect(encode({ sdp: 'é', flags: ['a', ''], delay: -1 })).toBe('d5:delayi-1e5:flagsl1:a0:e3:sdp1:ée');
 });
 
+test('a repeated key is read with all its values', () => {
+  expect(decode('d1:ai1e1:bi2e1:ai3ee')).toEqual({ a: [1, 3], b: 2 });
+});
+
 test('any bytes are read as they were written', () => {
   const bytes = fc.string({
     unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)),
