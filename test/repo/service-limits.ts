@@ -19,6 +19,17 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
     beyond: 'The answer is invalid.',
   },
   {
+    what: 'that answer with its HTTP headers, trailers and the framing of chunks',
+    constant: ['proxy/asking/hook-client.ts', 'MAX_RESPONSE_BYTES'],
+    unit: 'bytes',
+    beyond: 'The hook has failed, and the connection is closed. So is one that gets bytes between requests.',
+  },
+  {
+    what: 'interim responses (1xx) before that answer',
+    constant: ['proxy/asking/hook-client.ts', 'MAX_INTERIM_RESPONSES'],
+    beyond: 'The hook has failed.',
+  },
+  {
     what: '`headers` in that answer',
     constant: ['schema/hook-messages.ts', 'MAX_HEADERS'],
     beyond: 'The answer is invalid.',
@@ -32,5 +43,10 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
     what: 'Contacts in the answer of a redirect server',
     constant: ['proxy/asking/redirect-answer.ts', 'MAX_ASKED_CONTACTS'],
     beyond: 'Those with the lowest `q` are ignored.',
+  },
+  {
+    what: 'provisional responses of a redirect server',
+    constant: ['proxy/asking/redirect-question.ts', 'MAX_PROVISIONAL_RESPONSES'],
+    beyond: 'The INVITE is cancelled, and the next address is asked.',
   },
 ];

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
+import type { Socket } from 'node:net';
 import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
 import { FileError } from '../../runtime/text-file.ts';
 import { VERSION } from '../../runtime/version.ts';
@@ -16,6 +17,9 @@ const IDLE_MS = 30_000;
 const KEEP_ALIVE = { keepAlive: true, timeout: IDLE_MS, noDelay: true };
 /** How a connection fails that the service has closed while a request was on its way. */
 const STALE: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE']);
+/** All that a hook sends for one request, with headers, trailers and the framing of chunks. */
+const MAX_RESPONSE_BYTES = 128 * 1024;
+const MAX_INTERIM_RESPONSES = 8;
 
 /** Gets the body of a successful response, or why there is none. */
 export type UseBody = (body: string | ServiceFailure) => void;
@@ -83,6 +87,12 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
       if (mayRepeat && request.reusedSocket && STALE.has(error.code)) attempt(false);
       else use(failure('unreachable', textOf(error)));
     });
+    limitResponse(request, (why) => {
+      mayRepeat = false;
+      // Unlike invalid answers, errors pause the hook, so that it cannot flood the pod at each call.
+      use(failure('error', why));
+      request.destroy();
+    });
     request.end(json);
   };
   attempt(options.agent);
@@ -90,6 +100,29 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
     mayRepeat = false;
     request.destroy();
   };
+}
+
+/** Calls `refuse` if too much comes besides the body. */
+function limitResponse(request: ClientRequest, refuse: (why: string) => void): void {
+  let interim = 0;
+  let bytes = 0;
+  const count = ({ length }: Buffer): void => {
+    bytes += length;
+    if (bytes > MAX_RESPONSE_BYTES) refuse(`more than ${String(MAX_RESPONSE_BYTES)} bytes with all headers`);
+  };
+  request.on('information', () => {
+    if (interim++ === MAX_INTERIM_RESPONSES)
+      refuse(`more than ${String(MAX_INTERIM_RESPONSES)} interim responses`);
+  });
+  request.once('socket', (socket) => {
+    socket.off('data', closeIdle).on('data', count);
+    request.once('close', () => socket.off('data', count).on('data', closeIdle));
+  });
+}
+
+/** Bytes between two requests answer nothing. */
+function closeIdle(this: Socket): void {
+  this.destroy();
 }
 
 /** A failure at each of several addresses has only a code. */

@@ -26,6 +26,8 @@ import {
 } from './redirect-answer.ts';
 import { failure, type ServiceReply } from './service-gate.ts';
 
+const MAX_PROVISIONAL_RESPONSES = 32;
+
 /** What concerns only the target of the call. */
 const PRIVATE: Rewrite = {
   removeHeaders: ['Authorization', 'Proxy-Authorization', 'Replaces'],
@@ -159,9 +161,15 @@ export class RedirectQuestion {
     this.#current = invite;
     this.#watch(unreachable);
     const hangUp = this.#hangUpOf(record);
+    let provisional = 0;
     const receive = (response: SipMessage): void => {
       if (response.status >= 200 && response.status < 300) hangUp(response);
-      if (this.#current === invite) this.#receive(response, attempt, sent);
+      if (this.#current !== invite) return;
+      if (response.status < 200 && ++provisional > MAX_PROVISIONAL_RESPONSES)
+        this.#tryNext(
+          failure('error', `more than ${String(MAX_PROVISIONAL_RESPONSES)} provisional responses`),
+        );
+      else this.#receive(response, attempt, sent);
     };
     const failed = (): void => {
       if (this.#current === invite) unreachable();

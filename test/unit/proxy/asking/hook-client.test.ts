@@ -62,7 +62,28 @@ test('a request that meets a stale connection is sent once more, on a new one', 
   expect(await post({ url }, client)).toBe('fresh');
 });
 
+test('the limits of a response count anew for each request on a connection', async () => {
+  const ports = new Set();
+  const url = await serve(({ socket }, response) => {
+    ports.add(socket.remotePort);
+    response.writeContinue();
+    response.end('a'.repeat(16_000));
+  });
+  const client = new HttpHookClient(() => nowMs);
+  for (let count = 0; count < 12; count++) expect(await post({ url }, client)).toHaveLength(16_000);
+  expect(ports.size).toBeLessThan(3);
+});
+
+test('a connection is closed if the hook sends bytes between requests', async () => {
+  const url = await serve((_request, response) => response.end('{}'));
+  server.keepAliveTimeout = 0;
+  const [[socket]] = await Promise.all([once(server, 'connection'), post({ url })]);
+  socket.write('more');
+  expect(await once(socket, 'close')).toEqual([false]);
+});
+
 describe('a hook has failed', () => {
+  const CHUNKED = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
   const endless = (response) => {
     const timer = setInterval(() => response.write(' '.repeat(9_000)), 1);
     response.on('close', () => clearInterval(timer));
@@ -72,6 +93,22 @@ describe('a hook has failed', () => {
     ['with 401', (response) => response.writeHead(401).end('{}'), 'invalid'],
     ['with 500', (response) => response.writeHead(500).end('{}'), 'error'],
     ['with an endless body', endless, 'invalid'],
+    [
+      'with many interim responses',
+      ({ socket }) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'.repeat(9)),
+      'error',
+    ],
+    ['with endless empty lines', ({ socket }) => socket.write('\r\n'.repeat(100_000)), 'error'],
+    [
+      'with long chunk extensions',
+      ({ socket }) => socket.write(CHUNKED + `1;${'a'.repeat(9_000)}\r\n \r\n`.repeat(20)),
+      'error',
+    ],
+    [
+      'with endless trailers',
+      ({ socket }) => socket.write(`${CHUNKED}0\r\n${'a: b\r\n'.repeat(20_000)}`),
+      'unreachable',
+    ],
     ['without HTTP', (response) => response.socket.end('SIP/2.0 200 OK\r\n\r\n'), 'unreachable'],
     ['by closing', (response) => response.socket.destroy(), 'unreachable'],
     ['in part', (response) => response.write('{', () => response.socket.destroy()), 'unreachable'],
