@@ -11,6 +11,8 @@ const PIECE_BYTES = 512;
 /** The header must be within this many bytes and rows. */
 const HEAD = { bytes: 32 * 1024, rows: 100 } as const;
 const MAX_ROW_BYTES = 64 * 1024;
+/** With the blank ones, of which a spreadsheet may save a million. */
+const MAX_LINES = 2_000_000;
 const DELIMITERS = [',', ';', '\t', '|'];
 const LINE_BREAK = /\r\n?|\n/g;
 
@@ -23,6 +25,7 @@ const CSV: Options = {
 };
 
 const OPEN_QUOTE = 'a quotation mark is not closed: the file is incomplete, or the mark is a mistake';
+const LONG_ROW = `the row is longer than 64 KiB, or ${OPEN_QUOTE}`;
 
 /** Takes what a file has, in order. */
 export interface RowSink {
@@ -30,11 +33,15 @@ export interface RowSink {
   row(line: number, number: string, target: string): void;
   /** Line 0 stands for the whole file. */
   problem(line: number, message: string): void;
+  /** Whether the rest of the file is of no interest. */
+  hasEnough(): boolean;
 }
 
 interface Header {
   readonly delimiter: string;
   readonly names: readonly string[];
+  readonly numberColumn: number;
+  readonly targetColumn: number;
   readonly line: number;
   /** Where it begins in the text, in bytes of UTF-8. */
   readonly offset: number;
@@ -74,24 +81,45 @@ async function parseRows(
     next += lines;
   };
   const parser = parse({ ...CSV, delimiter: header.delimiter, on_record: take, skip_empty_lines: true });
+  const currentLine = (): number => next + parser.info.empty_lines;
   try {
-    await pipeline(text, parser.resume());
+    await pipeline(bounded(text, currentLine, sink), parser.resume());
   } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    const isOpen = error.code === 'CSV_QUOTE_NOT_CLOSED';
-    const line = next + parser.info.empty_lines;
-    sink.problem(line, isOpen ? OPEN_QUOTE : `the row is longer than 64 KiB, or ${OPEN_QUOTE}`);
+    if (error instanceof RangeError) sink.problem(currentLine(), error.message);
+    else if (!(error instanceof CsvError)) throw error;
+    else sink.problem(currentLine(), error.code === 'CSV_QUOTE_NOT_CLOSED' ? OPEN_QUOTE : LONG_ROW);
   }
 }
 
-function takeRow(cells: readonly string[], line: number, { names }: Header, sink: RowSink): void {
-  const column = names.indexOf('number');
-  const number = plainCell(cells[column] ?? '');
-  const target = plainCell(cells[names.indexOf('target')] ?? '');
+/** Passes pieces on to the parser, whose own limit counts only the text in cells. Throws RangeError. */
+async function* bounded(
+  text: AsyncIterable<Uint8Array | string>,
+  currentLine: () => number,
+  sink: RowSink,
+): AsyncGenerator<Uint8Array | string> {
+  let rowBytes = 0;
+  for await (const piece of text) {
+    const line = currentLine();
+    yield piece;
+    rowBytes = currentLine() === line ? rowBytes + Buffer.byteLength(piece) : 0;
+    if (rowBytes > MAX_ROW_BYTES) throw new RangeError(LONG_ROW);
+    if (currentLine() > MAX_LINES + 1) throw new RangeError(`the file has more than ${MAX_LINES} lines`);
+    if (sink.hasEnough()) return;
+  }
+}
+
+function takeRow(
+  cells: readonly string[],
+  line: number,
+  { numberColumn, targetColumn }: Header,
+  sink: RowSink,
+): void {
+  const number = plainCell(cells[numberColumn] ?? '');
+  const target = plainCell(cells[targetColumn] ?? '');
   const isHeader = nameOf(number) === 'number' && nameOf(target) === 'target';
   if (isHeader || (number === '' && target === '') || cells[0]?.startsWith('# ') === true) return;
   // The decimal comma of 4,93E+11 ends a cell that has no quotation marks.
-  const next = cells[column + 1] ?? '';
+  const next = cells[numberColumn + 1] ?? '';
   sink.row(line, /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number, target);
 }
 
@@ -118,7 +146,10 @@ function headerWith(delimiter: string, head: Buffer): Header | undefined {
     to: HEAD.rows,
     on_record: (cells, { bytes }): undefined => {
       const names = cells.map((cell) => nameOf(plainCell(cell)));
-      if (names.includes('number') && names.includes('target')) header ??= { ...next, delimiter, names };
+      const numberColumn = names.indexOf('number');
+      const targetColumn = names.indexOf('target');
+      if (numberColumn >= 0 && targetColumn >= 0)
+        header ??= { ...next, delimiter, names, numberColumn, targetColumn };
       next = { line: next.line + linesOf(cells), offset: bytes };
     },
   });

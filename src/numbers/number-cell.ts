@@ -2,6 +2,8 @@ import { plainNumber } from '../common/phone-number.ts';
 
 /** Longer than any number with a prefix for its carrier. */
 const MAX_PATTERN_LENGTH = 32;
+/** Longer cells are not looked at: the time to normalise and to match them grows with the square of their length. */
+const MAX_CELL_LENGTH = 256;
 
 /** As a spreadsheet groups the digits of a large number, in India by two. None of them is lost. */
 const THOUSANDS = /^\d{1,3}(?:[,'’]\d{3})+$|^\d\d?(?:,\d\d)+,\d{3}$/;
@@ -31,7 +33,9 @@ const RANGES: readonly RegExp[] = [
 ];
 
 /** The text of a cell without invisible marks, and without what keeps a spreadsheet from reading it as a number. */
-export function plainCell(cell: string): string {
+export function plainCell(padded: string): string {
+  const cell = padded.trim();
+  if (cell.length > MAX_CELL_LENGTH) return cell;
   const text = /^[ -~]*$/.test(cell) ? cell : cell.normalize('NFKC').replace(/\p{Cf}/gu, '');
   return text
     .trim()
@@ -41,6 +45,7 @@ export function plainCell(cell: string): string {
 
 /** Reads a plain cell of the column `number`. A problem continues a sentence that begins with the cell. */
 export function readPattern(cell: string): { pattern: string } | { problem: string } {
+  if (cell.length > MAX_CELL_LENGTH) return { problem: `has more than ${MAX_CELL_LENGTH} characters` };
   const damage = DAMAGES.find(([shape]) => shape.test(cell));
   if (damage) return { problem: `${damage[1]}: ${AS_TEXT}` };
   if (RANGES.some((shape) => shape.test(cell)))

@@ -10,6 +10,9 @@ const MAX_NUMBERS = 500_000;
 const MAX_TARGETS = 4096;
 /** Longer than the name of any target. */
 const MAX_NAME_LENGTH = 64;
+/** What the shortest rows take while they are read, and what the most and longest ones take. */
+const MEMORY_PER_FILE_BYTE = 7;
+const MAX_ROWS_BYTES = 72 * 1024 * 1024;
 /** This many rows are entered into the index at a time. */
 const ROWS_PER_STEP = 256;
 
@@ -21,6 +24,11 @@ export type TableFile = { readonly name: string } & (
 /** The usable rows of some files, and the problems of the others. Whether the targets exist has not been checked. */
 export interface ReadTable extends TableVersion {
   readonly problems: TableProblems;
+}
+
+/** The most memory that reading files of this size takes: their bytes, the rows as they grow, and the table. */
+export function bytesToRead(fileBytes: number): number {
+  return fileBytes + Math.min(MEMORY_PER_FILE_BYTE * fileBytes, MAX_ROWS_BYTES);
 }
 
 /** Makes one table of CSV files, in steps between which the event loop goes on. */
@@ -36,8 +44,9 @@ export async function readTable(files: readonly TableFile[]): Promise<ReadTable>
       if (why !== undefined) problem(line, why);
     };
     if ('problem' in file) problem(0, file.problem);
-    else await readRows(file.bytes, { problem, row });
+    else await readRows(file.bytes, { problem, row, hasEnough: () => problems.hasEnough });
     rows.endFile(file.name);
+    if (problems.hasEnough) break;
   }
   const table = rows.toTable();
   if (table.size === 0 && problems.isEmpty)
@@ -48,7 +57,7 @@ export async function readTable(files: readonly TableFile[]): Promise<ReadTable>
 
 async function index(table: NumberTable, problems: TableProblems): Promise<void> {
   const pace = new Pace();
-  for (let position = 0; position < table.size; position++) {
+  for (let position = 0; position < table.size && !problems.hasEnough; position++) {
     if (position % ROWS_PER_STEP === 0) await pace.rest();
     const first = table.enter(position);
     if (first === undefined) continue;
@@ -102,8 +111,11 @@ class Rows {
   /** Returns the position of the target; undefined if there are too many. */
   #countTarget(name: string): number | undefined {
     const position = this.#targets.size;
-    if (!this.#targets.has(name) && position < MAX_TARGETS)
-      this.#targets.set(name, { name, firstRow: this.#count, rows: 0, position });
+    if (!this.#targets.has(name) && position < MAX_TARGETS) {
+      // A slice would keep its whole cell in memory.
+      const copy = structuredClone(name);
+      this.#targets.set(copy, { name: copy, firstRow: this.#count, rows: 0, position });
+    }
     const target = this.#targets.get(name);
     if (target) target.rows++;
     return target?.position;

@@ -9,6 +9,9 @@ import { checkTransports, type Transported } from '../schema/transport-checks.ts
 import type { NumberTable } from './number-table.ts';
 import { quoted, TableProblems } from './table-problems.ts';
 
+/** Among more targets, the search for a similar name would hold up calls. */
+const MAX_SUGGESTED = 256;
+
 /** A config or a spec whose routes may have tables. */
 export interface TableRouting extends Omit<Transported, 'routes'> {
   readonly routes: readonly { readonly numbers?: NumbersConfig; readonly via?: string }[];
@@ -27,7 +30,7 @@ export function checkTable(
 ): TableProblems {
   const problems = new TableProblems(earlier);
   const targets = byName(routing.targets);
-  const names = [...targets.keys()].filter((name) => name !== undefined);
+  const names = targets.size > MAX_SUGGESTED ? [] : [...targets.keys()].filter((name) => name !== undefined);
   const conflicts = conflictsOf(source, table, routing);
   for (const { firstRow, name, rows } of table.targets) {
     const why = targets.has(name) ? conflicts.get(name) : unknown(name, problems.isFull ? [] : names);

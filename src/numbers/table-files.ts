@@ -1,8 +1,11 @@
 import { readFile, stat } from 'node:fs/promises';
 import { whyUnreadable } from '../runtime/text-file.ts';
-import type { TableFile } from './read-table.ts';
+import { bytesToRead, type TableFile } from './read-table.ts';
 
 const MAX_FILE_BYTES = 32 * 1024 * 1024;
+
+/** The problem of a file that is not read yet. */
+export const NO_MEMORY = 'waits until there is enough free memory to read it';
 
 /** The parts of a ConfigMap that hold files. kubectl puts those that are not UTF-8 into `binaryData`, in base64. */
 export interface FileMap {
@@ -11,12 +14,13 @@ export interface FileMap {
 }
 
 /** Reads the file of a table, which messages call `name`. Never rejects. */
-export async function fileAt(path: string, name: string): Promise<TableFile> {
+export async function fileAt(path: string, name: string, spareBytes = Infinity): Promise<TableFile> {
   try {
     const before = await stat(path);
     if (!before.isFile()) return { name, problem: 'is not a regular file' };
     if (before.size > MAX_FILE_BYTES)
       return { name, problem: `is larger than ${MAX_FILE_BYTES / 2 ** 20} MiB` };
+    if (bytesToRead(before.size) > spareBytes) return { name, problem: NO_MEMORY };
     const bytes = await readFile(path);
     const { mtimeMs, size } = await stat(path);
     const isSame = mtimeMs === before.mtimeMs && size === bytes.length;

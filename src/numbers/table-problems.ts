@@ -2,6 +2,8 @@ import { printable } from '../common/printable.ts';
 
 /** Problems beyond this number are only counted. */
 const MAX_NAMED = 10;
+/** With this many, the rest of a table is not read. */
+const MAX_COUNTED = 1_000;
 const MAX_QUOTED_LENGTH = 40;
 
 /** Why a table is refused. */
@@ -24,10 +26,17 @@ export class TableProblems {
     return this.#count >= MAX_NAMED;
   }
 
+  /** Whether it is useless to look for further problems. */
+  get hasEnough(): boolean {
+    return this.#count >= MAX_COUNTED;
+  }
+
   /** One for each problem, such as `numbers.csv:7: the row has no target`. */
   get lines(): string[] {
     const more = this.#count - this.#named.length;
-    return more === 0 ? [...this.#named] : [...this.#named, `and ${more} more problems`];
+    return more === 0
+      ? [...this.#named]
+      : [...this.#named, `and ${this.hasEnough ? 'at least ' : ''}${more} more problems`];
   }
 
   /** All in one line; undefined if there are none. */
@@ -39,7 +48,7 @@ export class TableProblems {
   add({ file, line }: { readonly file: string; readonly line: number }, message: string): void {
     if (!this.isFull)
       this.#named.push(printable(line === 0 ? `${file} ${message}` : `${file}:${line}: ${message}`));
-    this.#count++;
+    if (!this.hasEnough) this.#count++;
   }
 }
 

@@ -48,6 +48,11 @@ export class FollowedFile {
     return this.#poll();
   }
 
+  /** Has the file read at the next look, even if it is unchanged. */
+  forget(): void {
+    if (this.#lastRead) this.#lastRead = { ...this.#lastRead, version: '' };
+  }
+
   stop(): void {
     this.#stopListening?.();
     this.#stopListening = undefined;

@@ -1,6 +1,8 @@
 /** Shares of the limit. From the first on, the pool does not grow, which leaves room for a takeover. From the second on, it shrinks. */
 const FULL = 0.8;
 const CRITICAL = 0.9;
+/** Reading a file may take the process up to this share, for a moment. */
+const PEAK_PERCENT = 94;
 /** What is counted takes about this much more: copies on the way, garbage, and gaps between allocations. */
 const OVERHEAD = 2;
 /** How long a reading is used, in ms. */
@@ -12,6 +14,11 @@ export interface MemoryGauge {
   readonly limitBytes: number;
   residentBytes(): number;
   nowMs(): number;
+}
+
+/** The memory that is left for reading a file. */
+export function spareBytes(gauge: MemoryGauge): number {
+  return Math.max(0, (PEAK_PERCENT / 100) * gauge.limitBytes - gauge.residentBytes());
 }
 
 /**

@@ -10,7 +10,7 @@ import type { SavedTables } from './saved-tables.ts';
 
 /** Dependencies of `NumberTables`. */
 export interface NumberTablesParts {
-  /** Memory for all tables in force. */
+  /** Memory for all tables in force. Refused ones may take as much again. */
   readonly maxBytes: number;
   /** Called with the sources that routes name, whenever these may have changed. */
   readonly onSources: (sources: ReadonlySet<string>) => void;
@@ -92,11 +92,13 @@ export class NumberTables {
   #settled(sources: readonly string[]): Routing {
     const { maxBytes, onSources, saved, touchReport } = this.#parts;
     let freeBytes = sources.reduce((free, source) => free - (this.#tables.get(source)?.bytes ?? 0), maxBytes);
+    let keepBytes = maxBytes;
     for (const source of sources) {
       const table = this.#tables.get(source) ?? new PodTable(source, this.#runtime);
       const roomBytes = freeBytes + table.bytes;
       this.#tables.set(source, table);
-      table.settle(this.#wanted, roomBytes);
+      table.settle(this.#wanted, roomBytes, keepBytes);
+      keepBytes -= table.refusedBytes;
       freeBytes = roomBytes - table.bytes;
     }
     const tableOf = (source: string): NumberLookup | undefined => this.#tables.get(source)?.inForce?.table;

@@ -13,6 +13,8 @@ export class PodTable {
   #inForce: ReadTable | TableVersion | undefined;
   /** A refused content is kept, because the next config may have the targets that it lacks. */
   #offered: ReadTable | TableVersion | undefined;
+  /** What is left of a refused content that was too large to keep. With `askAtBytes` of room, the operator is to send it again. */
+  #dropped: { digest: string; problem: string; askAtBytes: number } | undefined;
   #problem: string | undefined;
   /** The last check. A change of one table must not repeat it for all others. */
   #checked: { readonly inputs: readonly unknown[]; readonly problem: string | undefined } | undefined;
@@ -33,6 +35,11 @@ export class PodTable {
     return this.#inForce?.table.bytes.length ?? 0;
   }
 
+  /** The memory of a refused content. */
+  get refusedBytes(): number {
+    return this.#offered?.table.bytes.length ?? 0;
+  }
+
   get status(): TableStatus {
     const { digest = '', table } = this.#inForce ?? {};
     const problem = this.#problem;
@@ -46,21 +53,42 @@ export class PodTable {
 
   /** Whether the pod has this content, in force or not. */
   has(digest: string): boolean {
-    return digest === this.#inForce?.digest || digest === this.#offered?.digest;
+    return digest === this.#inForce?.digest || digest === (this.#offered ?? this.#dropped)?.digest;
   }
 
   /** Takes the newest content. One without `problems` was accepted before, by the operator or an earlier process. */
   offer(content: ReadTable | TableVersion | undefined): void {
     this.#offered = content;
+    this.#dropped = undefined;
   }
 
-  /** Puts the newest content in force if it fits the routing and `roomBytes`. */
-  settle(routing: TableRouting, roomBytes: number): void {
+  /** Puts the newest content in force if it fits the routing and `roomBytes`. If not, keeps it if it fits `keepBytes`. */
+  settle(routing: TableRouting, roomBytes: number, keepBytes: number): void {
     const offered = this.#offered;
     const refusal = offered && this.#whyRefused(offered, routing, roomBytes);
     if (offered && refusal === undefined) this.#take(offered);
+    if (refusal !== undefined) this.#dropBeyond(keepBytes, refusal);
+    if (this.#dropped && roomBytes >= this.#dropped.askAtBytes) this.#dropped = undefined;
     // The config may have lost a target of a file that has not changed.
-    this.#report(refusal ?? this.operatorsProblem ?? this.#check(this.#inForce, routing));
+    this.#report(
+      this.#dropped?.problem ?? refusal ?? this.operatorsProblem ?? this.#check(this.#inForce, routing),
+    );
+  }
+
+  #dropBeyond(keepBytes: number, refusal: string): void {
+    const offered = this.#offered;
+    if (offered === undefined || this.refusedBytes <= keepBytes) return;
+    const { digest } = offered;
+    this.#dropped =
+      'problems' in offered
+        ? {
+            digest,
+            problem: `${refusal}; it is read again when it changes, or on SIGHUP`,
+            askAtBytes: Infinity,
+          }
+        : { digest, problem: refusal, askAtBytes: this.refusedBytes };
+    this.#offered = undefined;
+    this.#checked = undefined;
   }
 
   #whyRefused(

@@ -1,9 +1,14 @@
 import { resolve } from 'node:path';
 import { readTable } from '../../numbers/read-table.ts';
-import { fileAt } from '../../numbers/table-files.ts';
+import { fileAt, NO_MEMORY } from '../../numbers/table-files.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { FollowedFile } from '../../runtime/followed-file.ts';
+import { PROCESS_MEMORY } from '../../runtime/memory-shares.ts';
+import { spareBytes } from '../../runtime/resident-memory.ts';
 import type { NumberTables } from './number-tables.ts';
+
+/** A file for which the memory was too short is tried again after this time, in ms. */
+const RETRY_MS = 10_000;
 
 /** Dependencies of `TableReaders`. */
 export interface TableReadersParts {
@@ -46,8 +51,11 @@ export class TableReaders {
   }
 
   async #read(path: string, source: string): Promise<void> {
-    const { tables } = this.#parts;
-    const content = await readTable([await fileAt(path, source)]);
+    const { clock, tables } = this.#parts;
+    const file = await fileAt(path, source, spareBytes(PROCESS_MEMORY));
+    if ('problem' in file && file.problem === NO_MEMORY)
+      clock.after(RETRY_MS, () => this.#files.get(source)?.forget());
+    const content = await readTable([file]);
     tables.named(source)?.offer(content);
     tables.settle();
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { readTable } from '../../../src/numbers/read-table.ts';
-import { filesIn } from '../../../src/numbers/table-files.ts';
+import { fileAt, filesIn, NO_MEMORY } from '../../../src/numbers/table-files.ts';
 import { openTable } from '../../../src/numbers/table-version.ts';
 import { HEADER, linesOf, spreadsheet, tableOf } from './tables.ts';
 
@@ -127,6 +127,11 @@ describe('a table is refused with its line', () => {
     ['1,a\n2,"b', expect.stringMatching(/^n.csv:3: a quotation mark is not closed/)],
     ['1,a,"x\n2,b\n3,c,"y"', expect.stringMatching(/^n.csv:2: a quotation mark is not closed/)],
     [`1,${'a'.repeat(70_000)}`, expect.stringMatching(/^n.csv:2: the row is longer than 64 KiB/)],
+    [`1,a${','.repeat(70_000)}`, expect.stringMatching(/^n.csv:2: the row is longer than 64 KiB/)],
+    [`\n1,${' '.repeat(70_000)}a`, expect.stringMatching(/^n.csv:3: the row is longer than 64 KiB/)],
+    [`1,a${',""'.repeat(25_000)}`, expect.stringMatching(/^n.csv:2: the row is longer than 64 KiB/)],
+    [`1${'\u0301\u0316'.repeat(9_000)},a`, expect.stringMatching(/^n.csv:2: .* more than 256 characters/)],
+    ['\n'.repeat(2_001_000), expect.stringContaining('more than 2000000 lines')],
   ])('for mistake %#', async (rows, problem) => {
     expect((await tableOf(HEADER + rows)).problems.lines).toEqual([problem]);
   });
@@ -147,6 +152,20 @@ describe('a table is refused with its line', () => {
     const { lines } = (await tableOf(HEADER + '4.93E+11,pbx\n'.repeat(500))).problems;
     expect(lines.slice(9)).toEqual([expect.stringContaining('n.csv:11: '), 'and 490 more problems']);
   });
+});
+
+test('a table is not read beyond its first thousand problems', async () => {
+  const { problems, table } = await tableOf(`${HEADER}${'x,a\n'.repeat(5_000)}1,a`);
+  expect([table.size, problems.lines.at(-1)]).toEqual([0, 'and at least 990 more problems']);
+});
+
+test('rows may have long notes and padded cells', async () => {
+  const rest = `${' '.repeat(500)},a,"${'note\n'.repeat(12_000)}"\n`;
+  expect(await linesOf(`${HEADER}1${rest}2${rest}`)).toEqual(['2 1 a', '12003 2 a']);
+});
+
+test('a file is not read while the memory is short', async () => {
+  expect(await fileAt('package.json', 'n.csv', 1_000)).toEqual({ name: 'n.csv', problem: NO_MEMORY });
 });
 
 test('the keys of several ConfigMaps make one table', async () => {
