@@ -7,19 +7,42 @@ import { keyFileOf, parseKeyFile, type KeySection } from '../schema/proxy-config
 import { proxySchema } from '../schema/proxy-config-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { loadDocuments, loadText } from '../runtime/load-config.ts';
+import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import type { YamlDocument } from '../runtime/yaml-documents.ts';
 import { problemLine } from './problem-line.ts';
+import { checkRoutingMemory } from './routing-memory.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+/** The memory for parsing a config file, and the heap for its routes and targets. */
+export interface ConfigRoom {
+  readonly memoryBytes: number;
+  readonly heapBytes: number;
+}
+
+/** The heap has half of the memory, and the program needs a part of it. */
+const MAX_ROUTING_PERCENT = 35;
+const WHOLE_PROCESS: ConfigRoom = {
+  memoryBytes: PROCESS_MEMORY.limitBytes,
+  heapBytes: (PROCESS_MEMORY.limitBytes * MAX_ROUTING_PERCENT) / 100,
+};
+
 /** Reads the config of a proxy with the keys of its key files; the problems of all these files at once. */
-export function readProxyConfig(file: string, environment: Environment): Parsed<ProxyConfig> {
-  const loaded = loadDocument(file);
+export function readProxyConfig(
+  file: string,
+  environment: Environment,
+  { heapBytes, memoryBytes }: ConfigRoom = WHOLE_PROCESS,
+): Parsed<ProxyConfig> {
+  const loaded = loadDocument(file, memoryBytes);
   if (!loaded.ok) return loaded;
   const { lineOf, typed, value } = loaded.value;
   const read = readDocument(cleanSpelling(value, typed, proxySchema.json), environment);
-  if (!read.ok || read.value.mistakes === undefined) return read;
-  const mistakes = read.value.mistakes.map((mistake) => ({ ...mistake, line: lineOf(mistake.path) }));
+  const placed = (problem: Problem): Problem => ({ ...problem, line: lineOf(problem.path) });
+  if (!read.ok) return { ok: false, problems: read.problems.map(placed) };
+  const excess = checkRoutingMemory(read.value, Math.min(heapBytes, WHOLE_PROCESS.heapBytes));
+  if (excess) return refused(placed(excess));
+  if (read.value.mistakes === undefined) return read;
+  const mistakes = read.value.mistakes.map(placed);
   return { ok: true, value: { ...read.value, mistakes } };
 }
 
@@ -40,7 +63,9 @@ function readDocument(written: unknown, environment: Environment): Parsed<ProxyC
 
 /** The problems of a config file, each with the line of its path in the file. */
 export function problemLines(file: string, problems: readonly Problem[]): string[] {
-  const document = documentOf(file);
+  const document = problems.some(({ line, path }) => line === undefined && path !== '')
+    ? documentOf(file)
+    : undefined;
   return problems.map((problem) =>
     problemLine(problem, file, problem.line ?? document?.lineOf(problem.path)),
   );
@@ -61,8 +86,8 @@ export function verdictLine(file: string, { mistakes = [] }: ProxyConfig): strin
 }
 
 /** The only document of a config file. */
-function loadDocument(file: string): Parsed<YamlDocument> {
-  const loaded = loadDocuments(file);
+function loadDocument(file: string, memoryBytes: number): Parsed<YamlDocument> {
+  const loaded = loadDocuments(file, memoryBytes);
   if (!loaded.ok) return loaded;
   const [first, second] = loaded.value;
   if (first === undefined) return refused({ path: '', code: 'CONFIG_REQUIRED', message: 'is empty' });

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { API_GROUP } from '../schema/api-group.ts';
 import { cleanSpelling } from '../schema/clean-spelling.ts';
 import { dialogShardSchema } from '../schema/dialog-shard.ts';
@@ -8,7 +7,7 @@ import type { KubeObject } from '../schema/object-type.ts';
 import { sipClusterSchema } from '../schema/sip-cluster-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { printable } from '../common/printable.ts';
-import { decodeUnicode } from '../runtime/load-config.ts';
+import { decodeUnicode, readBounded } from '../runtime/load-config.ts';
 import { parseYaml, type YamlDocument } from '../runtime/yaml-documents.ts';
 
 const STANDARD_INPUT = '-';
@@ -35,7 +34,7 @@ export interface WrittenObject {
 /** Reads a text file, or standard input if it is `-`. Throws ManifestError. */
 export function readManifestText(file: string): string {
   try {
-    return decodeUnicode(readFileSync(file === STANDARD_INPUT ? 0 : file));
+    return decodeUnicode(readBounded(file === STANDARD_INPUT ? 0 : file));
   } catch (error) {
     throw new ManifestError(`cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
   }

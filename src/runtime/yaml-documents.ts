@@ -1,8 +1,10 @@
 import {
+  Composer,
+  isMap,
   isScalar,
   LineCounter,
-  parseAllDocuments,
   visit,
+  type CST,
   type Document,
   type ErrorCode,
   type Scalar,
@@ -10,6 +12,8 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from 'yaml';
+import { PROCESS_MEMORY } from './memory-shares.ts';
+import { YamlBounds, YamlRefusal } from './yaml-bounds.ts';
 import { offsetOf } from './yaml-lines.ts';
 
 /** A document of a YAML or JSON file that is not empty. */
@@ -30,8 +34,11 @@ export interface YamlError {
 /** Kubernetes reads YAML 1.1, in which `no` is false and `010` is 8. JSON is a subset of both versions. */
 export type YamlVersion = '1.1' | '1.2';
 
-/** Aliases of aliases could expand a small file to more data than a process can hold. */
+/** The parser counts neither merge keys nor empty values; `YamlBounds` does. */
 const MAX_ALIAS_USES = 100;
+const MAX_DOCUMENTS = 10_000;
+/** Each takes a kilobyte, and a text may have one for each character. */
+const MAX_ERRORS = 1_000;
 
 /** For mistakes that the parser describes in the terms of the YAML specification. */
 const ADVICE: Partial<Record<ErrorCode, string>> = {
@@ -48,47 +55,81 @@ const PASTED: readonly (readonly [RegExp, string])[] = [
   [/^```/, 'the line is a code fence of Markdown: remove it'],
 ];
 
-/** Reads the documents of a text, with merge keys; none if it has errors. */
-export function parseYaml(
-  text: string,
-  version: YamlVersion,
-): { documents: YamlDocument[]; errors: YamlError[] } {
-  const lines = new LineCounter();
-  const lineAt = (offset: number): number => lines.linePos(offset).line;
-  const rows = text.split(/\r\n?|\n/);
-  const parsed = parseAllDocuments(rows.join('\n'), {
-    version,
-    merge: true,
-    customTags: withoutTimes,
-    lineCounter: lines,
-    prettyErrors: false,
-    logLevel: 'error',
-  });
-  const errors = parsed
-    .flatMap((document) => errorsOf(document, lineAt))
-    .map(({ line, message }) => ({
-      line,
-      message: PASTED.find(([pattern]) => pattern.test(rows[line - 1] ?? ''))?.[1] ?? message,
-    }));
-  if (errors.length > 0) return { documents: [], errors };
-  const documents: YamlDocument[] = [];
-  for (const document of parsed) {
-    const lineOf = (path: string): number => lineAt(offsetOf(document, path));
-    try {
-      const value = valueOf(document, ['key']);
-      if (value !== null) documents.push({ value, typed: valueOf(document, ['key', 'value']), lineOf });
-    } catch (error) {
-      // Aliases expand to too much data, or a merge key has no map.
-      return { documents: [], errors: [{ line: lineOf(''), message: (error as Error).message }] };
-    }
-  }
-  return { documents, errors };
+interface ParsedYaml {
+  documents: YamlDocument[];
+  errors: YamlError[];
 }
 
-/** For kubectl, dates and times such as 2026-12-24 and 1:30 are strings. */
-function withoutTimes(tags: Tags): Tags {
+/** Reads the documents of a text, with merge keys; none if it has errors, or needs more than `memoryBytes`. */
+export function parseYaml(
+  given: string,
+  version: YamlVersion,
+  memoryBytes: number = PROCESS_MEMORY.limitBytes,
+): ParsedYaml {
+  // In pieces, because replacing millions of line breaks at once takes forty times their size.
+  const text = given.replaceAll(/.{1,65536}\n?/gs, (piece) => piece.split(/\r\n?/).join('\n'));
+  const lines = new LineCounter();
+  const lineAt = (offset: number): number => lines.linePos(offset).line;
+  const explained = ({ line, message }: YamlError): YamlError => {
+    const row = text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]);
+    return { line, message: PASTED.find(([pattern]) => pattern.test(row))?.[1] ?? message };
+  };
+  const bounds = new YamlBounds(memoryBytes);
+  try {
+    const parsed = compose(bounds.parse(text, lines), version);
+    const errors = parsed.flatMap((document) => errorsOf(document, lineAt)).map(explained);
+    if (errors.length > 0) return { documents: [], errors };
+    for (const document of parsed) bounds.checkExpansion(document);
+    return { documents: parsed.flatMap((document) => contentOf(document, lineAt) ?? []), errors };
+  } catch (error) {
+    if (!(error instanceof YamlRefusal)) throw error;
+    return { documents: [], errors: [{ line: lineAt(error.offset), message: error.message }] };
+  }
+}
+
+function compose(tokens: Iterable<CST.Token>, version: YamlVersion): Document.Parsed[] {
+  // With `uniqueKeys`, the parser would compare each key of a map with all others.
+  const composer = new Composer({
+    version,
+    merge: true,
+    customTags: plainTags,
+    resolveKnownTags: false,
+    logLevel: 'error',
+    uniqueKeys: false,
+  });
+  // The parser has no option that limits its errors.
+  const reporter = composer as unknown as { onError: (...problem: unknown[]) => void };
+  const { onError } = reporter;
+  let errors = 0;
+  reporter.onError = (source, code, message, isWarning): void => {
+    if (isWarning !== true && errors++ < MAX_ERRORS) onError(source, code, message);
+  };
+  const documents: Document.Parsed[] = [];
+  for (const token of tokens) {
+    documents.push(...composer.next(token));
+    if (documents.length === MAX_DOCUMENTS)
+      throw new YamlRefusal(token.offset, `the file has more than ${MAX_DOCUMENTS} documents`);
+    if (token.type === 'error' && errors++ >= MAX_ERRORS) break;
+  }
+  return [...documents, ...composer.end(true, 0)];
+}
+
+/** Undefined for an empty document. */
+function contentOf(document: Document.Parsed, lineAt: (offset: number) => number): YamlDocument | undefined {
+  const lineOf = (path: string): number => lineAt(offsetOf(document, path));
+  try {
+    const value = valueOf(document, ['key']);
+    return value === null ? undefined : { value, typed: valueOf(document, ['key', 'value']), lineOf };
+  } catch (error) {
+    // An anchor has too many uses, or a merge key has no map.
+    throw new YamlRefusal(offsetOf(document, ''), (error as Error).message);
+  }
+}
+
+/** For kubectl, dates and times such as 2026-12-24 and 1:30 are strings. An ordered map is a list: checking it takes quadratic time. */
+function plainTags(tags: Tags): Tags {
   return tags.filter(
-    (each) => typeof each === 'string' || (each.format !== 'TIME' && !each.tag.endsWith(':timestamp')),
+    (each) => typeof each === 'string' || (each.format !== 'TIME' && !/:(?:timestamp|omap)$/.test(each.tag)),
   );
 }
 
@@ -102,6 +143,8 @@ function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number)
   visit(document, {
     Value(_key, node) {
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      for (const { range } of isMap(node) ? repeatedKeys(node) : [])
+        errors.push({ line: lineAt(range?.[0] ?? 0), message: 'Map keys must be unique' });
     },
     Alias(_key, alias, parents) {
       const { source, range } = alias;
@@ -120,6 +163,16 @@ function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number)
   });
   const seen = new Set<number>();
   return errors.filter(({ line }) => !seen.has(line) && seen.add(line));
+}
+
+function repeatedKeys({ items }: YAMLMap): Scalar[] {
+  const seen = new Set<unknown>();
+  return items.flatMap(({ key }) => {
+    if (!isScalar(key)) return [];
+    if (seen.has(key.value)) return [key];
+    seen.add(key.value);
+    return [];
+  });
 }
 
 /** The value of a document, in which numbers and flags in these roles are the text that was typed. Changes the document. */

@@ -2,6 +2,8 @@ import { isAlias, isMap, isNode, isScalar, isSeq, type Document, type Pair, type
 
 const MERGE_KEY = '<<';
 const INDEX = /^\[(\d+)\]/;
+/** A map may have a problem for each of its keys. */
+const PAIRS = new WeakMap<YAMLMap, ReadonlyMap<string, Pair>>();
 
 /** A step along a path: the node that names the next value, that value, and the rest of the path. */
 interface Step {
@@ -35,10 +37,23 @@ function stepInto(document: Document, node: unknown, path: string): Step | undef
   }
   if (!isMap(node) || path === '') return undefined;
   // Keys may contain dots, as those of labels do.
-  const [pair] = pairsOf(document, node, new Set())
-    .filter((each) => path.startsWith(keyOf(each)) && /^(?:[.[ ]|$)/.test(path.slice(keyOf(each).length)))
-    .sort((one, other) => keyOf(other).length - keyOf(one).length);
+  const pairs = pairsByKey(document, node);
+  const pair = [...path.matchAll(/[.[ ]|$/g)]
+    .flatMap(({ index: end }) => pairs.get(path.slice(0, end)) ?? [])
+    .at(-1);
   return pair && { name: pair.key, value: pair.value, rest: path.slice(keyOf(pair).length) };
+}
+
+function pairsByKey(document: Document, map: YAMLMap): ReadonlyMap<string, Pair> {
+  const pairs =
+    PAIRS.get(map) ??
+    new Map(
+      pairsOf(document, map, new Set())
+        .reverse()
+        .map((pair) => [keyOf(pair), pair]),
+    );
+  PAIRS.set(map, pairs);
+  return pairs;
 }
 
 /** The pairs of a map, followed by those that it merges. */

@@ -1,5 +1,8 @@
 import type { Problem, ProblemCode } from './problem.ts';
 
+/** Further problems of a document are dropped: they would take far more memory than its text. */
+const MAX_PROBLEMS = 10_000;
+
 /** The paths of a list of problems and of the values around them, as far as the list has been read. */
 const TROUBLED = new WeakMap<readonly Problem[], { read: number; paths: Set<string> }>();
 
@@ -30,6 +33,7 @@ export class DocumentPosition {
 
   /** Whether this value or one inside it has a problem that is not tolerated. */
   hasProblem(): boolean {
+    if (this.#isFull) return true;
     const troubled = TROUBLED.get(this.problems) ?? { read: 0, paths: new Set<string>() };
     TROUBLED.set(this.problems, troubled);
     for (const { path } of this.problems.slice(troubled.read).filter((each) => each.tolerated === undefined))
@@ -39,7 +43,7 @@ export class DocumentPosition {
   }
 
   problem(code: ProblemCode, message: string): void {
-    this.problems.push({ path: this.path, code, message });
+    if (!this.#isFull) this.problems.push({ path: this.path, code, message });
   }
 
   /**
@@ -48,6 +52,11 @@ export class DocumentPosition {
    */
   tolerate(code: ProblemCode, message: string, subject = ''): void {
     const tolerated = [this.path.replaceAll(/\[\d+\]/g, ''), subject, message].join(' ');
-    this.problems.push({ path: this.path, code, message, tolerated });
+    if (!this.#isFull) this.problems.push({ path: this.path, code, message, tolerated });
+  }
+
+  /** Tolerated problems must not crowd out the one that makes a document invalid. */
+  get #isFull(): boolean {
+    return this.problems.length >= MAX_PROBLEMS && this.problems.at(-1)?.tolerated === undefined;
   }
 }

@@ -1,3 +1,4 @@
+import { FILE_LIMITS } from './file-limits.ts';
 import { MESH_LIMITS } from './mesh-limits.ts';
 import { REPLACEMENT_LIMITS } from './replacement-limits.ts';
 import { SERVICE_LIMITS } from './service-limits.ts';
@@ -89,6 +90,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The oldest is forgotten.',
     },
   ],
+  'Config files and manifests': FILE_LIMITS,
   'Number tables': [
     {
       what: 'numbers and prefixes of a table',
@@ -116,6 +118,27 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       constant: ['numbers/csv-rows.ts', 'MAX_ROW_BYTES'],
       unit: 'bytes',
       beyond: 'The table is refused.',
+    },
+    {
+      what: 'lines of that file, blank ones too',
+      constant: ['numbers/csv-rows.ts', 'MAX_LINES'],
+      beyond: 'The table is refused.',
+    },
+    {
+      what: 'characters of a cell with a number',
+      constant: ['numbers/number-cell.ts', 'MAX_CELL_LENGTH'],
+      beyond: 'The table is refused.',
+    },
+    {
+      what: 'problems of a table',
+      constant: ['numbers/table-problems.ts', 'MAX_COUNTED'],
+      beyond: 'The rest is not read.',
+    },
+    {
+      what: 'free memory that reading needs besides the file: seven times its size, up to',
+      constant: ['numbers/read-table.ts', 'MAX_ROWS_BYTES'],
+      unit: 'bytes',
+      beyond: 'With less, the previous table stays in force, and the pod or operator tries again every 10 s.',
     },
     {
       what: 'ConfigMaps of a table, each of which Kubernetes limits to 1 MiB',
@@ -296,23 +319,6 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       constant: ['proxy/admin/admin-server.ts', 'MAX_BODY_BYTES'],
       unit: 'bytes',
       beyond: 'The request gets 413.',
-    },
-    {
-      what: 'uses of a YAML anchor, counting the anchor itself and uses through other aliases',
-      constant: ['runtime/yaml-documents.ts', 'MAX_ALIAS_USES'],
-      beyond: 'The file is rejected.',
-    },
-    {
-      what: 'a config file that a running pod [reloads](../operations.md#changing-the-config)',
-      constant: ['cli/reread-config.ts', 'MAX_RELOAD_BYTES'],
-      unit: 'bytes',
-      beyond:
-        'The file is refused until the next start. So is one whose parsing needs more than a quarter of the memory of the pod.',
-    },
-    {
-      what: 'milliseconds to parse a config file for a reload',
-      constant: ['cli/reread-config.ts', 'MAX_RELOAD_MS'],
-      beyond: 'The file is refused.',
     },
     {
       what: 'a HEP packet',

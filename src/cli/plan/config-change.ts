@@ -1,9 +1,8 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { isPlainObject } from '../../common/plain-object.ts';
 import { mistakeLines } from '../../proxy/base/config-warnings.ts';
-import { decodeUnicode } from '../../runtime/load-config.ts';
+import { loadDocuments } from '../../runtime/load-config.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import { parseYaml } from '../../runtime/yaml-documents.ts';
 import { proxySchema } from '../../schema/proxy-config-schema.ts';
 import type { ProxyConfig } from '../../schema/proxy-config.ts';
 import type { CommandLine } from '../command-line.ts';
@@ -17,7 +16,8 @@ import { fieldChanges } from './field-changes.ts';
 /** Whether a file is the config of a proxy. Pipes can be read only once, and count as manifests. */
 export function isConfigFile(file: string): boolean {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
-  const [first] = parseYaml(decodeUnicode(readFileSync(file)), '1.1').documents;
+  const loaded = loadDocuments(file);
+  const [first] = loaded.ok ? loaded.value : [];
   return isPlainObject(first?.value) && 'cluster' in first.value && !('kind' in first.value);
 }
 
@@ -34,12 +34,12 @@ export async function planConfigChange(
   const configIn = (path: string): ProxyConfig | undefined => {
     const read = readProxyConfig(path, process.env);
     if (!read.ok) stderr.write(problemsText(path, read.problems));
+    else for (const mistake of mistakeLines(read.value)) stderr.write(`${path}: warning: ${mistake}\n`);
     return read.ok ? read.value : undefined;
   };
   const after = configIn(file);
   const before = line.has('from') ? configIn(line.text('from')) : after;
   if (before === undefined || after === undefined) return EXIT_USAGE;
-  for (const mistake of mistakeLines(after)) stderr.write(`${file}: warning: ${mistake}\n`);
   const { problems, routes } = await tablesOfConfig(after, file);
   if (problems.length > 0) {
     stderr.write(problemsText(file, problems));

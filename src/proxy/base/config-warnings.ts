@@ -35,9 +35,8 @@ function repeatedAddresses({ sites, targets }: ProxyConfig): string[] {
   const routed = new NetworkList(sites?.reachable);
   return targets.flatMap(({ addresses, name }) => {
     const placed = addresses.filter(({ address, site }) => site !== undefined && routed.has(address));
-    const repeated = placed.find((one) =>
-      placed.some(({ address, site }) => address === one.address && site !== one.site),
-    );
+    const lastSites = new Map(placed.map(({ address, site }) => [address, site]));
+    const repeated = placed.find(({ address, site }) => lastSites.get(address) !== site);
     if (repeated === undefined) return [];
     return `target ${name} has ${repeated.address} in several sites, but sites.reachable says that it is the same host in all, so requests may reach the wrong server: list only networks that are routed between the sites`;
   });

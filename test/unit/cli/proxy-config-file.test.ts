@@ -189,6 +189,21 @@ test('a tolerated mistake does not hide that a listener lacks its certificate', 
   );
 });
 
+test('a file is refused at the route whose patterns do not fit into the heap', () => {
+  writeFileSync(file, changed('to: pbx', `match: { requestUris: [${'1*, '.repeat(1_000)}] }, to: pbx`));
+  const read = (heapBytes: number): unknown => readProxyConfig(file, {}, { memoryBytes: 2 ** 29, heapBytes });
+  expect(read(2 ** 20)).toMatchObject({ problems: [{ path: 'routes[0]', line: 18 }] });
+  expect(read(2 ** 22)).toMatchObject({ ok: true });
+});
+
+test('an endless file is refused', () => {
+  expect(readProxyConfig('/dev/zero', {})).toMatchObject({ problems: [{ code: 'CONFIG_UNREADABLE' }] });
+});
+
+test('only the first 10,000 problems are collected', () => {
+  expect(problemsOf(changed('routes:\n', `routes:\n${'  - {}\n'.repeat(11_000)}`))).toHaveLength(10_000);
+});
+
 test('a problem of a merged setting has the line where the setting is written', () => {
   const merged = changed('{ name: internal,', '{ <<: *public, name: internal,');
   expect(problemsOf(merged.replace('trusted: false', 'origins: 5'))).toEqual([
