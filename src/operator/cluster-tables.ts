@@ -1,12 +1,18 @@
 import type { ConfigMap } from '../kube/objects.ts';
 import { readTable, type ReadTable } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn } from '../numbers/table-check.ts';
-import { filesIn } from '../numbers/table-files.ts';
 import type { TableVersion } from '../numbers/table-version.ts';
 import type { Observed } from '../reconcile/observed.ts';
+import { systemClock } from '../runtime/clock.ts';
+import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import type { DesiredTable } from '../schema/number-settings.ts';
 import type { SipClusterSpec } from '../schema/sip-cluster.ts';
 import type { Watched } from './selected-watches.ts';
+import { TableReads } from './table-reads.ts';
+
+const READS = new TableReads(PROCESS_MEMORY);
+/** A table for which the memory was too short is tried again after this time, in ms. */
+const RETRY_MS = 10_000;
 
 interface Entry {
   /** The resourceVersions of the ConfigMaps that were last read. */
@@ -114,13 +120,21 @@ export class ClusterTables {
     if (entry.isReading === true || version === entry.version || parts.includes(undefined)) return;
     entry.version = version;
     entry.isReading = true;
-    void readTable(names.flatMap((name, index) => filesIn(name, parts[index] ?? '')))
+    void READS.read(names, parts)
       .catch((error: unknown) => readTable([{ name: source, problem: `cannot be read: ${String(error)}` }]))
       .then((newest) => {
         entry.newest = newest;
         entry.isReading = false;
+        if ('isPostponed' in newest) this.#readLater(entry);
         this.#onChange();
       });
+  }
+
+  #readLater(entry: Entry): void {
+    systemClock.after(RETRY_MS, () => {
+      delete entry.version;
+      this.#onChange();
+    });
   }
 }
 

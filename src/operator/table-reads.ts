@@ -1,0 +1,42 @@
+import { bytesToRead, readTable, type ReadTable } from '../numbers/read-table.ts';
+import { filesIn, NO_MEMORY, type FileMap } from '../numbers/table-files.ts';
+import { spareBytes, type MemoryGauge } from '../runtime/resident-memory.ts';
+
+/** Of the spare memory. The rest is for managing clusters. */
+const SHARE = 0.75;
+
+/** Reads the number tables of all clusters, as many at a time as the memory allows. */
+export class TableReads {
+  readonly #memory: MemoryGauge;
+  readonly #running = new Set<Promise<unknown>>();
+  #reservedBytes = 0;
+
+  constructor(memory: MemoryGauge) {
+    this.#memory = memory;
+  }
+
+  /** `parts` has the ConfigMap of each name, or why there is none. `isPostponed` says that the table does not fit even alone. */
+  async read(
+    names: readonly string[],
+    parts: readonly (FileMap | string | undefined)[],
+  ): Promise<ReadTable & { isPostponed?: true }> {
+    const texts = parts.flatMap((part) =>
+      typeof part === 'object' ? Object.values({ ...part.data, ...part.binaryData }) : [],
+    );
+    const bytes = bytesToRead(texts.reduce((sum, { length }) => sum + length, 0));
+    while (this.#reservedBytes + bytes > SHARE * spareBytes(this.#memory)) {
+      if (this.#running.size === 0)
+        return { ...(await readTable([{ name: 'the table', problem: NO_MEMORY }])), isPostponed: true };
+      await Promise.allSettled(this.#running);
+    }
+    const reading = readTable(names.flatMap((name, index) => filesIn(name, parts[index] ?? '')));
+    this.#running.add(reading);
+    this.#reservedBytes += bytes;
+    try {
+      return await reading;
+    } finally {
+      this.#running.delete(reading);
+      this.#reservedBytes -= bytes;
+    }
+  }
+}
