@@ -72,7 +72,7 @@ describe('docs/reference/errors.md', () => {
     const ofSockets = wordsOf('src/proxy/transport/connection-room.ts', 'RoomReason');
     const ofHeld = wordsOf('src/proxy/inbound/held-requests.ts', 'DropReason');
     const ofRoom = [
-      ...inProxy(/\b(?:beyond\(|limitReached\.bind\(source, )'(\w+)'/g),
+      ...inProxy(/\b(?:beyond\(|limitReached(?:\(|\.bind\(source, ))'(\w+)'/g),
       ...wordsOf('src/proxy/phones/registration-room.ts', 'RegistrationLimit'),
     ];
     const all = new Set([...ofRoom, ...counted, ...handedOn, ...noted, ...ofCalls, ...ofHeld, ...ofSockets]);
