@@ -3,8 +3,8 @@ export interface Figure {
   name: string;
   value: number;
   unit: string;
-  /** The required value. Times and rates have none, because they depend on the machine. */
-  bar?: { atMost: number };
+  /** The required value. Times and rates have none, because they depend on the machine. A bar with an `aim` only catches regressions. */
+  bar?: { atMost: number; aim?: number };
   /** The most that a short run accepts, for values that mean something even there. */
   shortRunBar?: number;
   /** What to consider when comparing the value. */
@@ -64,8 +64,9 @@ export function figureTable(figures: readonly Figure[]): string {
   return all.map(line).join('\n');
 }
 
-function barOf(figure: Figure): string {
-  return figure.bar === undefined ? '' : `<= ${formatValue(figure.bar.atMost)}`;
+function barOf({ bar }: Figure): string {
+  if (bar === undefined) return '';
+  return `<= ${formatValue(bar.atMost)}${bar.aim === undefined ? '' : ` (aim ${formatValue(bar.aim)})`}`;
 }
 
 function verdictOf(figure: Figure): string {

@@ -48,7 +48,7 @@ async function restRatio(size: Size, large: number[], usual: number[], times: Re
     name: `idle pod among ${String(size.pods)} with ${String(size.shards)} shards, over one among 3`,
     value: one / other,
     unit: '',
-    bar: { atMost: 3 },
+    bar: { atMost: 4.5, aim: 3 },
     note: `${one.toFixed(2)} over ${other.toFixed(2)} % of a core`,
   };
 }

@@ -26,6 +26,7 @@ export interface Feature {
   on: Sections;
   off: Sections;
   atMost: number;
+  aim?: number;
 }
 
 const FIRST_NETWORK = 70;
@@ -64,7 +65,7 @@ export async function benchPairedRatio(feature: Feature, plan: PairedLoad): Prom
       const [withIt = 0, plain = 0] = await Promise.all(sides.map((side) => cpuMsPerCall(side, plan)));
       if (round > 0) rounds.push(ratioOf(name, withIt, plain));
     }
-    return { ...medianRound(rounds), bar: { atMost: feature.atMost } };
+    return { ...medianRound(rounds), bar: { atMost: feature.atMost, aim: feature.aim } };
   } finally {
     for (const each of started) await each.stop();
   }

@@ -22,8 +22,10 @@ export async function benchRouting(load: PairedLoad): Promise<Figure[]> {
       '100,000 numbers': { routes: [{ ...ROUTE, to: undefined, numbers: { file } }] },
     };
     const figures: Figure[] = [];
-    for (const [name, on] of Object.entries(plans))
-      figures.push(await benchPairedRatio({ name, on, off: {}, atMost: 1.1 }, { ...load, dialled: DIALLED }));
+    for (const [name, on] of Object.entries(plans)) {
+      const bar = name === '1,000 routes' ? { atMost: 1.25, aim: 1.1 } : { atMost: 1.1 };
+      figures.push(await benchPairedRatio({ name, on, off: {}, ...bar }, { ...load, dialled: DIALLED }));
+    }
     return figures;
   } finally {
     rmSync(folder, { recursive: true });

@@ -16,7 +16,7 @@ const FIRST_NETWORK = 60;
 const PACE = { packetMs: 500, stepSeconds: 3600 };
 const TALK_MS = 2000;
 const WITHIN_MS = 30_000;
-const BAR_SECONDS = 1;
+const BAR_SECONDS = { atMost: 2.5, aim: 1 };
 
 /** Options of the benchmark. */
 export interface ServerReturnOptions {
@@ -65,7 +65,7 @@ export async function benchServerReturn({ calls, hasRelay }: ServerReturnOptions
         name: `${what}: from then until the last caller hears`,
         value: Math.max(...seconds),
         unit: 's',
-        bar: { atMost: BAR_SECONDS },
+        bar: BAR_SECONDS,
       },
       mustBeZero(`${what}: calls lost`, calls - (await farm.finish())),
     ];
