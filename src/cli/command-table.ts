@@ -361,7 +361,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
       },
     },
     notes: [
-      'Caller and callee of a call must be in one process, which compares what both saw. docs/testing.md has the API.',
+      'Caller and callee of a call must be in one process, which compares what both saw. test/kubernetes/README.md has the API.',
       'To list registered phones, use "rehome registrations".',
     ],
   },

@@ -1,4 +1,4 @@
-/** How the suite finds its cluster; a variable of the environment each (docs/testing.md). */
+/** How the suite finds its cluster; a variable of the environment each (test/kubernetes/README.md). */
 export interface Settings {
   /** Image of operator, proxies and phones, `repository:tag`. */
   image: string;
@@ -29,7 +29,8 @@ export function readSettings(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): Settings {
   const text = (name: string, usual = ''): string => environment[name] ?? usual;
-  if (text('KUBECONFIG') === '') throw new Error('KUBECONFIG does not name a cluster (docs/testing.md)');
+  if (text('KUBECONFIG') === '')
+    throw new Error('KUBECONFIG does not name a cluster (test/kubernetes/README.md)');
   const settings: Settings = {
     image: text('REHOME_E2E_IMAGE', 'rehome:0.4.0'),
     nextImage: text('REHOME_E2E_NEXT_IMAGE'),

@@ -12,7 +12,7 @@ import {
 import { rfcMessages } from '../torture-messages.ts';
 
 if (rfcMessages === undefined)
-  throw new Error('REHOME_CORPORA must name the folder of the messages; see docs/testing.md');
+  throw new Error('REHOME_CORPORA must name the folder of the messages; see test/rfc/README.md');
 const FOLDER = rfcMessages;
 
 /** `accept`, `drop` (for a response), `refuse` (by the parser), or the status code with additional header fields. */
