@@ -63,11 +63,9 @@ export class ClientPurposes {
       return 'the client has sent more than one issuer of a certificate';
     if (issuers.length === 0 || !issuers.every(({ publicKey }) => last.verify(publicKey))) return NO_CHAIN;
     // A trusted CA may have been renewed. OpenSSL has taken one of its certificates, so each must do.
-    for (const issuer of issuers) {
-      const problem = this.#problemAbove(issuer, chain, trusted.length > 0 ? [] : shown);
-      if (problem !== undefined) return problem;
-    }
-    return undefined;
+    return issuers
+      .map((issuer) => this.#problemAbove(issuer, chain, trusted.length > 0 ? [] : shown))
+      .find((problem) => problem !== undefined);
   }
 
   /** `chain` leads from the client to a trusted root. */

@@ -13,8 +13,9 @@ const chain = () =>
   );
 const addressesOf = ({ attempts }) => attempts.map((attempt) => attempt.split(' ')[0]);
 
-/** The caller sends its request for the nth time, and the servers that get it reply in turn. */
-function send(pod, method, count, statuses, credentials = count > 1 ? CREDENTIALS : '') {
+/** The caller sends its request with a CSeq, from 2 on with credentials. The servers that get it reply in turn. */
+function send(pod, method, count, statuses) {
+  const credentials = count > 1 ? CREDENTIALS : '';
   const text = requestText(method, 'sip:100@203.0.113.1', { branch: `b${count}` });
   pod.receive(text.replace('CSeq: 1 ', `${credentials}Event: presence\r\nCSeq: ${count} `));
   for (const status of statuses) pod.reply(status);
@@ -54,7 +55,7 @@ test('credentials that reach another pod go to their challenger', () => {
 test('a request without credentials, or long after the challenge, begins at the first server', () => {
   const pod = farm();
   send(pod, 'MESSAGE', 1, [503, 401]);
-  send(pod, 'MESSAGE', 2, [200], '');
+  send(pod, 'MESSAGE', 0, [200]);
   pod.clock.advance(40_000);
   send(pod, 'MESSAGE', 3, [200]);
   expect(addressesOf(pod).slice(2)).toEqual([ADDRESSES[0], ADDRESSES[0]]);
