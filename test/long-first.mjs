@@ -15,7 +15,7 @@ const LONG = [
   'sipp/upgrade',
   'sipp/warm-up',
   'sipp/sites-kills',
-  'sim/calls/call-seeds',
+  'sim/calls/all/seeds',
   'integration/command-line',
   'sim/operator/operator-seeds',
   'integration/operator/operator',

@@ -67,7 +67,10 @@ export class Network {
   /** "a>b": packets from a do not reach b. */
   readonly #cut = new Set<string>();
 
-  /** The site of each node that has one. */
+  /** The pairs whose cut has not broken their stream. */
+readonly #hanging = new Set<string>();
+
+/** The site of each node that has one. */
   readonly sites: Map<string, string> = new Map<string, string>();
   /** The delay between two sites, each way and in addition to that of `conditions`. */
   siteDelayMs: (from: string, to: string) => number = () => 0;
@@ -99,8 +102,15 @@ export class Network {
     });
   }
 
-  /** Undoes `cut`. */
-  heal(from: string, to: string): void {
+  /** Like `cut`, but TCP goes on trying: the stream hangs, and neither end learns that the other one has closed it. */
+hang(from: string, to: string): void {
+this.#cut.add(`${from}>${to}`);
+this.#hanging.add(pairOf(from, to));
+}
+
+/** Undoes `cut` and `hang`. */
+heal(from: string, to: string): void {
+this.#hanging.delete(pairOf(from, to));
     this.#cut.delete(`${from}>${to}`);
     const stream = this.#streams.get(pairOf(from, to));
     if (stream !== undefined) this.#deliver(stream, from, to);
@@ -180,7 +190,7 @@ export class Network {
     if (stream?.open !== true) return;
     stream.open = false;
     stream.unnotified.delete(from);
-    this.#notifyClosed(stream, to, 'remote');
+    if (!this.#hanging.has(pairOf(from, to))) this.#notifyClosed(stream, to, 'remote');
     this.reopen(from, to);
   }
 

@@ -1,8 +1,5 @@
-import { BlockReader, encodeBlock, HEADER, markerOf } from '../../src/mesh/node/call-file-format.ts';
-import type { Mesh, SavedPart } from '../../src/mesh/protocol/index.ts';
+import { useCallFile } from './call-file.ts';
 import { World, type WorldOptions } from './world.ts';
-
-const SAVE_MS = 500;
 
 /** A cluster whose pods save their copies to simulated disks, in the real format. */
 export class SavingWorld extends World {
@@ -23,9 +20,7 @@ export class SavingWorld extends World {
     for (const pod of pods) {
       const node = this.node(pod);
       node.start();
-      if (node.mesh === undefined) continue;
-      this.#restore(pod, node.mesh);
-      this.#save(pod, node.mesh);
+      this.files.set(pod, useCallFile(node, this.network, this.files.get(pod)).pieces);
     }
   }
 
@@ -48,31 +43,5 @@ export class SavingWorld extends World {
       return effect.kind === 'merged' && !effect.ended ? [effect.key] : [];
     });
     return [...new Set(keys)].sort();
-  }
-
-  #restore(pod: string, mesh: Mesh): void {
-    const restore = mesh.restore();
-    let savedAtMs = 0;
-    const reader = new BlockReader(markerOf(mesh.voterId), ({ parts, wallMs }) => {
-      savedAtMs = wallMs;
-      for (const part of parts) restore.add(part);
-    });
-    for (const piece of this.files.get(pod) ?? []) reader.feed(piece);
-    restore.finish(this.nowMs - savedAtMs);
-  }
-
-  #save(pod: string, mesh: Mesh): void {
-    const { journal } = mesh;
-    const file: Uint8Array[] = [HEADER];
-    const append = (parts: SavedPart[]): void => {
-      file.push(encodeBlock({ wallMs: Math.floor(this.nowMs), parts }, markerOf(mesh.voterId)));
-    };
-    journal.start(() => {
-      this.network.events.put(this.nowMs + SAVE_MS, () => {
-        while (this.node(pod).mesh === mesh && journal.hasChanges) append(journal.takeChanges());
-      });
-    });
-    for (const parts of journal.snapshot()) append(parts);
-    this.files.set(pod, file);
   }
 }

@@ -1,5 +1,7 @@
+import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
 import type { MoveResult } from '../../../src/proxy/takeover/call-moves.ts';
+import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
 import { proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { SimNode } from '../node.ts';
 import { World, type WorldOptions } from '../world.ts';
@@ -25,7 +27,13 @@ export interface Layout extends Pick<
   /** Whether the private networks of the sites are routed, instead of overlapping. */
   readonly isRouted?: boolean;
   /** Returns the reply of the media relay in the network of a pod; undefined for none. */
-  readonly askRelay?: (pod: string, text: string) => string | undefined;
+  readonly askRelay?: (pod: string, text: string, relay: string) => string | undefined;
+  readonly hookClientOf?: (pod: string) => HookClient;
+  readonly onPodMessage?: (to: string, payload: Uint8Array) => void;
+  /** Adds to the config of a pod what no document has, such as number tables. */
+  readonly completeConfig?: (config: ProxyConfig) => ProxyConfig;
+  /** Those of the listeners; by default UDP. */
+  readonly transports?: readonly string[];
   readonly habits?: Habits;
 }
 
@@ -106,7 +114,7 @@ export class CallWorld {
   /** Lets all calls end, and judges them. */
   async finish(): Promise<Violation[]> {
     await this.settle(() => this.people.areDone);
-    return judge(this.sip.wire, this.cdrs);
+    return judge(this.sip.wire, this.cdrs, { strays: this.sip.strays, tap: this.sip.tap });
   }
 
   /** Runs until the endpoints `areDone`, and the pods have no calls. */
@@ -169,6 +177,8 @@ export class CallWorld {
       config: this.#configOf(node.name),
       send: this.sip.sendFromPod.bind(this.sip, node.name),
       askRelay: this.#layout.askRelay?.bind(undefined, node.name),
+      hookClient: this.#layout.hookClientOf?.(node.name),
+      onPodMessage: this.#layout.onPodMessage,
       writeCdr: (line) => this.cdrs.push(JSON.parse(line) as CdrSummary),
       logError: (text) => this.#errors.push(`${node.name} has logged: ${text}`),
     });
@@ -176,11 +186,11 @@ export class CallWorld {
     return proxy;
   }
 
-  #configOf(pod: string, settings: Record<string, unknown> = {}): ReturnType<typeof proxyConfig> {
+  #configOf(pod: string, settings: Record<string, unknown> = {}): ProxyConfig {
     const listener = (name: string, endpoint: string): Record<string, unknown> => ({
       name,
       bind: addressOf(pod, endpoint).split(':')[0],
-      transports: ['UDP'],
+      transports: this.#layout.transports ?? ['UDP'],
       sources: ['any'],
     });
     const { sites, witnesses = [] } = this.#layout;
@@ -190,7 +200,7 @@ export class CallWorld {
       role: witnesses.includes(each) ? 'witness' : 'proxy',
       ...(sites && { site: sites[each] }),
     }));
-    return proxyConfig({
+    const config = proxyConfig({
       pod,
       shards: this.world.shards,
       roster: { members },
@@ -204,6 +214,7 @@ export class CallWorld {
       ...this.#settings,
       ...settings,
     });
+    return this.#layout.completeConfig?.(config) ?? config;
   }
 
   #check(): void {

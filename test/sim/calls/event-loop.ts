@@ -41,6 +41,10 @@ export class EventLoop {
     return this.#state === 'waiting';
   }
 
+  get hasEnded(): boolean {
+    return this.#state === 'ended';
+  }
+
   timer(run: () => void): void {
     this.#add(this.#timers, { run, weight: LIGHT });
   }
@@ -50,10 +54,10 @@ export class EventLoop {
     this.#add(this.#queueOf(socket), { run, weight: LIGHT });
   }
 
-  /** A datagram at a SIP socket; false if that is full. */
-  message(socket: string, run: () => void): boolean {
+  /** A message at a SIP socket; false if the process has ended, or a datagram finds no room. */
+  message(socket: string, run: () => void, isDatagram = true): boolean {
     const queue = this.#queueOf(socket);
-    if (queue.length >= this.capacity) return false;
+    if (this.hasEnded || (isDatagram && queue.length >= this.capacity)) return false;
     this.#add(queue, { run, weight: 1 });
     return true;
   }
@@ -99,9 +103,9 @@ export class EventLoop {
   #run(): void {
     this.#state = 'running';
     for (let task = this.#next(); task; task = this.#next()) {
-      task.run();
+      this.#perform(task);
       if (task.weight === 1) this.#notify();
-      if (this.#hasEnded()) return;
+      if (this.hasEnded) return;
       if (this.messageMs > 0 || this.#network.nowMs < this.#stoppedUntilMs) {
         this.#wait(task.weight * this.messageMs);
         return;
@@ -111,9 +115,20 @@ export class EventLoop {
     this.#state = 'idle';
   }
 
-  #hasEnded(): boolean {
-    return this.#state === 'ended';
+  /** Node would run what a task gives to `process.nextTick` only after the whole simulation. */
+  #perform({ run }: Task): void {
+    const { nextTick } = process;
+    process.nextTick = this.#nextTick;
+    try {
+      run();
+    } finally {
+      process.nextTick = nextTick;
+    }
   }
+
+  readonly #nextTick = (run: (...args: unknown[]) => void, ...args: unknown[]): void => {
+    this.immediate(() => run(...args));
+  };
 
   #notify(): void {
     const { onMessage } = this;
@@ -124,7 +139,7 @@ export class EventLoop {
   #wait(forMs: number): void {
     this.#state = 'waiting';
     this.#network.after(Math.max(forMs, this.#stoppedUntilMs - this.#network.nowMs), () => {
-      if (this.#hasEnded()) return;
+      if (this.hasEnded) return;
       if (this.#network.nowMs + 0.001 < this.#stoppedUntilMs) {
         this.#wait(0);
         return;

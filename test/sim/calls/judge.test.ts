@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
+import { EXPIRED } from './endpoints/session-timer.ts';
 import { SipText } from './endpoints/sip-text.ts';
 import { judge, type CdrSummary, type WireEntry } from './judge.ts';
 import { PBX } from './sip-network.ts';
@@ -36,6 +37,19 @@ function without(isLeftOut: (entry: WireEntry) => boolean): WireEntry[] {
   return wire.filter((entry) => !isLeftOut(entry));
 }
 
+function edited(entry: WireEntry, from: RegExp, to: string): WireEntry {
+  return { ...entry, message: new SipText(entry.message.text.replace(from, to)) };
+}
+
+/** A 503 at the moment of the INVITE. */
+function refusal(): WireEntry {
+  return { ...edited(wire[0], /^.*/, 'SIP/2.0 503 Unavailable'), isSent: false };
+}
+
+function isDigitAtPbx({ endpoint, message }: WireEntry): boolean {
+  return endpoint === PBX && message.method === 'INFO';
+}
+
 describe('the judge', () => {
   it('finds nothing in an undisturbed call', () => {
     expect(judge(wire, [cdr])).toEqual([]);
@@ -62,6 +76,29 @@ describe('the judge', () => {
       'a request is answered',
       () => without(({ message }) => message.method === 'INFO' && !message.isRequest),
     ],
+    [
+      'a new call gets its true outcome',
+      () => without((each) => each.endpoint !== PBX && each.message.isInitial && each.message.isSuccess),
+    ],
+    ['a new call rings or is refused within seconds', () => wire.with(0, { ...wire[0], atMs: -20_000 })],
+    ['an INVITE has one final response', () => [...wire, refusal()]],
+    ['a refused call reaches no callee', () => wire.toSpliced(1, 0, refusal())],
+    [
+      'the messages of an endpoint keep their order',
+      () => [...without(isDigitAtPbx), ...wire.filter(isDigitAtPbx)],
+    ],
+    [
+      'a hang-up reaches the other end',
+      () => without((each) => each.endpoint === PBX && each.message.method === 'BYE'),
+    ],
+    [
+      'a call is up at both ends or at none',
+      () => without((each) => each.endpoint === PBX && each.message.method === 'BYE'),
+    ],
+    [
+      'a session is refreshed in time',
+      () => wire.map((each) => edited(each, /^CSeq: \d+ BYE/m, `$&\r\nReason: ${EXPIRED}`)),
+    ],
   ])('notices a breach of the rule that %s', (rule, changed) => {
     expect(judge(changed(), [cdr]).map((violation) => violation.rule)).toContain(rule);
   });
@@ -71,6 +108,12 @@ describe('the judge', () => {
     ['a call has one CDR', () => [cdr, cdr]],
     ['a CDR has the true cause', () => [{ ...cdr, cause: 'lost' }]],
     ['a CDR has the true cause', () => [{ ...cdr, endedBy: 'callee' }]],
+    ['a CDR has the true times', () => [{ ...cdr, start: cdr.end }]],
+    ['a CDR has the true times', () => [{ ...cdr, answer: cdr.end, durationMs: 0 }]],
+    ['a CDR has the true times', () => [{ ...cdr, end: cdr.answer, durationMs: 0 }]],
+    ['a CDR has the true times', () => [{ ...cdr, durationMs: cdr.durationMs + 1_000 }]],
+    ['a CDR lists servers that have answered', () => [{ ...cdr, servers: ['10.0.9.1:5060'] }]],
+    ['a call gets a bounded number of servers', () => [{ ...cdr, servers: Array(5).fill(PBX) }]],
   ])('notices a breach of the rule that %s', (rule, cdrs) => {
     expect(judge(wire, cdrs()).map((violation) => violation.rule)).toEqual([rule]);
   });

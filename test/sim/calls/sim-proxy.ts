@@ -1,5 +1,6 @@
 import type { ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
 import { STALL_LIMIT_MS, type MeshEffect } from '../../../src/mesh/protocol/index.ts';
+import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
@@ -18,10 +19,13 @@ import { EventLoop } from './event-loop.ts';
 export interface SimProxyParts {
   readonly network: Network;
   readonly config: ReturnType<typeof proxyConfig>;
-  /** Sends a datagram to an endpoint. */
-  readonly send: (flow: Flow, text: string) => void;
+  /** Sends a message to an endpoint. `refused` is called if nobody accepts its connection. */
+  readonly send: (flow: Flow, text: string, refused: () => void) => void;
+  readonly hookClient?: HookClient | undefined;
   /** Returns the reply of the media relay in the network of the pod; undefined for none. */
-  readonly askRelay?: ((text: string) => string | undefined) | undefined;
+  readonly askRelay?: ((text: string, relay: string) => string | undefined) | undefined;
+  /** Is called for each message to another pod. */
+  readonly onPodMessage?: ((to: string, payload: Uint8Array) => void) | undefined;
   readonly writeCdr: (line: string) => void;
   /** Is called for each error in the log. */
   readonly logError: (text: string) => void;
@@ -33,6 +37,8 @@ export class SimProxy implements Program {
   readonly pod: Pod;
   readonly #node: SimNode;
   readonly #network: Network;
+  /** The TCP connections, by the address of the endpoint. */
+  readonly #connections = new Map<string, { isAccepted: boolean }>();
   #receive: Receive | undefined;
 
   constructor(node: SimNode, parts: SimProxyParts) {
@@ -42,8 +48,9 @@ export class SimProxy implements Program {
     const runtime = this.#newRuntime(parts);
     this.pod = new Pod({
       config: parts.config,
+      hookClient: parts.hookClient,
       runtime,
-      mesh: new MeshView(node.name, viewedMesh(node, this.loop)),
+      mesh: new MeshView(node.name, viewedMesh(node, this.loop, parts)),
       relayChannel: this.#newRelayChannel(parts),
       tokens: new TokenKeys([{ id: 'key', secret: 'key' }]),
       targetHosts: new TargetHosts(
@@ -57,9 +64,15 @@ export class SimProxy implements Program {
     void this.pod.start();
   }
 
-  /** A datagram arrives at a listener; false if its socket is full. */
+  /** A message arrives at a listener; false if it is dropped. */
   receive(text: string, flow: Flow): boolean {
-    return this.loop.message(flow.listener, () => this.#receive?.(text, flow));
+    const isDatagram = flow.transport === 'UDP';
+    this.#connect(flow, true);
+    return this.loop.message(
+      isDatagram ? flow.listener : flow.address,
+      () => this.#receive?.(text, flow),
+      isDatagram,
+    );
   }
 
   read(shard: string, key: string): Uint8Array | undefined {
@@ -85,8 +98,8 @@ export class SimProxy implements Program {
 
   #newRelayChannel({ askRelay, network }: SimProxyParts): RelayChannel {
     return {
-      ask: (_relay, protocol, command, settled) => {
-        const text = askRelay?.(protocol.write(command));
+      ask: (relay, protocol, command, settled) => {
+        const text = askRelay?.(protocol.write(command), relay.address);
         const settle = settled.bind(undefined, text === undefined ? undefined : protocol.read(text));
         network.after(text === undefined ? 1_000 : 1, this.loop.timer.bind(this.loop, settle));
       },
@@ -94,7 +107,14 @@ export class SimProxy implements Program {
     };
   }
 
+  #connect({ address, transport }: Flow, isAccepted: boolean): void {
+    if (transport !== 'UDP' && !this.#connections.has(address))
+      this.#connections.set(address, { isAccepted });
+  }
+
   #newSockets({ send }: SimProxyParts): Sockets {
+    const connectionTo = ({ address, transport }: Flow) =>
+      transport === 'UDP' ? undefined : this.#connections.get(address);
     return {
       isCongested: () => false,
       start: (receive) => {
@@ -102,13 +122,22 @@ export class SimProxy implements Program {
         return Promise.resolve();
       },
       close: () => Promise.resolve(),
-      connectionTo: () => undefined,
-      hasConnection: () => false,
-      isConnected: () => false,
+      connectionTo,
+      hasConnection: (flow) => connectionTo(flow) !== undefined,
+      isConnected: (flow) => connectionTo(flow)?.isAccepted === true,
+      // Only a large request to an endpoint on UDP asks for this.
+      open: (_flow, settled) => {
+        this.loop.immediate(settled.bind(undefined, false));
+      },
       tlsFailureOf: () => undefined,
       afterSending: this.loop.afterOutput.bind(this.loop),
-      send: (flow, text) => {
-        this.loop.output(send.bind(undefined, flow, text));
+      send: (flow, text, failed) => {
+        const refused = (): void => {
+          this.#connections.delete(flow.address);
+          if (failed) this.loop.timer(failed);
+        };
+        this.#connect(flow, false);
+        this.loop.output(send.bind(undefined, flow, text, refused));
       },
     };
   }
@@ -139,7 +168,7 @@ export class SimProxy implements Program {
 }
 
 /** The mesh of the node. Effects follow at the end of the event loop turn, as in a `MeshNode`. */
-function viewedMesh(node: SimNode, loop: EventLoop): ViewedMesh {
+function viewedMesh(node: SimNode, loop: EventLoop, { onPodMessage }: SimProxyParts): ViewedMesh {
   let isDue = false;
   const soon = <T>(result: T): T => {
     if (isDue) return result;
@@ -154,7 +183,10 @@ function viewedMesh(node: SimNode, loop: EventLoop): ViewedMesh {
     put: (change) => soon(node.mesh?.put(change, node.clockMs) ?? 0),
     end: (shard, key, longerMs) => soon(node.mesh?.end(shard, key, node.clockMs, longerMs) ?? 0),
     merge: (record) => soon(node.mesh?.merge(record, node.clockMs) ?? false),
-    send: (pod, payload) => soon(node.mesh?.send(pod, payload) ?? false),
+    send: (pod, payload) => {
+      onPodMessage?.(pod, payload);
+      return soon(node.mesh?.send(pod, payload) ?? false);
+    },
     handOver: (shard, pod) => soon(node.mesh?.handOver(shard, pod, node.clockMs)),
     setNextOwner: (shard, pod) => {
       soon(node.mesh)?.setNextOwner(shard, pod, node.clockMs);

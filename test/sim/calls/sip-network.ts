@@ -9,19 +9,19 @@ export const PHONES = '192.0.2.1:5060';
 export const PBX = '10.0.9.9:5060';
 export const SERVICE = '203.0.0.1:5060';
 
-/** Whatever takes the datagrams for an address. */
+/** How often TCP tries again to get through a cut. */
+const TCP_RETRY_MS = 400;
+
+/** Whatever takes the messages for an address. */
 export interface Endpoint {
+  /** With false, it refuses connections. */
+  readonly isRunning?: boolean;
   receive(message: SipText, from: string): void;
 }
 
 /** Whether an endpoint is in the network of the PBX and other servers. */
-export function isInside(endpoint: string): boolean {
+function isInside(endpoint: string): boolean {
   return endpoint.startsWith('10.');
-}
-
-function nameOf(endpoint: string): string {
-  if (!isInside(endpoint)) return 'phone';
-  return endpoint === PBX ? 'PBX  ' : `srv ${String(parseInt(endpoint.split('.')[3] ?? ''))}`;
 }
 
 /** The address at which the phones or the PBX reach a pod. */
@@ -34,13 +34,15 @@ export function podAt(address: string): string {
   return String.fromCharCode(64 + parseInt(address.split('.')[3] ?? ''));
 }
 
-/** Carries datagrams between the endpoints and the pods, and records what each endpoint sends and receives. */
+/** Carries messages between the endpoints and the pods, and records what each endpoint sends and receives. */
 export class SipNetwork {
   conditions: Conditions = RELIABLE;
   /** The pod to which the Service leads. */
   servicePod = 'A';
   readonly wire: WireEntry[] = [];
-  /** Datagrams that the network or a full socket has dropped. */
+  /** The same at the other end: what reaches the socket of a running pod, and what leaves it. */
+  readonly tap: WireEntry[] = [];
+  /** Messages that the network, a full socket or a dead pod has dropped. */
   readonly lost: WireEntry[] = [];
   /** Datagrams that were sent to a private address of another site, and so have reached a stranger. */
   readonly strays: WireEntry[] = [];
@@ -49,6 +51,10 @@ export class SipNetwork {
   /** Whether the private networks of the sites are routed, instead of overlapping. */
   isRouted = false;
   readonly #sites = new Map<string, string>();
+  /** What is on its way over TCP, by connection and direction. */
+  readonly #streams = new Map<string, (() => void)[]>();
+  /** The process at which the connection to the Service ends. */
+  #connected: { pod: string; proxy: SimProxy | undefined } | undefined;
   readonly #network: Network;
   readonly #proxyOf: (pod: string) => SimProxy | undefined;
   readonly #endpoints = new Map<string, Endpoint>();
@@ -72,41 +78,45 @@ export class SipNetwork {
     };
   }
 
-  sendFromPod(name: string, { address, port }: Flow, text: string): void {
+  sendFromPod(name: string, { address, port }: Flow, text: string, refused?: () => void): void {
     const endpoint = `${address}:${String(port)}`;
     const pod = addressOf(name, endpoint);
     const message = new SipText(text);
     const entry = { atMs: this.#network.nowMs, isSent: false, endpoint, pod, message };
+    this.tap.push(entry);
     this.#carry(entry, () => {
+      if (message.isOverTcp && this.#endpoints.get(endpoint)?.isRunning === false) refused?.();
       this.wire.push({ ...entry, atMs: this.#network.nowMs });
       this.#endpoints.get(endpoint)?.receive(message, pod);
     });
   }
 
-  /** The messages of a call, one on each line. */
-  ladder(call: string): string[] {
-    const entries = this.wire.filter(({ message }) => message.call === call);
-    return entries.map(({ atMs, endpoint, isSent, message, pod }) => {
-      const way = `${nameOf(endpoint)} ${isSent ? '>' : '<'} ${podAt(pod)}`;
-      const tags = `branch ${message.branch.slice(-4)}, tags ${message.fromTag.slice(-4)} ${message.toTag.slice(-4)}`;
-      const session = /^o=\S+ \S+ (\d+)[^]*^c=IN IP4 (\S+)[^]*^a=(\S+)/m.exec(message.body)?.slice(1) ?? [];
-      return [atMs.toFixed(0).padStart(6), way, String(message).padEnd(22), tags, ...session].join(' ');
-    });
+  /** A connection stays with its pod as long as that runs and can be reached. */
+  #behindService({ isOverTcp }: SipText): string {
+    if (!isOverTcp) return this.servicePod;
+    const { pod = '', proxy } = this.#connected ?? {};
+    if (proxy?.loop.hasEnded === false && !this.offline.has(this.#network.sites.get(pod) ?? '')) return pod;
+    this.#connected = { pod: this.servicePod, proxy: this.#proxyOf(this.servicePod) };
+    return this.servicePod;
   }
 
   #sendToPod(endpoint: string, message: SipText, to: string): void {
-    const pod = to === SERVICE ? addressOf(this.servicePod, endpoint) : to;
+    const pod = to === SERVICE ? addressOf(this.#behindService(message), endpoint) : to;
     const [address = ''] = endpoint.split(':');
     const flow: Flow = {
       listener: isInside(endpoint) ? 'trunk' : 'public',
-      transport: 'UDP',
+      transport: message.isOverTcp ? 'TCP' : 'UDP',
       address,
       port: 5060,
     };
     const entry = { atMs: this.#network.nowMs, isSent: true, endpoint, pod, message };
     this.wire.push(entry);
     this.#carry(entry, () => {
-      if (!this.#proxyOf(podAt(pod))?.receive(message.text, flow)) this.lost.push(entry);
+      // The pod may respond before `receive` returns.
+      this.tap.push({ ...entry, atMs: this.#network.nowMs });
+      if (this.#proxyOf(podAt(pod))?.receive(message.text, flow)) return;
+      this.tap.pop();
+      this.lost.push(entry);
     });
   }
 
@@ -117,12 +127,37 @@ export class SipNetwork {
     const [podSite, site] = [network.sites.get(pod), this.#sites.get(entry.endpoint)];
     if (podSite === undefined || podSite === site) return 0;
     if (site === undefined) return this.offline.has(podSite) ? undefined : 0;
-    if (!this.isRouted) this.strays.push(entry);
+    if (!this.isRouted && !this.strays.includes(entry)) this.strays.push(entry);
     const isLinked = network.nodesIn(site).every((other) => network.reaches(pod, other));
     return this.isRouted && isLinked ? network.siteDelayMs(podSite, site) : undefined;
   }
 
   #carry(entry: WireEntry, arrive: () => void): void {
+    if (entry.message.isOverTcp) this.#carryInOrder(entry, arrive);
+    else this.#carryDatagram(entry, arrive);
+  }
+
+  /** TCP loses only what waits for a cut to heal while its pod dies. */
+  #carryInOrder(entry: WireEntry, arrive: () => void): void {
+    const key = `${entry.endpoint} ${entry.pod} ${String(entry.isSent)}`;
+    const queue = this.#streams.get(key) ?? [];
+    const proxy = this.#proxyOf(podAt(entry.pod));
+    let hasWaited = false;
+    this.#streams.set(key, queue);
+    queue.push(() => {
+      if (hasWaited && proxy?.loop.hasEnded) this.lost.push(entry);
+      else arrive();
+    });
+    const attempt = (): void => {
+      const wanMs = this.#wanMs(entry);
+      hasWaited ||= wanMs === undefined;
+      if (wanMs === undefined) this.#network.after(TCP_RETRY_MS, attempt);
+      else this.#network.after(this.conditions.delayMs[1] + wanMs, () => queue.shift()?.());
+    };
+    attempt();
+  }
+
+  #carryDatagram(entry: WireEntry, arrive: () => void): void {
     const network = this.#network;
     const wanMs = this.#wanMs(entry);
     if (wanMs === undefined) {

@@ -25,7 +25,7 @@ export class SteeredWorld {
   readonly paused: Set<string> = new Set();
   readonly #owners = new Map<string, string>();
 
-  private constructor(calls: CallWorld) {
+  constructor(calls: CallWorld) {
     this.calls = calls;
   }
 
@@ -37,7 +37,7 @@ export class SteeredWorld {
     layout = {} as Layout,
   } = {}): Promise<SteeredWorld> {
     const run = new SteeredWorld(new CallWorld(seed, pods, settings, layout));
-    for (const pod of run.calls.pods) await run.#steer(pod);
+    for (const pod of run.calls.pods) await run.steer(pod);
     await run.run(6_000);
     run.changes = [];
     return run;
@@ -51,10 +51,11 @@ export class SteeredWorld {
 
   async restart(pod: string): Promise<void> {
     this.calls.world.node(pod).start();
-    await this.#steer(pod);
+    await this.steer(pod);
   }
 
-  async #steer(pod: string): Promise<void> {
+  /** Starts the loops of a new process. */
+  async steer(pod: string): Promise<void> {
     const { base, steering } = this.calls.proxy(pod).pod;
     const readiness = { cordon: undefined, siteDrain: undefined };
     this.readiness.set(pod, readiness);
@@ -75,14 +76,16 @@ export class SteeredWorld {
     this.changes = [];
   }
 
+  /** Resolves when a pod that has got SIGTERM may exit. */
+  async drain(pod: string): Promise<void> {
+    const { base, steering } = this.calls.proxy(pod).pod;
+    await steering.siteLoop.leave(hasOperator(base.config) ? () => [] : steering.loop.leave()).run();
+  }
+
   /** Stops a pod as SIGTERM does. */
   async stop(pod: string): Promise<void> {
-    const { base, steering } = this.calls.proxy(pod).pod;
     const drain = { isDone: false };
-    void steering.siteLoop
-      .leave(hasOperator(base.config) ? () => [] : steering.loop.leave())
-      .run()
-      .then(() => (drain.isDone = true));
+    void this.drain(pod).then(() => (drain.isDone = true));
     while (!drain.isDone) await this.run(WATCH_MS);
     this.calls.world.node(pod).crash();
   }

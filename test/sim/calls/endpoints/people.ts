@@ -1,6 +1,7 @@
+import type { CallerPlan } from './outgoing-call.ts';
 import type { Habits, PhoneDialog } from './phone-dialog.ts';
 import type { PhoneSurroundings } from './phone-transactions.ts';
-import { alongPath, Phones, type CalleePlan, type CallerPlan } from './phones.ts';
+import { alongPath, Phones, type CalleePlan } from './phones.ts';
 import { pick } from './pick.ts';
 
 /** Both ends of a call, from the moment at which each takes it for answered. */
@@ -16,6 +17,17 @@ export type CallWishes = Partial<Omit<CalleePlan, 'answered'> & Omit<CallerPlan,
   isQuiet?: boolean;
 };
 
+/** In what crowds differ. */
+export interface Manners {
+  readonly registers: boolean;
+  /** The chance that a callee sends a BYE or an UPDATE directly after its 200. */
+  readonly eagerness: number;
+  /** The chance that someone neither hangs up nor transfers the call. */
+  readonly stamina: number;
+  /** Stretches the pauses between what people do. */
+  readonly slowness: number;
+}
+
 const ACCOUNTS = ['alice', 'bob'];
 /** Callers give up after this time at the latest. */
 const PATIENCE_MS = 25_000;
@@ -27,6 +39,9 @@ export class People {
   readonly calls: CallEnds[] = [];
   /** Makes all hang up soon. */
   areLeaving = false;
+  /** Makes all stay in their calls, and do nothing. */
+  areSilent = false;
+  manners: Manners = { registers: true, eagerness: 0, stamina: 0, slowness: 1 };
   readonly #around: PhoneSurroundings;
   /** Where the phones send new calls: the Service. */
   readonly #entry: string;
@@ -35,12 +50,7 @@ export class People {
   readonly #plans = new Map<string, CalleePlan>();
 
   constructor(phones: PhoneSurroundings, pbx: PhoneSurroundings, entry: string, habits?: Habits) {
-    const planOf = (call: string): CalleePlan => {
-      const plan = this.#plans.get(call);
-      if (!plan) throw new Error(`nobody has placed ${call}`);
-      return plan;
-    };
-    this.#newPhones = (around) => new Phones(around, planOf, habits);
+    this.#newPhones = (around) => new Phones(around, this.planOf.bind(this), habits);
     this.phones = this.#newPhones(phones);
     this.pbx = this.addPbx(pbx);
     this.#around = phones;
@@ -51,6 +61,12 @@ export class People {
     return this.phones.isIdle && this.#pbxs.every(({ isIdle }) => isIdle);
   }
 
+  planOf(call: string): CalleePlan {
+    const plan = this.#plans.get(call);
+    if (!plan) throw new Error(`nobody has placed ${call}`);
+    return plan;
+  }
+
   /** Another PBX that takes calls. */
   addPbx(around: PhoneSurroundings): Phones {
     const pbx = this.#newPhones(around);
@@ -58,14 +74,17 @@ export class People {
     return pbx;
   }
 
-  /** Someone registers, calls the PBX, or is called by it. */
-  act(): void {
+  /** Someone registers, calls a PBX, or is called by the one that has the last registration. */
+  act(pbxs: readonly Phones[] = this.#pbxs, wishes: CallWishes = {}): void {
     const choice = this.#around.random();
     const account = this.#pick(ACCOUNTS);
-    const path = this.phones.registered.has(account) ? this.pbx.paths.get(account) : undefined;
-    if (choice < 0.15) this.phones.register(account, this.#entry);
-    else if (choice < 0.3 && path) this.call(alongPath(path), this.pbx);
-    else this.call({ isOutboundProxy: choice > 0.85 });
+    const registrar = pbxs.find(({ paths }) => paths.has(account));
+    const path = this.phones.registered.has(account) ? registrar?.paths.get(account) : undefined;
+    if (choice < 0.15 && this.manners.registers) {
+      for (const { paths } of pbxs) paths.delete(account);
+      this.phones.register(account, this.#entry);
+    } else if (choice < 0.3 && path) this.call(alongPath(path), registrar);
+    else this.call({ isOutboundProxy: choice > 0.85, ...wishes });
   }
 
   call(wishes: CallWishes = {}, from: Phones = this.phones): CallEnds {
@@ -93,21 +112,26 @@ export class People {
     return ends;
   }
 
-  /** A callee does nothing before it has the ACK. */
+  /** Only an eager callee does something before it has the ACK. */
   #talk(dialog: PhoneDialog, isCaller: boolean): void {
     const { after, random } = this.#around;
+    const { eagerness, slowness, stamina } = this.manners;
+    const stays = random() < stamina;
     dialog.onRefer = this.#transfer.bind(this, dialog);
     const next = (): void => {
-      if (dialog.isOver) return;
-      if (isCaller || dialog.isConfirmed) this.#use(dialog, isCaller);
-      after(this.#pick([100, 1_500, 4_000]) * random(), next);
+      if (dialog.isOver || this.areSilent) return;
+      if (isCaller || dialog.isConfirmed) this.#use(dialog, isCaller, stays);
+      after(this.#pick([100, 1_500, 4_000]) * slowness * random(), next);
     };
     after(1_000 * random(), next);
+    if (isCaller || this.areSilent || random() >= eagerness) return;
+    if (random() < 0.4) dialog.hangUp();
+    else dialog.send('UPDATE');
   }
 
   /** Digits do not wait for the response to the last one. */
-  #use(dialog: PhoneDialog, isCaller: boolean): void {
-    const choice = this.#around.random();
+  #use(dialog: PhoneDialog, isCaller: boolean, stays: boolean): void {
+    const choice = this.#around.random() * (stays ? 0.8 : 1);
     if (choice > (this.areLeaving ? 0.3 : 0.85)) {
       if (!dialog.isWaiting) dialog.hangUp();
     } else if (choice < 0.55) {
@@ -126,7 +150,7 @@ export class People {
       if (!dialog.isOver) dialog.send('NOTIFY', [event, ['Subscription-State', state]], done);
     };
     report('active;expires=60', () => {
-      this.call();
+      if (!this.areSilent) this.call();
       report('terminated', dialog.hangUp.bind(dialog));
     });
   }

@@ -1,4 +1,5 @@
 import type { OnResponse, PhoneSurroundings, PhoneTransactions } from './phone-transactions.ts';
+import { SessionTimer } from './session-timer.ts';
 import { addressIn, uriIn, writeMessage, writeResponse, type Field, type SipText } from './sip-text.ts';
 
 /** Marks the requests of endpoints, so that the judge recognises each on the other leg. */
@@ -19,6 +20,17 @@ export interface Habits {
   readonly fieldsFor: (invite: SipText) => readonly Field[];
   /** It checks no CSeq, and sends to the last Contact that it has seen in any request or response. */
   readonly isLax?: boolean;
+  readonly usesTcp?: boolean;
+  /** It says 200 to every OPTIONS, even in a dialog that it does not know. */
+  readonly acceptsAllOptions?: boolean;
+  /** It supports reliable provisional responses (RFC 3262). */
+  readonly usesPrack?: boolean;
+  /** Its first INVITE has no offer. */
+  readonly offersLate?: boolean;
+  /** It asks for a session timer (RFC 4028). */
+  readonly usesTimer?: boolean;
+  /** The response with which it turns a new INVITE away, such as a challenge; undefined lets it ring. */
+  readonly screen?: (invite: SipText) => { status: number; fields?: readonly Field[] } | undefined;
 }
 
 /** Descriptions that never change their version, and whose origin is the tag. By that the judge knows which dialog of a callee has reached the caller. */
@@ -64,12 +76,16 @@ export class PhoneDialog {
   readonly #parts: DialogParts;
   /** CSeqs of the INVITEs whose 2xx has no ACK yet. */
   readonly #unacknowledged = new Set<number>();
+  readonly #timer: SessionTimer;
+  /** The answer to a late offer, for the ACK with this CSeq. */
+  #lateAnswer: { cseq: number; sdp: string } | undefined;
   #isInviting = false;
   #openRequests = 0;
 
   constructor(parts: DialogParts, state: DialogStart) {
     this.#parts = parts;
     this.state = state;
+    this.#timer = new SessionTimer(parts.around, this);
   }
 
   get session(): Session {
@@ -83,7 +99,8 @@ export class PhoneDialog {
 
   /** Sends a request; `done` gets the final status, 408 for none. After a 408 or 481, the dialog ends (RFC 3261 §12.2.1.2). */
   send(method: string, fields: readonly Field[] = [], done?: (status: number) => void, sdp = ''): void {
-    const request = this.#write(method, ++this.state.localCSeq, fields, sdp);
+    const all = refreshes(method) ? [...fields, ...this.#timer.requestFields] : fields;
+    const request = this.#write(method, ++this.state.localCSeq, all, sdp);
     let isOpen = true;
     const onResponse: OnResponse = (response) => {
       const status = response?.status ?? 408;
@@ -92,7 +109,7 @@ export class PhoneDialog {
       if (status < 200 || !isOpen) return;
       isOpen = false;
       this.#openRequests--;
-      if (status === 408 || status === 481) this.hangUp();
+      this.#conclude(response);
       done?.(status);
     };
     this.#openRequests++;
@@ -113,15 +130,25 @@ export class PhoneDialog {
   }
 
   hangUp(): void {
+    this.hangUpWith([]);
+  }
+
+  hangUpWith(fields: readonly Field[]): void {
     if (this.isOver) return;
     this.isOver = true;
-    this.send('BYE');
+    this.send('BYE', fields);
+  }
+
+  /** Prepares the answer to the offer in a 2xx. */
+  answerLate({ body, cseq }: SipText): void {
+    this.#lateAnswer = { cseq, sdp: this.session.answer(body) ?? '' };
   }
 
   /** Sends the ACK of a 2xx. Only the first one of an INVITE changes the target. */
   acknowledge(success: SipText, isFirst: boolean): void {
-    if (isFirst) this.state.target = uriIn(success.get('Contact'));
-    this.#parts.around.send(this.#write('ACK', success.cseq), this.#nextHop);
+    if (isFirst) this.#refreshed(success);
+    const sdp = this.#lateAnswer?.cseq === success.cseq ? this.#lateAnswer.sdp : '';
+    this.#parts.around.send(this.#write('ACK', success.cseq, [], sdp), this.#nextHop);
   }
 
   /** Answers an INVITE with 200 until its ACK comes, and hangs up without one (RFC 3261 §13.3.1.4). */
@@ -135,7 +162,7 @@ export class PhoneDialog {
     const toTag = tagIn(this.state.local);
     const success = writeResponse(invite, 200, {
       toTag,
-      fields: [this.#contact, ...habits.fieldsFor(invite)],
+      fields: [contactOf(this.#parts), ...this.#timer.accept(invite), ...habits.fieldsFor(invite)],
       sdp,
     });
     this.state.target = uriIn(invite.get('Contact'));
@@ -155,13 +182,31 @@ export class PhoneDialog {
     }
     this.#followLaxly(request);
     const status = this.#statusFor(request);
-    if (status === 200 && request.method === 'INVITE') {
+    if (status === 200) this.#carryOut(request, from);
+    else this.#parts.transactions.respond(request, writeResponse(request, status), from);
+  }
+
+  #carryOut(request: SipText, from: string): void {
+    if (request.method === 'INVITE') {
       this.accept(request, from);
       return;
     }
-    this.#parts.transactions.respond(request, writeResponse(request, status), from);
-    if (status === 200 && request.method === 'BYE') this.isOver = true;
-    if (status === 200 && request.method === 'REFER') this.onRefer();
+    const isUpdate = request.method === 'UPDATE';
+    const fields = isUpdate ? [contactOf(this.#parts), ...this.#timer.accept(request)] : [];
+    this.#parts.transactions.respond(request, writeResponse(request, 200, { fields }), from);
+    if (isUpdate) this.state.target = uriIn(request.get('Contact'));
+    if (request.method === 'BYE') this.isOver = true;
+    if (request.method === 'REFER') this.onRefer();
+  }
+
+  #conclude(final: SipText | undefined): void {
+if (!final || final.status === 408 || final.status === 481) this.hangUp();
+else if (final.method === 'UPDATE' && final.isSuccess) this.#refreshed(final);
+}
+
+#refreshed(success: SipText): void {
+    this.state.target = uriIn(success.get('Contact'));
+    this.#timer.follow(success);
   }
 
   #followLaxly(message: SipText | undefined, isNew = true): void {
@@ -181,10 +226,6 @@ export class PhoneDialog {
     return this.state.nextHop ?? addressIn(this.state.target);
   }
 
-  get #contact(): Field {
-    return ['Contact', `<sip:${this.#parts.around.address}>`];
-  }
-
   #write(method: string, cseq: number, fields: readonly Field[] = [], sdp = ''): SipText {
     const { callId, local, remote, target } = this.state;
     const start = { callId, local, remote, cseq };
@@ -192,22 +233,31 @@ export class PhoneDialog {
   }
 }
 
+function refreshes(method: string): boolean {
+  return method === 'INVITE' || method === 'UPDATE';
+}
+
+export function contactOf({ around, habits }: DialogParts): Field {
+  return ['Contact', `<sip:${around.address}${habits.usesTcp ? ';transport=tcp' : ''}>`];
+}
+
 /** Writes a request with a new branch. `line`: its method and Request-URI. */
 export function writeRequest(
-  { around, newId }: DialogParts,
+  parts: DialogParts,
   line: string,
   { callId, cseq, local, remote }: { callId: string; cseq: number; local: string; remote: string },
   { fields = [], sdp = '' }: { fields?: readonly Field[]; sdp?: string },
 ): SipText {
+  const { around, habits, newId } = parts;
   const id = newId();
   const all: Field[] = [
-    ['Via', `SIP/2.0/UDP ${around.address};branch=z9hG4bK${id}`],
+    ['Via', `SIP/2.0/${habits.usesTcp ? 'TCP' : 'UDP'} ${around.address};branch=z9hG4bK${id}`],
     ['Max-Forwards', '70'],
     ['From', local],
     ['To', remote],
     ['Call-ID', callId],
     ['CSeq', `${String(cseq)} ${line.split(' ')[0] ?? ''}`],
-    ['Contact', `<sip:${around.address}>`],
+    contactOf(parts),
     [REQUEST_ID, id],
     ...fields,
   ];

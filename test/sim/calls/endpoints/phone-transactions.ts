@@ -1,6 +1,6 @@
 import { writeHopByHop, type SipText } from './sip-text.ts';
 
-/** Time, chance and a UDP socket: simulated, or real. Addresses are host:port. */
+/** Time, chance and a socket: simulated, or real. Addresses are host:port. */
 export interface PhoneSurroundings {
   readonly address: string;
   readonly after: (delayMs: number, run: () => void) => void;
@@ -23,7 +23,7 @@ const T1_MS = 500;
 const T2_MS = 4_000;
 const TIMEOUT_MS = 64 * T1_MS;
 
-/** The transactions of a user agent over UDP (RFC 3261 §17, RFC 6026). */
+/** The transactions of a user agent (RFC 3261 §17, RFC 6026). */
 export class PhoneTransactions {
   readonly #around: PhoneSurroundings;
   readonly #clients = new Map<string, Client>();
@@ -72,13 +72,14 @@ export class PhoneTransactions {
     this.repeat(response, to, { isNeeded: () => !this.#servers.has(ack) });
   }
 
-  /** Sends a message again and again, at growing intervals. */
+  /** Sends a message again and again, at growing intervals. Over TCP, only a 2xx and a reliable 1xx are repeated. */
   repeat(
     message: SipText,
     to: string,
     how: { isNeeded: () => boolean; longestMs?: number; timedOut?: () => void },
   ): void {
     const { isNeeded, longestMs = T2_MS, timedOut } = how;
+    const isRepeated = !message.isOverTcp || (!message.isRequest && message.status < 300);
     const wait = (intervalMs: number, leftMs: number): void => {
       this.#around.after(Math.min(intervalMs, leftMs), () => {
         if (!isNeeded()) return;
@@ -86,7 +87,7 @@ export class PhoneTransactions {
           timedOut?.();
           return;
         }
-        this.#around.send(message, to);
+        if (isRepeated) this.#around.send(message, to);
         wait(Math.min(2 * intervalMs, longestMs), leftMs - intervalMs);
       });
     };

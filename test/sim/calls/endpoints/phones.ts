@@ -1,4 +1,5 @@
 import {
+  contactOf,
   PhoneDialog,
   PLAIN_HABITS,
   tagIn,
@@ -7,7 +8,13 @@ import {
   type Habits,
 } from './phone-dialog.ts';
 import { PhoneTransactions, type PhoneSurroundings } from './phone-transactions.ts';
-import { addressIn, uriIn, writeHopByHop, writeResponse, type Field, type SipText } from './sip-text.ts';
+import { OutgoingCall, type CallerPlan } from './outgoing-call.ts';
+import { addressIn, uriIn, writeResponse, type Field, type SipText } from './sip-text.ts';
+
+const RELIABLY: readonly Field[] = [
+  ['Require', '100rel'],
+  ['RSeq', '1'],
+];
 
 /** How the callee of a call behaves. */
 export interface CalleePlan {
@@ -19,19 +26,7 @@ export interface CalleePlan {
   answered: (dialog: PhoneDialog) => void;
 }
 
-/** A call to make. */
-export interface CallerPlan {
-  call: string;
-  /** Where the INVITE is sent. */
-  to: string;
-  fields?: readonly Field[];
-  /** Whether all requests of the call go there, as to an outbound proxy. */
-  isOutboundProxy?: boolean;
-  cancelAfterMs: number;
-  answered: (dialog: PhoneDialog) => void;
-}
-
-/** Any number of phones, or a PBX with its registrar, at one UDP address. */
+/** Any number of phones, or a PBX with its registrar, at one address. */
 export class Phones {
   /** The Path of each account that has registered here. */
   readonly paths: Map<string, string> = new Map();
@@ -43,6 +38,8 @@ export class Phones {
   /** INVITEs that were received, by branch. */
   readonly #invites = new Map<string, { toTag: string; finish: (status: number) => void }>();
   readonly #registering = new Set<string>();
+  /** The early dialogs whose reliable 1xx has no PRACK yet, by tag. */
+  readonly #awaitingPrack = new Set<string>();
   #serial = 0;
 
   /** `name` begins all tags and branches. */
@@ -65,34 +62,20 @@ export class Phones {
 
   /** Whether all calls are over, and all requests answered. */
   get isIdle(): boolean {
-    return !this.#parts.transactions.isWaiting && [...this.#dialogs.values()].every(({ isOver }) => isOver);
+    return !this.#parts.transactions.isWaiting && this.liveDialogs.length === 0;
+  }
+
+  /** Whether a request has no final response, or the 2xx in a live dialog no ACK. */
+  get isWaiting(): boolean {
+    return this.#parts.transactions.isWaiting || this.liveDialogs.some(({ isWaiting }) => isWaiting);
+  }
+
+  get liveDialogs(): PhoneDialog[] {
+    return [...this.#dialogs.values()].filter(({ isOver }) => !isOver);
   }
 
   call(plan: CallerPlan): void {
-    const { around, transactions } = this.#parts;
-    const { call, fields = [], to } = plan;
-    const local = `<sip:${call}@caller.test>;tag=${this.#parts.newId()}`;
-    const start = { callId: call, cseq: 1, local, remote: `<sip:${call}@callee.test>` };
-    const sdp = this.#parts.habits.sessionOf(tagIn(local)).offer('sendrecv');
-    const invite = writeRequest(this.#parts, `INVITE sip:${call}@callee.test`, start, { fields, sdp });
-    let state: 'calling' | 'ringing' | 'cancelled' | 'over' = 'calling';
-    let isImpatient = false;
-    const cancel = (): void => {
-      if (state !== 'ringing' || !isImpatient) return;
-      state = 'cancelled';
-      transactions.request(writeHopByHop('CANCEL', invite), to, () => undefined);
-      transactions.giveUpLater(invite);
-    };
-    transactions.request(invite, to, (response) => {
-      if (response?.isSuccess) this.#confirm(plan, response, state === 'calling' || state === 'ringing');
-      if (!response || response.status >= 200) state = 'over';
-      else if (state === 'calling') state = 'ringing';
-      cancel();
-    });
-    around.after(plan.cancelAfterMs, () => {
-      isImpatient = true;
-      cancel();
-    });
+    new OutgoingCall(this.#parts, plan, this.#dialogs).start();
   }
 
   /** Does nothing while the last REGISTER of the account has no final response (RFC 3261 §10.2). */
@@ -116,37 +99,20 @@ export class Phones {
     if (message.method === 'CANCEL') this.#cancelled(message, from);
     else if (message.isInitial) this.#ring(message, from);
     else if (message.method === 'REGISTER') this.#registered(message, from);
+    else if (message.method === 'PRACK')
+      this.#respond(message, this.#awaitingPrack.delete(message.toTag) ? 200 : 481, from);
+    else if (message.method === 'OPTIONS' && this.#parts.habits.acceptsAllOptions)
+      this.#respond(message, 200, from);
     else if (dialog) dialog.receive(message, from);
     else if (message.method !== 'ACK') this.#respond(message, 481, from);
   }
 
-  /** Each 2xx gets its ACK. A dialog that is not wanted is ended at once (RFC 3261 §13.2.2.4). */
-  #confirm({ answered, isOutboundProxy, to }: CallerPlan, success: SipText, isWanted: boolean): void {
-    const key = `${success.fromTag} ${success.toTag}`;
-    const known = this.#dialogs.get(key);
-    const dialog =
-      known ??
-      new PhoneDialog(this.#parts, {
-        callId: success.callId,
-        local: success.get('From'),
-        remote: success.get('To'),
-        target: '',
-        localCSeq: success.cseq,
-        remoteCSeq: 0,
-        nextHop: isOutboundProxy ? to : undefined,
-      });
-    this.#dialogs.set(key, dialog);
-    dialog.acknowledge(success, !known);
-    if (known) return;
-    if (isWanted) answered(dialog);
-    else dialog.hangUp();
-  }
-
   #ring(invite: SipText, from: string): void {
-    const { around, newId, transactions } = this.#parts;
+    const { around, habits, newId, transactions } = this.#parts;
     const plan = this.#planOf(invite.call);
     const toTag = newId();
-    let isRinging = true;
+    const refusal = habits.screen?.(invite);
+    let isRinging = !refusal;
     const finish = (status: number): void => {
       if (!isRinging) return;
       isRinging = false;
@@ -154,13 +120,18 @@ export class Phones {
       else this.#respond(invite, status, from, toTag);
     };
     this.#invites.set(invite.branch, { toTag, finish });
+    if (refusal) {
+      transactions.respond(invite, writeResponse(invite, refusal.status, { ...refusal, toTag }), from);
+      return;
+    }
     for (const status of plan.provisional) {
-      const fields: Field[] = [['Contact', `<sip:${around.address}>`]];
-      transactions.respond(
-        invite,
-        writeResponse(invite, status, status > 100 ? { toTag, fields } : {}),
-        from,
-      );
+      const isReliable = status > 100 && invite.get('Supported').includes('100rel');
+      const fields = [contactOf(this.#parts), ...(isReliable ? RELIABLY : [])];
+      const response = writeResponse(invite, status, status > 100 ? { toTag, fields } : {});
+      transactions.respond(invite, response, from);
+      if (!isReliable) continue;
+      this.#awaitingPrack.add(toTag);
+      transactions.repeat(response, from, { isNeeded: () => isRinging && this.#awaitingPrack.has(toTag) });
     }
     around.after(plan.ringMs, finish.bind(undefined, plan.status));
   }

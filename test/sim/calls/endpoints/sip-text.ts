@@ -14,6 +14,8 @@ export class SipText {
   readonly fromTag: string;
   readonly toTag: string;
   readonly body: string;
+  /** The name of the call. Both parties have it as their user, so it is the same on both legs, whatever the Call-IDs are. */
+  readonly call: string;
   readonly #lines: string[];
 
   constructor(text: string) {
@@ -29,6 +31,7 @@ export class SipText {
     this.branch = parameter(this.get('Via'), 'branch');
     this.fromTag = parameter(this.get('From'), 'tag');
     this.toTag = parameter(this.get('To'), 'tag');
+    this.call = /sip:([^@]+)@/.exec(this.get('From'))?.[1] ?? '';
   }
 
   get isRequest(): boolean {
@@ -39,7 +42,7 @@ export class SipText {
     return this.status >= 200 && this.status < 300;
   }
 
-  /** Whether this is an INVITE that begins a call, or a response to one: no other INVITE of the endpoints has the CSeq 1. */
+  /** Whether this is an INVITE that begins a call, or a response to the first one: no other INVITE of the endpoints has the CSeq 1. */
   get isInitial(): boolean {
     return this.method === 'INVITE' && (this.isRequest ? this.toTag === '' : this.cseq === 1);
   }
@@ -48,9 +51,8 @@ export class SipText {
     return this.#lines[0]?.split(' ')[1] ?? '';
   }
 
-  /** The name of the call. Both parties have it as their user, so it is the same on both legs, whatever the Call-IDs are. */
-  get call(): string {
-    return /sip:([^@]+)@/.exec(this.get('From'))?.[1] ?? '';
+  get isOverTcp(): boolean {
+    return this.get('Via').startsWith('SIP/2.0/TCP');
   }
 
   /** The first value of a header field; '' if there is none. */

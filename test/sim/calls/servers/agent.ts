@@ -1,4 +1,4 @@
-import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
+import type { Habits, PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { PhoneSurroundings } from '../endpoints/phone-transactions.ts';
 import { Phones, type CalleePlan } from '../endpoints/phones.ts';
 import type { Field, SipText } from '../endpoints/sip-text.ts';
@@ -8,7 +8,7 @@ import { strictSessions } from './strict-session.ts';
 export const STATE = 'X-Rehome-State';
 
 /** How the servers treat one call. */
-export interface AgentPlan {
+export interface AgentPlan extends Partial<CalleePlan> {
   readonly consents: boolean;
   readonly ringMs: number;
   /** Called for each dialog that a server has in the call. */
@@ -25,9 +25,11 @@ export class Agent implements Endpoint {
   readonly #around: PhoneSurroundings;
   readonly #planOf: (call: string) => AgentPlan;
   #process: { phones: Phones; dialogs: [call: string, dialog: PhoneDialog][] } | undefined;
+  readonly #habits: Partial<Habits>;
   #keys = 0;
 
-  constructor(around: PhoneSurroundings, planOf: (call: string) => AgentPlan) {
+  constructor(around: PhoneSurroundings, planOf: (call: string) => AgentPlan, habits: Partial<Habits> = {}) {
+    this.#habits = habits;
     this.address = around.address;
     this.#around = around;
     this.#planOf = planOf;
@@ -36,6 +38,11 @@ export class Agent implements Endpoint {
 
   get isRunning(): boolean {
     return this.#process !== undefined;
+  }
+
+  /** The user agent of the running process. */
+  get phones(): Phones | undefined {
+    return this.#process?.phones;
   }
 
   get isIdle(): boolean {
@@ -70,15 +77,19 @@ export class Agent implements Endpoint {
       },
     };
     const planOf = (call: string): CalleePlan => ({
-      ringMs: this.#planOf(call).ringMs,
       status: this.status,
       provisional: [100],
+      ...this.#planOf(call),
       answered: (dialog) => {
         dialogs.push([call, dialog]);
         this.#planOf(call).answered(dialog);
       },
     });
-    const habits = { sessionOf: strictSessions(this.address), fieldsFor: this.#consentTo.bind(this) };
+    const habits = {
+      sessionOf: strictSessions(this.address),
+      fieldsFor: this.#consentTo.bind(this),
+      ...this.#habits,
+    };
     const name = `${this.address}p${String(this.deathsMs.length)}`;
     this.#process = { phones: new Phones(around, planOf, habits, name), dialogs };
   }

@@ -3,9 +3,10 @@ import type { CallEnds } from '../endpoints/people.ts';
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import { Phones } from '../endpoints/phones.ts';
 import type { Field } from '../endpoints/sip-text.ts';
+import { judge, type Violation } from '../judge.ts';
 import { addressOf, PHONES } from '../sip-network.ts';
 import { Agent, type AgentPlan } from './agent.ts';
-import { judgeServers, type ServerViolation } from './server-judge.ts';
+
 import { strictSessions } from './strict-session.ts';
 
 const SERVERS = ['10.0.9.1:5060', '10.0.9.2:5060', '10.0.9.3:5060'];
@@ -84,13 +85,13 @@ export class ServerWorld {
   }
 
   /** Lets the callers hang up, and judges the calls. */
-  async finish(): Promise<ServerViolation[]> {
+  async finish(): Promise<Violation[]> {
     const { cdrs, sip, world } = this.run;
     const calmMs = world.nowMs;
     for (const { caller } of this.calls) caller?.hangUp();
     await this.run.settle(() => this.#phones.isIdle && this.agents.every(({ isIdle }) => isIdle));
     const deathsMs = new Map(this.agents.map((agent) => [agent.address, agent.deathsMs]));
-    return judgeServers({ calmMs, cdrs, deathsMs, wire: sip.wire });
+    return judge(sip.wire, cdrs, { calmMs, deathsMs, tap: sip.tap });
   }
 }
 

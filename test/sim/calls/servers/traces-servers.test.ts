@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { describeViolations } from '../call-chaos.ts';
+import { describeViolations } from '../judge.ts';
 import type { CallEnds } from '../endpoints/people.ts';
 import type { SipText } from '../endpoints/sip-text.ts';
 import { STATE, type Agent } from './agent.ts';
@@ -82,12 +82,20 @@ describe.each([
     expect(servers.run.cdrs).toMatchObject([{ cause: 'bye', servers: [first.address, second.address] }]);
   });
 
-  it.each(STEPS)('and the pod dies when %s', async (_step, matches) => {
+  it.each(STEPS)('and the pod dies when %s', async (step, matches) => {
     strike();
     await until(matches);
     servers.run.world.node('A').crash();
     await servers.run.run(NO_ACK_MS);
-    expect(await outcome()).toEqual([second.address]);
+    // An answer that only the dead pod has seen is ended by its server.
+    const orphan = [
+      expect.stringContaining('got no ACK'),
+      expect.stringMatching(/BYE \d+ got no final response/),
+    ];
+    expect(await outcome()).toEqual([
+      second.address,
+      ...(step === 'the new server has answered' ? orphan : []),
+    ]);
   });
 
   it.each(STEPS)('and the caller hangs up when %s', async (_step, matches) => {

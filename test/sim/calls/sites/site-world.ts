@@ -120,15 +120,7 @@ export class SiteWorld {
   }
 
   /** Lets all calls end, and judges them. */
-  async finish(): Promise<Violation<string>[]> {
-    const violations: Violation<string>[] = await this.calls.finish();
-    const rule = 'a stranger gets nothing';
-    const strays = this.calls.sip.strays.map((entry) => ({
-      rule,
-      call: entry.message.call,
-      entry,
-      text: 'reached another site',
-    }));
-    return [...strays, ...violations];
+  finish(): Promise<Violation[]> {
+    return this.calls.finish();
   }
 }

@@ -7,7 +7,7 @@ import {
   type HeaderLine,
   type SipMessage,
 } from '../../../../src/sip/index.ts';
-import { describeViolations } from '../call-chaos.ts';
+import { describeViolations } from '../judge.ts';
 import type { CallEnds } from '../endpoints/people.ts';
 import { alongPath } from '../endpoints/phones.ts';
 import { addressIn, SipText } from '../endpoints/sip-text.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { IS_NIGHTLY, nightlyTest } from '../../../nightly.ts';
-import { describeViolations } from '../call-chaos.ts';
+import { describeViolations } from '../judge.ts';
 import type { CallEnds } from '../endpoints/people.ts';
 import { PHONES } from '../sip-network.ts';
 import { SITE_OF, SiteWorld } from './site-world.ts';

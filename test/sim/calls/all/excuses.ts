@@ -1,0 +1,300 @@
+import type { Rule } from '../judge.ts';
+import { finalTo, idOf, isRequest, isSameTransaction, once, type WireEntry } from '../rules/history.ts';
+import { originOf } from '../rules/server-rules.ts';
+import {
+  ACK,
+  CDR,
+  CUTS,
+  DEATHS,
+  LOST_CALL,
+  momentOf,
+  OUTCOME,
+  podOf,
+  REQUEST,
+  STALLS,
+  TWO_CALLS,
+  type Explanation,
+  type Facts,
+  type Window,
+} from './explanation.ts';
+
+const LONGEST_STALL_MS = 5_000;
+/** What a request gets that does not get through. */
+const UNDELIVERED = /no final response|no ACK|408|503/;
+/** A call that has rung for this time has a copy. */
+const RINGING_COPY_MS = 500;
+
+const UNANSWERED: readonly Rule[] = ['a request is answered', OUTCOME];
+const LOST_RINGING: readonly Rule[] = [OUTCOME, ACK, 'a CANCEL finds its ringing call', ...CDR];
+
+/** The limits that docs/promises.md states. */
+export const EXCUSES = {
+  'a pod died before a ringing call had a copy': {
+    rules: [...LOST_RINGING, ...TWO_CALLS],
+    windows: diedWhileRinging,
+    rate: 156,
+  },
+  'a ringing call ended with its connection, or with all pods': {
+    rules: LOST_RINGING,
+    windows: couldNotRingOn,
+    rate: 40,
+  },
+  'a pod died before an answer had a copy': {
+    rules: [...LOST_RINGING, ...TWO_CALLS, ...LOST_CALL],
+    windows: diedWithAnswer,
+    rate: 46,
+  },
+  'a pod died with a request': { rules: REQUEST, windows: diedWithRequest, rate: 75 },
+  'a pod died before it acknowledged the 2xx to a re-INVITE': {
+    rules: [ACK],
+    windows: diedBeforeAck,
+    rate: 5,
+  },
+  'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 38 },
+  'a pod died with the flow or the binding of a phone': {
+    rules: [OUTCOME, ACK, 'a CDR has the true cause'],
+    windows: diedWithPhone,
+    rate: 3,
+  },
+  'a ringing call over TCP met a silence of more than 5 s': {
+    rules: LOST_RINGING,
+    windows: wasSilentTooLong,
+    rate: 0.3,
+  },
+  'a request went to a pod that was dead': {
+    rules: [...UNANSWERED, 'a new call rings or is refused within seconds'],
+    windows: wentNowhere,
+    rate: 51,
+  },
+  'an endpoint could not reach the site of its pod': {
+    rules: [...UNANSWERED, ACK],
+    windows: wasOffline,
+    rate: 3,
+  },
+  'a request needed a site that was cut off or dead': {
+    rules: ['a request is answered', ACK],
+    windows: neededOtherSite,
+    rate: 59,
+  },
+  'a stream of the mesh broke with a message from TCP': {
+    rules: [...UNANSWERED, 'a call has one CDR'],
+    windows: streamBroke,
+    rate: 11,
+  },
+  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 16 },
+  'a request was repeated to another pod, after a lost response or across a cut': {
+    rules: [...TWO_CALLS, 'a request reaches the other end once'],
+    windows: wasRepeatedElsewhere,
+    rate: 13,
+  },
+  'a call rang when its site was cut off': { rules: [...TWO_CALLS, ...CDR], windows: rangAtCut, rate: 0.3 },
+  'a BYE was lost': {
+    rules: ['a CDR has the true cause', 'a CDR has the true times'],
+    windows: wasByeLost,
+    rate: 24,
+  },
+  'a description had not reached a standby': {
+    rules: ['the caller sees one session'],
+    windows: missedDescription,
+    rate: 32,
+  },
+} satisfies Record<string, Explanation>;
+
+/** The call was too young for a copy, or its shard may have left its pod. */
+function diedWhileRinging(facts: Facts): Window[] {
+  const { invite, received, rings } = facts.history;
+  const isCancelOf = (ring: WireEntry, each: WireEntry): boolean =>
+    isRequest(each, 'CANCEL') && each.message.branch === ring.message.branch && each.pod !== ring.pod;
+  // Only a copy lets another pod cancel the last INVITE.
+  if (rings.length > 0 && received.some((each) => isCancelOf(rings.at(-1), each))) return [];
+  return facts.deathsDuringSetUp().flatMap((death) => {
+    const ringMs =
+      rings.find((ring) => podOf(ring) === death.pod)?.atMs ??
+      (death.calls.includes(facts.history.call) ? death.atMs : invite.atMs);
+    const isYoung = ringMs + RINGING_COPY_MS >= facts.uncopiedFromMs(death);
+    const upsets = facts.faultsAt(death.pod, ['handover', ...STALLS, ...CUTS], invite.atMs, death.atMs);
+    return isYoung || upsets.length > 0 ? facts.wholeCall(death.pod) : [];
+  });
+}
+
+function couldNotRingOn(facts: Facts): Window[] {
+  const { answer, invite } = facts.history;
+  return facts
+    .deathsDuringSetUp()
+    .filter(
+      (death) =>
+        !answer && (facts.isOfAllPods(death) || (invite.message.isOverTcp && podOf(invite) === death.pod)),
+    )
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+function diedWithAnswer(facts: Facts): Window[] {
+  const { legs, rings, tap } = facts.history;
+  const answers = rings
+    .flatMap((ring) => finalTo(ring, tap) ?? [])
+    .filter((each) => legs.some((leg) => isSameTransaction(leg, each)));
+  const { answer, cdrs } = facts.history;
+  // A call that another process has taken over had its copy.
+  if (answer && cdrs.length === 1 && cdrs[0].cause === 'bye' && rings.length === 1) return [];
+  return facts.deathsWith(answers).map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** The next owner cannot know whether the other end has had it. Over TCP, nobody repeats it. */
+function diedWithRequest(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (text === 'got no final response' && !entry.message.isOverTcp) return [];
+  return facts
+    .faultsOnWayOf(entry, DEATHS)
+    .filter(({ atMs }) => atMs >= entry.atMs)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** Nobody else knows the transaction. */
+function diedBeforeAck(facts: Facts): Window[] {
+  const {
+    history,
+    violation: { entry },
+  } = facts;
+  if (history.legs.includes(entry)) return [];
+  return facts
+    .faultsOnWayOf(entry, DEATHS)
+    .filter(({ atMs }) => atMs <= entry.atMs + 100)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The pod had not written the CDR, or had not told the standbys that it had. */
+function diedAtEnd(facts: Facts): Window[] {
+  const { invite, tap } = facts.history;
+  const isRefusal = (entry: WireEntry): boolean =>
+    entry.message.status >= 300 && entry.message.cseq === invite?.message.cseq;
+  const ends = tap.filter((entry) => ['BYE', 'CANCEL'].includes(entry.message.method) || isRefusal(entry));
+  return facts.deathsWith(ends).map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** The pod that has had the REGISTER with the Path of this call. */
+function diedWithPhone(facts: Facts): Window[] {
+  const {
+    history: { invite, outcome },
+    run: { wire },
+  } = facts;
+  const path = invite?.message.get('Route');
+  if (!path || ![408, 480, 503].includes(outcome?.message.status)) return [];
+  const last = wire.findLast(({ atMs, message }) => atMs < invite.atMs && message.get('Path') === path);
+  return wire
+    .filter((entry) => isRequest(entry, 'REGISTER') && idOf(entry) === idOf(last))
+    .flatMap((entry) => facts.faultsAt(podOf(entry), DEATHS, entry.atMs, outcome.atMs))
+    .map(({ pod }) => ({ pod, fromMs: invite.atMs, toMs: outcome.atMs }));
+}
+
+/** A longer silence counts as a crash. Stalls and cuts in a row make one. */
+function wasSilentTooLong(facts: Facts): Window[] {
+  const { invite, outcome } = facts.history;
+  if (!invite?.message.isOverTcp || outcome?.message.status !== 503) return [];
+  const silences = facts.faultsAt(podOf(invite), [...STALLS, ...CUTS], invite.atMs, outcome.atMs);
+  const silentMs = silences.reduce((sum, { atMs, untilMs }) => sum + untilMs - atMs, 0);
+  return silentMs > LONGEST_STALL_MS ? [facts.wholeCall(podOf(invite))] : [];
+}
+
+/** Its last copy did not arrive, or for one that came through late, the copy before. */
+function wentNowhere(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  const copies = facts.history.sent.filter((each) => isSameTransaction(each, entry));
+  const lost = text === 'got no final response' ? copies.at(-1) : text.startsWith('waited') && copies.at(-2);
+  return lost
+    ? facts.faultsAt(podOf(lost), DEATHS, lost.atMs, lost.atMs + 100).map(({ pod }) => momentOf(entry, pod))
+    : [];
+}
+
+function wasOffline(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  return UNDELIVERED.test(text)
+    ? facts.faultsOnWayOf(entry, ['offline']).map(({ pod }) => momentOf(entry, pod))
+    : [];
+}
+
+/** A site that is only deaf should keep the calls with its own servers. */
+function neededOtherSite(facts: Facts): Window[] {
+  const { call, entry, text } = facts.violation;
+  if (!UNDELIVERED.test(text) || !facts.run.scenario.traits.has('sites')) return [];
+  const faults = facts
+    .faultsOnWayOf(entry, [...CUTS, 'siteDeath', 'crash'], 2_000)
+    .filter(({ kind, pod }) => kind !== 'crash' || facts.isAloneInSite(pod));
+  if (
+    faults.some(
+      ({ calls, kind, pod }) => kind === 'deaf' && calls.includes(call) && facts.isBoundTo(facts.siteOf(pod)),
+    )
+  )
+    return [];
+  return faults.filter(({ pod }) => facts.reachesBeyond(pod)).map(({ pod }) => momentOf(entry, pod));
+}
+
+/** A new call that vanishes like that has no CDR either. */
+function streamBroke(facts: Facts): Window[] {
+  const {
+    history: { ends, rings },
+    run,
+    violation: { entry, text },
+  } = facts;
+  const isOverTcp = [entry, ...ends].some(({ message }) => message.isOverTcp);
+  if (
+    !isOverTcp ||
+    !run.forwards.has(idOf(entry)) ||
+    !(UNDELIVERED.test(text) || (rings.length === 0 && text.startsWith('has 0')))
+  )
+    return [];
+  return facts.faultsOnWayOf(entry, CUTS, 200).map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The pod keeps no transaction for its own refusals, so it has handled the retransmission anew. */
+function wasRefusalLost({ history, lost, violation: { entry, text } }: Facts): Window[] {
+  const refusals = history.invites
+    .flatMap((invite) => finalTo(invite, lost) ?? [])
+    .filter(({ message }) => message.status >= 500);
+  return text.includes('refused') ? refusals.map((refusal) => momentOf(entry, podOf(refusal))) : [];
+}
+
+/** The Service has changed its pod just when the sender had missed all responses of the first one, or the two could not ask each other. */
+function wasRepeatedElsewhere(facts: Facts): Window[] {
+  const {
+    history,
+    lost,
+    violation: { entry, rule },
+  } = facts;
+  return (TWO_CALLS.includes(rule) ? history.invites : [entry]).flatMap((request) => {
+    const copies = history.tap.filter((each) => each.isSent && isSameTransaction(each, request));
+    const cause =
+      lost.find((each) => !each.isSent && isSameTransaction(each, request)) ??
+      copies.find((copy) => facts.faultsAt(podOf(copy), CUTS, copy.atMs).length > 0);
+    return cause && new Set(copies.map(podOf)).size > 1 ? facts.wholeCall(podOf(cause)) : [];
+  });
+}
+
+/** Another site has called the callee again. */
+function rangAtCut(facts: Facts): Window[] {
+  const { invite, rings } = facts.history;
+  if (rings.length < 2 || !facts.run.scenario.traits.has('sites')) return [];
+  return facts
+    .faultsOnWayOf(invite, CUTS)
+    .filter(({ atMs }) => atMs >= invite.atMs)
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** The CDR then says only that the endpoint has left, and when the pod learnt that. */
+function wasByeLost({ history, lost, violation: { entry } }: Facts): Window[] {
+  const bye = lost.find((each) => each.isSent && isRequest(each, 'BYE'));
+  return bye && history.cdrs.some(({ cause }) => cause === 'left') ? [momentOf(entry, podOf(bye))] : [];
+}
+
+/** The description with the same version came from a former owner, which was dying, stalled or cut off at that time. */
+function missedDescription(facts: Facts): Window[] {
+  const { entry } = facts.violation;
+  const same = facts.history.tap.filter(
+    (each) => each.endpoint === entry.endpoint && originOf(each) === originOf(entry),
+  );
+  const silences = once(same).flatMap((each) =>
+    facts.faultsAt(podOf(each), [...CUTS, ...STALLS], each.atMs - 1_000, each.atMs + 200),
+  );
+  return [...facts.deathsWith(same), ...(new Set(same.map(podOf)).size > 1 ? silences : [])].map(({ pod }) =>
+    momentOf(entry, pod),
+  );
+}

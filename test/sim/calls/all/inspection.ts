@@ -1,0 +1,56 @@
+import type { CallWorld } from '../call-world.ts';
+import type { Remark } from '../rules/history.ts';
+import type { Stage } from './stage.ts';
+
+/** The live calls that have no owner, or an end that sends neither to that pod nor to the gateway in its own site. */
+export function awayFromOwner(stage: Stage): Remark[] {
+  const { run, scenario } = stage;
+  return run.people.calls.flatMap((ends) => {
+    if (ends.caller?.isOver !== false || ends.callee?.isOver !== false) return [];
+    const [owner = 'no pod'] = run.actors(ends);
+    return [ends.caller, ends.callee].flatMap((end) => {
+      const pod = run.podOf(end) ?? '';
+      const isPrivate = scenario.servers === 'private' && !run.people.phones.liveDialogs.includes(end);
+      const isHome = pod === owner || (isPrivate && stage.siteOf(pod) !== stage.siteOf(owner));
+      return isHome ? [] : { call: ends.name, text: `is at ${owner}, and an end sends to ${pod}` };
+    });
+  });
+}
+
+/** What the pods still have of calls. Counts name no call, so they are looked at only when no call is left. */
+export function leftovers({ run }: Stage): Remark[] {
+  const kept = run.pods.flatMap((pod) => [...callsAt(run, pod), ...copiesAt(run, pod)]);
+  return kept.length > 0 ? kept : run.pods.flatMap((pod) => countsAt(run, pod));
+}
+
+function callsAt(run: CallWorld, pod: string): Remark[] {
+  const calls = [...run.proxy(pod).pod.calls.table.values()];
+  return calls.map(({ phase, record }) => ({
+    call: record.legs[0].callId,
+    text: `is still ${phase.name} at ${pod}`,
+  }));
+}
+
+/** What the pod would write into its call file, except the bindings of phones. */
+function copiesAt(run: CallWorld, pod: string): Remark[] {
+  const parts = [...(run.world.node(pod).mesh?.journal.snapshot() ?? [])].flat();
+  return parts
+    .flatMap(({ records }) => records)
+    .filter(({ key }) => !key.startsWith('phone:'))
+    .map(({ bytes, key }) => ({
+      call: /(call\d+)@/.exec(Buffer.from(bytes).toString('latin1'))?.[1] ?? '',
+      text: `still has ${key.startsWith('ringing:') ? 'a ringing' : 'an answered'} copy at ${pod}`,
+    }));
+}
+
+function countsAt(run: CallWorld, pod: string): Remark[] {
+  const { calls, inbound, routes } = run.proxy(pod).pod;
+  const counts = {
+    'held requests': inbound.held.size,
+    'bytes of calls': calls.table.bytes,
+    'calls at servers': routes.targets.reports.reduce((sum, server) => sum + server.calls, 0),
+  };
+  return Object.entries(counts)
+    .filter(([, count]) => count !== 0)
+    .map(([what, count]) => ({ call: '', text: `${pod} still has ${count} ${what}` }));
+}

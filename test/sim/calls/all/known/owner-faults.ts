@@ -1,0 +1,159 @@
+import { finalTo, idOf, isRequest, isSameDialog, isSameTransaction, once } from '../../rules/history.ts';
+import {
+  ACK,
+  CUTS,
+  DEATHS,
+  during,
+  LOST_CALL,
+  momentOf,
+  ORDER,
+  OUTCOME,
+  podOf,
+  REQUEST,
+  STALLS,
+  TWO_CALLS,
+  type Explanation,
+  type Facts,
+  type Window,
+} from '../explanation.ts';
+
+/** The known faults of calls that change their pod. */
+export const OWNER_FAULTS = {
+  'a request that waits for a pod is overtaken by a later one': {
+    rules: [ORDER],
+    windows: overtookWaiting,
+    rate: 105,
+  },
+  'an ACK goes to a pod that has lost the connection': {
+    rules: [ACK],
+    windows: ackWithoutConnection,
+    rate: 5,
+  },
+  'the next owner does not send an ACK that is owed': { rules: [ACK], windows: ackStayedBehind, rate: 13 },
+  'an INVITE that has got its 100 is forgotten with its pod': {
+    rules: [OUTCOME, 'a request is answered'],
+    windows: inviteForgotten,
+    rate: 11,
+  },
+  'a forwarded request is handled again when its pod falls silent': {
+    rules: [...TWO_CALLS, 'a request reaches the other end once'],
+    windows: forwardedTwice,
+    rate: 8,
+  },
+  'an exchange that is open when a silent pod loses its call goes wrong': {
+    rules: [ACK, ...REQUEST],
+    windows: openAtTakeover,
+    rate: 11,
+  },
+  'a pod and its standbys drain together, and exit with their calls': {
+    rules: LOST_CALL,
+    windows: drainedWithStandbys,
+    rate: 0.3,
+  },
+  'a late message of a former owner undoes a re-home': {
+    rules: ['a live call is at its owner'],
+    windows: rehomeUndone,
+    rate: 8,
+  },
+} satisfies Record<string, Explanation>;
+
+/** The earlier request has waited for a stall, a cut or a new owner. */
+function overtookWaiting(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  const earlier = facts.history.sent.find(
+    (each) => isSameDialog(each, entry) && text === `overtook the ${String(each.message)}`,
+  );
+  if (!earlier?.message.isRequest) return [];
+  return facts
+    .faultsOnWayOf(earlier, [...STALLS, ...CUTS, ...DEATHS], 2_000)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The pod to which the endpoint had connected has restarted. It reports that for every request but an ACK. */
+function ackWithoutConnection(facts: Facts): Window[] {
+  const { entry } = facts.violation;
+  const last = facts.history.sent.findLast(
+    (each) =>
+      each.endpoint === entry.endpoint &&
+      each.message.isRequest &&
+      each.pod !== entry.pod &&
+      each.atMs < entry.atMs,
+  );
+  if (!last?.message.isOverTcp) return [];
+  return facts
+    .faultsAt(podOf(last), [...DEATHS, 'exit'], last.atMs, entry.atMs)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The call has left the process that had sent the INVITE before an ACK got through. */
+function ackStayedBehind(facts: Facts): Window[] {
+  const { entry } = facts.violation;
+  return facts
+    .faultsOnWayOf(entry, [...DEATHS, 'drain', 'handover', 'move'])
+    .filter(({ atMs }) => atMs < entry.atMs + 4_000)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** Its sender no longer repeats it. This is a re-INVITE, or a first one whose final response was lost. */
+function inviteForgotten(facts: Facts): Window[] {
+  const {
+    history,
+    lost,
+    violation: { entry, text },
+  } = facts;
+  const isProceeding = history.received.some((each) => isSameTransaction(each, entry));
+  if (text !== 'got no final response' || !isProceeding || (entry.message.isInitial && !finalTo(entry, lost)))
+    return [];
+  return facts.faultsOnWayOf(entry, DEATHS).map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The pod that has forwarded it has not seen the response, and the request has left the pods twice. */
+function forwardedTwice(facts: Facts): Window[] {
+  const {
+    history,
+    run,
+    violation: { entry, rule },
+  } = facts;
+  const request = TWO_CALLS.includes(rule) ? history.invite : entry;
+  const [first, second] = once(history.tap.filter((each) => !each.isSent && idOf(each) === idOf(request)));
+  if (!second || history.tap.some(({ atMs, message }) => message.method === 'CANCEL' && atMs < second.atMs))
+    return [];
+  const owners = [...(run.forwards.get(idOf(request)) ?? [])];
+  const hasMissed = (pod: string): boolean =>
+    [pod, podOf(request)].some(
+      (each) => facts.faultsAt(each, [...CUTS, ...STALLS, 'siteDeath'], request.atMs, second.atMs).length > 0,
+    );
+  return owners
+    .filter(hasMissed)
+    .flatMap((pod) => facts.faultsAt(pod, [...CUTS, ...DEATHS], first.atMs, second.atMs))
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** Both owners pass the request on, the old one uses an outdated CSeq, or the ACK reaches the one that does not know the INVITE. */
+function openAtTakeover(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!/no ACK|2 times|got 500|got 481/.test(text)) return [];
+  return facts
+    .takeoversDuring(/500|481/.test(text) ? CUTS : [...CUTS, ...STALLS])
+    .map((cut) => during(cut, entry.message.isRequest ? 1_000 : undefined));
+}
+
+/** Without a plan of an operator or of the steering, nothing makes the pod that stays a standby. */
+function drainedWithStandbys(facts: Facts): Window[] {
+  const { faults, scenario } = facts.run;
+  const exits = faults.filter(({ kind }) => kind === 'exit');
+  if (exits.length < 3 || scenario.traits.has('steering')) return [];
+  return exits
+    .filter(({ calls }) => calls.includes(facts.history.call))
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** The endpoint has followed its Contact, after it had accepted that of the new owner. */
+function rehomeUndone({ history: { received }, violation: { entry, text } }: Facts): Window[] {
+  const [, owner, former] = /is at (\w), .* (\w)$/.exec(text) ?? [];
+  const rehome = received.find((each) => isRequest(each, 'INVITE') && podOf(each) === owner);
+  const isLate = received.some(
+    (each) => podOf(each) === former && each.atMs > rehome?.atMs && each.message.get('Contact') !== '',
+  );
+  return isLate ? [momentOf(entry, former)] : [];
+}

@@ -1,0 +1,130 @@
+import {
+  finalTo,
+  isRequest,
+  isSameDialog,
+  isSameTransaction,
+  once,
+  type WireEntry,
+} from '../../rules/history.ts';
+import { originOf } from '../../rules/server-rules.ts';
+import {
+  CUTS,
+  DEATHS,
+  HALF_CALL,
+  momentOf,
+  podOf,
+  type Explanation,
+  type Facts,
+  type Window,
+} from '../explanation.ts';
+
+/** The known faults around servers and relays. */
+export const SERVER_FAULTS = {
+  'a pod that is cut off accepts a new server that no standby knows': {
+    rules: HALF_CALL,
+    windows: serverAcceptedInCut,
+    rate: 0.3,
+  },
+  'an open exchange with the caller makes a replacement fail': {
+    rules: ['a call with consent goes on'],
+    windows: replacementBlocked,
+    rate: 0.3,
+  },
+  'a call that comes from the call file has lost its consent': {
+    rules: ['a call with consent goes on'],
+    windows: consentInDoubt,
+    rate: 13,
+  },
+  'a restart of a server goes unnoticed': {
+    rules: ['a call is up at both ends or at none'],
+    windows: restartUnnoticed,
+    rate: 0.3,
+  },
+  'a dialog that has ended gets a BYE with a used CSeq': {
+    rules: ['no CSeq is used twice'],
+    windows: byeAfterEnd,
+    rate: 3,
+  },
+  'a CDR counts the wait for a relay as talk time': {
+    rules: ['a CDR has the true times'],
+    windows: waitedForRelay,
+    rate: 0.3,
+  },
+  'an own offer reuses the version of one that was refused or is under way': {
+    rules: ['the caller sees one session'],
+    windows: versionReused,
+    rate: 3,
+  },
+} satisfies Record<string, Explanation>;
+
+function serverAcceptedInCut(facts: Facts): Window[] {
+  const { attempts, partners } = facts.history;
+  return partners
+    .filter(
+      (leg) =>
+        attempts.some((each) => isSameTransaction(each, leg)) && facts.history.endOf(leg) >= facts.run.calmMs,
+    )
+    .flatMap((leg) => facts.faultsAt(podOf(leg), CUTS, leg.atMs, leg.atMs + 200))
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** The caller waits for an ACK, or the pod for a response, that was lost with a server or a pod. All re-INVITEs get 491. */
+function replacementBlocked({ history, violation: { entry, text } }: Facts): Window[] {
+  const last = history.entries.findLast(
+    (each) =>
+      history.isCaller(each) &&
+      each.message.method === 'INVITE' &&
+      each.message.status >= 200 &&
+      each.atMs <= entry.atMs,
+  );
+  return /caller refused|no other server/.test(text) && last?.message.status === 491 ? [momentOf(entry)] : [];
+}
+
+/** Such a copy may lack a withdrawal (protocol §10). */
+function consentInDoubt(facts: Facts): Window[] {
+  const { call, entry, text } = facts.violation;
+  if (!/not consented|Re-home refused/.test(text)) return [];
+  return facts.run.faults
+    .filter(({ atMs, calls, kind }) => DEATHS.includes(kind) && calls.includes(call) && atMs < entry.atMs)
+    .filter(
+      (death) => facts.isOfAllPods(death) || death.kind === 'siteDeath' || facts.isAloneInSite(death.pod),
+    )
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The pod cannot tell its 481 from that of a server which takes no OPTIONS within calls, as long as it has accepted none of this pod. */
+function restartUnnoticed({ history, violation: { entry, text } }: Facts): Window[] {
+  const answers = history.sent.filter(({ message }) => message.method === 'OPTIONS');
+  const last = answers.at(-1);
+  if (!history.hasLostServerAt(Infinity) || text.includes(' and ') || last?.message.status !== 481) return [];
+  const hasAccepted = history.tap.some(
+    ({ endpoint, message, pod }) =>
+      message.method === 'OPTIONS' && message.isSuccess && pod === last.pod && endpoint === last.endpoint,
+  );
+  return hasAccepted ? [] : [momentOf(entry, podOf(last))];
+}
+
+/** The BYE was written from a record that the call had left behind. */
+function byeAfterEnd({ history, violation: { entry } }: Facts): Window[] {
+  const hasEnded = history.ends.some((end) => isSameDialog(end, entry) && history.endOf(end) <= entry.atMs);
+  const byes = once(history.received.filter((each) => isRequest(each, 'BYE') && isSameDialog(each, entry)));
+  return isRequest(entry, 'BYE') && hasEnded && byes.length > 1 ? [momentOf(entry)] : [];
+}
+
+/** The pod has ended the call, and reads the clock only when the relay has reported, or has not. */
+function waitedForRelay({ history: { cdrs, tap }, run, violation: { entry, text } }: Facts): Window[] {
+  const bye = tap.find((each) => isRequest(each, 'BYE'));
+  const isLate = text.startsWith('has its end') && cdrs.some(({ endedBy }) => endedBy === 'pod');
+  return bye && isLate && run.scenario.traits.has('relays') ? [momentOf(entry, podOf(bye))] : [];
+}
+
+function versionReused({ history: { received, sent, tap }, violation: { entry, text } }: Facts): Window[] {
+  const same = received.filter(
+    (each) => each.endpoint === entry.endpoint && originOf(each) === originOf(entry),
+  );
+  const isUnaccepted = (offer: WireEntry): boolean =>
+    !finalTo(offer, sent)?.message.isSuccess || finalTo(offer, tap)?.atMs > entry.atMs + 500;
+  return text.includes('same version') && same.some((each) => each.message.isRequest && isUnaccepted(each))
+    ? [momentOf(entry)]
+    : [];
+}

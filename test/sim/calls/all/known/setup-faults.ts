@@ -1,0 +1,168 @@
+import { finalTo, idOf, isRequest, isSameDialog, isSameTransaction } from '../../rules/history.ts';
+import {
+  ACK,
+  CDR,
+  CUTS,
+  HALF_CALL,
+  LOST_CALL,
+  momentOf,
+  ORDER,
+  OUTCOME,
+  podOf,
+  STALLS,
+  TWO_CALLS,
+  type Explanation,
+  type Facts,
+  type Window,
+} from '../explanation.ts';
+
+/** The known faults of calls that begin. */
+export const SETUP_FAULTS = {
+  'a request of the callee overtakes its 200': {
+    rules: [
+      ORDER,
+      'a request is answered',
+      'no live call gets a BYE or 481',
+      'no pod keeps an ended call',
+      ...HALF_CALL,
+      ...CDR,
+    ],
+    windows: overtookAnswer,
+    rate: 116,
+  },
+  'a 200 that was lost is not repeated after the BYE of the callee': {
+    rules: [OUTCOME],
+    windows: answerNotRepeated,
+    rate: 5,
+  },
+  'an INVITE that a pod has refused is handled again': {
+    rules: [...TWO_CALLS, OUTCOME, ACK, ...HALF_CALL],
+    windows: placedAfterRefusal,
+    rate: 8,
+  },
+  'a pod that is not heard holds a new call': {
+    rules: ['a new call rings or is refused within seconds', OUTCOME, 'a call has one CDR'],
+    windows: heldInvite,
+    rate: 11,
+  },
+  'an outdated copy of a ringing call is taken over': {
+    rules: [...TWO_CALLS, ...LOST_CALL, ACK],
+    windows: staleRingingCopy,
+    rate: 5,
+  },
+  'the only pod of a site ends its ringing calls when it restarts': {
+    rules: [OUTCOME, ACK, 'a CDR has the true cause'],
+    windows: lonePodRestarted,
+    rate: 0.3,
+  },
+  'a copy stays with a pod that has lost the shard as the call began': {
+    rules: ['no pod keeps an ended call'],
+    windows: copyStayed,
+    rate: 11,
+  },
+  'a drain ends before a cancelled call has its final response': {
+    rules: [OUTCOME, 'a call has one CDR'],
+    windows: exitedWhileCancelling,
+    rate: 3,
+  },
+} satisfies Record<string, Explanation>;
+
+/** The request was passed on or refused before the caller had the 200. */
+function overtookAnswer(facts: Facts): Window[] {
+  const { entries, invite, legs, sent, tap } = facts.history;
+  const eager = sent.filter(
+    (entry) =>
+      entry.message.isRequest && legs.some((leg) => entry.atMs === leg.atMs && isSameDialog(entry, leg)),
+  );
+  return eager.flatMap((request) => {
+    const effect = tap.find(
+      (entry) => !entry.isSent && (idOf(entry) === idOf(request) || isSameTransaction(entry, request)),
+    );
+    if (!effect) return [];
+    const isRefused = finalTo(effect, entries)?.message.status === 481;
+    return isRefused || tap.indexOf(effect) < tap.indexOf(finalTo(invite, tap))
+      ? facts.wholeCall(podOf(effect))
+      : [];
+  });
+}
+
+function answerNotRepeated({ history: { outcome, sent }, lost, violation: { entry } }: Facts): Window[] {
+  const answer = finalTo(entry, lost);
+  const bye = sent.find((each) => isRequest(each, 'BYE'));
+  return !outcome && answer?.message.isSuccess && bye?.atMs < answer.atMs + 4_000
+    ? [momentOf(entry, podOf(answer))]
+    : [];
+}
+
+/** A pod has refused it by itself and has not remembered that, so another copy makes a call or a second CDR. */
+function placedAfterRefusal(facts: Facts): Window[] {
+  const { cdrs, invites, tap } = facts.history;
+  const refusal = tap.find(
+    (entry) => entry.message.status >= 503 && invites.some((invite) => isSameTransaction(entry, invite)),
+  );
+  return refusal &&
+    cdrs.filter(({ status }) => status !== 401).length > 1 &&
+    cdrs.some(({ cause }) => cause === 'refused')
+    ? [facts.wholeCall(podOf(refusal))]
+    : [];
+}
+
+/** It forwards the INVITE across a cut, again and again, or drops it. */
+function heldInvite(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!text.startsWith('waited') && facts.history.rings.length + facts.history.cdrs.length > 0) return [];
+  return facts
+    .faultsOnWayOf(entry, CUTS)
+    .filter(({ untilMs }) => untilMs > entry.atMs + 5_000)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The first pod has finished the INVITE while it was silent, or just before it died. Another one cancels or refuses it all the same. */
+function staleRingingCopy(facts: Facts): Window[] {
+  const { cdrs, invite, tap } = facts.history;
+  const final = invite && finalTo(invite, tap);
+  const isTakenOver =
+    tap.some(({ message }) => message.get('Reason').includes('completed elsewhere')) ||
+    cdrs.some(({ cause, status }) => cause.endsWith('lost') && status === 503);
+  if (!final || !isTakenOver || final.message.status === 503) return [];
+  const cuts = facts.faultsOnWayOf(invite, CUTS, 1_000);
+  return [
+    ...cuts,
+    ...facts.faultsAt(podOf(final), CUTS, final.atMs, final.atMs + 600),
+    ...facts.deathsWith([final]),
+  ].map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** It is back before another site takes over, and treats its file as after a restart of all pods. */
+function lonePodRestarted(facts: Facts): Window[] {
+  const isLost = facts.history.cdrs.some(({ cause, status }) => cause === 'lost' && status === 503);
+  return facts
+    .deathsDuringSetUp()
+    .filter(({ pod }) => isLost && facts.isAloneInSite(pod))
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** It is no standby of the new owner, so it never hears of the end. */
+function copyStayed(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!text.includes('an answered copy')) return [];
+  return facts
+    .faultsAt(
+      text.slice(-1),
+      [...CUTS, ...STALLS, 'handover', 'drain'],
+      entry.atMs - 1_000,
+      facts.history.answer?.atMs + 5_000,
+    )
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+function exitedWhileCancelling(facts: Facts): Window[] {
+  const {
+    history: { call, outcome, sent },
+    violation: { entry },
+  } = facts;
+  if (outcome || !sent.some((each) => isRequest(each, 'CANCEL'))) return [];
+  return facts.run.faults
+    .filter(({ calls, kind }) => kind === 'exit' && calls.includes(call))
+    .map(({ pod }) => momentOf(entry, pod));
+}

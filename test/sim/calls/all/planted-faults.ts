@@ -1,0 +1,176 @@
+import type { Trait } from './scenario.ts';
+
+/** A mistake that the simulation must notice. It is made in the source as that is loaded, never on disk. */
+export interface PlantedFault {
+  /** A file in src, a text that it has once, and what takes its place; `$&` stands for that text. */
+  readonly edits: readonly (readonly [file: string, from: string, to: string])[];
+  /** Seeds that do not draw these are skipped. */
+  readonly needs?: readonly Trait[];
+  /** A part of the failure that counts as finding it. */
+  readonly shows: string;
+}
+
+export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
+  'a replacement whose steps complete at once never ends': {
+    edits: [
+      [
+        'proxy/replacement/server-search.ts',
+        "if (this.search.phase !== 'queued') this.#perform(this.#nextStep());",
+        "$& this.#start.call.isReplacing ||= this.search.phase !== 'waiting';",
+      ],
+    ],
+    needs: ['replacement', 'sameMedia'],
+    shows: 'a call works after the healing',
+  },
+  'a pod without its number table gets shards and calls': {
+    edits: [
+      ['proxy/cluster/missing-tables.ts', 'at(pod: string): boolean {', '$& return false;'],
+      ['proxy/inbound/locate-pod.ts', 'TABLE_WAIT_MS = 8_000', 'TABLE_WAIT_MS = 0'],
+    ],
+    needs: ['table', 'drainAll'],
+    shows: 'no_number_table',
+  },
+  'a password goes to the first server again': {
+    edits: [['proxy/routes/challenges.ts', 'this.#open.size === 0', 'true']],
+    needs: ['challenges'],
+    shows: 'a password finds the server',
+  },
+  'a new owner goes on with the next CSeq': {
+    edits: [['dialog/epoch-cseq.ts', 'last + own + (inSync ? 0 : CSEQ_OUT_OF_SYNC)', 'last + 1']],
+    needs: ['crash'],
+    shows: 'no CSeq is used twice',
+  },
+  'an answered call gets no copy': {
+    edits: [
+      ['proxy/calls/replicator.ts', 'mesh.put(record.shard, record.id, record.version, prompt)', 'undefined'],
+    ],
+    needs: ['crash'],
+    shows: 'got 481',
+  },
+  'a ringing call gets no copy': {
+    edits: [['proxy/calls/ringing-copies.ts', 'this.#watched.push(call.record.id);', '']],
+    needs: ['crash'],
+    shows: 'a new call gets its true outcome',
+  },
+  'the copy of a ringing call is never removed': {
+    edits: [['proxy/calls/ringing-copies.ts', 'this.#mesh.end(call.record.shard, copied.key);', '']],
+    shows: 'still has a ringing copy',
+  },
+  'a callee is rung again without a CANCEL': {
+    edits: [
+      [
+        'proxy/takeover/ringing-takeover.ts',
+        '#goOn(ringing: RingingCall): void {',
+        '$& return this.#callAgain(ringing);',
+      ],
+    ],
+    needs: ['crash'],
+    shows: 'a callee has one live dialog',
+  },
+  'a pod that wakes up takes old INVITEs for new': {
+    edits: [
+      [
+        'proxy/calls/request-claims.ts',
+        'claim(claim: RequestClaim): void {',
+        '$& return claim.done(undefined);',
+      ],
+    ],
+    needs: ['pause'],
+    shows: 'a call has one CDR',
+  },
+  'a stalled pod counts as gone at once': {
+    edits: [['proxy/cluster/stalled-pods.ts', 'podDied(pod: string): void {', '$& return;']],
+    needs: ['pause'],
+    shows: 'a call has one CDR',
+  },
+  'a request that was overtaken is not repeated': {
+    edits: [['proxy/proxying/overtaken-requests.ts', 'MAX_SENDINGS = 4', 'MAX_SENDINGS = 0']],
+    shows: 'got 500',
+  },
+  'a new owner re-homes nobody': {
+    edits: [['proxy/rehoming/rehoming.ts', '#start(paced: PacedLeg): void {', '$& return;']],
+    needs: ['crash'],
+    shows: 'a live call is at its owner',
+  },
+  'an ended call stays in the table': {
+    edits: [['proxy/calls/call-table.ts', 'return this.remove(call);', 'return true;']],
+    shows: 'no pod keeps an ended call',
+  },
+  'an ended call still counts at its server': {
+    edits: [['proxy/calls/server-calls.ts', 'discount(call: Call): void {', '$& return;']],
+    needs: ['replacement'],
+    shows: 'calls at servers',
+  },
+  'a call that has changed pods gets no CDR': {
+    edits: [
+      [
+        'proxy/calls/cdr/cdr-writer.ts',
+        'else this.#wait(cdr, this.#parts.cutOff.mayBeTakenOver(record));',
+        '',
+      ],
+    ],
+    needs: ['crash'],
+    shows: 'has 0 CDRs',
+  },
+  'a CDR names the wrong party': {
+    edits: [['proxy/calls/cdr/cdr.ts', 'PARTIES[hangUp.by]', 'PARTIES[0]']],
+    shows: 'a CDR has the true cause',
+  },
+  'a takeover shifts the time of the answer': {
+    edits: [['dialog/epoch-cseq.ts', 'record.version++;', '$& record.answeredMs += 1_000;']],
+    needs: ['crash'],
+    shows: 'a CDR has the true times',
+  },
+  'a withdrawal of consent is ignored': {
+    edits: [['proxy/replacement/consents.ts', 'noteConsent(record, info);', '']],
+    needs: ['replacement', 'serverDrain'],
+    shows: 'nobody is called again without consent',
+  },
+  'a replaced server gets no BYE': {
+    edits: [['proxy/replacement/former-legs.ts', 'this.#ending.has(leg)', 'true']],
+    needs: ['replacement', 'serverDrain'],
+    shows: 'a call is up at both ends or at none',
+  },
+  'the caller sees the session of a new server': {
+    edits: [
+      [
+        'dialog/continued-session.ts',
+        'followingDescription(sdp, sdpSent, continuedSession[versionKeyOf(leg)])',
+        'sdp',
+      ],
+    ],
+    needs: ['replacement', 'serverDeath'],
+    shows: 'the caller sees one session',
+  },
+  'a caller can set the headers of the pods': {
+    edits: [['dialog/own-headers.ts', 'FILTER.apply(message)', 'message']],
+    shows: 'no header of the pods is passed on',
+  },
+  'a call stays at a dead relay': {
+    edits: [['proxy/rehoming/media-moves.ts', '#mustMove(call: Call): boolean {', '$& return false;']],
+    needs: ['relayDeath'],
+    shows: 'the ends of a call hear each other',
+  },
+  'a pod sends to the private addresses of other sites': {
+    edits: [['proxy/cluster/gateways.ts', 'isBeyondReach(flow: Flow): boolean {', '$& return false;']],
+    needs: ['sites'],
+    shows: 'a stranger gets nothing',
+  },
+  'a BYE for a silent site is dropped': {
+    edits: [
+      ['proxy/cluster/other-sites.ts', 'whenHeard(site: string, action: () => void): void {', '$& return;'],
+    ],
+    needs: ['sites', 'cut'],
+    shows: 'a call is up at both ends or at none',
+  },
+  'a failed connection has no fallback': {
+    edits: [['proxy/transactions/send.ts', 'if (again) send(again.flow, again.text);', '']],
+    needs: ['tcpServers', 'crash'],
+    shows: 'every 2xx to an INVITE is acknowledged',
+  },
+  'the call file restores nothing': {
+    edits: [['mesh/protocol/restore.ts', 'history }: SavedPart): void {', '$& return;']],
+    needs: ['crashAll'],
+    shows: 'got 481',
+  },
+};

@@ -1,0 +1,206 @@
+import { SESSION_SECONDS } from '../endpoints/session-timer.ts';
+import type { Observations, WireEntry } from '../rules/history.ts';
+import { STATE } from '../servers/agent.ts';
+import { addressOf, PHONES } from '../sip-network.ts';
+import { CUTS } from './explanation.ts';
+import { awayFromOwner, leftovers } from './inspection.ts';
+import { ENDINGS, OUTAGES } from './outages.ts';
+import type { Outage, Scenario } from './scenario.ts';
+import { Servers } from './servers.ts';
+import { settingsOf } from './setup.ts';
+import { Stage, type Fault } from './stage.ts';
+import { TROUBLES } from './troubles.ts';
+
+const FAULTS_MS = 11_000;
+/** With sites, everything takes so many times as long. */
+const SITE_SLOWNESS = 3.5;
+/** Time between two outages, in which each call gets its copies again. */
+const RECOVERY_MS = 6_000;
+/** Time after the start of a process, in which no other one ends. */
+const REJOIN_MS = 4_000;
+/** The longest wait for what pods and endpoints do by themselves. */
+const PATIENCE_MS = 120_000;
+
+/** All that is known of a run. */
+export interface Recording extends Observations {
+  readonly scenario: Scenario;
+  readonly faults: readonly Fault[];
+  readonly forwards: Stage['forwards'];
+  /** Messages that the network, a full socket or a dead pod has dropped. */
+  readonly lost: readonly WireEntry[];
+}
+
+/** Lets people call through real pods among the faults of a scenario. Then everything heals, and each call is tried and ended. */
+export function play(scenario: Scenario): Promise<Recording> {
+  return new Play(scenario).run();
+}
+
+class Play {
+  readonly #stage: Stage;
+  readonly #servers: Servers;
+  readonly #slowness: number;
+  /** Those that the run has not had yet. */
+  #outages: Outage[] = [];
+
+  constructor(scenario: Scenario) {
+    const { traits } = scenario;
+    this.#stage = new Stage(scenario);
+    this.#servers = new Servers(this.#stage);
+    this.#slowness = traits.has('sites') ? SITE_SLOWNESS : 1;
+    this.#stage.run.people.manners = {
+      registers: traits.has('registrations'),
+      eagerness: traits.has('eager') ? 0.4 : 0,
+      stamina: 0.5,
+      slowness: this.#slowness,
+    };
+  }
+
+  async run(): Promise<Recording> {
+    const { faults, forwards, network, relays, run, scenario } = this.#stage;
+    await run.run(4_000 * this.#slowness);
+    await this.#disturb();
+    await this.#outlastCuts();
+    await this.#heal();
+    const calmMs = network.nowMs;
+    const away = awayFromOwner(this.#stage);
+    const busyRelays = [...relays.values()].filter(({ sessions }) => sessions.size > 0);
+    await this.#tryCalls();
+    await this.#endCalls();
+    const { lost, strays, tap, wire } = run.sip;
+    return {
+      scenario,
+      faults,
+      forwards,
+      lost,
+      strays,
+      tap,
+      wire,
+      calmMs,
+      away,
+      cdrs: run.cdrs,
+      epochMs: 0,
+      deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),
+      relays: busyRelays.map(({ mediaAddress }) => mediaAddress),
+      leftovers: leftovers(this.#stage),
+    };
+  }
+
+  async #disturb(): Promise<void> {
+    const stage = this.#stage;
+    const { network, run, scenario } = stage;
+    const untilMs = network.nowMs + FAULTS_MS * this.#slowness;
+    let outageMs = network.nowMs + stage.between(1_000, 4_500);
+    for (let calls = 0; calls < 3; calls++) this.#act();
+    while (network.nowMs < untilMs) {
+      await run.run(stage.between(10, 200) * this.#slowness);
+      if (stage.chance(0.1)) this.#act();
+      const pod = stage.chance(0.5) ? run.sip.servicePod : stage.pick(run.pods);
+      if (!stage.isUp(pod)) continue;
+      if (stage.chance(0.015 * scenario.troubles.length))
+        TROUBLES[stage.pick(scenario.troubles)](stage, pod, this.#servers);
+      if (network.nowMs >= outageMs && this.#beginOutage(pod))
+        outageMs = network.nowMs + RECOVERY_MS * stage.between(1, this.#slowness);
+    }
+  }
+
+  /** People go on talking, and now and then call a pod that is still cut off. */
+  async #outlastCuts(): Promise<void> {
+    const stage = this.#stage;
+    const { faults, network, run } = stage;
+    for (;;) {
+      await run.run(2_000);
+      const cuts = faults.filter(({ kind, untilMs }) => CUTS.includes(kind) && untilMs > network.nowMs);
+      if (cuts.length === 0) return;
+      const { pod } = stage.pick(cuts);
+      if (stage.chance(0.3) && run.pods.includes(pod) && stage.isReady(pod))
+        run.people.call({ to: addressOf(pod, PHONES) });
+    }
+  }
+
+  /** Most calls come through the Service. In some, nobody does anything that would bring a forgotten dialog to light. */
+  #act(): void {
+    const stage = this.#stage;
+    const pod = stage.pick(stage.run.pods);
+    const way = stage.chance(0.3) &&
+      stage.isReady(pod) && { to: addressOf(pod, PHONES), isOutboundProxy: false };
+    stage.run.people.act(this.#servers.running, {
+      ...way,
+      isQuiet: stage.chance(0.3),
+      fields: [[STATE, 'forged']],
+    });
+  }
+
+  #beginOutage(pod: string): boolean {
+    const stage = this.#stage;
+    if (this.#outages.length === 0) this.#outages = [...stage.scenario.outages];
+    const isRecovered = stage.faults.every(
+      ({ kind, untilMs }) => !(kind in ENDINGS) || untilMs + REJOIN_MS < stage.network.nowMs,
+    );
+    const possible = this.#outages.filter((kind) => isRecovered || !(kind in ENDINGS));
+    if (possible.length === 0) return false;
+    const kind = stage.pick(possible);
+    this.#outages = this.#outages.filter((each) => each !== kind);
+    OUTAGES[kind](stage, pod);
+    return true;
+  }
+
+  /** Waits until the faults are over, and the calls have come to rest. */
+  async #heal(): Promise<void> {
+    const stage = this.#stage;
+    const { faults, network, run, scenario } = stage;
+    run.people.areSilent = true;
+    network.conditions = run.sip.conditions = { ...network.conditions, loss: 0, duplicate: 0, reorder: 0 };
+    if (scenario.traits.has('timers')) await run.run(700 * SESSION_SECONDS);
+    const isHealed = (): boolean => faults.every(({ untilMs }) => untilMs + RECOVERY_MS < network.nowMs);
+    await this.#until(isHealed, 3 * PATIENCE_MS);
+    if (!isHealed()) throw new Error('a drain does not end');
+    await this.#until(() => this.#isQuiet && this.#areEndsPaired && awayFromOwner(stage).length === 0);
+  }
+
+  /** Each end of each call sends a re-INVITE, and each pod gets a new call, which no limit holds back. */
+  async #tryCalls(): Promise<void> {
+    const { run, scenario } = this.#stage;
+    const traits = scenario.traits.difference(new Set(['callLimit']));
+    run.configure(settingsOf({ ...scenario, traits }));
+    for (const side of [[run.people.phones], this.#servers.running]) {
+      const dialogs = side.flatMap(({ liveDialogs }) => liveDialogs);
+      for (const dialog of dialogs) dialog.reinvite('sendrecv');
+      await this.#until(() => this.#isQuiet, 40_000);
+    }
+    for (const pod of run.pods) run.call(pod);
+    await this.#until(() => this.#isQuiet, 40_000);
+  }
+
+  async #endCalls(): Promise<void> {
+    const { people } = this.#stage.run;
+    for (const dialog of people.phones.liveDialogs) dialog.hangUp();
+    await this.#until(() => this.#isQuiet && leftovers(this.#stage).length === 0);
+  }
+
+  /** Whether no endpoint waits for anything, or is about to repeat a re-INVITE. */
+  get #isQuiet(): boolean {
+    const { network, run } = this.#stage;
+    const glareMs = run.sip.wire.findLast(({ message }) => message.status === 491)?.atMs ?? 0;
+    return (
+      glareMs + 4_000 < network.nowMs &&
+      ![run.people.phones, ...this.#servers.running].some(({ isWaiting }) => isWaiting)
+    );
+  }
+
+  get #areEndsPaired(): boolean {
+    const [outside, inside] = [[this.#stage.run.people.phones], this.#servers.running].map((side) =>
+      side
+        .flatMap(({ liveDialogs }) => liveDialogs.map(({ state }) => /call\d+/.exec(state.local)?.[0]))
+        .sort()
+        .join(),
+    );
+    return outside === inside;
+  }
+
+  async #until(isDone: () => boolean, withinMs = PATIENCE_MS): Promise<void> {
+    const { network, run } = this.#stage;
+    const untilMs = network.nowMs + withinMs;
+    do await run.run(500);
+    while (!isDone() && network.nowMs < untilMs);
+  }
+}

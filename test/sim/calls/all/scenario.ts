@@ -1,0 +1,120 @@
+import { seededRandom } from '../../random.ts';
+import { pick } from '../endpoints/pick.ts';
+
+/** The chance that a seed draws each trait. */
+const FEATURES = {
+  sites: 0.3,
+  steering: 0.3,
+  callFile: 0.5,
+  tcpPhones: 0.2,
+  tcpServers: 0.25,
+  relays: 0.25,
+  table: 0.25,
+  hook: 0.2,
+  registrations: 0.4,
+  replacement: 0.45,
+  maskedCallIds: 0.2,
+  callLimit: 0.2,
+};
+const HABITS = {
+  eager: 0.3,
+  lax: 0.3,
+  allOptions: 0.2,
+  sameMedia: 0.5,
+  prack: 0.25,
+  lateOffers: 0.2,
+  timers: 0.12,
+  challenges: 0.2,
+};
+/** Faults that may come at any time. */
+const TROUBLES = {
+  pause: 0.6,
+  slow: 0.5,
+  service: 0.5,
+  handover: 0.4,
+  move: 0.4,
+  reload: 0.3,
+  serverDeath: 0.4,
+  serverDrain: 0.3,
+  relayDeath: 0.5,
+};
+/** Faults that end processes or cut links. With sites, a cut concerns a site, and otherwise a pod. */
+const OUTAGES = {
+  crash: 0.6,
+  crashAll: 0.12,
+  drain: 0.25,
+  drainAll: 0.12,
+  cut: 0.35,
+  deaf: 0.2,
+  mute: 0.2,
+  flap: 0.2,
+  siteDeath: 0.4,
+  siteDrain: 0.2,
+  offline: 0.15,
+};
+
+export type Trouble = keyof typeof TROUBLES;
+export type Outage = keyof typeof OUTAGES;
+export type Trait = keyof typeof FEATURES | keyof typeof HABITS | Trouble | Outage;
+
+const NEEDS: Partial<Record<Trait, Trait>> = {
+  relayDeath: 'relays',
+  siteDeath: 'sites',
+  siteDrain: 'sites',
+  offline: 'sites',
+};
+const FOR_SEVERAL_PODS: readonly Trait[] = [
+  'service',
+  'handover',
+  'move',
+  'drain',
+  'drainAll',
+  'cut',
+  'deaf',
+  'mute',
+  'flap',
+];
+
+/** What a seed plays. */
+export interface Scenario {
+  readonly seed: number;
+  readonly pods: number;
+  readonly traits: ReadonlySet<Trait>;
+  readonly troubles: readonly Trouble[];
+  readonly outages: readonly Outage[];
+  /** In private networks that overlap between the sites, in routed ones, or outside all sites. */
+  readonly servers: 'private' | 'routed' | 'public';
+  readonly balance: string;
+  /** The argument of `conditionsOf`; 0 is a network without faults. */
+  readonly network: number;
+}
+
+export function drawScenario(seed: number): Scenario {
+  // The world has its own numbers from the same seed.
+  const random = seededRandom(~seed);
+  const chances = Object.entries({ ...FEATURES, ...HABITS, ...TROUBLES, ...OUTAGES }) as [Trait, number][];
+  const traits = new Set(chances.filter(([, chance]) => random() < chance).map(([trait]) => trait));
+  const pods = pick(traits.has('sites') ? [4, 5] : [1, 2, 3, 3, 3, 3, 4, 5], random());
+  for (const trait of traits)
+    if (!traits.has(NEEDS[trait] ?? trait) || (pods === 1 && FOR_SEVERAL_PODS.includes(trait)))
+      traits.delete(trait);
+  if (traits.has('sites')) traits.add('steering');
+  if (traits.has('sites')) traits.add(pick(['cut', 'deaf', 'mute', 'flap'], random()));
+  if (traits.has('replacement')) traits.add(pick(['serverDeath', 'serverDrain'], random()));
+  // Without its files, nothing is promised for a cluster that is down as a whole.
+  if (pods === 1 || traits.has('crashAll')) traits.add('callFile');
+  return {
+    seed,
+    pods,
+    traits,
+    troubles: [...traits].filter((trait): trait is Trouble => trait in TROUBLES),
+    outages: [...traits].filter((trait): trait is Outage => trait in OUTAGES),
+    servers: traits.has('sites') ? pick(['private', 'private', 'routed', 'public'], random()) : 'private',
+    balance: pick(['Ordered', 'CallId', 'LeastCalls'], random()),
+    network: pick([0, 0, 1, 2, 3], random()),
+  };
+}
+
+export function describeScenario({ balance, network, pods, servers, traits }: Scenario): string {
+  return `${pods} pods, ${servers} servers, ${balance}, network ${network}: ${[...traits].join(' ')}`;
+}

@@ -1,0 +1,78 @@
+import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
+import type { Phones } from '../endpoints/phones.ts';
+import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
+import { habitsOf, serversOf, settingsOf } from './setup.ts';
+import type { Stage } from './stage.ts';
+
+/** The servers behind the pods. They give and withdraw their consent, die, restart and drain. */
+export class Servers {
+  readonly agents: readonly Agent[];
+  readonly #stage: Stage;
+  /** One server at a time is dead or drains, so that there is always another one. */
+  #isTroubled = false;
+
+  constructor(stage: Stage) {
+    const {
+      run: { sip },
+      scenario,
+    } = stage;
+    this.#stage = stage;
+    this.agents = serversOf(scenario).map(({ address, site }) => {
+      const agent: Agent = new Agent(
+        sip.surroundings(address),
+        (call) => this.#planOf(call, agent),
+        habitsOf(scenario, address),
+      );
+      sip.connect(address, agent, site);
+      return agent;
+    });
+  }
+
+  get running(): Phones[] {
+    return this.agents.flatMap(({ phones }) => phones ?? []);
+  }
+
+  /** Some servers that drain die before their calls have left. */
+  trouble(kind: 'serverDeath' | 'serverDrain'): void {
+    if (this.#isTroubled) return;
+    const stage = this.#stage;
+    const { network, run, scenario } = stage;
+    const busy = this.agents.filter(({ isIdle }) => !isIdle);
+    const agent = stage.pick(busy.length > 0 ? busy : this.agents);
+    const kill = (): void => {
+      for (const dialog of agent.phones?.liveDialogs ?? []) dialog.isOver = true;
+      agent.kill(network.nowMs);
+    };
+    this.#isTroubled = true;
+    if (kind === 'serverDeath') kill();
+    else run.configure(settingsOf(scenario, agent.address));
+    if (scenario.traits.has('serverDeath') && stage.chance(0.3)) network.after(stage.between(0, 600), kill);
+    stage.note(kind, agent.address, stage.between(700, stage.pick([2_000, 8_000])), () => {
+      agent.start();
+      if (kind === 'serverDrain') run.configure(settingsOf(scenario));
+      network.after(3_000, () => (this.#isTroubled = false));
+    });
+  }
+
+  #planOf(call: string, agent: Agent): AgentPlan {
+    const { run, scenario } = this.#stage;
+    const plan = run.people.planOf(call);
+    const consents = scenario.traits.has('replacement') && !/[27]$/.test(call);
+    const answered = (dialog: PhoneDialog): void => {
+      plan.answered(dialog);
+      if (consents && this.#stage.chance(0.6)) this.#changeConsent(dialog, agent);
+    };
+    return { ...plan, consents, answered };
+  }
+
+  /** A server that has withdrawn its consent does not give it again. */
+  #changeConsent(dialog: PhoneDialog, agent: Agent): void {
+    const stage = this.#stage;
+    stage.network.after(stage.between(0, 10_000 * stage.run.people.manners.slowness), () => {
+      if (dialog.isOver || !dialog.isConfirmed || stage.run.people.areSilent) return;
+      const key = stage.chance(0.2) ? '' : agent.newKey();
+      dialog.send('INFO', [[STATE, key]]);
+      if (key !== '') this.#changeConsent(dialog, agent);
+    });
+  }
+}

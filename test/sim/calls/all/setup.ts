@@ -1,0 +1,106 @@
+import type { Habits } from '../endpoints/phone-dialog.ts';
+import { ATTEMPT } from '../rules/history.ts';
+import { strictSessions } from '../servers/strict-session.ts';
+import { PHONES } from '../sip-network.ts';
+import type { Scenario } from './scenario.ts';
+
+/** The third site has the fifth pod, or the witness. */
+export const SITE_OF: Readonly<Record<string, string>> = {
+  A: 'fra',
+  B: 'fra',
+  C: 'ams',
+  D: 'ams',
+  E: 'par',
+  W: 'par',
+};
+/** Each site has relays of its own at these addresses. */
+export const RELAYS: readonly string[] = ['10.1.0.7', '10.1.0.8'];
+const SHARED_MEDIA = '10.0.9.100';
+
+/** The sites with pods; [''] without sites. */
+export function sitesOf({ pods, traits }: Scenario): string[] {
+  return traits.has('sites') ? [...new Set(Object.values(SITE_OF).slice(0, pods))] : [''];
+}
+
+/** Three servers, or two in each site. */
+export function serversOf(scenario: Scenario): { address: string; site?: string }[] {
+  if (scenario.servers === 'public') return [1, 2, 3].map((host) => ({ address: `198.51.100.${host}:5060` }));
+  if (!scenario.traits.has('sites')) return [1, 2, 3].map((host) => ({ address: `10.0.9.${host}:5060` }));
+  return sitesOf(scenario).flatMap((site, index) =>
+    [1, 2].map((host) => ({ site, address: `10.0.9.${2 * index + host}:5060` })),
+  );
+}
+
+/** The settings of all pods, while the server at `drained` is out of its target. */
+export function settingsOf(scenario: Scenario, drained = ''): Record<string, unknown> {
+  const { servers, traits } = scenario;
+  const route = {
+    from: 'public',
+    via: servers === 'public' ? 'public' : 'trunk',
+  };
+  const calls = {
+    ...route,
+    match: { methods: ['INVITE'] },
+    ...(traits.has('table') ? { numbers: { file: 'numbers.csv' } } : { to: 'pbx' }),
+    ...(traits.has('hook') && { hook: { url: 'http://hook.test/', onFailure: 'Default', targets: ['pbx'] } }),
+    ...(traits.has('relays') && { media: 'relays' }),
+    ...(traits.has('callLimit') && { callsPerSecond: 2 }),
+  };
+  return {
+    routes: [calls, { ...route, to: 'pbx', match: { methods: ['REGISTER'] } }],
+    targets: targetsOf(scenario, drained),
+    ...(traits.has('maskedCallIds') && { topologyHiding: { callId: 'mask' } }),
+    ...(servers === 'routed' && { sites: { reachable: ['10.0.0.0/16'] } }),
+  };
+}
+
+function targetsOf(scenario: Scenario, drained: string): object[] {
+  const { balance, traits } = scenario;
+  const transport = traits.has('tcpServers') ? ';transport=tcp' : '';
+  const pbx = {
+    name: 'pbx',
+    addresses: serversOf(scenario)
+      .filter(({ address }) => address !== drained)
+      .map(({ address, site }) => address + transport + (site ? `;site=${site}` : '')),
+
+    balance,
+    ...((traits.has('replacement') || traits.has('serverDeath')) && {
+      probe: { intervalSeconds: 1, timeoutSeconds: 1, failureThreshold: 2 },
+      whenServerLost: 'HangUp',
+    }),
+    ...(traits.has('replacement') && { whenServerLost: 'Replace', whenServerDrains: 'Replace' }),
+  };
+  const relays = {
+    name: 'relays',
+    addresses: RELAYS.map((host) => `${host}:2223`),
+    mediaRelays: {},
+    ...(traits.has('sites') && { scope: 'Site' }),
+  };
+  return traits.has('relays') ? [pbx, relays] : [pbx];
+}
+
+/** The habits of the phones, or of a server. */
+export function habitsOf({ traits }: Scenario, address: string): Omit<Habits, 'fieldsFor'> {
+  const isServer = address !== PHONES;
+  return {
+    sessionOf: strictSessions(isServer && traits.has('sameMedia') ? SHARED_MEDIA : address),
+    usesTcp: traits.has(isServer ? 'tcpServers' : 'tcpPhones'),
+    isLax: traits.has('lax'),
+    acceptsAllOptions: traits.has('allOptions'),
+    usesPrack: traits.has('prack'),
+    offersLate: traits.has('lateOffers'),
+    usesTimer: traits.has('timers'),
+    ...(isServer && traits.has('challenges') && { screen: challengesAt(address) }),
+  };
+}
+
+/** A server knows only its own nonces, and trusts the pods' own calls. The first one says 503 once it has checked the password. */
+function challengesAt(address: string): NonNullable<Habits['screen']> {
+  return (invite) => {
+    const challenge = `Digest realm="callee.test", nonce="${address}/${invite.call}"`;
+    if (invite.get(ATTEMPT) !== '') return undefined;
+    if (!invite.get('Authorization').startsWith(challenge))
+      return { status: 401, fields: [['WWW-Authenticate', challenge]] };
+    return address.endsWith('.1:5060') ? { status: 503 } : undefined;
+  };
+}

@@ -1,0 +1,175 @@
+import type { HookClient } from '../../../../src/proxy/asking/hook-client.ts';
+import { withTables } from '../../../../src/proxy/numbers/numbered-routing.ts';
+import { useCallFile, type SimCallFile } from '../../call-file.ts';
+import { conditionsOf } from '../../chaos.ts';
+import type { Network } from '../../network.ts';
+import { CallWorld, type Layout } from '../call-world.ts';
+import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
+import { pick } from '../endpoints/pick.ts';
+import { PHONES } from '../sip-network.ts';
+import { SimRelay } from '../sites/sim-relay.ts';
+import { SteeredWorld } from '../steered-world.ts';
+import type { Outage, Scenario, Trouble } from './scenario.ts';
+import { habitsOf, RELAYS, settingsOf, SITE_OF, sitesOf } from './setup.ts';
+
+const REQUEST_ID_LINE = new RegExp(`${REQUEST_ID}: (.*)`);
+const TABLE = {
+  targets: [{ name: 'pbx' }],
+  find: () => ({ target: 'pbx', pattern: '*', file: 'numbers.csv', line: 2 }),
+};
+
+/** What has happened to a pod. A fault of several pods is noted for each. */
+export interface Fault {
+  readonly kind: Trouble | Outage | 'exit' | 'noTable';
+  /** For a server or a relay, its address. */
+  readonly pod: string;
+  readonly atMs: number;
+  untilMs: number;
+  /** The calls that the pod had at that moment. */
+  readonly calls: readonly string[];
+}
+
+/** The cluster of a scenario: the processes of its pods, their files, relays and hook, and the faults so far. */
+export class Stage {
+  readonly scenario: Scenario;
+  readonly run: CallWorld;
+  readonly network: Network;
+  readonly steered: SteeredWorld;
+  readonly faults: Fault[] = [];
+  /** By site and host. */
+  readonly relays = new Map<string, SimRelay>();
+  /** The pods to which others have forwarded each request of an endpoint, by its id. */
+  readonly forwards = new Map<string, Set<string>>();
+  readonly draining = new Set<string>();
+  readonly #withoutTable = new Set<string>();
+  readonly #files = new Map<string, SimCallFile>();
+
+  constructor(scenario: Scenario) {
+    this.scenario = scenario;
+    for (const site of sitesOf(scenario))
+      for (const host of RELAYS)
+        this.relays.set(site + host, new SimRelay(`203.0.113.${this.relays.size + 1}`));
+    this.run = new CallWorld(scenario.seed, scenario.pods, settingsOf(scenario), this.#layout());
+    this.network = this.run.world.network;
+    this.steered = new SteeredWorld(this.run);
+    this.network.conditions = this.run.sip.conditions = conditionsOf(scenario.network);
+    for (const pod of this.run.pods) this.#equip(pod);
+  }
+
+  isUp(pod: string): boolean {
+    return this.run.world.node(pod).mesh !== undefined;
+  }
+
+  /** Whether a Service may lead to the pod. */
+  isReady(pod: string): boolean {
+    const isReached = !this.run.sip.offline.has(this.siteOf(pod));
+    return this.isUp(pod) && isReached && !this.draining.has(pod) && !this.#withoutTable.has(pod);
+  }
+
+  siteOf(pod: string): string {
+    return this.scenario.traits.has('sites') ? (SITE_OF[pod] ?? '') : '';
+  }
+
+  /** Starts a new process at the same address. A `newPod` has to wait for its number table. */
+  start(pod: string, newPod = false): void {
+    if (newPod && this.scenario.traits.has('table')) this.#withholdTable(pod);
+    this.run.world.node(pod).start();
+    if (this.run.pods.includes(pod)) this.#equip(pod);
+  }
+
+  /** Ends a process as SIGTERM does. */
+  async stop(name: string): Promise<void> {
+    const { loop, pod } = this.run.proxy(name);
+    this.draining.add(name);
+    await (this.scenario.traits.has('steering')
+      ? this.steered.drain(name)
+      : pod.takeover.newDrain(() => []).run());
+    await new Promise<void>((resolve) => {
+      loop.timer(() => {
+        pod.calls.cdrs.flush();
+        loop.afterOutput(resolve);
+      });
+    });
+    this.#files.get(name)?.flush();
+    this.run.world.node(name).crash();
+    this.draining.delete(name);
+  }
+
+  /** Notes a fault that begins now, and calls `end` when it is over. */
+  note(kind: Fault['kind'], pod: string, forMs = 0, end?: () => void): Fault {
+    const { nowMs } = this.network;
+    const table = this.run.pods.includes(pod) ? [...this.run.proxy(pod).pod.calls.table.values()] : [];
+    const calls = table
+      .filter(({ phase }) => phase.name !== 'relayed')
+      .map(({ record }) => record.legs[0].callId);
+    const fault = { kind, pod, atMs: nowMs, untilMs: nowMs + forMs, calls };
+    this.faults.push(fault);
+    if (end) this.network.after(forMs, end);
+    return fault;
+  }
+
+  pick<T>(from: readonly T[]): T {
+    return pick(from, this.network.random());
+  }
+
+  between(low: number, high: number): number {
+    return this.network.between([low, high]);
+  }
+
+  chance(probability: number): boolean {
+    return this.network.random() < probability;
+  }
+
+  #equip(pod: string): void {
+    const { traits } = this.scenario;
+    if (traits.has('callFile'))
+      this.#files.set(pod, useCallFile(this.run.world.node(pod), this.network, this.#files.get(pod)?.pieces));
+    if (traits.has('steering')) void this.steered.steer(pod);
+  }
+
+  #withholdTable(pod: string): void {
+    this.#withoutTable.add(pod);
+    this.steered.unready.add(pod);
+    this.note('noTable', pod, this.between(500, 8_000), () => {
+      this.#withoutTable.delete(pod);
+      this.steered.unready.delete(pod);
+      this.run.configureOne(pod, {});
+    });
+  }
+
+  #layout(): Layout {
+    const { pods, servers, traits } = this.scenario;
+    return {
+      ...(traits.has('sites') && { sites: SITE_OF }),
+      witnesses: pods % 2 === 0 ? ['W'] : [],
+      isRouted: servers === 'routed',
+      transports: ['UDP', 'TCP'],
+      habits: { ...habitsOf(this.scenario, PHONES), fieldsFor: () => [] },
+      askRelay: (pod, text, host) => this.relays.get(this.siteOf(pod) + host)?.answer(text),
+      hookClientOf: this.#hookClientOf.bind(this),
+      onPodMessage: (to, payload) => {
+        const id = REQUEST_ID_LINE.exec(Buffer.from(payload).toString('latin1'))?.[1];
+        if (id) this.forwards.set(id, (this.forwards.get(id) ?? new Set()).add(to));
+      },
+      completeConfig: (config) =>
+        this.#withoutTable.has(config.pod)
+          ? config
+          : { ...config, routes: withTables(config.routes, () => TABLE) },
+    };
+  }
+
+  /** The hook takes its time, sometimes more than the pod gives it, and rejects one call. */
+  #hookClientOf(pod: string): HookClient {
+    return {
+      post: (_hook, json, use) => {
+        const { loop } = this.run.proxy(pod);
+        const { callId } = JSON.parse(json) as { callId: string };
+        const answer = JSON.stringify(
+          callId === 'call1' ? { reject: { status: 603 } } : { targets: ['pbx'] },
+        );
+        this.network.after(this.between(1, this.pick([10, 200, 900])), () => loop.timer(() => use(answer)));
+        return () => undefined;
+      },
+    };
+  }
+}

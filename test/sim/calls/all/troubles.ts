@@ -1,0 +1,101 @@
+import type { Trouble } from './scenario.ts';
+import type { Servers } from './servers.ts';
+import type { Stage } from './stage.ts';
+
+/** The faults that end no pod and cut no link. */
+export const TROUBLES: Record<Trouble, (stage: Stage, pod: string, servers: Servers) => void> = {
+  pause: (stage, pod) => atAnyPoint(stage, pod, () => pause(stage, pod)),
+  slow: slowDown,
+  service: (stage) => leaveService(stage, stage.run.sip.servicePod),
+  handover: handOver,
+  move: moveCalls,
+  reload,
+  serverDeath: (_stage, _pod, servers) => servers.trouble('serverDeath'),
+  serverDrain: (_stage, _pod, servers) => servers.trouble('serverDrain'),
+  relayDeath: killRelay,
+};
+
+/** Now, or when the pod has read its next message and has sent nothing for it yet; within a second in any case. */
+export function atAnyPoint(stage: Stage, pod: string, strike: () => void): void {
+  const { loop } = stage.run.proxy(pod);
+  let isDue = true;
+  const strikeOnce = (): void => {
+    if (!isDue || loop.hasEnded) return;
+    isDue = false;
+    strike();
+  };
+  loop.onMessage = strikeOnce;
+  stage.network.after(stage.pick([0, 1_000]), strikeOnce);
+}
+
+/** A readiness probe, or the operator, may notice the trouble of a pod. */
+export function leaveServiceSoon(stage: Stage, pod: string, chance = 0.6): void {
+  if (stage.chance(chance)) stage.network.after(stage.between(100, 2_000), () => leaveService(stage, pod));
+}
+
+function leaveService(stage: Stage, pod: string): void {
+  const { pods, sip } = stage.run;
+  const others = pods.filter((each) => each !== pod && stage.isReady(each));
+  if (sip.servicePod !== pod || others.length === 0) return;
+  sip.servicePod = stage.pick(others);
+  stage.note('service', sip.servicePod);
+}
+
+function pause(stage: Stage, pod: string): void {
+  const { loop } = stage.run.proxy(pod);
+  // Two pauses in a row would make a longer one.
+  const last = stage.faults.findLast((fault) => fault.kind === 'pause' && fault.pod === pod);
+  if (last && last.untilMs + 1_000 > stage.network.nowMs) return;
+  const forMs = stage.between(100, stage.pick([1_500, 5_000]));
+  loop.capacity = stage.pick([8, 64, Infinity]);
+  loop.stop(forMs);
+  stage.note('pause', pod, forMs);
+  leaveServiceSoon(stage, pod);
+}
+
+/** The few calls of a run stand for many: a message costs as much as 5 to 60 of them would at a tenth of the speed. */
+function slowDown(stage: Stage, pod: string): void {
+  const { loop } = stage.run.proxy(pod);
+  if (loop.messageMs > 0) return;
+  loop.messageMs = stage.between(10, 120);
+  stage.note('slow', pod, stage.between(1_000, 6_000), () => (loop.messageMs = 0));
+  leaveServiceSoon(stage, pod);
+}
+
+function handOver(stage: Stage, to: string): void {
+  const { world } = stage.run;
+  const shard = stage.pick(world.shards);
+  const from = world.actor(shard);
+  if (from === undefined || from === to || !stage.isReady(to) || stage.siteOf(from) !== stage.siteOf(to))
+    return;
+  stage.note('handover', from);
+  world.node(from).call((mesh, nowMs) => mesh.handOver(shard, to, nowMs));
+}
+
+function moveCalls(stage: Stage, to: string): void {
+  if (!stage.isReady(to)) return;
+  const sources = stage.run.people.calls.flatMap((call) => stage.run.move(call, to) ?? []);
+  for (const from of new Set(sources)) stage.note('move', from);
+}
+
+/** One pod gets routes and targets that differ from its last ones, and treat the calls alike. */
+function reload(stage: Stage, name: string): void {
+  const { loop, pod } = stage.run.proxy(name);
+  const maxCalls = 1_000 + stage.faults.length;
+  stage.note('reload', name);
+  loop.timer(() => {
+    const { current } = pod.base.live;
+    const routes = current.routes.map((route) => ({ ...route, maxCalls }));
+    const targets = current.targets.map((target) => (target.mediaRelays ? target : { ...target, maxCalls }));
+    pod.base.live.replace({ ...current, routes, targets });
+  });
+}
+
+/** Once in a run. The relay comes back without its sessions. */
+function killRelay(stage: Stage): void {
+  if (stage.faults.some(({ kind }) => kind === 'relayDeath')) return;
+  const relay = stage.pick([...stage.relays.values()]);
+  relay.isRunning = false;
+  relay.sessions.clear();
+  stage.note('relayDeath', relay.mediaAddress, stage.between(1_000, 15_000), () => (relay.isRunning = true));
+}

@@ -1,0 +1,111 @@
+import {
+  finalTo,
+  isRequest,
+  isSameTransaction,
+  type CdrSummary,
+  type Finding,
+  type History,
+  type WireEntry,
+} from './history.ts';
+
+/** How far the clocks of pods and endpoints may differ. */
+const SLACK_MS = 100;
+
+/** The rules of a billing system. */
+export const CDR_RULES = {
+  'a call has one CDR': missingCdrs,
+  'a CDR has the true cause': wrongCauses,
+  'a CDR has the true times': wrongTimes,
+  'a CDR lists servers that have answered': wrongServers,
+} as const;
+
+/** An INVITE that was challenged is not the call. */
+function cdrsOf({ cdrs }: History): CdrSummary[] {
+  return cdrs.filter(({ status }) => status !== 401);
+}
+
+function onlyCdrOf(history: History): CdrSummary | undefined {
+  const [cdr, second] = cdrsOf(history);
+  return second ? undefined : cdr;
+}
+
+function* missingCdrs(history: History): Generator<Finding> {
+  const { invite, tap } = history;
+  if (!invite) return;
+  const cdrs = cdrsOf(history);
+  const expected =
+    finalTo(invite, tap)?.message.status === 401 || !tap.some((each) => isSameTransaction(each, invite))
+      ? 0
+      : 1;
+  if (cdrs.length !== expected)
+    yield [invite, `has ${cdrs.length} CDRs: ${cdrs.map(({ cause }) => cause).join(', ')}`];
+}
+
+function* wrongCauses(history: History): Generator<Finding> {
+  const { answer, outcome } = history;
+  const cdr = onlyCdrOf(history);
+  if (outcome && cdr && !(answer ? isTrueEnd(history, cdr) : causesOf(history, outcome).includes(cdr.cause)))
+    yield [outcome, `has the cause ${cdr.cause}, ended by ${cdr.endedBy}`];
+}
+
+function isTrueEnd(history: History, { cause, endedBy }: CdrSummary): boolean {
+  if (['server_lost', 'left', 'lost', 'unreachable'].includes(cause) && history.hasLostServerAt(Infinity))
+    return true;
+  const isConfirmed = history.tap.some(
+    ({ isSent, message }) => isSent && message.method === 'BYE' && !message.isRequest,
+  );
+  return (
+    (cause === 'bye' || (cause === 'unreachable' && !isConfirmed)) &&
+    history.hangUps.some((bye) => endedBy === (history.isCaller(bye) ? 'caller' : 'callee'))
+  );
+}
+
+function causesOf({ rings, sent }: History, { message: { status } }: WireEntry): string[] {
+  const cancelled = sent.some((entry) => isRequest(entry, 'CANCEL')) ? ['cancelled'] : [];
+  if (status === 487) return cancelled;
+  if (rings.length === 0) return [...cancelled, status === 408 ? 'unanswered' : 'refused'];
+  const isOfCallee = rings.some((ring) => finalTo(ring, sent)?.message.status === status);
+  return [
+    ...cancelled,
+    'rejected',
+    ...(isOfCallee && status !== 503 ? [] : ['unanswered', 'server_lost', 'refused']),
+  ];
+}
+
+/** Each time lies between the message that has caused it and the last one that it has caused. */
+function* wrongTimes(history: History): Generator<Finding> {
+  const { outcome, seen } = history;
+  const cdr = onlyCdrOf(history);
+  if (!cdr || !outcome) return;
+
+  for (const [field, [fromMs, toMs]] of Object.entries(boundsOf(history))) {
+    const atMs = Date.parse(cdr[field]) - seen.epochMs;
+    if (!(fromMs - SLACK_MS <= atMs && atMs <= toMs + SLACK_MS))
+      yield [outcome, `has its ${field} at ${atMs.toFixed(0)} ms`];
+  }
+  const talkMs = cdr.answer === '' ? 0 : Date.parse(cdr.end) - Date.parse(cdr.answer);
+  if (Math.abs(cdr.durationMs - talkMs) > SLACK_MS) yield [outcome, `has the duration ${cdr.durationMs} ms`];
+}
+
+function boundsOf(history: History): Record<string, [number, number]> {
+  const { answer, entries, invite, outcome, partners, rings } = history;
+  return {
+    start: [invite.atMs, (rings.at(-1) ?? outcome).atMs],
+    ...(answer && { answer: [partners[0]?.atMs, answer.atMs] }),
+    end: answer ? endBounds(history) : [invite.atMs, entries.at(-1).atMs],
+  };
+}
+
+function endBounds(history: History): [number, number] {
+  const { ends, hangUps, received } = history;
+  const endsMs = ends.map((end) => history.endOf(end));
+  const confirmedMs = hangUps.map((bye) => finalTo(bye, received)?.atMs ?? Infinity);
+  const firstByeMs = history.tap.find((entry) => isRequest(entry, 'BYE'))?.atMs ?? Infinity;
+  return [Math.min(firstByeMs, ...endsMs), Math.max(...endsMs, ...confirmedMs)];
+}
+
+function* wrongServers({ answer, cdrs, legs }: History): Generator<Finding> {
+  for (const { servers } of cdrs)
+    if (answer && !servers.every((server) => legs.some(({ endpoint }) => endpoint === server)))
+      yield [answer, `has a CDR with ${String(servers)}`];
+}

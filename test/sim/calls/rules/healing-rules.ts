@@ -1,0 +1,86 @@
+import {
+  finalTo,
+  isRequest,
+  isSameDialog,
+  once,
+  type Finding,
+  type History,
+  type Remark,
+  type WireEntry,
+} from './history.ts';
+
+/** The rules for the time when all faults are over. */
+export const HEALING_RULES = {
+  'a call is up at both ends or at none': halfCalls,
+  'a call works after the healing': brokenCalls,
+  'the ends of a call hear each other': strayMedia,
+  'a live call is at its owner': (history: History) => remarksOn(history, history.seen.away),
+  'no pod keeps an ended call': (history: History) => remarksOn(history, history.seen.leftovers),
+} as const;
+
+/** The 2xx of the dialogs that were live at that time: the caller's first. */
+function liveAt(history: History, atMs: number): WireEntry[] {
+  const { answer, legs } = history;
+  return [...(answer ? [answer] : []), ...legs].filter(
+    (end) => end.atMs < atMs && history.endOf(end) >= atMs,
+  );
+}
+
+function isWhole({ answer }: History, live: readonly WireEntry[]): boolean {
+  return live.length === 2 && live[0] === answer;
+}
+
+/** No pod can know that a server has restarted if that says 200 to an OPTIONS in the call, or has begun the call. */
+function* halfCalls(history: History): Generator<Finding> {
+  const atCalm = liveAt(history, history.seen.calmMs);
+  const isHidden = history.sent.some(
+    (entry) =>
+      entry.message.method === 'OPTIONS' &&
+      entry.message.isSuccess &&
+      history.ends.some((end) => isSameDialog(end, entry) && history.endOf(end) < entry.atMs),
+  );
+  const left =
+    isWhole(history, atCalm) || (isHidden && atCalm.length === 1) ? liveAt(history, Infinity) : atCalm;
+  const last = left.at(-1);
+  if (last)
+    yield [
+      last,
+      `is up at ${left.map((end) => (history.isCaller(end) ? 'the caller' : 'a callee')).join(' and ')}`,
+    ];
+}
+
+/** An end that sends INVITEs from then on gets a 2xx to one of them. */
+function* brokenCalls(history: History): Generator<Finding> {
+  const { invites, received, seen, sent } = history;
+  if (!isWhole(history, liveAt(history, seen.calmMs)) && !(invites[0]?.atMs >= seen.calmMs)) return;
+  const tries = once(sent.filter((entry) => entry.atMs >= seen.calmMs && isRequest(entry, 'INVITE')));
+  for (const own of Map.groupBy(tries, ({ endpoint }) => endpoint).values()) {
+    const statuses = own.map((entry) => finalTo(entry, received)?.message.status);
+    if (!statuses.includes(200)) yield [own[0], `got ${statuses.at(-1) ?? 'no final response'}`];
+  }
+}
+
+/** Each end sends its media to the other one, or both send it to one relay. */
+function* strayMedia(history: History): Generator<Finding> {
+  const { received, seen, sent } = history;
+  const live = liveAt(history, seen.calmMs);
+  if (!isWhole(history, live)) return;
+  const isAccepted = (entry: WireEntry): boolean =>
+    isRequest(entry, 'ACK') || finalTo(entry, history.entries)?.message.isSuccess === true;
+  const lastAddress = (end: WireEntry, entries: readonly WireEntry[]): string => {
+    const isOwn = (entry: WireEntry): boolean =>
+      isSameDialog(entry, end) || entry.message.branch === end.message.branch;
+    const last = once(entries).findLast(
+      (entry) => entry.atMs < seen.calmMs && entry.message.body !== '' && isOwn(entry) && isAccepted(entry),
+    );
+    return /^c=IN IP4 (\S+)/m.exec(last?.message.body ?? '')?.[1] ?? 'nowhere';
+  };
+  const told = live.map((end) => lastAddress(end, received));
+  const isDirect = live.every((end, index) => lastAddress(end, sent) === told[1 - index]);
+  if (!isDirect && !(told[0] === told[1] && seen.relays.includes(told[0])))
+    yield [live[0], `is a call whose media goes to ${told.join(' and ')}`];
+}
+
+function remarksOn({ call, invite }: History, remarks: readonly Remark[]): Finding[] {
+  return invite ? remarks.filter((remark) => remark.call === call).map(({ text }) => [invite, text]) : [];
+}

@@ -1,0 +1,222 @@
+import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
+import type { SipText } from '../endpoints/sip-text.ts';
+
+/** Marks the INVITE to a server that is to replace another one. */
+export const ATTEMPT = 'X-Rehome-Attempt';
+
+export const TRANSACTION_MS = 32_000;
+
+/** A message that an endpoint has sent or received. */
+export interface WireEntry {
+  readonly atMs: number;
+  readonly isSent: boolean;
+  /** host:port of the endpoint, and of the pod. */
+  readonly endpoint: string;
+  readonly pod: string;
+  readonly message: SipText;
+}
+
+/** The fields of a CDR that are judged. */
+export interface CdrSummary {
+  readonly cdr: string;
+  readonly callId: string;
+  readonly status: number;
+  readonly cause: string;
+  readonly rule: string;
+  readonly endedBy: string;
+  readonly start: string;
+  readonly answer: string;
+  readonly end: string;
+  readonly durationMs: number;
+  readonly pods: readonly string[];
+  readonly servers: readonly string[];
+}
+
+/** What a look into the pods has shown about a call; '' if it names none. */
+export interface Remark {
+  readonly call: string;
+  readonly text: string;
+}
+
+/** What the judge is told of a run. The faults of pods and links are not among it. */
+export interface Observations {
+  readonly wire: readonly WireEntry[];
+  readonly cdrs: readonly CdrSummary[];
+  /** The messages in the order in which they reached and left the sockets of the pods. */
+  readonly tap: readonly WireEntry[];
+  /** Messages to a private address of another site. */
+  readonly strays: readonly WireEntry[];
+  /** The time of day at which the clock of the wire showed 0. */
+  readonly epochMs: number;
+  /** When the processes of each server have died. */
+  readonly deathsMs: ReadonlyMap<string, readonly number[]>;
+  /** When all had healed and come to rest. */
+  readonly calmMs: number;
+  /** The media addresses of the relays that had sessions then, and the calls that were not at their owner. */
+  readonly relays: readonly string[];
+  readonly away: readonly Remark[];
+  /** What the pods had in the end. */
+  readonly leftovers: readonly Remark[];
+}
+
+/** The message that shows a breach of a rule, and what is wrong with it. */
+export type Finding = readonly [entry: WireEntry, text: string];
+
+/** All messages and CDRs of one call, or the REGISTERs of one account. */
+export class History {
+  readonly call: string;
+  readonly seen: Observations;
+  readonly entries: readonly WireEntry[];
+  readonly sent: readonly WireEntry[];
+  readonly received: readonly WireEntry[];
+  readonly tap: readonly WireEntry[];
+  readonly cdrs: readonly CdrSummary[];
+  /** The caller's INVITEs, of which all but the last were challenged. */
+  readonly invites: readonly WireEntry[];
+  /** The last one, its first final response, and the same if that is a 2xx. */
+  readonly invite: WireEntry | undefined;
+  readonly outcome: WireEntry | undefined;
+  readonly answer: WireEntry | undefined;
+  /** The INVITEs that have reached a callee for the caller's last one, and those for the replacement of a server. */
+  readonly rings: readonly WireEntry[];
+  readonly attempts: readonly WireEntry[];
+  /** The 2xx with which callees have begun dialogs. */
+  readonly legs: readonly WireEntry[];
+  /** Of these, the one that has reached the caller, and then those of new servers. */
+  readonly partners: readonly WireEntry[];
+  /** The BYEs with which those who talk have hung up. */
+  readonly hangUps: readonly WireEntry[];
+
+  constructor(call: string, seen: Observations) {
+    const isOwn = ({ message }: WireEntry): boolean => message.call === call;
+    this.call = call;
+    this.seen = seen;
+    this.entries = seen.wire.filter(isOwn);
+    this.sent = this.entries.filter(({ isSent }) => isSent);
+    this.received = this.entries.filter(({ isSent }) => !isSent);
+    this.tap = seen.tap.filter(isOwn);
+    this.cdrs = seen.cdrs.filter(({ callId }) => callId === call);
+    this.invites = once(this.sent.filter(isNewCall));
+    this.invite = this.invites.at(-1);
+    this.outcome = this.invite && this.#outcomeOf(this.invite);
+    this.answer = this.outcome?.message.isSuccess ? this.outcome : undefined;
+    const invited = once(this.received.filter(isNewCall));
+    this.attempts = invited.filter(({ message }) => message.get(ATTEMPT) !== '');
+    this.rings = invited.filter((ring) => !this.attempts.includes(ring) && idOf(ring) === idOf(this.invite));
+    this.legs = this.#answersTo(invited);
+    const calleeTag = /^o=(\S+)/m.exec(this.answer?.message.body ?? '')?.[1];
+    this.partners = [
+      ...this.legs.filter(({ message }) => message.toTag === calleeTag),
+      ...this.#answersTo(this.attempts),
+    ];
+    this.hangUps = once(this.sent.filter((entry) => isRequest(entry, 'BYE') && this.isInCall(entry)));
+  }
+
+  /** The 2xx that have begun the dialogs in which caller and callee talk. */
+  get ends(): WireEntry[] {
+    return this.answer ? [this.answer, ...this.partners] : [];
+  }
+
+  isInCall(entry: WireEntry): boolean {
+    return this.ends.some((end) => isSameDialog(end, entry));
+  }
+
+  isCaller({ endpoint }: WireEntry): boolean {
+    return endpoint === this.invite?.endpoint;
+  }
+
+  /** Whether someone has hung up by then. */
+  isOverAt(atMs: number): boolean {
+    return this.hangUps.some((bye) => bye.atMs <= atMs);
+  }
+
+  /** When the process that has sent or received a message died; Infinity if it did not. */
+  deathOf({ atMs, endpoint }: WireEntry): number {
+    return this.seen.deathsMs.get(endpoint)?.find((deathMs) => deathMs >= atMs) ?? Infinity;
+  }
+
+  /** When the dialog of a 2xx has ended at its endpoint: by a BYE that it has sent or accepted, or with its process. */
+  endOf(leg: WireEntry): number {
+    const bye = this.sent.find(
+      (entry) => entry.message.method === 'BYE' && entry.message.status < 300 && isSameDialog(entry, leg),
+    );
+    return Math.min(bye?.atMs ?? Infinity, this.deathOf(leg.isSent ? leg : (this.invite ?? leg)));
+  }
+
+  /** Whether a server has died in the call by then. */
+  hasLostServerAt(atMs: number): boolean {
+    const diedInCall = (end: WireEntry): boolean =>
+      this.deathOf(end) < atMs && this.deathOf(end) === this.endOf(end);
+    return this.partners.some(diedInCall) || (this.invite !== undefined && this.deathOf(this.invite) < atMs);
+  }
+
+  /** Whether, at some moment in this time, a server of the call was dead and not replaced, or was being replaced. */
+  isBetweenServers(fromMs: number, toMs: number): boolean {
+    const hasBegun = this.hasLostServerAt(toMs) || this.attempts.some(({ atMs }) => atMs <= toMs);
+    const live = this.partners.filter((leg) => leg.atMs <= toMs && this.endOf(leg) >= fromMs);
+    const isSettled = (leg: WireEntry): boolean =>
+      this.endOf(leg) > toMs &&
+      this.received.some((ack) => isRequest(ack, 'ACK') && isSameDialog(ack, leg) && ack.atMs < fromMs);
+    const isSearching = this.attempts.some(
+      (attempt) =>
+        attempt.atMs <= toMs && (finalTo(attempt, this.sent)?.atMs ?? attempt.atMs + 10_000) >= fromMs,
+    );
+    const hasCaller = this.invite !== undefined && this.deathOf(this.invite) > toMs;
+    return hasBegun && (isSearching || !hasCaller || live.length !== 1 || !live.every(isSettled));
+  }
+
+  /** A caller ignores a 2xx once its INVITE has timed out, for want of any response or after a CANCEL. */
+  #outcomeOf(invite: WireEntry): WireEntry | undefined {
+    const first = this.received.find((entry) => isSameTransaction(entry, invite));
+    const cancel = this.sent.find((entry) => isRequest(entry, 'CANCEL'));
+    const final = finalTo(invite, this.received);
+    const isTooLate =
+      first?.atMs > invite.atMs + TRANSACTION_MS || final?.atMs > cancel?.atMs + TRANSACTION_MS;
+    return final?.message.isSuccess && isTooLate ? undefined : final;
+  }
+
+  #answersTo(invites: readonly WireEntry[]): WireEntry[] {
+    return invites
+      .flatMap((each) => finalTo(each, this.sent) ?? [])
+      .filter(({ message }) => message.isSuccess);
+  }
+}
+
+export function isRequest({ message }: WireEntry, method: string): boolean {
+  return message.isRequest && message.method === method;
+}
+
+export function isNewCall({ message }: WireEntry): boolean {
+  return message.isRequest && message.isInitial;
+}
+
+/** What a request of an endpoint is called on both legs; '' for other messages. */
+export function idOf(entry: WireEntry | undefined): string {
+  return entry?.message.get(REQUEST_ID) ?? '';
+}
+
+export function isSameDialog(one: WireEntry, other: WireEntry): boolean {
+  const tags = [other.message.fromTag, other.message.toTag];
+  return (
+    one.endpoint === other.endpoint && tags.includes(one.message.fromTag) && tags.includes(one.message.toTag)
+  );
+}
+
+export function isSameTransaction({ message: one }: WireEntry, { message: other }: WireEntry): boolean {
+  return one.branch === other.branch && one.method === other.method;
+}
+
+/** The first final response to a request among these entries. */
+export function finalTo(request: WireEntry, entries: readonly WireEntry[]): WireEntry | undefined {
+  return entries.find((entry) => entry.message.status >= 200 && isSameTransaction(entry, request));
+}
+
+/** Leaves out retransmissions. */
+export function once(entries: readonly WireEntry[]): WireEntry[] {
+  const firsts = new Map<string, WireEntry>();
+  for (const entry of entries) {
+    const key = `${entry.message.branch} ${String(entry.message)}`;
+    if (!firsts.has(key)) firsts.set(key, entry);
+  }
+  return [...firsts.values()];
+}

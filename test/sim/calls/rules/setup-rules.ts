@@ -1,0 +1,113 @@
+import { MAX_CHALLENGES } from '../endpoints/outgoing-call.ts';
+import {
+  finalTo,
+  idOf,
+  isNewCall,
+  isRequest,
+  isSameTransaction,
+  once,
+  type Finding,
+  type History,
+  type WireEntry,
+} from './history.ts';
+
+/** The longest stall, the longest slowness, and an election. */
+const PROMPT_MS = 15_000;
+
+/** The rules for a call until it is answered. */
+export const SETUP_RULES = {
+  'a new call gets its true outcome': wrongOutcomes,
+  'a new call rings or is refused within seconds': slowStarts,
+  'an INVITE has one final response': secondFinals,
+  'a refused call reaches no callee': ringsAfterRefusal,
+  'a callee has one live dialog': secondDialogs,
+  'an answered call is not rung again': lateRings,
+  'a CANCEL finds its ringing call': refusedCancels,
+  'a password finds the server that asked for it': endlessChallenges,
+} as const;
+
+function* wrongOutcomes(history: History): Generator<Finding> {
+  const { invite, outcome } = history;
+  if (!invite || history.hasLostServerAt(outcome?.atMs ?? Infinity)) return;
+  if (!outcome) yield [invite, 'got no final response'];
+  else if (!isRightOutcome(history, outcome)) yield [invite, `got ${outcome.message.status}`];
+}
+
+/** A pod may refuse a call that no living callee has taken: with 503, or with the 603 of a hook. */
+function isRightOutcome(history: History, { atMs, message: { isSuccess, status } }: WireEntry): boolean {
+  const { invite, rings, sent } = history;
+  const isVain = (ring: WireEntry): boolean =>
+    history.deathOf(ring) < atMs ||
+    finalTo(ring, sent)?.message.status === 503 ||
+    !sent.some((each) => isSameTransaction(each, ring));
+  if (isSuccess) return history.partners.length > 0;
+  if (status === 487) return sent.some((entry) => isRequest(entry, 'CANCEL'));
+  if (status === 603) return rings.length === 0;
+  if (status === 503 || (rings.length > 0 && [408, 500].includes(status))) return rings.every(isVain);
+  return sent.some((entry) => entry.endpoint !== invite?.endpoint && entry.message.status === status);
+}
+
+function* slowStarts({ invite, tap }: History): Generator<Finding> {
+  if (!invite) return;
+  const arrival = tap.find((entry) => isSameTransaction(entry, invite));
+  const ring = tap.find((entry) => !entry.isSent && idOf(entry) === idOf(invite));
+  const waitMs = (ring ?? finalTo(invite, tap))?.atMs - arrival?.atMs;
+  if (waitMs > PROMPT_MS) yield [invite, `waited for ${waitMs.toFixed(0)} ms`];
+}
+
+function* secondFinals({ invites, received }: History): Generator<Finding> {
+  for (const invite of invites) {
+    const [first, ...later] = received.filter(
+      (entry) => entry.message.status >= 200 && isSameTransaction(entry, invite),
+    );
+    const other = later.find(
+      ({ message }) =>
+        message.status !== first?.message.status ||
+        (message.isSuccess && message.toTag !== first.message.toTag),
+    );
+    if (other) yield [other, `came after a ${String(first?.message.status)}`];
+  }
+}
+
+function* ringsAfterRefusal({ answer, outcome, rings, tap }: History): Generator<Finding> {
+  if (!outcome || answer) return;
+  for (const ring of once(tap.filter(isNewCall)))
+    if (ring.atMs > outcome.atMs && rings.some((each) => isSameTransaction(each, ring)))
+      yield [ring, `was sent after the ${outcome.message.status}`];
+}
+
+/** A pod may turn to another server if it has heard nothing from the first. */
+function* secondDialogs(history: History): Generator<Finding> {
+  const { rings, sent, tap } = history;
+  const isLiveAt = (earlier: WireEntry, ring: WireEntry): boolean => {
+    const isResponse = (each: WireEntry): boolean =>
+      each.isSent && isSameTransaction(each, earlier) && each.atMs < ring.atMs;
+    const isNextTry = ring.pod === earlier.pod && ring.endpoint !== earlier.endpoint;
+    if (!(isNextTry ? tap : sent).some(isResponse) && (isNextTry || !finalTo(earlier, sent))) return false;
+    const final = finalTo(earlier, sent);
+    return (
+      (final?.message.isSuccess ? history.endOf(final) : (final?.atMs ?? history.deathOf(earlier))) >
+      ring.atMs
+    );
+  };
+  for (const [index, ring] of rings.entries())
+    if (rings.slice(0, index).some((earlier) => isLiveAt(earlier, ring)))
+      yield [ring, 'came while an earlier dialog was live'];
+}
+
+function* lateRings({ answer, rings }: History): Generator<Finding> {
+  for (const ring of rings) if (answer && ring.atMs > answer.atMs) yield [ring, 'came after the answer'];
+}
+
+function* refusedCancels({ received, rings, sent }: History): Generator<Finding> {
+  for (const entry of once(
+    received.filter(({ message }) => message.method === 'CANCEL' && message.status === 481),
+  ))
+    if (rings.some((ring) => (finalTo(ring, sent)?.atMs ?? 0) > entry.atMs))
+      yield [entry, 'came while the callee rang, or before'];
+}
+
+function* endlessChallenges({ invites, outcome }: History): Generator<Finding> {
+  if (outcome?.message.status === 401 && invites.length > MAX_CHALLENGES)
+    yield [outcome, 'was one challenge too many'];
+}
