@@ -127,6 +127,8 @@ nightlyDescribe('pods that return after a failure', () => {
       await failOver(calls, 'SIGKILL');
       await pause(WAKES_MS);
       for (const stop of quiet) stop();
+      // A last INFO of the callee that crossed the BYE would rightly get 481.
+      for (const call of calls) await holdAndResume(call, 'callee');
       for (const call of calls) await hangUp(call, 'caller');
       const refused = calls.flatMap((call) => ENDS.flatMap((end) => call[end].ledger.errors));
       // Requests to the dead process are lost; no other fault is acceptable.
