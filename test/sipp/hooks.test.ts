@@ -50,6 +50,10 @@ function invites(): string[] {
   return fleet.callees.calls.map(({ ledger }) => ledger.entries[0].text);
 }
 
+async function copiesAt(index: number): Promise<number | undefined> {
+  return (await fleet.pod(index).status())?.shards.reduce((sum, { copies }) => sum + copies, 0);
+}
+
 describe('a call that waits for its hook', () => {
   test(
     'goes on when its pod is killed, and calls that are up ask nobody',
@@ -62,6 +66,8 @@ describe('a call that waits for its hook', () => {
       const held = await holding;
       const caller = fleet.ring(fleet.pod(0));
       await until(() => waiting.length === 2, TIMEOUT_MS, 'the second question');
+      // The question does not wait for the copy.
+      await until(async () => (await copiesAt(1)) === 2, TIMEOUT_MS, 'the copies of both calls');
       await fleet.pod(0).kill();
       await until(() => waiting.length === 3, TIMEOUT_MS, 'another pod to ask');
       waiting[2].end('{ "targets": ["agents"] }');
