@@ -69,8 +69,9 @@ export class CallCloser {
     const known = knownCause(record, cause);
     if (known === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(known);
+    const atMs = this.#runtime.wallMs();
     media.end(record, (measured) => {
-      cdrs.answered(record, { cause: known, status: 200, reason, media: measured });
+      cdrs.answered(record, { cause: known, status: 200, reason, atMs, media: measured });
     });
   }
 }

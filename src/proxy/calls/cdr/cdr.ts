@@ -37,6 +37,8 @@ export interface CallEnd {
   readonly calleeStatusLine?: string;
   /** The caller's session description, which the record has only after an answer to it. */
   readonly offer?: string;
+  /** When the call ended, if its CDR is made later. */
+  readonly atMs?: number;
   readonly media?: RelayedMedia | undefined;
 }
 
@@ -65,7 +67,8 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const { cluster, nowMs, offsetMs, pod } = context;
   const { formerPods, hangUp, legs } = record;
   const [caller, callee] = legs;
-  const { start, ring, answer, end: endTime, durationMs } = timesOf(record, hangUp?.atMs ?? nowMs, offsetMs);
+  const endMs = hangUp?.atMs ?? end.atMs ?? nowMs;
+  const { start, ring, answer, end: endTime, durationMs } = timesOf(record, endMs, offsetMs);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
   const { callerMedia, calleeMedia, codec } = audioOf(record, end);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { TestPod } from '../test-pod.ts';
 
 let pod: TestPod;
@@ -18,6 +18,16 @@ describe('CallCloser', () => {
     expect(await pod.metric('rehome_calls_ended_total{cause="bye"}')).toBe(1);
     expect(await pod.metric('rehome_calls_ended_total{cause="lost"}')).toBe(0);
     expect(pod.cdrs).toHaveLength(1);
+  });
+
+  test('does not count the wait for a media relay as talk time', () => {
+    const end = jest.spyOn(pod.pod.media.sessions, 'end').mockImplementation(() => undefined);
+    const call = pod.addCall({ answeredMs: 1_000 });
+    pod.clock.advance(5_000 - pod.clock.nowMs());
+    pod.pod.calls.closer.close(call, 'lost');
+    pod.clock.advance(1_000);
+    end.mock.calls[0][1](undefined);
+    expect(pod.cdrs).toMatchObject([{ durationMs: 4_000 }]);
   });
 
   test('does not count a call that was never answered', async () => {
