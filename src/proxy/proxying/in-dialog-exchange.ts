@@ -297,8 +297,10 @@ export class InDialogExchange implements WaitingRequest {
   }
 
   #sendAgain(): void {
-    const { call, from } = this.#start;
-    this.#parts.nextHops.ofLeg(call.record, otherLeg(from), this.#forward.bind(this));
+    const { call, from, request } = this.#start;
+    // The leg of the new server would take the CSeq and the source of the old one's request.
+    if (from === 1 && isReplacedCallee(call.record, request)) this.#refuse(statusOfWait(request));
+    else this.#parts.nextHops.ofLeg(call.record, otherLeg(from), this.#forward.bind(this));
   }
 
   /** Deals with a 500 that is due to the CSeq of this pod, not to the sender's request; false if there is no sign of that. */

@@ -167,3 +167,18 @@ describe('Trace 45: a replacement meets the endpoints', () => {
     expect(servers.run.cdrs).toMatchObject([{ servers: [first.address] }]);
   });
 });
+
+it('a request of a replaced server that the re-INVITE has overtaken is not repeated in the name of the new one', async () => {
+  const { sip } = servers.run;
+  const { conditions } = sip;
+  servers.drain(first);
+  await until((message) => message.isInitial && message.isRequest);
+  servers.calleeOf(call)?.send('INFO');
+  // The pod's first copy of the INFO is lost.
+  sip.conditions = { ...conditions, loss: 1 };
+  await servers.run.run(10);
+  sip.conditions = conditions;
+  await servers.run.run(2_000);
+  expect(sip.wire.some(({ isSent, message }) => isSent && message.status === 500)).toBe(true);
+  expect(await outcome()).toEqual([second.address]);
+});
