@@ -32,71 +32,71 @@ export const EXCUSES = {
   'a pod died before a ringing call had a copy': {
     rules: [...LOST_RINGING, ...TWO_CALLS],
     windows: diedWhileRinging,
-    rate: 156,
+    rate: 160,
   },
   'a ringing call ended with its connection, or with all pods': {
     rules: LOST_RINGING,
     windows: couldNotRingOn,
-    rate: 40,
+    rate: 52,
   },
   'a pod died before an answer had a copy': {
     rules: [...LOST_RINGING, ...TWO_CALLS, ...LOST_CALL],
     windows: diedWithAnswer,
-    rate: 46,
+    rate: 60,
   },
-  'a pod died with a request': { rules: REQUEST, windows: diedWithRequest, rate: 75 },
+  'a pod died with a request': { rules: REQUEST, windows: diedWithRequest, rate: 83 },
   'a pod died before it acknowledged the 2xx to a re-INVITE': {
     rules: [ACK],
     windows: diedBeforeAck,
     rate: 5,
   },
-  'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 38 },
+  'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 26 },
   'a pod died with the flow or the binding of a phone': {
     rules: [OUTCOME, ACK, 'a CDR has the true cause'],
     windows: diedWithPhone,
-    rate: 3,
+    rate: 4,
   },
   'a ringing call over TCP met a silence of more than 5 s': {
     rules: LOST_RINGING,
     windows: wasSilentTooLong,
-    rate: 0.3,
+    rate: 2,
   },
   'a request went to a pod that was dead': {
     rules: [...UNANSWERED, 'a new call rings or is refused within seconds'],
     windows: wentNowhere,
-    rate: 51,
+    rate: 74,
   },
   'an endpoint could not reach the site of its pod': {
     rules: [...UNANSWERED, ACK],
     windows: wasOffline,
-    rate: 3,
+    rate: 9,
   },
   'a request needed a site that was cut off or dead': {
     rules: ['a request is answered', ACK],
     windows: neededOtherSite,
-    rate: 59,
+    rate: 43,
   },
   'a stream of the mesh broke with a message from TCP': {
     rules: [...UNANSWERED, 'a call has one CDR'],
     windows: streamBroke,
     rate: 11,
   },
-  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 16 },
+  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 14 },
   'a request was repeated to another pod, after a lost response or across a cut': {
     rules: [...TWO_CALLS, 'a request reaches the other end once'],
     windows: wasRepeatedElsewhere,
-    rate: 13,
+    rate: 14,
   },
-  'a call rang when its site was cut off': { rules: [...TWO_CALLS, ...CDR], windows: rangAtCut, rate: 0.3 },
+  'a call rang when its site was cut off': { rules: [...TWO_CALLS, ...CDR], windows: rangAtCut, rate: 8 },
   'a BYE was lost': {
     rules: ['a CDR has the true cause', 'a CDR has the true times'],
     windows: wasByeLost,
-    rate: 24,
+    rate: 18,
   },
   'a description had not reached a standby': {
     rules: ['the caller sees one session'],
     windows: missedDescription,
-    rate: 32,
+    rate: 24,
   },
 } satisfies Record<string, Explanation>;
 
@@ -129,14 +129,20 @@ function couldNotRingOn(facts: Facts): Window[] {
 }
 
 function diedWithAnswer(facts: Facts): Window[] {
-  const { legs, rings, tap } = facts.history;
-  const answers = rings
-    .flatMap((ring) => finalTo(ring, tap) ?? [])
-    .filter((each) => legs.some((leg) => isSameTransaction(leg, each)));
-  const { answer, cdrs } = facts.history;
-  // A call that another process has taken over had its copy.
-  if (answer && cdrs.length === 1 && cdrs[0].cause === 'bye' && rings.length === 1) return [];
-  return facts.deathsWith(answers).map(({ pod }) => facts.wholeCall(pod));
+  const { answer, attempts, cdrs, legs, rings, tap } = facts.history;
+  // A call that has gone on to its BYE had the copy of its first answer.
+  const wasCopied = answer && cdrs.length === 1 && cdrs[0].cause === 'bye' && rings.length === 1;
+  const answers = legs
+    .filter((leg) => !wasCopied || attempts.some((each) => isSameTransaction(each, leg)))
+    .flatMap((leg) => finalTo(leg, tap) ?? []);
+  // A new server is used only when a standby knows it, so only the call file or another site can lack that.
+  return facts
+    .deathsWith(answers)
+    .filter(
+      (death) =>
+        attempts.every(({ atMs }) => atMs > death.atMs) || death.kind !== 'crash' || facts.isOfAllPods(death),
+    )
+    .map(({ pod }) => facts.wholeCall(pod));
 }
 
 /** The next owner cannot know whether the other end has had it. Over TCP, nobody repeats it. */
@@ -171,17 +177,10 @@ function diedAtEnd(facts: Facts): Window[] {
   return facts.deathsWith(ends).map(({ pod }) => facts.wholeCall(pod));
 }
 
-/** The pod that has had the REGISTER with the Path of this call. */
 function diedWithPhone(facts: Facts): Window[] {
-  const {
-    history: { invite, outcome },
-    run: { wire },
-  } = facts;
-  const path = invite?.message.get('Route');
-  if (!path || ![408, 480, 503].includes(outcome?.message.status)) return [];
-  const last = wire.findLast(({ atMs, message }) => atMs < invite.atMs && message.get('Path') === path);
-  return wire
-    .filter((entry) => isRequest(entry, 'REGISTER') && idOf(entry) === idOf(last))
+  const { invite, outcome } = facts.history;
+  if (![408, 480, 503].includes(outcome?.message.status)) return [];
+  return facts.registrations
     .flatMap((entry) => facts.faultsAt(podOf(entry), DEATHS, entry.atMs, outcome.atMs))
     .map(({ pod }) => ({ pod, fromMs: invite.atMs, toMs: outcome.atMs }));
 }
@@ -225,7 +224,9 @@ function neededOtherSite(facts: Facts): Window[] {
     )
   )
     return [];
-  return faults.filter(({ pod }) => facts.reachesBeyond(pod)).map(({ pod }) => momentOf(entry, pod));
+  return faults
+    .filter(({ kind, pod }) => kind === 'siteDeath' || facts.reachesBeyond(pod))
+    .map(({ pod }) => momentOf(entry, pod));
 }
 
 /** A new call that vanishes like that has no CDR either. */

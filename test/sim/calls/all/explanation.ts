@@ -38,6 +38,7 @@ export const LOST_CALL: readonly Rule[] = [
   'no live call gets a BYE or 481',
   'a call works after the healing',
   'a live call is at its owner',
+  'the ends of a call hear each other',
   'a session is refreshed in time',
   ...HALF_CALL,
   ...CDR,
@@ -146,6 +147,18 @@ export class Facts {
       if (isHindrance && untilMs + RESYNC_MS >= fromMs) fromMs = Math.min(fromMs, atMs - lagMs);
     }
     return fromMs;
+  }
+
+  /** For a call to a phone, both legs of the last REGISTER with its Path. */
+  get registrations(): WireEntry[] {
+    const {
+      history: { invite },
+      run: { wire },
+    } = this;
+    const path = invite?.message.get('Route');
+    const last =
+      path && wire.findLast(({ atMs, message }) => atMs < invite.atMs && message.get('Path') === path);
+    return last ? wire.filter((entry) => idOf(entry) === idOf(last)) : [];
   }
 
   isAloneInSite(pod: string): boolean {

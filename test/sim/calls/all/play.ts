@@ -174,7 +174,8 @@ class Play {
   async #endCalls(): Promise<void> {
     const { people } = this.#stage.run;
     for (const dialog of people.phones.liveDialogs) dialog.hangUp();
-    await this.#until(() => this.#isQuiet && leftovers(this.#stage).length === 0);
+    // A call whose callee has fallen silent may ring for more than three minutes.
+    await this.#until(() => this.#isQuiet && leftovers(this.#stage).length === 0, 2 * PATIENCE_MS);
   }
 
   /** Whether no endpoint waits for anything, or is about to repeat a re-INVITE. */

@@ -4,14 +4,14 @@ import type { Verdict } from './verdict.ts';
 
 /** How many calls in 1,000 runs are excused, harmed by a known fault, or refused. */
 const CALL_RATES = {
-  'calls met a stated limit': 840,
-  'calls met a known fault': 530,
-  'calls got a 503': 950,
+  'calls met a stated limit': 880,
+  'calls met a known fault': 570,
+  'calls got a 503': 960,
 };
 /** One outage harms several calls, so their number varies more than that of runs. */
 const CALLS_AT_ONCE = 5;
 /** A known fault counts as gone if so many runs should have had it, and none did. */
-const SURELY_SEEN = 15;
+const SURELY_SEEN = 10;
 
 /** Counts what does not fail a single run, and compares it with the recorded rates. */
 export class Tally {

@@ -8,6 +8,7 @@ import type { Fault } from './stage.ts';
 /** The faults during which a pod may refuse a call with 503, by the rule in its CDR. */
 const REFUSALS: Readonly<Record<string, readonly Fault['kind'][]>> = {
   unavailable: [...DEATHS, ...CUTS, ...STALLS, 'drain', 'exit'],
+  target_choice: CUTS,
   overload: STALLS,
   no_media_relay: [...STALLS, 'relayDeath'],
 };

@@ -1,5 +1,6 @@
 import {
   finalTo,
+  idOf,
   isRequest,
   isSameTransaction,
   type CdrSummary,
@@ -51,9 +52,8 @@ function* wrongCauses(history: History): Generator<Finding> {
 function isTrueEnd(history: History, { cause, endedBy }: CdrSummary): boolean {
   if (['server_lost', 'left', 'lost', 'unreachable'].includes(cause) && history.hasLostServerAt(Infinity))
     return true;
-  const isConfirmed = history.tap.some(
-    ({ isSent, message }) => isSent && message.method === 'BYE' && !message.isRequest,
-  );
+  const passedOn = history.received.filter((entry) => isRequest(entry, 'BYE') && idOf(entry) !== '');
+  const isConfirmed = passedOn.some((bye) => finalTo(bye, history.tap));
   return (
     (cause === 'bye' || (cause === 'unreachable' && !isConfirmed)) &&
     history.hangUps.some((bye) => endedBy === (history.isCaller(bye) ? 'caller' : 'callee'))

@@ -30,17 +30,10 @@ function isWhole({ answer }: History, live: readonly WireEntry[]): boolean {
   return live.length === 2 && live[0] === answer;
 }
 
-/** No pod can know that a server has restarted if that says 200 to an OPTIONS in the call, or has begun the call. */
 function* halfCalls(history: History): Generator<Finding> {
   const atCalm = liveAt(history, history.seen.calmMs);
-  const isHidden = history.sent.some(
-    (entry) =>
-      entry.message.method === 'OPTIONS' &&
-      entry.message.isSuccess &&
-      history.ends.some((end) => isSameDialog(end, entry) && history.endOf(end) < entry.atMs),
-  );
-  const left =
-    isWhole(history, atCalm) || (isHidden && atCalm.length === 1) ? liveAt(history, Infinity) : atCalm;
+
+  const left = isWhole(history, atCalm) ? liveAt(history, Infinity) : atCalm;
   const last = left.at(-1);
   if (last)
     yield [

@@ -22,7 +22,7 @@ export const OWNER_FAULTS = {
   'a request that waits for a pod is overtaken by a later one': {
     rules: [ORDER],
     windows: overtookWaiting,
-    rate: 105,
+    rate: 111,
   },
   'an ACK goes to a pod that has lost the connection': {
     rules: [ACK],
@@ -33,27 +33,37 @@ export const OWNER_FAULTS = {
   'an INVITE that has got its 100 is forgotten with its pod': {
     rules: [OUTCOME, 'a request is answered'],
     windows: inviteForgotten,
-    rate: 11,
+    rate: 5,
   },
   'a forwarded request is handled again when its pod falls silent': {
     rules: [...TWO_CALLS, 'a request reaches the other end once'],
     windows: forwardedTwice,
-    rate: 8,
+    rate: 5,
   },
   'an exchange that is open when a silent pod loses its call goes wrong': {
     rules: [ACK, ...REQUEST],
     windows: openAtTakeover,
-    rate: 11,
+    rate: 10,
   },
   'a pod and its standbys drain together, and exit with their calls': {
     rules: LOST_CALL,
     windows: drainedWithStandbys,
-    rate: 0.3,
+    rate: 2,
   },
   'a late message of a former owner undoes a re-home': {
     rules: ['a live call is at its owner'],
     windows: rehomeUndone,
-    rate: 8,
+    rate: 3,
+  },
+  'a re-INVITE that a pod has refused is passed on all the same': {
+    rules: [ACK],
+    windows: passedAfterRefusal,
+    rate: 0.5,
+  },
+  'a call stays unfinished at a pod that has its shard back': {
+    rules: ['a live call is at its owner'],
+    windows: stayedUnfinished,
+    rate: 0.5,
   },
 } satisfies Record<string, Explanation>;
 
@@ -65,7 +75,7 @@ function overtookWaiting(facts: Facts): Window[] {
   );
   if (!earlier?.message.isRequest) return [];
   return facts
-    .faultsOnWayOf(earlier, [...STALLS, ...CUTS, ...DEATHS], 2_000)
+    .faultsOnWayOf(earlier, [...STALLS, ...CUTS, ...DEATHS, 'move'], 2_000)
     .map(({ pod }) => momentOf(entry, pod));
 }
 
@@ -125,7 +135,10 @@ function forwardedTwice(facts: Facts): Window[] {
     );
   return owners
     .filter(hasMissed)
-    .flatMap((pod) => facts.faultsAt(pod, [...CUTS, ...DEATHS], first.atMs, second.atMs))
+    .flatMap((pod) => [
+      ...facts.faultsAt(pod, [...CUTS, ...DEATHS], first.atMs, second.atMs),
+      ...facts.faultsAt(podOf(request), CUTS, first.atMs, second.atMs),
+    ])
     .map(({ pod }) => facts.wholeCall(pod));
 }
 
@@ -135,7 +148,7 @@ function openAtTakeover(facts: Facts): Window[] {
   if (!/no ACK|2 times|got 500|got 481/.test(text)) return [];
   return facts
     .takeoversDuring(/500|481/.test(text) ? CUTS : [...CUTS, ...STALLS])
-    .map((cut) => during(cut, entry.message.isRequest ? 1_000 : undefined));
+    .map((cut) => during(cut, entry.message.isRequest && podOf(entry) !== cut.pod ? 1_000 : undefined));
 }
 
 /** Without a plan of an operator or of the steering, nothing makes the pod that stays a standby. */
@@ -156,4 +169,19 @@ function rehomeUndone({ history: { received }, violation: { entry, text } }: Fac
     (each) => podOf(each) === former && each.atMs > rehome?.atMs && each.message.get('Contact') !== '',
   );
   return isLate ? [momentOf(entry, former)] : [];
+}
+
+/** Its sender ignores the 2xx that follows the 491. */
+function passedAfterRefusal({ history: { received, sent }, violation: { entry } }: Facts): Window[] {
+  const id = idOf(received.find((each) => isSameTransaction(each, entry)));
+  const request = id !== '' && sent.find((each) => idOf(each) === id);
+  const final = request && finalTo(request, received);
+  return final && final.message.status === 491 ? [momentOf(entry, podOf(final))] : [];
+}
+
+/** The pod passes its messages on, but does not act for it. */
+function stayedUnfinished(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!text.startsWith('is at no pod') || !facts.history.cdrs.some(({ cause }) => cause === 'bye')) return [];
+  return facts.takeoversDuring(CUTS).map(({ pod }) => momentOf(entry, pod));
 }

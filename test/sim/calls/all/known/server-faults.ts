@@ -1,5 +1,6 @@
 import {
   finalTo,
+  idOf,
   isRequest,
   isSameDialog,
   isSameTransaction,
@@ -23,7 +24,7 @@ export const SERVER_FAULTS = {
   'a pod that is cut off accepts a new server that no standby knows': {
     rules: HALF_CALL,
     windows: serverAcceptedInCut,
-    rate: 0.3,
+    rate: 0.5,
   },
   'an open exchange with the caller makes a replacement fail': {
     rules: ['a call with consent goes on'],
@@ -33,27 +34,28 @@ export const SERVER_FAULTS = {
   'a call that comes from the call file has lost its consent': {
     rules: ['a call with consent goes on'],
     windows: consentInDoubt,
-    rate: 13,
+    rate: 10,
   },
   'a restart of a server goes unnoticed': {
     rules: ['a call is up at both ends or at none'],
     windows: restartUnnoticed,
-    rate: 0.3,
+    rate: 1,
   },
   'a dialog that has ended gets a BYE with a used CSeq': {
     rules: ['no CSeq is used twice'],
     windows: byeAfterEnd,
-    rate: 3,
+    rate: 1,
   },
-  'a CDR counts the wait for a relay as talk time': {
-    rules: ['a CDR has the true times'],
-    windows: waitedForRelay,
-    rate: 0.3,
-  },
+
   'an own offer reuses the version of one that was refused or is under way': {
     rules: ['the caller sees one session'],
     windows: versionReused,
-    rate: 3,
+    rate: 2,
+  },
+  'a repeated 200 with a late offer gets a second relay': {
+    rules: ['the ends of a call hear each other'],
+    windows: twoRelays,
+    rate: 0.5,
   },
 } satisfies Record<string, Explanation>;
 
@@ -92,14 +94,20 @@ function consentInDoubt(facts: Facts): Window[] {
     .map(({ pod }) => momentOf(entry, pod));
 }
 
-/** The pod cannot tell its 481 from that of a server which takes no OPTIONS within calls, as long as it has accepted none of this pod. */
+/** A pod trusts the 481 to one of its checks only if that server has accepted another one. */
 function restartUnnoticed({ history, violation: { entry, text } }: Facts): Window[] {
-  const answers = history.sent.filter(({ message }) => message.method === 'OPTIONS');
-  const last = answers.at(-1);
-  if (!history.hasLostServerAt(Infinity) || text.includes(' and ') || last?.message.status !== 481) return [];
-  const hasAccepted = history.tap.some(
+  const checks = history.received.filter(
+    (each) => (isRequest(each, 'OPTIONS') || isRequest(each, 'INFO')) && idOf(each) === '',
+  );
+  const answers = once(checks).flatMap((check) => finalTo(check, history.tap) ?? []);
+  const last = answers.findLast(({ message }) => message.status === 481);
+  if (!last || !history.hasLostServerAt(Infinity) || text.includes(' and ')) return [];
+  const hasAccepted = answers.some(
     ({ endpoint, message, pod }) =>
-      message.method === 'OPTIONS' && message.isSuccess && pod === last.pod && endpoint === last.endpoint,
+      message.isSuccess &&
+      message.method === last.message.method &&
+      pod === last.pod &&
+      endpoint === last.endpoint,
   );
   return hasAccepted ? [] : [momentOf(entry, podOf(last))];
 }
@@ -111,13 +119,6 @@ function byeAfterEnd({ history, violation: { entry } }: Facts): Window[] {
   return isRequest(entry, 'BYE') && hasEnded && byes.length > 1 ? [momentOf(entry)] : [];
 }
 
-/** The pod has ended the call, and reads the clock only when the relay has reported, or has not. */
-function waitedForRelay({ history: { cdrs, tap }, run, violation: { entry, text } }: Facts): Window[] {
-  const bye = tap.find((each) => isRequest(each, 'BYE'));
-  const isLate = text.startsWith('has its end') && cdrs.some(({ endedBy }) => endedBy === 'pod');
-  return bye && isLate && run.scenario.traits.has('relays') ? [momentOf(entry, podOf(bye))] : [];
-}
-
 function versionReused({ history: { received, sent, tap }, violation: { entry, text } }: Facts): Window[] {
   const same = received.filter(
     (each) => each.endpoint === entry.endpoint && originOf(each) === originOf(entry),
@@ -126,5 +127,12 @@ function versionReused({ history: { received, sent, tap }, violation: { entry, t
     !finalTo(offer, sent)?.message.isSuccess || finalTo(offer, tap)?.atMs > entry.atMs + 500;
   return text.includes('same version') && same.some((each) => each.message.isRequest && isUnaccepted(each))
     ? [momentOf(entry)]
+    : [];
+}
+
+function twoRelays({ history: { answer, invite, received } }: Facts): Window[] {
+  const answers = received.filter((each) => each.message.isSuccess && isSameTransaction(each, invite));
+  return invite.message.body === '' && answers.some(({ message }) => message.body !== answer.message.body)
+    ? [momentOf(answer)]
     : [];
 }

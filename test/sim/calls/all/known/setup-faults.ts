@@ -1,8 +1,16 @@
-import { finalTo, idOf, isRequest, isSameDialog, isSameTransaction } from '../../rules/history.ts';
+import {
+  finalTo,
+  idOf,
+  isRequest,
+  isSameDialog,
+  isSameTransaction,
+  type WireEntry,
+} from '../../rules/history.ts';
 import {
   ACK,
   CDR,
   CUTS,
+  DEATHS,
   HALF_CALL,
   LOST_CALL,
   momentOf,
@@ -21,6 +29,7 @@ export const SETUP_FAULTS = {
   'a request of the callee overtakes its 200': {
     rules: [
       ORDER,
+      OUTCOME,
       'a request is answered',
       'no live call gets a BYE or 481',
       'no pod keeps an ended call',
@@ -28,42 +37,62 @@ export const SETUP_FAULTS = {
       ...CDR,
     ],
     windows: overtookAnswer,
-    rate: 116,
+    rate: 117,
   },
-  'a 200 that was lost is not repeated after the BYE of the callee': {
+  'a 200 that was lost is not repeated once its callee has gone': {
     rules: [OUTCOME],
     windows: answerNotRepeated,
-    rate: 5,
+    rate: 0.5,
   },
   'an INVITE that a pod has refused is handled again': {
-    rules: [...TWO_CALLS, OUTCOME, ACK, ...HALF_CALL],
+    rules: [...TWO_CALLS, OUTCOME, ACK, ...HALF_CALL, ...CDR, 'no pod keeps an ended call'],
     windows: placedAfterRefusal,
-    rate: 8,
+    rate: 9,
   },
   'a pod that is not heard holds a new call': {
-    rules: ['a new call rings or is refused within seconds', OUTCOME, 'a call has one CDR'],
+    rules: [
+      'a new call rings or is refused within seconds',
+      OUTCOME,
+      'a request is answered',
+      'a call has one CDR',
+    ],
     windows: heldInvite,
-    rate: 11,
+    rate: 20,
   },
   'an outdated copy of a ringing call is taken over': {
     rules: [...TWO_CALLS, ...LOST_CALL, ACK],
     windows: staleRingingCopy,
-    rate: 5,
+    rate: 8,
   },
   'the only pod of a site ends its ringing calls when it restarts': {
     rules: [OUTCOME, ACK, 'a CDR has the true cause'],
     windows: lonePodRestarted,
     rate: 0.3,
   },
-  'a copy stays with a pod that has lost the shard as the call began': {
+  'a copy stays with a pod that has lost its shard': {
     rules: ['no pod keeps an ended call'],
     windows: copyStayed,
-    rate: 11,
+    rate: 6,
   },
   'a drain ends before a cancelled call has its final response': {
     rules: [OUTCOME, 'a call has one CDR'],
     windows: exitedWhileCancelling,
-    rate: 3,
+    rate: 0.5,
+  },
+  'a pod that wakes up misses that the INVITE was repeated to another one': {
+    rules: TWO_CALLS,
+    windows: missedRepeat,
+    rate: 2,
+  },
+  'a ringing call that is taken over is refused like a new one': {
+    rules: [OUTCOME, ...CDR],
+    windows: refusedAtTakeover,
+    rate: 2,
+  },
+  'a call to a phone hangs while a cut hides its binding': {
+    rules: [OUTCOME, 'a call has one CDR', 'a new call rings or is refused within seconds'],
+    windows: bindingCutOff,
+    rate: 2,
   },
 } satisfies Record<string, Explanation>;
 
@@ -86,9 +115,9 @@ function overtookAnswer(facts: Facts): Window[] {
   });
 }
 
-function answerNotRepeated({ history: { outcome, sent }, lost, violation: { entry } }: Facts): Window[] {
+function answerNotRepeated({ history: { entries, outcome }, lost, violation: { entry } }: Facts): Window[] {
   const answer = finalTo(entry, lost);
-  const bye = sent.find((each) => isRequest(each, 'BYE'));
+  const bye = entries.find((each) => isRequest(each, 'BYE'));
   return !outcome && answer?.message.isSuccess && bye?.atMs < answer.atMs + 4_000
     ? [momentOf(entry, podOf(answer))]
     : [];
@@ -96,18 +125,18 @@ function answerNotRepeated({ history: { outcome, sent }, lost, violation: { entr
 
 /** A pod has refused it by itself and has not remembered that, so another copy makes a call or a second CDR. */
 function placedAfterRefusal(facts: Facts): Window[] {
-  const { cdrs, invites, tap } = facts.history;
+  const { cdrs, invites, rings, tap } = facts.history;
   const refusal = tap.find(
     (entry) => entry.message.status >= 503 && invites.some((invite) => isSameTransaction(entry, invite)),
   );
-  return refusal &&
-    cdrs.filter(({ status }) => status !== 401).length > 1 &&
-    cdrs.some(({ cause }) => cause === 'refused')
+  const isHandledTwice = rings.length > 0 || cdrs.filter(({ status }) => status !== 401).length > 1;
+  if (tap.some(isTakeover)) return [];
+  return refusal && isHandledTwice && cdrs.some(({ cause }) => cause === 'refused')
     ? [facts.wholeCall(podOf(refusal))]
     : [];
 }
 
-/** It forwards the INVITE across a cut, again and again, or drops it. */
+/** It forwards the INVITE, or a REGISTER, across a cut, again and again, or drops it. */
 function heldInvite(facts: Facts): Window[] {
   const { entry, text } = facts.violation;
   if (!text.startsWith('waited') && facts.history.rings.length + facts.history.cdrs.length > 0) return [];
@@ -119,18 +148,24 @@ function heldInvite(facts: Facts): Window[] {
 
 /** The first pod has finished the INVITE while it was silent, or just before it died. Another one cancels or refuses it all the same. */
 function staleRingingCopy(facts: Facts): Window[] {
-  const { cdrs, invite, tap } = facts.history;
-  const final = invite && finalTo(invite, tap);
-  const isTakenOver =
-    tap.some(({ message }) => message.get('Reason').includes('completed elsewhere')) ||
-    cdrs.some(({ cause, status }) => cause.endsWith('lost') && status === 503);
-  if (!final || !isTakenOver || final.message.status === 503) return [];
-  const cuts = facts.faultsOnWayOf(invite, CUTS, 1_000);
-  return [
-    ...cuts,
-    ...facts.faultsAt(podOf(final), CUTS, final.atMs, final.atMs + 600),
-    ...facts.deathsWith([final]),
-  ].map(({ pod }) => facts.wholeCall(pod));
+  const { cdrs, invites, tap } = facts.history;
+  if (!tap.some(isTakeover) && !cdrs.some(({ cause, status }) => cause.endsWith('lost') && status === 503))
+    return [];
+  const causes = invites.flatMap((invite) => {
+    const final = finalTo(invite, tap);
+    if (!final || final.message.status === 503) return [];
+    return [
+      ...facts.faultsOnWayOf(invite, CUTS, 1_000),
+      ...facts.faultsAt(podOf(final), CUTS, final.atMs, final.atMs + 600),
+      ...facts.deathsWith([final]),
+    ];
+  });
+  return causes.map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** Whether this is the CANCEL of a pod that takes a ringing call over. */
+function isTakeover({ message }: WireEntry): boolean {
+  return message.get('Reason').includes('completed elsewhere');
 }
 
 /** It is back before another site takes over, and treats its file as after a restart of all pods. */
@@ -151,7 +186,7 @@ function copyStayed(facts: Facts): Window[] {
       text.slice(-1),
       [...CUTS, ...STALLS, 'handover', 'drain'],
       entry.atMs - 1_000,
-      facts.history.answer?.atMs + 5_000,
+      facts.history.entries.at(-1).atMs,
     )
     .map(({ pod }) => momentOf(entry, pod));
 }
@@ -164,5 +199,35 @@ function exitedWhileCancelling(facts: Facts): Window[] {
   if (outcome || !sent.some((each) => isRequest(each, 'CANCEL'))) return [];
   return facts.run.faults
     .filter(({ calls, kind }) => kind === 'exit' && calls.includes(call))
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The two are in different sites, or the second one has had a fault, too. */
+function missedRepeat(facts: Facts): Window[] {
+  const { invite, rings, tap } = facts.history;
+  const copies = tap.filter((each) => each.isSent && isSameTransaction(each, invite));
+  const [first, second] = new Set(copies.map(podOf));
+  if (!second || rings.length < 2) return [];
+  const faultsOf = (pod: string) =>
+    facts.faultsAt(pod, [...STALLS, ...DEATHS, ...CUTS], invite.atMs, rings[1].atMs);
+  const areApart = facts.siteOf(first) !== facts.siteOf(second) || faultsOf(second).length > 0;
+  return areApart && faultsOf(first).some(({ kind }) => STALLS.includes(kind))
+    ? [facts.wholeCall(first)]
+    : [];
+}
+
+function refusedAtTakeover(facts: Facts): Window[] {
+  const cancel = facts.history.tap.find(isTakeover);
+  return cancel && facts.history.cdrs.some(({ cause }) => cause === 'refused')
+    ? [facts.wholeCall(podOf(cancel))]
+    : [];
+}
+
+function bindingCutOff(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (facts.history.received.length > 0 && !/waited|480/.test(text)) return [];
+  const { registrations } = facts;
+  return (registrations.length > 0 ? [...registrations, entry] : [])
+    .flatMap((each) => facts.faultsAt(podOf(each), [...CUTS, 'siteDeath'], entry.atMs, entry.atMs + 1_000))
     .map(({ pod }) => momentOf(entry, pod));
 }

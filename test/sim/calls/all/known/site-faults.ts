@@ -1,10 +1,11 @@
-import { isRequest, once } from '../../rules/history.ts';
+import { idOf, isRequest, isSameTransaction, once } from '../../rules/history.ts';
 import {
   ACK,
   CDR,
   CUTS,
   during,
   HALF_CALL,
+  LOST_CALL,
   momentOf,
   podOf,
   type Explanation,
@@ -17,34 +18,43 @@ export const SITE_FAULTS = {
   'a call that ends during a cut gets a false or a second CDR': {
     rules: CDR,
     windows: endedDuringCut,
-    rate: 27,
+    rate: 32,
   },
   'a deaf site loses calls that no other site can serve': {
     rules: [ACK, 'a request is answered', 'a session is refreshed in time', ...HALF_CALL],
     windows: deafSiteLostCall,
-    rate: 13,
+    rate: 12,
   },
   'a BYE is not kept until it is answered': {
     rules: [...HALF_CALL, 'a session is refreshed in time', 'a request is answered'],
     windows: byeGivenUp,
-    rate: 11,
-  },
-  'a site without a copy says 481 for a call of a silent site': {
-    rules: ['a request is answered', 'no live call gets a BYE or 481'],
-    windows: deniedElsewhere,
     rate: 8,
   },
+  'a site without a copy says 481 for a call of a silent site': {
+    rules: LOST_CALL,
+    windows: deniedElsewhere,
+    rate: 9,
+  },
   'a site that reaches nobody takes its servers for lost': {
-    rules: [...CDR, ...HALF_CALL, 'no live call gets a BYE or 481', 'a request is answered'],
+    rules: LOST_CALL,
     windows: serverOnlyOutOfReach,
-    rate: 0.3,
+    rate: 1,
+  },
+  'a call that has ended comes back with a site that restarts during a cut': {
+    rules: ['a call has one CDR'],
+    windows: cameBack,
+    rate: 0.5,
   },
 } satisfies Record<string, Explanation>;
 
-/** A pod that has not seen the BYE has taken the call over, or the CDR has waited for a minute. */
+/** A pod that has not seen the BYE has taken the call over, or the pod has written a CDR that it had also passed on. */
 function endedDuringCut(facts: Facts): Window[] {
   const byes = facts.history.tap.filter((entry) => entry.message.method === 'BYE');
-  const long = byes.flatMap((bye) => facts.faultsAt(podOf(bye), CUTS, bye.atMs + 58_000));
+  const [first, second] = facts.history.cdrs.filter(({ status }) => status === 200);
+  const long =
+    second && first.end === second.end
+      ? byes.flatMap((bye) => facts.faultsAt(podOf(bye), CUTS, bye.atMs, bye.atMs + 200))
+      : [];
   return [...long, ...facts.takeoversDuring(CUTS)]
     .filter(({ atMs, untilMs }) => byes.some((bye) => atMs - 200 <= bye.atMs && bye.atMs <= untilMs + 1_000))
     .map(({ pod }) => facts.wholeCall(pod));
@@ -70,21 +80,27 @@ function byeGivenUp(facts: Facts): Window[] {
     .map(({ pod }) => facts.wholeCall(pod));
 }
 
-/** The call was answered while the sites were cut apart. */
+/** A pod has said that by itself during a cut. The call was answered during one, or its site has died. */
 function deniedElsewhere(facts: Facts): Window[] {
   const {
-    history: { answer },
-    run,
-    violation: { entry, text },
+    history: { answer, call, tap },
+    run: { faults, scenario },
   } = facts;
-  if (!answer || !run.scenario.traits.has('sites') || !(text === 'got 481' || entry.message.status === 481))
-    return [];
-  const cuts = run.faults.filter(
-    ({ atMs, kind, untilMs }) =>
-      CUTS.includes(kind) && atMs <= answer.atMs + 200 && answer.atMs <= untilMs + 1_000,
+  const requests = once(tap.filter((each) => idOf(each) !== '' && each.atMs > answer?.atMs));
+  const denial = tap.find(
+    (each) => each.message.status === 481 && requests.some((request) => isSameTransaction(request, each)),
   );
-  return cuts.length > 0
-    ? facts.faultsOnWayOf(entry, [...CUTS, 'siteDeath'], 2_000).map(({ pod }) => momentOf(entry, pod))
+  if (!denial || denial.isSent || !scenario.traits.has('sites') || facts.history.isOverAt(denial.atMs))
+    return [];
+  const deaths = faults.filter(
+    ({ atMs, calls, kind }) => kind === 'siteDeath' && calls.includes(call) && atMs < denial.atMs,
+  );
+  const isApartAt = (nowMs: number): boolean =>
+    faults.some(
+      ({ atMs, kind, untilMs }) => CUTS.includes(kind) && atMs <= nowMs + 200 && nowMs <= untilMs + 1_000,
+    );
+  return isApartAt(denial.atMs) && (deaths.length > 0 || isApartAt(answer.atMs))
+    ? [facts.wholeCall(podOf(denial))]
     : [];
 }
 
@@ -95,4 +111,20 @@ function serverOnlyOutOfReach(facts: Facts): Window[] {
         .faultsAt(podOf(bye), ['offline'], bye.atMs - 2_000, bye.atMs)
         .map(({ pod }) => facts.wholeCall(pod))
     : [];
+}
+
+function cameBack(facts: Facts): Window[] {
+  const {
+    history: { call, cdrs },
+    run: { faults },
+    violation: { entry },
+  } = facts;
+  const isCutAfter = (startMs: number): boolean =>
+    faults.some(
+      ({ atMs, kind, untilMs }) => CUTS.includes(kind) && atMs <= startMs + 3_000 && startMs <= untilMs,
+    );
+  if (cdrs.filter(({ status }) => status === 200).length < 2) return [];
+  return faults
+    .filter(({ calls, kind, untilMs }) => kind === 'siteDeath' && calls.includes(call) && isCutAfter(untilMs))
+    .map(({ pod }) => momentOf(entry, pod));
 }
