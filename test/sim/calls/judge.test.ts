@@ -82,7 +82,7 @@ describe('the judge', () => {
     ],
     ['a new call rings or is refused within seconds', () => wire.with(0, { ...wire[0], atMs: -20_000 })],
     ['an INVITE has one final response', () => [...wire, refusal()]],
-    ['a refused call reaches no callee', () => wire.toSpliced(1, 0, refusal())],
+    ['a refused call reaches no callee', () => wire.toSpliced(1, 0, { ...refusal(), atMs: 0 })],
     [
       'the messages of an endpoint keep their order',
       () => [...without(isDigitAtPbx), ...wire.filter(isDigitAtPbx)],

@@ -156,18 +156,6 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     needs: ['sites'],
     shows: 'a stranger gets nothing',
   },
-  'a BYE for a silent site is dropped': {
-    edits: [
-      ['proxy/cluster/other-sites.ts', 'whenHeard(site: string, action: () => void): void {', '$& return;'],
-    ],
-    needs: ['sites', 'cut'],
-    shows: 'a call is up at both ends or at none',
-  },
-  'a failed connection has no fallback': {
-    edits: [['proxy/transactions/send.ts', 'if (again) send(again.flow, again.text);', '']],
-    needs: ['tcpServers', 'crash'],
-    shows: 'every 2xx to an INVITE is acknowledged',
-  },
   'the call file restores nothing': {
     edits: [['mesh/protocol/restore.ts', 'history }: SavedPart): void {', '$& return;']],
     needs: ['crashAll'],

@@ -98,8 +98,7 @@ export function drawScenario(seed: number): Scenario {
   for (const trait of traits)
     if (!traits.has(NEEDS[trait] ?? trait) || (pods === 1 && FOR_SEVERAL_PODS.includes(trait)))
       traits.delete(trait);
-  if (traits.has('sites')) traits.add('steering');
-  if (traits.has('sites')) traits.add(pick(['cut', 'deaf', 'mute', 'flap'], random()));
+  if (traits.has('sites')) traits.add('steering').add(pick(['cut', 'deaf', 'mute', 'flap'], random()));
   if (traits.has('replacement')) traits.add(pick(['serverDeath', 'serverDrain'], random()));
   // Without its files, nothing is promised for a cluster that is down as a whole.
   if (pods === 1 || traits.has('crashAll')) traits.add('callFile');

@@ -13,6 +13,8 @@ import {
 
 /** The longest stall, the longest slowness, and an election. */
 const PROMPT_MS = 15_000;
+/** Real sockets are read one after the other, so messages that left together may seem to have changed places. */
+const CROSSING_MS = 100;
 
 /** The rules for a call until it is answered. */
 export const SETUP_RULES = {
@@ -72,7 +74,7 @@ function* secondFinals({ invites, received }: History): Generator<Finding> {
 function* ringsAfterRefusal({ answer, outcome, rings, tap }: History): Generator<Finding> {
   if (!outcome || answer) return;
   for (const ring of once(tap.filter(isNewCall)))
-    if (ring.atMs > outcome.atMs && rings.some((each) => isSameTransaction(each, ring)))
+    if (ring.atMs > outcome.atMs + CROSSING_MS && rings.some((each) => isSameTransaction(each, ring)))
       yield [ring, `was sent after the ${outcome.message.status}`];
 }
 

@@ -1,4 +1,11 @@
-import { idOf, isRequest, isSameTransaction, once } from '../../rules/history.ts';
+import {
+  idOf,
+  isRequest,
+  isSameDialog,
+  isSameTransaction,
+  once,
+  type WireEntry,
+} from '../../rules/history.ts';
 import {
   ACK,
   CDR,
@@ -49,6 +56,7 @@ export const SITE_FAULTS = {
 
 /** A pod that has not seen the BYE has taken the call over, or the pod has written a CDR that it had also passed on. */
 function endedDuringCut(facts: Facts): Window[] {
+  if (facts.violation.text.startsWith('has 0')) return [];
   const byes = facts.history.tap.filter((entry) => entry.message.method === 'BYE');
   const [first, second] = facts.history.cdrs.filter(({ status }) => status === 200);
   const long =
@@ -67,16 +75,27 @@ function deafSiteLostCall(facts: Facts): Window[] {
     .map((cut) => during(cut, 0));
 }
 
-/** The dialog that is left has got no BYE, since its pod or site was away when the other one ended, or when its server was replaced. */
+/** The dialog that is left has accepted no BYE, since its pod or site was away when the other one ended, or when its server was replaced. */
 function byeGivenUp(facts: Facts): Window[] {
-  const { attempts, tap } = facts.history;
+  const { attempts, ends, entries, sent } = facts.history;
   const { entry, rule } = facts.violation;
   // A session timer ends such a dialog, with a BYE that no pod expects.
   if (!HALF_CALL.includes(rule) && !(isRequest(entry, 'BYE') && entry.message.get('Reason') !== ''))
     return [];
-  const causes = [...attempts, ...once(tap.filter((entry) => isRequest(entry, 'BYE')))];
+  const isForgotten = (end: WireEntry): boolean =>
+    facts.history.endOf(end) >= facts.run.calmMs ||
+    sent.some((each) => isSameDialog(each, end) && each.message.get('Reason') !== '');
+  const causes = [
+    ...attempts,
+    ...once(entries.filter((each) => isRequest(each, 'BYE') && each.atMs < facts.run.calmMs)),
+  ];
+  if (!ends.some(isForgotten)) return [];
   return causes
-    .flatMap((entry) => facts.faultsOnWayOf(entry, [...CUTS, 'siteDeath'], 1_000))
+    .flatMap((cause) =>
+      facts
+        .faultsOnWayOf(cause, [...CUTS, 'siteDeath'], 1_000)
+        .filter(({ atMs }) => atMs <= cause.atMs + 4_000),
+    )
     .map(({ pod }) => facts.wholeCall(pod));
 }
 
