@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [checks, test demo, package, sipp, bench, api]
+        parts: [checks, test demo, sim, package, sipp, bench, api]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     # The tests use Debian's sipp, baresip, rtpengine, Kamailio, Chromium and pip. They also need ::1, and an init that reaps processes.
