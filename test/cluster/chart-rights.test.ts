@@ -29,8 +29,8 @@ function helm(...args: string[]): Promise<string> {
 }
 
 /** Response of the API server to a request with an operator's ServiceAccount. */
-async function may(account: string, question: string, namespace: string): Promise<string> {
-  const user = `system:serviceaccount:${SYSTEM}:${account}`;
+async function may(account: string, question: string, namespace: string, home = SYSTEM): Promise<string> {
+  const user = `system:serviceaccount:${home}:${account}`;
   const args = ['auth', 'can-i', ...question.split(' '), '-n', namespace, '--as', user];
   return (await kubectl(...args)).stdout.trim();
 }
@@ -143,19 +143,21 @@ test('the role view can read resources, and edit can change them, but not their 
 
 describe('the role for the commands', () => {
   const PROXIES = ['edge-0', 'edge-1'];
+  /** In the operator's namespace, rbac.test.ts would take their requests for those of an operator. */
+  const PEOPLE = 'default';
 
   /** Runs a command as a ServiceAccount. */
   async function rehome(account: string, ...args: string[]): Promise<Ended> {
     const config = JSON.parse(readFileSync(api.address.kubeconfig, 'utf8'));
-    config.users[0].user.token = (await outputOf(kubectl('create', 'token', account, '-n', SYSTEM))).trim();
+    config.users[0].user.token = (await outputOf(kubectl('create', 'token', account, '-n', PEOPLE))).trim();
     const env = { KUBECONFIG: join(folder, account), NODE_OPTIONS: '' };
     writeFileSync(env.KUBECONFIG, JSON.stringify(config));
     return runTool(join(ROOT, 'bin/rehome'), [...args, '-n', OTHER], { env });
   }
 
   async function bind(account: string, role: string, namespace: string): Promise<void> {
-    const subject = `--serviceaccount=${SYSTEM}:${account}`;
-    await outputOf(kubectl('create', 'serviceaccount', account, '-n', SYSTEM));
+    const subject = `--serviceaccount=${PEOPLE}:${account}`;
+    await outputOf(kubectl('create', 'serviceaccount', account, '-n', PEOPLE));
     await outputOf(kubectl('create', 'rolebinding', account, role, subject, '-n', namespace));
   }
 
@@ -174,7 +176,7 @@ describe('the role for the commands', () => {
     // An API server connects to no pod at a loopback address.
     const { stderr } = await rehome('support', 'status');
     expect(stderr).toBe(PROXIES.map((pod) => `${pod}: address not allowed\n`).join(''));
-    expect(await may('tenant', 'get pods --subresource=proxy', SERVED)).toBe('yes');
+    expect(await may('tenant', 'get pods --subresource=proxy', SERVED, PEOPLE)).toBe('yes');
   });
 
   test('has two permissions, and is part of no standard role', async () => {
