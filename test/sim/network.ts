@@ -68,9 +68,9 @@ export class Network {
   readonly #cut = new Set<string>();
 
   /** The pairs whose cut has not broken their stream. */
-readonly #hanging = new Set<string>();
+  readonly #hanging = new Set<string>();
 
-/** The site of each node that has one. */
+  /** The site of each node that has one. */
   readonly sites: Map<string, string> = new Map<string, string>();
   /** The delay between two sites, each way and in addition to that of `conditions`. */
   siteDelayMs: (from: string, to: string) => number = () => 0;
@@ -103,14 +103,14 @@ readonly #hanging = new Set<string>();
   }
 
   /** Like `cut`, but TCP goes on trying: the stream hangs, and neither end learns that the other one has closed it. */
-hang(from: string, to: string): void {
-this.#cut.add(`${from}>${to}`);
-this.#hanging.add(pairOf(from, to));
-}
+  hang(from: string, to: string): void {
+    this.#cut.add(`${from}>${to}`);
+    this.#hanging.add(pairOf(from, to));
+  }
 
-/** Undoes `cut` and `hang`. */
-heal(from: string, to: string): void {
-this.#hanging.delete(pairOf(from, to));
+  /** Undoes `cut` and `hang`. */
+  heal(from: string, to: string): void {
+    this.#hanging.delete(pairOf(from, to));
     this.#cut.delete(`${from}>${to}`);
     const stream = this.#streams.get(pairOf(from, to));
     if (stream !== undefined) this.#deliver(stream, from, to);

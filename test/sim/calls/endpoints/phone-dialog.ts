@@ -200,11 +200,11 @@ export class PhoneDialog {
   }
 
   #conclude(final: SipText | undefined): void {
-if (!final || final.status === 408 || final.status === 481) this.hangUp();
-else if (final.method === 'UPDATE' && final.isSuccess) this.#refreshed(final);
-}
+    if (!final || final.status === 408 || final.status === 481) this.hangUp();
+    else if (final.method === 'UPDATE' && final.isSuccess) this.#refreshed(final);
+  }
 
-#refreshed(success: SipText): void {
+  #refreshed(success: SipText): void {
     this.state.target = uriIn(success.get('Contact'));
     this.#timer.follow(success);
   }
