@@ -1,5 +1,5 @@
-import { object, type ObjectOf } from '../src/schema/schema.ts';
-import { failoverFields } from '../src/schema/failover-settings.ts';
+import { object, type ObjectOf } from '../src/schema/base/schema.ts';
+import { failoverFields } from '../src/schema/config/failover-settings.ts';
 
 /** The default settings of `failover`. Tests that start from them need no change when a setting is added. */
 export const FAILOVER_DEFAULTS: ObjectOf<typeof failoverFields> = defaults();

@@ -1,7 +1,7 @@
 import { formatHostPort } from '../common/host-port.ts';
 import { printable } from '../common/printable.ts';
-import { podNameOf } from '../schema/member-id.ts';
-import type { PodStatus } from '../schema/pod-report.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
+import type { PodStatus } from '../schema/reports/pod-report.ts';
 import { table } from './table.ts';
 
 /** The addresses that pods advertise, and for each listener a line of them that can be pasted into an allow list. */

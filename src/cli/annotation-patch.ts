@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { JsonPatchOperation } from '../kube/api.ts';
 
 /** The patch that sets an annotation of an object, or removes it without a value. */

@@ -1,5 +1,5 @@
-import { LABELS } from '../schema/annotations.ts';
-import { HTTP_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
+import { LABELS } from '../schema/resources/annotations.ts';
+import { HTTP_PORT, PORT_NAMES } from '../schema/resources/pod-ports.ts';
 import { readOfAnyRelease, upgradedReport } from '../compat/reports.ts';
 import { KubeError } from '../kube/api.ts';
 import { PODS } from '../kube/kinds.ts';

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { didYouMean } from '../schema/did-you-mean.ts';
+import { didYouMean } from '../schema/base/did-you-mean.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import type { CommandSpec, OptionSpec } from './command-spec.ts';
 

@@ -1,6 +1,6 @@
 import { SECOND_MS } from '../common/time-units.ts';
-import type { Cdr } from '../schema/cdr.ts';
-import type { CdrsReport } from '../schema/pod-report.ts';
+import type { Cdr } from '../schema/reports/cdr.ts';
+import type { CdrsReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from './list-text.ts';
 import { table, TERMINAL_COLUMNS } from './table.ts';
 

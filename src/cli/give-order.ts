@@ -1,5 +1,5 @@
 import { printable } from '../common/printable.ts';
-import { ORDERS_PAGE, type OrderReceipt, type OrderRequest } from '../schema/orders.ts';
+import { ORDERS_PAGE, type OrderReceipt, type OrderRequest } from '../schema/reports/orders.ts';
 import { PageError, reasonOf, type DirectPod } from './ask-pods.ts';
 import type { ConsoleOutput } from './output.ts';
 

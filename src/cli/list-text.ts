@@ -1,6 +1,6 @@
 import { HOUR_SECONDS, MINUTE_SECONDS } from '../common/time-units.ts';
 import { printable } from '../common/printable.ts';
-import { podNameOf } from '../schema/member-id.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
 
 /** How many entries a pod has, and which of them its answer lists. */
 export interface ListCount {

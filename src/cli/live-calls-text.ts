@@ -1,6 +1,6 @@
 import { printable } from '../common/printable.ts';
-import { podNameOf } from '../schema/member-id.ts';
-import type { DialogReport, DialogsReport, LegReport } from '../schema/pod-report.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
+import type { DialogReport, DialogsReport, LegReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText } from './list-text.ts';
 import { table, TERMINAL_COLUMNS } from './table.ts';
 

@@ -1,7 +1,7 @@
 import { UsageError } from '../runtime/usage-error.ts';
-import type { MoveDestination } from '../schema/call-move.ts';
-import { isPodName, podNameOf } from '../schema/member-id.ts';
-import type { DialogReport, DialogsReport, PodDetails } from '../schema/pod-report.ts';
+import type { MoveDestination } from '../schema/reports/call-move.ts';
+import { isPodName, podNameOf } from '../schema/base/member-id.ts';
+import type { DialogReport, DialogsReport, PodDetails } from '../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from './ask-pods.ts';
 import { hint } from './command-line.ts';
 

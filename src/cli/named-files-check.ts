@@ -1,6 +1,6 @@
-import { DocumentPosition } from '../schema/document-position.ts';
-import type { Problem } from '../schema/problem.ts';
-import type { ProxyConfig } from '../schema/proxy-config.ts';
+import { DocumentPosition } from '../schema/base/document-position.ts';
+import type { Problem } from '../schema/base/problem.ts';
+import type { ProxyConfig } from '../schema/config/proxy-config.ts';
 import { openCredentials } from '../proxy/routes/credential-files.ts';
 import { readAuthorities, readToken } from '../proxy/asking/hook-files.ts';
 import {

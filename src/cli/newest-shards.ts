@@ -1,4 +1,4 @@
-import type { PodStatus, ShardStatus } from '../schema/pod-report.ts';
+import type { PodStatus, ShardStatus } from '../schema/reports/pod-report.ts';
 
 /** Each shard as the pod with the highest epoch reports it; within an epoch, the report of the owner counts. */
 export function newestShards(pods: readonly PodStatus[]): ShardStatus[] {

@@ -1,6 +1,6 @@
 import { printable } from '../common/printable.ts';
-import { podNameOf } from '../schema/member-id.ts';
-import type { PodStatus } from '../schema/pod-report.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
+import type { PodStatus } from '../schema/reports/pod-report.ts';
 import { table } from './table.ts';
 
 const SHORT_DIGEST = 8;

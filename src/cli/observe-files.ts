@@ -1,16 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ControlReport } from '../schema/control.ts';
-import type { DialogShard } from '../schema/dialog-shard.ts';
-import { memberId } from '../schema/member-id.ts';
-import type { KubeObject } from '../schema/object-type.ts';
-import { parseKeyFile } from '../schema/proxy-config-keys.ts';
-import type { MeshKey } from '../schema/proxy-config.ts';
-import type { SipCluster } from '../schema/sip-cluster.ts';
+import type { ControlReport } from '../schema/reports/control.ts';
+import type { DialogShard } from '../schema/resources/dialog-shard.ts';
+import { memberId } from '../schema/base/member-id.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import { parseKeyFile } from '../schema/config/proxy-config-keys.ts';
+import type { MeshKey } from '../schema/config/proxy-config.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import type { ConfigMap, Node, Pod, PodDisruptionBudget, Secret } from '../kube/objects.ts';
 import { observe } from '../operator/observe.ts';
-import { CONTROL_KEYS } from '../reconcile/config-map.ts';
-import { KEY_SECRET } from '../reconcile/key-secret.ts';
-import type { Observed } from '../reconcile/observed.ts';
+import { CONTROL_KEYS } from '../reconcile/config/config-map.ts';
+import { KEY_SECRET } from '../reconcile/config/key-secret.ts';
+import type { Observed } from '../reconcile/views/observed.ts';
 import { objectsIn, parseDocuments } from '../kube/manifest.ts';
 
 /** Namespace of the operator in the installation instructions. */

@@ -4,9 +4,9 @@ import { readTable, type TableFile } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn, type TableRouting } from '../numbers/table-check.ts';
 import { fileAt } from '../numbers/table-files.ts';
 import { withTables } from '../proxy/numbers/numbered-routing.ts';
-import type { NumbersConfig } from '../schema/number-settings.ts';
-import type { Problem } from '../schema/problem.ts';
-import type { RouteConfig } from '../schema/proxy-config.ts';
+import type { NumbersConfig } from '../schema/routing/number-settings.ts';
+import type { Problem } from '../schema/base/problem.ts';
+import type { RouteConfig } from '../schema/config/proxy-config.ts';
 
 /** A config or a spec. */
 type Routing = TableRouting & { readonly routes: readonly RouteConfig[] };

@@ -1,4 +1,4 @@
-import type { Problem } from '../schema/problem.ts';
+import type { Problem } from '../schema/base/problem.ts';
 import { printable } from '../common/printable.ts';
 
 /** A problem as `path: message (FILE:LINE) [CODE]`; without a line, it is one of the file as a whole. */

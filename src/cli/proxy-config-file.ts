@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
-import { cleanSpelling } from '../schema/clean-spelling.ts';
-import type { Parsed, Problem } from '../schema/problem.ts';
-import { parseProxyConfig, type MeshKey, type ProxyConfig } from '../schema/proxy-config.ts';
-import { expandEnvironment, podEnvironment } from '../schema/proxy-config-environment.ts';
-import { keyFileOf, parseKeyFile, type KeySection } from '../schema/proxy-config-keys.ts';
-import { proxySchema } from '../schema/proxy-config-schema.ts';
+import { cleanSpelling } from '../schema/base/clean-spelling.ts';
+import type { Parsed, Problem } from '../schema/base/problem.ts';
+import { parseProxyConfig, type MeshKey, type ProxyConfig } from '../schema/config/proxy-config.ts';
+import { expandEnvironment, podEnvironment } from '../schema/config/proxy-config-environment.ts';
+import { keyFileOf, parseKeyFile, type KeySection } from '../schema/config/proxy-config-keys.ts';
+import { proxySchema } from '../schema/config/proxy-config-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { loadDocuments, loadText } from '../runtime/load-config.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';

@@ -1,6 +1,6 @@
-import { patternsIn } from '../schema/match-settings.ts';
-import type { Problem } from '../schema/problem.ts';
-import type { ProxyConfig, RouteConfig } from '../schema/proxy-config.ts';
+import { patternsIn } from '../schema/routing/match-settings.ts';
+import type { Problem } from '../schema/base/problem.ts';
+import type { ProxyConfig, RouteConfig } from '../schema/config/proxy-config.ts';
 
 /** The heap that a running pod takes for each, with its indexes; measured with Node 24. */
 const BYTES = {

@@ -1,4 +1,4 @@
-import type { MemberStatus, PodStatus, ShardStatus, SiteDrainStatus } from '../schema/pod-report.ts';
+import type { MemberStatus, PodStatus, ShardStatus, SiteDrainStatus } from '../schema/reports/pod-report.ts';
 import { newestShards } from './newest-shards.ts';
 
 /** A site as the pods that were asked see it. */

@@ -1,5 +1,5 @@
-import { podNameOf } from '../schema/member-id.ts';
-import type { PodDetails, TargetReport } from '../schema/pod-report.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
+import type { PodDetails, TargetReport } from '../schema/reports/pod-report.ts';
 
 /** A media relay as all pods see it. */
 export interface RelaySummary {

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 
 /** A kind of resource and its place in the API. */
 export interface ResourceKind<T extends KubeObject = KubeObject> {

@@ -1,5 +1,5 @@
 import { StringDecoder } from 'node:string_decoder';
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { KubeError, type KubeApi, type ObjectRef } from './api.ts';
 import { EVENTS } from './kinds.ts';

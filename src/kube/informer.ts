@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { Clock } from '../runtime/clock.ts';
 import {
   KubeError,

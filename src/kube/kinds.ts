@@ -1,7 +1,7 @@
-import { API_GROUP } from '../schema/api-group.ts';
-import type { DialogShard } from '../schema/dialog-shard.ts';
-import type { KubeObject } from '../schema/object-type.ts';
-import type { SipCluster } from '../schema/sip-cluster.ts';
+import { API_GROUP } from '../schema/resources/api-group.ts';
+import type { DialogShard } from '../schema/resources/dialog-shard.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import type { ResourceKind } from './api.ts';
 import type {
   ConfigMap,

@@ -1,10 +1,10 @@
-import { API_GROUP } from '../schema/api-group.ts';
-import { cleanSpelling } from '../schema/clean-spelling.ts';
-import { dialogShardSchema } from '../schema/dialog-shard.ts';
-import { didYouMean } from '../schema/did-you-mean.ts';
-import type { JsonSchema } from '../schema/json-schema.ts';
-import type { KubeObject } from '../schema/object-type.ts';
-import { sipClusterSchema } from '../schema/sip-cluster-schema.ts';
+import { API_GROUP } from '../schema/resources/api-group.ts';
+import { cleanSpelling } from '../schema/base/clean-spelling.ts';
+import { dialogShardSchema } from '../schema/resources/dialog-shard.ts';
+import { didYouMean } from '../schema/base/did-you-mean.ts';
+import type { JsonSchema } from '../schema/base/json-schema.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import { sipClusterSchema } from '../schema/resources/sip-cluster-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { printable } from '../common/printable.ts';
 import { decodeUnicode, readBounded } from '../runtime/load-config.ts';

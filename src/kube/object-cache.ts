@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { ObjectRef, WatchEvent } from './api.ts';
 
 /** A change of an object. `before` is undefined if it is new, `after` if it was deleted. */

@@ -15,7 +15,7 @@ import type {
   V1Service,
   V1Volume,
 } from '@kubernetes/client-node';
-import type { Json, Resource } from '../schema/object-type.ts';
+import type { Json, Resource } from '../schema/resources/object-type.ts';
 
 export type ContainerStatus = Json<V1ContainerStatus>;
 export type Volume = Json<V1Volume>;

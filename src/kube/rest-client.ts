@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import {
   KubeError,
   type JsonPatchOperation,

@@ -1,5 +1,5 @@
 import { fnv1a } from '../common/fnv.ts';
-import type { NumberLookup, NumberRow } from '../schema/number-settings.ts';
+import type { NumberLookup, NumberRow } from '../schema/routing/number-settings.ts';
 import { dialledIn, keyOf, prefixKeys, withoutLeadingZero } from './number-keys.ts';
 
 /** The first word of the bytes of a table. It changes with their layout, and with `keyOf`. */

@@ -1,11 +1,11 @@
 import { byName } from '../common/by-name.ts';
-import { didYouMean } from '../schema/did-you-mean.ts';
-import { DocumentPosition } from '../schema/document-position.ts';
-import { sourceOf, type NumbersConfig } from '../schema/number-settings.ts';
-import type { Problem } from '../schema/problem.ts';
-import { checkFamilies } from '../schema/proxy-config-checks.ts';
-import { plainTextCauses } from '../schema/secured-target.ts';
-import { checkTransports, type Transported } from '../schema/transport-checks.ts';
+import { didYouMean } from '../schema/base/did-you-mean.ts';
+import { DocumentPosition } from '../schema/base/document-position.ts';
+import { sourceOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
+import type { Problem } from '../schema/base/problem.ts';
+import { checkFamilies } from '../schema/config/proxy-config-checks.ts';
+import { plainTextCauses } from '../schema/routing/secured-target.ts';
+import { checkTransports, type Transported } from '../schema/routing/transport-checks.ts';
 import type { NumberTable } from './number-table.ts';
 import { quoted, TableProblems } from './table-problems.ts';
 

@@ -1,9 +1,9 @@
-import { LABELS } from '../schema/annotations.ts';
-import { API_GROUP } from '../schema/api-group.ts';
-import type { ClusterPolicy } from '../schema/cluster-policy.ts';
-import type { DialogShard } from '../schema/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
-import type { SipCluster } from '../schema/sip-cluster.ts';
+import { LABELS } from '../schema/resources/annotations.ts';
+import { API_GROUP } from '../schema/resources/api-group.ts';
+import type { ClusterPolicy } from '../schema/resources/cluster-policy.ts';
+import type { DialogShard } from '../schema/resources/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import type { ResourceKind, Selection } from '../kube/api.ts';
 import type { Informer } from '../kube/informer.ts';
@@ -18,7 +18,7 @@ import {
   SIP_CLUSTERS,
 } from '../kube/kinds.ts';
 import type { ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, Secret, Service } from '../kube/objects.ts';
-import { KEY_SECRET } from '../reconcile/key-secret.ts';
+import { KEY_SECRET } from '../reconcile/config/key-secret.ts';
 import { Informers, type InformersParts } from './informers.ts';
 import { NodeCache } from './node-cache.ts';
 import type { ClusterObjects } from './observe.ts';

@@ -1,7 +1,7 @@
-import { sipClusterStatusSchema } from '../schema/cluster-status-schema.ts';
-import { lastValidSpec, type SipCluster } from '../schema/sip-cluster.ts';
+import { sipClusterStatusSchema } from '../schema/status/cluster-status-schema.ts';
+import { lastValidSpec, type SipCluster } from '../schema/resources/sip-cluster.ts';
 import { isPlainObject } from '../common/plain-object.ts';
-import { timeOf } from '../reconcile/pod-view.ts';
+import { timeOf } from '../reconcile/views/pod-view.ts';
 import type { OperatorMetrics } from './metrics.ts';
 
 /**

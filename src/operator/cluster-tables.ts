@@ -2,11 +2,11 @@ import type { ConfigMap } from '../kube/objects.ts';
 import { readTable, type ReadTable } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn } from '../numbers/table-check.ts';
 import type { TableVersion } from '../numbers/table-version.ts';
-import type { Observed } from '../reconcile/observed.ts';
+import type { Observed } from '../reconcile/views/observed.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
-import type { DesiredTable } from '../schema/number-settings.ts';
-import type { SipClusterSpec } from '../schema/sip-cluster.ts';
+import type { DesiredTable } from '../schema/routing/number-settings.ts';
+import type { SipClusterSpec } from '../schema/resources/sip-cluster.ts';
 import type { Watched } from './selected-watches.ts';
 import { TableReads } from './table-reads.ts';
 

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { WorkQueue } from '../kube/work-queue.ts';
-import type { ObservedOperator } from '../reconcile/observed.ts';
-import { planAsFollower } from '../reconcile/service-endpoints.ts';
+import type { ObservedOperator } from '../reconcile/views/observed.ts';
+import { planAsFollower } from '../reconcile/network/service-endpoints.ts';
 import type { StepOf } from '../reconcile/step.ts';
 import type { Caches } from './caches.ts';
 import { linkedPods, PodLinks } from './links/pod-links.ts';

@@ -1,6 +1,6 @@
 import type { Server, ServerResponse } from 'node:http';
 import { METRICS_TYPE, TEXT_TYPE } from '../runtime/content-types.ts';
-import type { AddressAndPort } from '../schema/address.ts';
+import type { AddressAndPort } from '../schema/base/address.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../runtime/open-http-server.ts';
 import { sharedWork } from '../runtime/shared-work.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ListOptions, type ResourceKind } from '../kube/api.ts';
 import { Informer, type RelistCause } from '../kube/informer.ts';
 import type { ObjectChange } from '../kube/object-cache.ts';

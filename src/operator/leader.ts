@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
-import type { AddressAndPort } from '../schema/address.ts';
-import { memberId } from '../schema/member-id.ts';
+import type { AddressAndPort } from '../schema/base/address.ts';
+import { memberId } from '../schema/base/member-id.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { WorkQueue } from '../kube/work-queue.ts';
-import { planWithoutCluster } from '../reconcile/ignored-shards.ts';
-import type { Observed } from '../reconcile/observed.ts';
-import { highestEpochs } from '../reconcile/roster-view.ts';
+import { planWithoutCluster } from '../reconcile/shards/ignored-shards.ts';
+import type { Observed } from '../reconcile/views/observed.ts';
+import { highestEpochs } from '../reconcile/views/roster-view.ts';
 import type { Plan } from '../reconcile/step.ts';
 import type { Caches } from './caches.ts';
 import { PodLinks } from './links/pod-links.ts';

@@ -1,7 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import type { KubeObject } from '../schema/object-type.ts';
-import { API_VERSION } from '../schema/sip-cluster.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 import type { ApiAccess } from '../kube/credentials/access.ts';
 import { findAccess } from '../kube/credentials/find-access.ts';
 import { KubeconfigError } from '../kube/credentials/kubeconfig.ts';

@@ -1,11 +1,11 @@
-import { issuedList } from '../reconcile/site-list.ts';
-import { memberId } from '../schema/member-id.ts';
-import type { ObjectMeta } from '../schema/object-type.ts';
-import type { MeshKey } from '../schema/proxy-config.ts';
+import { issuedList } from '../reconcile/sites/site-list.ts';
+import { memberId } from '../schema/base/member-id.ts';
+import type { ObjectMeta } from '../schema/resources/object-type.ts';
+import type { MeshKey } from '../schema/config/proxy-config.ts';
 import { specDeprecations } from '../compat/stored/warnings.ts';
 import { KubeError } from '../kube/api.ts';
-import { KEY_RINGS, KEY_SECRET } from '../reconcile/key-secret.ts';
-import type { IssuedList, KeyRingName, Observed, ObservedOperator } from '../reconcile/observed.ts';
+import { KEY_RINGS, KEY_SECRET } from '../reconcile/config/key-secret.ts';
+import type { IssuedList, KeyRingName, Observed, ObservedOperator } from '../reconcile/views/observed.ts';
 import { eventStep, type EventSubject, type Plan, type Step } from '../reconcile/step.ts';
 import { ClusterTables } from './cluster-tables.ts';
 import { ContestedObjects } from './contested-objects.ts';

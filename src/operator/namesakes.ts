@@ -1,5 +1,5 @@
-import { LABELS } from '../schema/annotations.ts';
-import type { KubeObject } from '../schema/object-type.ts';
+import { LABELS } from '../schema/resources/annotations.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import { KubeError, type KubeApi } from '../kube/api.ts';
 import type { Step } from '../reconcile/step.ts';
 import type { ClusterObjects } from './observe.ts';

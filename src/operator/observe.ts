@@ -1,10 +1,14 @@
-import { ANNOTATIONS } from '../schema/annotations.ts';
-import { checkClusterPolicy, type ClusterPolicy } from '../schema/cluster-policy.ts';
-import { checkDialogShardName, parseDialogShardSpec, type DialogShard } from '../schema/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../schema/object-type.ts';
-import { parsedSpec, parsedSpecInForce } from '../schema/parsed-specs.ts';
-import { MESH_PORT, PORT_NAMES } from '../schema/pod-ports.ts';
-import type { Parsed } from '../schema/problem.ts';
+import { ANNOTATIONS } from '../schema/resources/annotations.ts';
+import { checkClusterPolicy, type ClusterPolicy } from '../schema/resources/cluster-policy.ts';
+import {
+  checkDialogShardName,
+  parseDialogShardSpec,
+  type DialogShard,
+} from '../schema/resources/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
+import { parsedSpec, parsedSpecInForce } from '../schema/resources/parsed-specs.ts';
+import { MESH_PORT, PORT_NAMES } from '../schema/resources/pod-ports.ts';
+import type { Parsed } from '../schema/base/problem.ts';
 import {
   checkSipClusterChange,
   checkSipClusterLength,
@@ -12,7 +16,7 @@ import {
   checkSipClusterPods,
   type SipCluster,
   type SipClusterSpec,
-} from '../schema/sip-cluster.ts';
+} from '../schema/resources/sip-cluster.ts';
 import { DEPRECATED_CLUSTER_FIELDS, DEPRECATED_SHARD_FIELDS } from '../compat/stored/deprecated-fields.ts';
 import { upgraded } from '../compat/stored/field-upgrade.ts';
 import {
@@ -36,8 +40,8 @@ import {
   type ObservedPod,
   type ObservedService,
   type ObservedShard,
-} from '../reconcile/observed.ts';
-import { TAKEN_OUT } from '../reconcile/service-endpoints.ts';
+} from '../reconcile/views/observed.ts';
+import { TAKEN_OUT } from '../reconcile/network/service-endpoints.ts';
 import type { LinkView } from './links/pod-link.ts';
 import { podTrouble, whyUnschedulable } from './pod-trouble.ts';
 import type { Watched } from './selected-watches.ts';

@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
-import type { AddressAndPort } from '../schema/address.ts';
-import type { ClusterPolicy } from '../schema/cluster-policy.ts';
-import type { KubeObject } from '../schema/object-type.ts';
+import type { AddressAndPort } from '../schema/base/address.ts';
+import type { ClusterPolicy } from '../schema/resources/cluster-policy.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { KubeApi, ResourceKind } from '../kube/api.ts';
 import { DIALOG_SHARDS, PODS, SIP_CLUSTERS } from '../kube/kinds.ts';
 import { LeaderElection } from '../kube/leader-election.ts';
-import type { Observed } from '../reconcile/observed.ts';
+import type { Observed } from '../reconcile/views/observed.ts';
 import { plan as makePlan } from '../reconcile/plan.ts';
 import type { Plan } from '../reconcile/step.ts';
 import { Caches } from './caches.ts';

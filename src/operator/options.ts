@@ -1,7 +1,7 @@
 import { isLogLevel, LOG_LEVELS } from '../common/log-levels.ts';
-import { parseHostPort, type AddressAndPort } from '../schema/address.ts';
-import { parseClusterPolicy, type ClusterPolicy } from '../schema/cluster-policy.ts';
-import { HTTP_PORT, MESH_PORT } from '../schema/pod-ports.ts';
+import { parseHostPort, type AddressAndPort } from '../schema/base/address.ts';
+import { parseClusterPolicy, type ClusterPolicy } from '../schema/resources/cluster-policy.ts';
+import { HTTP_PORT, MESH_PORT } from '../schema/resources/pod-ports.ts';
 import { formatHostPort } from '../common/host-port.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { ResourceKind } from '../kube/api.ts';
 
 /** Whether the cache of a kind is at least as new as a resourceVersion. */

@@ -1,5 +1,5 @@
-import { controlReportSchema, type ControlReport } from '../schema/control.ts';
-import type { Observed } from '../reconcile/observed.ts';
+import { controlReportSchema, type ControlReport } from '../schema/reports/control.ts';
+import type { Observed } from '../reconcile/views/observed.ts';
 import type { LinkView } from './links/pod-link.ts';
 import type { ClusterObjects } from './observe.ts';
 

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '../kube/objects.ts';
-import type { ObservedPod } from '../reconcile/observed.ts';
+import type { ObservedPod } from '../reconcile/views/observed.ts';
 
 /** A message of the scheduler may list all nodes. */
 const MAX_LENGTH = 300;

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../schema/object-type.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { ResourceKind, Selection } from '../kube/api.ts';
 import { Informer } from '../kube/informer.ts';
 import type { InformersParts } from './informers.ts';

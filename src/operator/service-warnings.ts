@@ -1,8 +1,8 @@
 import type { InformersParts } from './informers.ts';
 import { EVENTS } from '../kube/kinds.ts';
 import type { KubeEvent, Service } from '../kube/objects.ts';
-import { isPendingLoadBalancer } from '../reconcile/load-balancers.ts';
-import { timeOf } from '../reconcile/pod-view.ts';
+import { isPendingLoadBalancer } from '../reconcile/status/load-balancers.ts';
+import { timeOf } from '../reconcile/views/pod-view.ts';
 import { SelectedWatches } from './selected-watches.ts';
 
 /** The message of a provider may have a whole response of its API. */

@@ -1,10 +1,10 @@
 import type { Secret } from '../kube/objects.ts';
-import { KEY_RINGS } from '../reconcile/key-secret.ts';
-import type { KeyRingName, ObservedCluster } from '../reconcile/observed.ts';
-import { parseKeyFile } from '../schema/proxy-config-keys.ts';
-import type { MeshKey } from '../schema/proxy-config.ts';
-import { parsedSpecInForce } from '../schema/parsed-specs.ts';
-import type { SipCluster } from '../schema/sip-cluster.ts';
+import { KEY_RINGS } from '../reconcile/config/key-secret.ts';
+import type { KeyRingName, ObservedCluster } from '../reconcile/views/observed.ts';
+import { parseKeyFile } from '../schema/config/proxy-config-keys.ts';
+import type { MeshKey } from '../schema/config/proxy-config.ts';
+import { parsedSpecInForce } from '../schema/resources/parsed-specs.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import type { Watched } from './selected-watches.ts';
 import { keysIn } from './steps/key-secret.ts';
 

@@ -1,6 +1,6 @@
 import { isPlainObject } from '../common/plain-object.ts';
-import { lastValidSpec, type SipCluster } from '../schema/sip-cluster.ts';
-import { numbers } from '../schema/number-settings.ts';
+import { lastValidSpec, type SipCluster } from '../schema/resources/sip-cluster.ts';
+import { numbers } from '../schema/routing/number-settings.ts';
 
 /** Cached results. The caches replace objects and never change them. */
 const known = new WeakMap<SipCluster, ReadonlySet<string>>();

@@ -1,6 +1,6 @@
-import { parsedSpec, parsedSpecInForce } from '../schema/parsed-specs.ts';
-import type { SipCluster } from '../schema/sip-cluster.ts';
-import { serviceKey } from '../reconcile/target-addresses.ts';
+import { parsedSpec, parsedSpecInForce } from '../schema/resources/parsed-specs.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
+import { serviceKey } from '../reconcile/config/target-addresses.ts';
 
 /** The Services of a cluster's targets, as `namespace/name`. */
 interface Services {

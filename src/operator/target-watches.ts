@@ -1,6 +1,6 @@
-import type { KubeObject } from '../schema/object-type.ts';
-import { ANNOTATIONS } from '../schema/annotations.ts';
-import type { SipCluster } from '../schema/sip-cluster.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import { ANNOTATIONS } from '../schema/resources/annotations.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import type { Selection } from '../kube/api.ts';
 import { ENDPOINT_SLICES, PODS, SERVICES } from '../kube/kinds.ts';
 import type { EndpointSlice, Pod, Service } from '../kube/objects.ts';

@@ -1,23 +1,23 @@
 import type { V1PodDisruptionBudget } from '@kubernetes/client-node';
-import { LABELS } from '../schema/annotations.ts';
-import type { DialogShard } from '../schema/dialog-shard.ts';
-import type { Resource } from '../schema/object-type.ts';
-import { numberedShards } from '../schema/shard-names.ts';
-import { API_VERSION } from '../schema/sip-cluster.ts';
-import { configMap, SHARED_CONFIG, type StartShard } from './config-map.ts';
+import { LABELS } from '../schema/resources/annotations.ts';
+import type { DialogShard } from '../schema/resources/dialog-shard.ts';
+import type { Resource } from '../schema/resources/object-type.ts';
+import { numberedShards } from '../schema/base/shard-names.ts';
+import { API_VERSION } from '../schema/resources/sip-cluster.ts';
+import { configMap, SHARED_CONFIG, type StartShard } from './config/config-map.ts';
 import { isEqual } from './equal.ts';
-import { isLost } from './evidence.ts';
-import { withFormerNames } from './former-names.ts';
-import { foreignObjects } from './foreign-objects.ts';
-import type { Assignment, AssignablePods } from './assignment.ts';
-import { networkSteps } from './network.ts';
+import { isLost } from './views/evidence.ts';
+import { withFormerNames } from './network/former-names.ts';
+import { foreignObjects } from './views/foreign-objects.ts';
+import type { Assignment, AssignablePods } from './shards/assignment.ts';
+import { networkSteps } from './network/network.ts';
 import { compareText } from './order.ts';
 import { ownedMetadata } from './owner.ts';
-import { isInMinority } from './site-reports.ts';
-import { possibleStandbys } from './standbys.ts';
+import { isInMinority } from './sites/site-reports.ts';
+import { possibleStandbys } from './shards/standbys.ts';
 import { eventStep, type Step } from './step.ts';
-import { areTargetsPending, targetsAtStart } from './target-addresses.ts';
-import type { World } from './world.ts';
+import { areTargetsPending, targetsAtStart } from './config/target-addresses.ts';
+import type { World } from './views/world.ts';
 
 /** Creates or corrects the ConfigMap, the Services, the NetworkPolicy and the DialogShards of the cluster. */
 export function objectSteps(world: World): Step[] {

@@ -1,4 +1,4 @@
-import type { ControlState } from '../schema/control.ts';
+import type { ControlState } from '../schema/reports/control.ts';
 import { fnv1a } from '../common/fnv.ts';
 import { memoised } from '../common/memoised.ts';
 

@@ -1,6 +1,6 @@
-import { LABELS } from '../schema/annotations.ts';
-import type { KubeObject, ObjectMeta, OwnerReference } from '../schema/object-type.ts';
-import { API_VERSION } from '../schema/sip-cluster.ts';
+import { LABELS } from '../schema/resources/annotations.ts';
+import type { KubeObject, ObjectMeta, OwnerReference } from '../schema/resources/object-type.ts';
+import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 
 /** The cluster as one of several owners of an object, which Kubernetes deletes with the last of them. */
 export function ownerReference({ name, uid = '' }: ObjectMeta): OwnerReference {

@@ -1,7 +1,7 @@
-import { ANNOTATIONS } from '../schema/annotations.ts';
-import { publishedDueAtMs } from './address-changes.ts';
-import type { ConditionView } from './cluster-conditions.ts';
-import { clusterEvents, rosterEvents } from './cluster-events.ts';
+import { ANNOTATIONS } from '../schema/resources/annotations.ts';
+import { publishedDueAtMs } from './network/address-changes.ts';
+import type { ConditionView } from './status/cluster-conditions.ts';
+import { clusterEvents, rosterEvents } from './status/cluster-events.ts';
 import { budgetSteps, objectSteps } from './cluster-objects.ts';
 import {
   clusterStatus,
@@ -9,33 +9,33 @@ import {
   deletingStatus,
   rejectedClusterStatus,
   type ClusterStatus,
-} from './cluster-status.ts';
-import { newPodDueAtMs } from './node-drain.ts';
-import { disagreementDueAtMs, orphanedVoters, orphansDueAtMs, lostDueAtMs } from './evidence.ts';
-import { withoutForeign } from './foreign-objects.ts';
-import type { Assignment, AssignablePods } from './assignment.ts';
-import { podsBehindRouting, withFormerRouting, type OldPod } from './held-routing.ts';
-import { keySteps, rotationDueAtMs } from './key-rotation.ts';
-import { gapDueAtMs } from './lease-gap.ts';
-import { lossesDueAtMs } from './lost-calls.ts';
-import { podsToDrain } from './pods-to-drain.ts';
-import { planMoves, settledAtMs, type Move } from './moves.ts';
-import type { Observed } from './observed.ts';
-import { planOwners, findCandidates } from './placement.ts';
-import { creationSteps, failedDueAtMs } from './pod-creation.ts';
-import { deletionDueAtMs, deletionSteps } from './pod-deletion.ts';
-import { planStates } from './pod-state.ts';
-import { rejectionPlan } from './ignored-shards.ts';
-import { planRelocation, relocationDueAtMs, relocationSteps } from './relocation.ts';
-import { rolloutDueAtMs } from './rollout-condition.ts';
-import { planRoster, storeSteps } from './rosters.ts';
-import { planEndpoints } from './service-endpoints.ts';
-import { shardEvents } from './shard-events.ts';
-import { shardStatus, decideShardWrite } from './shard-status.ts';
-import { siteDueTimes } from './site-conditions.ts';
-import { placeStandbys } from './standbys.ts';
+} from './status/cluster-status.ts';
+import { newPodDueAtMs } from './pods/node-drain.ts';
+import { disagreementDueAtMs, orphanedVoters, orphansDueAtMs, lostDueAtMs } from './views/evidence.ts';
+import { withoutForeign } from './views/foreign-objects.ts';
+import type { Assignment, AssignablePods } from './shards/assignment.ts';
+import { podsBehindRouting, withFormerRouting, type OldPod } from './config/held-routing.ts';
+import { keySteps, rotationDueAtMs } from './config/key-rotation.ts';
+import { gapDueAtMs } from './views/lease-gap.ts';
+import { lossesDueAtMs } from './status/lost-calls.ts';
+import { podsToDrain } from './pods/pods-to-drain.ts';
+import { planMoves, settledAtMs, type Move } from './shards/moves.ts';
+import type { Observed } from './views/observed.ts';
+import { planOwners, findCandidates } from './shards/placement.ts';
+import { creationSteps, failedDueAtMs } from './pods/pod-creation.ts';
+import { deletionDueAtMs, deletionSteps } from './pods/pod-deletion.ts';
+import { planStates } from './config/pod-state.ts';
+import { rejectionPlan } from './shards/ignored-shards.ts';
+import { planRelocation, relocationDueAtMs, relocationSteps } from './pods/relocation.ts';
+import { rolloutDueAtMs } from './status/rollout-condition.ts';
+import { planRoster, storeSteps } from './shards/rosters.ts';
+import { planEndpoints } from './network/service-endpoints.ts';
+import { shardEvents } from './status/shard-events.ts';
+import { shardStatus, decideShardWrite } from './status/shard-status.ts';
+import { siteDueTimes } from './sites/site-conditions.ts';
+import { placeStandbys } from './shards/standbys.ts';
 import { eventStep, type Plan, type Step } from './step.ts';
-import { rejection, specInForce, viewWorld, type SpecInForce, type World } from './world.ts';
+import { rejection, specInForce, viewWorld, type SpecInForce, type World } from './views/world.ts';
 
 /**
  * Plans the next steps for one cluster, in this order: the spec in force, the pods to drain, the roster, the owner of each shard, the

@@ -1,9 +1,9 @@
-import type { ControlState } from '../schema/control.ts';
-import type { DialogShardStatus } from '../schema/dialog-shard.ts';
-import { eventTypeOf, type EventReason } from '../schema/event-reasons.ts';
-import type { KubeObject } from '../schema/object-type.ts';
-import type { SipClusterStatus } from '../schema/sip-cluster.ts';
-import type { KeyRingName } from './observed.ts';
+import type { ControlState } from '../schema/reports/control.ts';
+import type { DialogShardStatus } from '../schema/resources/dialog-shard.ts';
+import { eventTypeOf, type EventReason } from '../schema/status/event-reasons.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import type { SipClusterStatus } from '../schema/resources/sip-cluster.ts';
+import type { KeyRingName } from './views/observed.ts';
 
 /** The step that writes an Event; its note is also the reason of the step. */
 export function eventStep(about: EventSubject, eventReason: EventReason, note: string): StepOf<'event'> {

@@ -1,4 +1,4 @@
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
 import { DIALOG_SHARDS } from '../../src/kube/kinds.ts';
 import type { DemoCluster } from '../../workbench/demo/demo-cluster.ts';
 

@@ -1,4 +1,4 @@
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
 import { DemoCluster } from '../../workbench/demo/demo-cluster.ts';
 import { look, ownedBy, podAt, stayingPods, untilSettled } from '../../workbench/demo/demo-view.ts';
 import { freeNetwork } from '../../workbench/free-network.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { PodDetails } from '../../src/schema/pod-report.ts';
+import type { PodDetails } from '../../src/schema/reports/pod-report.ts';
 import type { AgentCaller } from '../../workbench/agents/agent-caller.ts';
 import { AgentFarm } from '../../workbench/agents/agent-farm.ts';
 import { freeNetwork } from '../../workbench/free-network.ts';

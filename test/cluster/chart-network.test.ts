@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import type { SipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import { networkPolicy } from '../../src/reconcile/network.ts';
-import { podObject } from '../../src/reconcile/pod-template.ts';
+import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import type { SipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import { networkPolicy } from '../../src/reconcile/network/network.ts';
+import { podObject } from '../../src/reconcile/pods/pod-template.ts';
 import { HELM, objectsIn, outputOf, runTool, type Rendered } from './chart-tools.ts';
 import {
   isLetIn,

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { ObjectMeta } from '../../src/schema/object-type.ts';
-import { checkSipClusterName, parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import type { SipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import { networkPolicy } from '../../src/reconcile/network.ts';
+import type { ObjectMeta } from '../../src/schema/resources/object-type.ts';
+import { checkSipClusterName, parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import type { SipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import { networkPolicy } from '../../src/reconcile/network/network.ts';
 import { HELM, objectsIn, outputOf, runTool, type Ended, type Rendered } from './chart-tools.ts';
 import { MEDIA_RELAYS, VALUES_CASES, type ValuesCase } from './chart-values.ts';
 

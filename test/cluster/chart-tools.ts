@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { parseAllDocuments } from 'yaml';
-import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import { ROOT } from '../repo/repository.ts';
 
 /** From PATH by default. */

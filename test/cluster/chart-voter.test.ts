@@ -1,8 +1,8 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { rosterOf } from '../../src/schema/cluster-sites.ts';
-import { parseProxyConfig } from '../../src/schema/proxy-config.ts';
-import { expandEnvironment } from '../../src/schema/proxy-config-environment.ts';
+import { rosterOf } from '../../src/schema/resources/cluster-sites.ts';
+import { parseProxyConfig } from '../../src/schema/config/proxy-config.ts';
+import { expandEnvironment } from '../../src/schema/config/proxy-config-environment.ts';
 import { HELM, objectsIn, outputOf, runTool, type Ended, type Rendered } from './chart-tools.ts';
 import { SITES } from './chart-values.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { NODES, PODS, SERVICES, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
-import type { SipClusterStatus } from '../../src/schema/sip-cluster.ts';
+import type { SipClusterStatus } from '../../src/schema/resources/sip-cluster.ts';
 import { podAt } from '../../workbench/demo/demo-view.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { until } from '../../workbench/until.ts';

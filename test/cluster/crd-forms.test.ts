@@ -3,11 +3,11 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../src/schema/crd.ts';
-import { parseDialogShardSpec } from '../../src/schema/dialog-shard.ts';
-import type { Parsed, Problem } from '../../src/schema/problem.ts';
-import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
+} from '../../src/schema/resources/crd.ts';
+import { parseDialogShardSpec } from '../../src/schema/resources/dialog-shard.ts';
+import type { Parsed, Problem } from '../../src/schema/base/problem.ts';
+import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import type { StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
 import { KubeError } from '../../src/kube/api.ts';
 import { HttpTransport } from '../../src/kube/http-transport.ts';
 import { ChartApi } from './chart-api.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../src/schema/object-type.ts';
-import type { Condition } from '../../src/schema/status-schema.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
+import type { Condition } from '../../src/schema/status/status-schema.ts';
 import { MAX_EPOCH } from '../../src/common/epoch.ts';
 import { ChartApi } from './chart-api.ts';
 import { outputOf, type Ended } from './chart-tools.ts';

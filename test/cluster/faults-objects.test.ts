@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
 import { TALK_ENDS } from '../../workbench/phones/talk.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { nightlyTest } from '../nightly.ts';

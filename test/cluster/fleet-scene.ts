@@ -1,5 +1,5 @@
 import { afterAll, beforeAll } from '@jest/globals';
-import type { SipClusterSpec } from '../../src/schema/sip-cluster.ts';
+import type { SipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import type { TalkCall } from '../../workbench/phones/talk.ts';
 import { until } from '../../workbench/until.ts';

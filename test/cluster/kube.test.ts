@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import type { KubeApi, ResourceKind } from '../../src/kube/api.ts';
 import * as kinds from '../../src/kube/kinds.ts';
 import { until } from '../../workbench/until.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { SipCluster } from '../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import { EVENTS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { nightlyDescribe } from '../nightly.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { SipCluster } from '../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import { podAt } from '../../workbench/demo/demo-view.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { until } from '../../workbench/until.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import type { ResourceKind } from '../../src/kube/api.ts';
 import {
   CONFIG_MAPS,

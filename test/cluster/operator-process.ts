@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { HTTP_PORT } from '../../src/schema/pod-ports.ts';
+import { HTTP_PORT } from '../../src/schema/resources/pod-ports.ts';
 import { until } from '../../workbench/until.ts';
 import { ROOT } from '../repo/repository.ts';
 

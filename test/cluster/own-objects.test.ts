@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import { NETWORK_POLICIES, PODS } from '../../src/kube/kinds.ts';
 import { isRejection } from '../../src/operator/rejected-pods.ts';
 import { createPod } from '../../src/operator/steps/objects.ts';

@@ -1,5 +1,5 @@
-import { wordsOf } from '../../src/schema/any-case.ts';
-import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
+import { wordsOf } from '../../src/schema/base/any-case.ts';
+import type { StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
 
 type Path = readonly (string | number)[];
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ENDPOINT_SLICES, SERVICES } from '../../src/kube/kinds.ts';
 import type { EndpointSlice } from '../../src/kube/objects.ts';
-import type { PodDetails } from '../../src/schema/pod-report.ts';
+import type { PodDetails } from '../../src/schema/reports/pod-report.ts';
 import { until } from '../../workbench/until.ts';
 import { nightlyDescribe } from '../nightly.ts';
 import { NAMESPACE } from './cluster-fleet.ts';

@@ -1,5 +1,5 @@
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
-import type { SipCluster } from '../../src/schema/sip-cluster.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
+import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import { isWhole, ownedBy, stayingPods, type DemoView } from '../../workbench/demo/demo-view.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';

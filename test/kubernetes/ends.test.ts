@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import { until } from '../../workbench/until.ts';
 import { CLUSTER, E2eCluster } from './e2e-cluster.ts';
 import { helm, kubectl, kubectlWith, listObjects, tryKubectl } from './kubectl.ts';

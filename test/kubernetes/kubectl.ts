@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../src/schema/object-type.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import { mustRun, runCommand, type CommandResult } from './run-command.ts';
 import { readSettings } from './settings.ts';
 

@@ -1,19 +1,19 @@
 import { describe, expect, test } from '@jest/globals';
-import { controlStateText, parseControlState } from '../../src/schema/control.ts';
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
-import { parseProxyConfig } from '../../src/schema/proxy-config.ts';
-import { expandEnvironment } from '../../src/schema/proxy-config-environment.ts';
-import type { SipCluster } from '../../src/schema/sip-cluster.ts';
+import { controlStateText, parseControlState } from '../../src/schema/reports/control.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
+import { parseProxyConfig } from '../../src/schema/config/proxy-config.ts';
+import { expandEnvironment } from '../../src/schema/config/proxy-config-environment.ts';
+import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import { observeFiles } from '../../src/cli/observe-files.ts';
 import type { KubeApi } from '../../src/kube/api.ts';
 import type { ConfigMap, Secret } from '../../src/kube/objects.ts';
 import { SigningKeys } from '../../src/operator/links/signing-keys.ts';
 import { keysIn } from '../../src/operator/steps/key-secret.ts';
 import { readVoteRecord, voteRecordName } from '../../src/operator/vote/vote-objects.ts';
-import { KEY_RINGS, KEY_SECRET } from '../../src/reconcile/key-secret.ts';
-import { targetsOfPods } from '../../src/reconcile/target-addresses.ts';
-import { specInForce, viewWorld } from '../../src/reconcile/world.ts';
-import { unknownFields } from '../../src/schema/understanding.ts';
+import { KEY_RINGS, KEY_SECRET } from '../../src/reconcile/config/key-secret.ts';
+import { targetsOfPods } from '../../src/reconcile/config/target-addresses.ts';
+import { specInForce, viewWorld } from '../../src/reconcile/views/world.ts';
+import { unknownFields } from '../../src/schema/reports/understanding.ts';
 import type { ClusterRecording } from './local-cluster.ts';
 import { recorded, RELEASES, releasesWith } from './recordings.ts';
 

@@ -1,5 +1,5 @@
 import { REFUSAL_RULES } from '../../src/proxy/base/refusal-rules.ts';
-import { CDR_CAUSES, cdrSchema, type Cdr } from '../../src/schema/cdr.ts';
+import { CDR_CAUSES, cdrSchema, type Cdr } from '../../src/schema/reports/cdr.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 

@@ -1,12 +1,12 @@
-import { wordsOf } from '../../src/schema/any-case.ts';
+import { wordsOf } from '../../src/schema/base/any-case.ts';
 import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../src/schema/crd.ts';
-import { DIALLED } from '../../src/schema/rewrite-settings.ts';
-import { NEEDS_QUOTES } from '../../src/schema/schema-value.ts';
-import type { StructuralSchema } from '../../src/schema/structural-schema.ts';
+} from '../../src/schema/resources/crd.ts';
+import { DIALLED } from '../../src/schema/routing/rewrite-settings.ts';
+import { NEEDS_QUOTES } from '../../src/schema/base/schema-value.ts';
+import type { StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
 import { chartReadme } from './chart-readme.ts';
 import { crdFilesIn } from './crd-files.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { sipClusterSchema } from '../../src/schema/sip-cluster-schema.ts';
+import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
 import { chartValues } from './chart-readme.ts';
 import { readFile } from './repository.ts';
 

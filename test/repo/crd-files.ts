@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { dialogShardDefinition, sipClusterDefinition } from '../../src/schema/crd.ts';
+import { dialogShardDefinition, sipClusterDefinition } from '../../src/schema/resources/crd.ts';
 
 type Files = Readonly<Record<string, () => string>>;
 

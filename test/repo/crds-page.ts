@@ -2,8 +2,8 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../src/schema/crd.ts';
-import { boundsText, type StructuralSchema } from '../../src/schema/structural-schema.ts';
+} from '../../src/schema/resources/crd.ts';
+import { boundsText, type StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 

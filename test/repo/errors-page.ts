@@ -1,5 +1,5 @@
-import { CONTROL_CODES } from '../../src/schema/control-codes.ts';
-import { PROBLEM_CODES } from '../../src/schema/problem.ts';
+import { CONTROL_CODES } from '../../src/schema/reports/control-codes.ts';
+import { PROBLEM_CODES } from '../../src/schema/base/problem.ts';
 import { markdownTable } from './markdown.ts';
 import { readFile } from './repository.ts';
 

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { CONTROL_CODES } from '../../src/schema/control-codes.ts';
+import { CONTROL_CODES } from '../../src/schema/reports/control-codes.ts';
 import { firstCells } from './markdown.ts';
 import { ROOT, readFile } from './repository.ts';
 

@@ -40,7 +40,7 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'problems of a document',
-    constant: ['schema/document-position.ts', 'MAX_PROBLEMS'],
+    constant: ['schema/base/document-position.ts', 'MAX_PROBLEMS'],
     beyond: 'Further ones are not reported.',
   },
   {

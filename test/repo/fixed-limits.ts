@@ -142,7 +142,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'ConfigMaps of a table, each of which Kubernetes limits to 1 MiB',
-      constant: ['schema/number-settings.ts', 'MAX_CONFIG_MAPS'],
+      constant: ['schema/routing/number-settings.ts', 'MAX_CONFIG_MAPS'],
       beyond: 'The spec is refused.',
     },
   ],
@@ -154,7 +154,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'weight of an address of a target',
-      constant: ['schema/target-address.ts', 'MAX_WEIGHT'],
+      constant: ['schema/routing/target-address.ts', 'MAX_WEIGHT'],
       beyond: 'The config is refused.',
     },
     {
@@ -350,17 +350,17 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'characters of the spec of a SipCluster, as JSON',
-      constant: ['schema/sip-cluster.ts', 'MAX_SPEC_LENGTH'],
+      constant: ['schema/resources/sip-cluster.ts', 'MAX_SPEC_LENGTH'],
       beyond: 'The spec is rejected.',
     },
     {
       what: 'characters of routes, targets and sources in the ConfigMap of the pods, once more for each pod in `advertise.map`',
-      constant: ['reconcile/config-map.ts', 'MAX_LISTS_LENGTH'],
+      constant: ['reconcile/config/config-map.ts', 'MAX_LISTS_LENGTH'],
       beyond: 'Pods get them only from the operator, and from their saved state after a restart.',
     },
     {
       what: 'characters of the name of a SipCluster',
-      constant: ['schema/sip-cluster.ts', 'MAX_CLUSTER_NAME_LENGTH'],
+      constant: ['schema/resources/sip-cluster.ts', 'MAX_CLUSTER_NAME_LENGTH'],
       beyond: 'The SipCluster is rejected.',
     },
   ],

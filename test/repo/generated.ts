@@ -1,5 +1,5 @@
-import { hookAnswerSchema, hookRequestSchema } from '../../src/schema/hook-messages.ts';
-import { proxySchema } from '../../src/schema/proxy-config-schema.ts';
+import { hookAnswerSchema, hookRequestSchema } from '../../src/schema/routing/hook-messages.ts';
+import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
 import { DEPRECATED_SETTINGS } from '../../src/compat/stored/deprecated-fields.ts';
 import { withDeprecated } from '../../src/compat/stored/field-upgrade.ts';
 import { CHART_FILES } from './chart-files.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
-import { fieldsOf } from '../../src/schema/field-names.ts';
-import { sipClusterSchema } from '../../src/schema/sip-cluster-schema.ts';
+import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import { fieldsOf } from '../../src/schema/base/field-names.ts';
+import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
 import { chartValues } from './chart-readme.ts';
 import { readFile } from './repository.ts';
 

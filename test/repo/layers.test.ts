@@ -37,7 +37,7 @@ const FOLDERS = Object.keys(MAY_IMPORT);
 const PURE = ['common', 'sip', 'dialog', 'mesh/protocol', 'rehoming', 'replacement', 'schema', 'reconcile'];
 const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
-const TARGETS: Readonly<Record<string, string>> = { schema: 'pod-report' };
+const TARGETS: Readonly<Record<string, string>> = { schema: 'reports/pod-report' };
 
 /** The layers of the proxy, lowest first, as the table of ARCHITECTURE.md lists them from the top. */
 const LAYERS = [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|/gm)]
@@ -54,6 +54,7 @@ const broken = new Set<string>();
 beforeAll(() => {
   dir = mkdtempSync(join(tmpdir(), 'rehome-layers-'));
   writeFileSync(join(dir, 'tsconfig.json'), '{ "compilerOptions": { "allowImportingTsExtensions": true } }');
+  for (const part of ['reports', 'resources']) mkdirSync(join(dir, 'src/schema', part), { recursive: true });
   for (const from of FOLDERS) {
     mkdirSync(join(dir, 'src', from), { recursive: true });
     writeFileSync(join(dir, 'src', from, `${TARGETS[from] ?? 'target'}.ts`), 'export const target = 1;\n');
@@ -67,8 +68,8 @@ beforeAll(() => {
       "import { readFileSync } from 'node:fs';\nexport const read = readFileSync;\n",
     );
   }
-  writeFileSync(join(dir, 'src/schema/crd.ts'), 'export const target = 1;\n');
-  writeFileSync(join(dir, 'src/proxy/of-crd.ts'), "export { target } from '../schema/crd.ts';\n");
+  writeFileSync(join(dir, 'src/schema/resources/crd.ts'), 'export const target = 1;\n');
+  writeFileSync(join(dir, 'src/proxy/of-crd.ts'), "export { target } from '../schema/resources/crd.ts';\n");
   writeFileSync(
     join(dir, 'src/sip/here.ts'),
     "export { there } from './there.ts';\nexport const here = 1;\n",

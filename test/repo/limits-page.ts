@@ -1,7 +1,7 @@
-import type { JsonSchema } from '../../src/schema/json-schema.ts';
-import { limits } from '../../src/schema/limit-settings.ts';
-import { proxySchema } from '../../src/schema/proxy-config-schema.ts';
-import { sipClusterSchema } from '../../src/schema/sip-cluster-schema.ts';
+import type { JsonSchema } from '../../src/schema/base/json-schema.ts';
+import { limits } from '../../src/schema/config/limit-settings.ts';
+import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
+import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
 import { FIXED_LIMITS, type FixedLimit } from './fixed-limits.ts';
 import { markdownTable } from './markdown.ts';
 import { readFile } from './repository.ts';

@@ -1,11 +1,11 @@
-import { ANNOTATIONS, LABELS } from '../../src/schema/annotations.ts';
-import { EVENT_REASONS } from '../../src/schema/event-reasons.ts';
+import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
+import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import {
   CLUSTER_CONDITIONS,
   CONDITION_REASONS,
   MOVE_CAUSES,
   SHARD_CONDITIONS,
-} from '../../src/schema/reasons.ts';
+} from '../../src/schema/status/reasons.ts';
 import { markdownTable } from './markdown.ts';
 
 const INTRO = `# Conditions, Events, annotations

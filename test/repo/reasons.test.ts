@@ -1,13 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { ANNOTATIONS, LABELS } from '../../src/schema/annotations.ts';
-import { EVENT_REASONS } from '../../src/schema/event-reasons.ts';
+import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
+import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import {
   CLUSTER_CONDITIONS,
   CONDITION_REASONS,
   MOVE_CAUSES,
   SHARD_CONDITIONS,
-} from '../../src/schema/reasons.ts';
+} from '../../src/schema/status/reasons.ts';
 import { reasonsPage } from './reasons-page.ts';
 import { ROOT, readFile } from './repository.ts';
 

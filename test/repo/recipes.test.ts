@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { parseSipClusterSpec } from '../../src/schema/sip-cluster.ts';
+import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { previewInvite } from '../../src/proxy/routes/preview.ts';
 import { readFile } from './repository.ts';
 

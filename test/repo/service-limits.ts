@@ -14,7 +14,7 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'the answer of a hook',
-    constant: ['schema/hook-messages.ts', 'MAX_ANSWER_BYTES'],
+    constant: ['schema/routing/hook-messages.ts', 'MAX_ANSWER_BYTES'],
     unit: 'bytes',
     beyond: 'The answer is invalid.',
   },
@@ -31,12 +31,12 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: '`headers` in that answer',
-    constant: ['schema/hook-messages.ts', 'MAX_HEADERS'],
+    constant: ['schema/routing/hook-messages.ts', 'MAX_HEADERS'],
     beyond: 'The answer is invalid.',
   },
   {
     what: '`prefixes` of one address in that answer',
-    constant: ['schema/hook-messages.ts', 'MAX_ANSWER_PREFIXES'],
+    constant: ['schema/routing/hook-messages.ts', 'MAX_ANSWER_PREFIXES'],
     beyond: 'The answer is invalid.',
   },
   {

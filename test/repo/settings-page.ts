@@ -1,5 +1,5 @@
-import { proxySchema } from '../../src/schema/proxy-config-schema.ts';
-import type { ObjectMember } from '../../src/schema/schema.ts';
+import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
+import type { ObjectMember } from '../../src/schema/base/schema.ts';
 import { markdownTable } from './markdown.ts';
 import { typeText } from './type-text.ts';
 

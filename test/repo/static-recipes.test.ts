@@ -2,10 +2,10 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { readProxyConfig } from '../../src/cli/proxy-config-file.ts';
-import type { Parsed } from '../../src/schema/problem.ts';
-import type { ProxyConfig } from '../../src/schema/proxy-config.ts';
-import { sharedSettings } from '../../src/schema/shared-settings.ts';
-import { parseSipClusterSpec, type SipClusterSpec } from '../../src/schema/sip-cluster.ts';
+import type { Parsed } from '../../src/schema/base/problem.ts';
+import type { ProxyConfig } from '../../src/schema/config/proxy-config.ts';
+import { sharedSettings } from '../../src/schema/config/shared-settings.ts';
+import { parseSipClusterSpec, type SipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { ROOT, readFile } from './repository.ts';
 
 /** Fields that say where something is, which differs between Kubernetes and one machine. */

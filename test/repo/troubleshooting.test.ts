@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { CLUSTER_CONDITIONS, CONDITION_REASONS } from '../../src/schema/reasons.ts';
+import { CLUSTER_CONDITIONS, CONDITION_REASONS } from '../../src/schema/status/reasons.ts';
 import { firstCells, headingsUnder } from './markdown.ts';
 import { readFile } from './repository.ts';
 

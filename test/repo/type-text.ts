@@ -1,7 +1,7 @@
-import { wordsOf } from '../../src/schema/any-case.ts';
-import { DURATION } from '../../src/schema/duration.ts';
-import type { JsonSchema } from '../../src/schema/json-schema.ts';
-import { NEEDS_QUOTES } from '../../src/schema/schema-value.ts';
+import { wordsOf } from '../../src/schema/base/any-case.ts';
+import { DURATION } from '../../src/schema/base/duration.ts';
+import type { JsonSchema } from '../../src/schema/base/json-schema.ts';
+import { NEEDS_QUOTES } from '../../src/schema/base/schema-value.ts';
 
 /** Describes the type of a setting for the user. */
 export function typeText(json: JsonSchema): string {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Cdr } from '../../src/schema/cdr.ts';
+import type { Cdr } from '../../src/schema/reports/cdr.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { ENDS, Fleet, hangUp, type HeldCall } from './fleet.ts';

@@ -1,4 +1,4 @@
-import type { PodStatus } from '../../src/schema/pod-report.ts';
+import type { PodStatus } from '../../src/schema/reports/pod-report.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';

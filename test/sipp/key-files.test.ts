@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { ControlReport } from '../../src/schema/control.ts';
+import type { ControlReport } from '../../src/schema/reports/control.ts';
 import type { ConfigDocument } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';

@@ -1,4 +1,4 @@
-import type { PodStatus } from '../../src/schema/pod-report.ts';
+import type { PodStatus } from '../../src/schema/reports/pod-report.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';
 

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { EndpointMedia } from '../../src/schema/proxy-config.ts';
+import type { EndpointMedia } from '../../src/schema/config/proxy-config.ts';
 import type { Description } from '../../src/proxy/media/engines/relay-engine.ts';
 import { at } from '../../workbench/free-network.ts';
 import { MediaRelay } from '../../workbench/static/media-relay.ts';

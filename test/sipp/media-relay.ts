@@ -1,4 +1,4 @@
-import type { RelayEngineName } from '../../src/schema/proxy-config.ts';
+import type { RelayEngineName } from '../../src/schema/config/proxy-config.ts';
 import { relaySettings, type MediaRelay } from '../../workbench/static/media-relay.ts';
 import { RELAY_PROGRAMS } from '../../workbench/static/relay-programs.ts';
 import type { Steering } from './steering.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogsReport } from '../../src/schema/pod-report.ts';
+import type { DialogsReport } from '../../src/schema/reports/pod-report.ts';
 import { Talk } from '../../workbench/phones/talk.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';

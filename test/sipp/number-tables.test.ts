@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { TableStatus } from '../../src/schema/number-settings.ts';
+import type { TableStatus } from '../../src/schema/routing/number-settings.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { Phone } from '../../workbench/phones/phone.ts';

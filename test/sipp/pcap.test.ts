@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { pcapOf } from '../../src/cli/trace/pcap.ts';
-import type { Ladder, LadderMessage } from '../../src/schema/ladder.ts';
+import type { Ladder, LadderMessage } from '../../src/schema/reports/ladder.ts';
 
 const START_MS = Date.parse('2026-03-02T09:14:07.125Z');
 const FIELDS = [

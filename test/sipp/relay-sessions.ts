@@ -8,7 +8,7 @@ import { Rtpengine } from '../../src/proxy/media/engines/rtpengine.ts';
 import { RtpProxy } from '../../src/proxy/media/engines/rtpproxy.ts';
 import { SessionCommands } from '../../src/proxy/media/session-commands.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import type { EndpointMedia } from '../../src/schema/proxy-config.ts';
+import type { EndpointMedia } from '../../src/schema/config/proxy-config.ts';
 import type { MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
 import { sampleRecord } from '../unit/dialog/sample-record.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import type { Cdr } from '../../src/schema/cdr.ts';
+import type { Cdr } from '../../src/schema/reports/cdr.ts';
 import type { PhoneCall } from '../../workbench/phones/phone-call.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause, until } from '../../workbench/until.ts';

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { PodDetails } from '../../src/schema/pod-report.ts';
+import type { PodDetails } from '../../src/schema/reports/pod-report.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { Phone } from '../../workbench/phones/phone.ts';

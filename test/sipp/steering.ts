@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ControlReport, ControlState } from '../../src/schema/control.ts';
+import type { ControlReport, ControlState } from '../../src/schema/reports/control.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import type { ConfigDocument, PodPlace } from '../../workbench/static/static-config.ts';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';

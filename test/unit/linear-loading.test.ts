@@ -11,7 +11,7 @@ import { usableRouting } from '../../src/proxy/routes/usable-routing.ts';
 import { TargetHosts } from '../../src/proxy/transport/dns/target-hosts.ts';
 import { Listeners } from '../../src/proxy/transport/listeners.ts';
 import { plan } from '../../src/reconcile/plan.ts';
-import type { ProxyConfig } from '../../src/schema/proxy-config.ts';
+import type { ProxyConfig } from '../../src/schema/config/proxy-config.ts';
 import { VirtualClock } from './kube/virtual-clock.ts';
 import { fakeRuntime, sitesOf } from './proxy/fakes.ts';
 import { readSpec } from './reconcile/read-spec.ts';

@@ -11,9 +11,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
-import type { KubeObject } from '../../src/schema/object-type.ts';
-import type { SipCluster } from '../../src/schema/sip-cluster.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
+import type { KubeObject } from '../../src/schema/resources/object-type.ts';
+import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import type { ResourceKind } from '../../src/kube/api.ts';
 import { DIALOG_SHARDS, EVENTS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import type { Pod } from '../../src/kube/objects.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { DialogShard } from '../../src/schema/dialog-shard.ts';
+import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
 import type { Pod } from '../../src/kube/objects.ts';
 import type { SocketAddress } from '../phones/phone-address.ts';
 import { pause, until } from '../until.ts';

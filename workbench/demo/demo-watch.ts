@@ -1,4 +1,4 @@
-import type { PodStatus } from '../../src/schema/pod-report.ts';
+import type { PodStatus } from '../../src/schema/reports/pod-report.ts';
 import type { DemoScreen } from './demo-screen.ts';
 import type { StaticPod } from '../static/static-pod.ts';
 import { pause } from '../until.ts';

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import type { RelayEngineName } from '../../src/schema/proxy-config.ts';
+import type { RelayEngineName } from '../../src/schema/config/proxy-config.ts';
 import { at } from '../free-network.ts';
 import { hostPort, type SocketAddress } from '../phones/phone-address.ts';
 import type { PhoneCall } from '../phones/phone-call.ts';

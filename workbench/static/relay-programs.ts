@@ -1,7 +1,7 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import process from 'node:process';
-import type { RelayEngineName } from '../../src/schema/proxy-config.ts';
+import type { RelayEngineName } from '../../src/schema/config/proxy-config.ts';
 import { hostPort, type SocketAddress } from '../phones/phone-address.ts';
 
 /** How a kind of media relay is run on this machine. */

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import type { PodStatus } from '../../src/schema/pod-report.ts';
+import type { PodStatus } from '../../src/schema/reports/pod-report.ts';
 import { hostPort } from '../phones/phone-address.ts';
 import { REHOME } from '../rehome-command.ts';
 import type { PodPlace } from './static-config.ts';

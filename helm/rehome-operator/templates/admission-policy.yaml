@@ -2,7 +2,7 @@
 {{- $policy := .Values.policy }}
 {{- $name := printf "%s.%s" (include "rehome-operator.namespace" .) (include "rehome-operator.fullname" .) }}
 # The operator creates the pods of SipClusters. This keeps authors of SipClusters from using what they could not use in pods of
-# their own. The operator checks the same (src/schema/cluster-policy.ts).
+# their own. The operator checks the same (src/schema/resources/cluster-policy.ts).
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

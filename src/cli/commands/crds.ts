@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { dialogShardDefinition, sipClusterDefinition } from '../../schema/crd.ts';
+import { dialogShardDefinition, sipClusterDefinition } from '../../schema/resources/crd.ts';
 import type { ConsoleOutput } from '../output.ts';
 
 /** `rehome crds` */

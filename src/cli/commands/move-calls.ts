@@ -1,5 +1,5 @@
-import { parseCallMove, type MoveDestination } from '../../schema/call-move.ts';
-import { isPodName } from '../../schema/member-id.ts';
+import { parseCallMove, type MoveDestination } from '../../schema/reports/call-move.ts';
+import { isPodName } from '../../schema/base/member-id.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { bareName } from '../bare-name.ts';
 import { callMoveReader, type CallMoveProgress, type LastCallMove } from '../call-move-access.ts';

@@ -1,4 +1,4 @@
-import { ANNOTATIONS } from '../../schema/annotations.ts';
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { DIALOG_SHARDS, PODS } from '../../kube/kinds.ts';
 import { annotationPatch } from '../annotation-patch.ts';
 import { directPods } from '../ask-pods.ts';

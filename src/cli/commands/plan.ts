@@ -1,5 +1,5 @@
 import { unplacedAddresses } from '../../proxy/base/config-warnings.ts';
-import { hookConsents } from '../../schema/cluster-policy.ts';
+import { hookConsents } from '../../schema/resources/cluster-policy.ts';
 import { printable } from '../../common/printable.ts';
 import { planWarnings } from '../../compat/stored/warnings.ts';
 import {
@@ -9,7 +9,7 @@ import {
   readManifestText,
   type WrittenObject,
 } from '../../kube/manifest.ts';
-import type { Observed, ObservedShard } from '../../reconcile/observed.ts';
+import type { Observed, ObservedShard } from '../../reconcile/views/observed.ts';
 import { plan } from '../../reconcile/plan.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { CommandLine } from '../command-line.ts';

@@ -1,5 +1,5 @@
-import { podNameOf } from '../../schema/member-id.ts';
-import type { BindingReport, BindingsReport } from '../../schema/pod-report.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { BindingReport, BindingsReport } from '../../schema/reports/pod-report.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { countText, durationText } from '../list-text.ts';

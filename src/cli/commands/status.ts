@@ -1,7 +1,7 @@
 import { printable } from '../../common/printable.ts';
-import { podNameOf } from '../../schema/member-id.ts';
-import { parseSiteCordon, type Order } from '../../schema/orders.ts';
-import type { MemberStatus, PodDetails, PodStatus, ShardStatus } from '../../schema/pod-report.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
+import type { MemberStatus, PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import { advertisedText } from '../advertised-text.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';

@@ -1,7 +1,7 @@
 import { printableJson } from '../../common/printable.ts';
 import { readTraceSearch } from '../../proxy/capture/trace-query.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import type { Ladder } from '../../schema/ladder.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
 import { podFinder, type PodSource } from '../ask-pods.ts';
 import { selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';

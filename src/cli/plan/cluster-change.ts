@@ -1,9 +1,9 @@
-import { listed } from '../../reconcile/listed.ts';
-import type { ObservedCluster } from '../../reconcile/observed.ts';
-import { credentialSecrets, templateHash, tlsSecrets } from '../../reconcile/template-hash.ts';
-import { ANNOTATIONS } from '../../schema/annotations.ts';
-import { sipClusterSchema } from '../../schema/sip-cluster-schema.ts';
-import type { SipClusterSpec } from '../../schema/sip-cluster.ts';
+import { listed } from '../../reconcile/status/listed.ts';
+import type { ObservedCluster } from '../../reconcile/views/observed.ts';
+import { credentialSecrets, templateHash, tlsSecrets } from '../../reconcile/pods/template-hash.ts';
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
+import { sipClusterSchema } from '../../schema/resources/sip-cluster-schema.ts';
+import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { liveConsequences, type ChangeReport } from './change-report.ts';
 import { fieldChanges, type FieldChange } from './field-changes.ts';
 

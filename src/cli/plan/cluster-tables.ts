@@ -3,8 +3,8 @@ import { CONFIG_MAPS } from '../../kube/kinds.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tablesIn } from '../../numbers/table-check.ts';
 import { filesIn } from '../../numbers/table-files.ts';
-import type { ObservedCluster } from '../../reconcile/observed.ts';
-import type { KubeObject } from '../../schema/object-type.ts';
+import type { ObservedCluster } from '../../reconcile/views/observed.ts';
+import type { KubeObject } from '../../schema/resources/object-type.ts';
 import type { Session } from '../console-context.ts';
 import { readTables, type OfflineTables } from '../offline-tables.ts';
 

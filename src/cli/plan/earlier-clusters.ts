@@ -1,8 +1,8 @@
 import { KubeError } from '../../kube/api.ts';
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { ManifestError, readManifest } from '../../kube/manifest.ts';
-import type { KubeObject } from '../../schema/object-type.ts';
-import { parseSipClusterSpec, type SipCluster } from '../../schema/sip-cluster.ts';
+import type { KubeObject } from '../../schema/resources/object-type.ts';
+import { parseSipClusterSpec, type SipCluster } from '../../schema/resources/sip-cluster.ts';
 import type { Session } from '../console-context.ts';
 
 /** The SipClusters of an earlier file, as if they were in force. Throws ManifestError. */

@@ -1,8 +1,8 @@
 import { isPlainObject } from '../../common/plain-object.ts';
 import { canonicalText } from '../../reconcile/digest.ts';
 import { isEqual } from '../../reconcile/equal.ts';
-import type { Draft, Schema } from '../../schema/schema.ts';
-import { shownUrl } from '../../schema/service-settings.ts';
+import type { Draft, Schema } from '../../schema/base/schema.ts';
+import { shownUrl } from '../../schema/routing/service-settings.ts';
 
 /** A field that differs between two documents. */
 export interface FieldChange {

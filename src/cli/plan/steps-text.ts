@@ -1,5 +1,5 @@
 import type { Plan, Step } from '../../reconcile/step.ts';
-import type { Problem } from '../../schema/problem.ts';
+import type { Problem } from '../../schema/base/problem.ts';
 import { table } from '../table.ts';
 
 /** The plan for a SipCluster, and the problems of its spec. */

@@ -1,11 +1,11 @@
 import { fnv1a } from '../../common/fnv.ts';
-import { podNameOf } from '../../schema/member-id.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import type {
   CallOutline,
   TracedDecision,
   TracedMessage,
   TraceEventsReport,
-} from '../../schema/trace-report.ts';
+} from '../../schema/reports/trace-report.ts';
 import { callIdIn, parseMessage, SipMessage } from '../../sip/index.ts';
 
 /** A message and its retransmissions. */

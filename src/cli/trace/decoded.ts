@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { LadderMessage } from '../../schema/ladder.ts';
+import type { LadderMessage } from '../../schema/reports/ladder.ts';
 
 /** The text of bytes that a pod reports as one character each. */
 export function decoded(latin1: string): Pick<LadderMessage, 'encoding' | 'text'> {

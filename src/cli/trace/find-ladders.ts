@@ -1,7 +1,11 @@
 import { fnv1a } from '../../common/fnv.ts';
-import type { Ladder } from '../../schema/ladder.ts';
-import { podNameOf } from '../../schema/member-id.ts';
-import { MAX_TRACE_KEYS, type TraceEventsReport, type TraceSearchReport } from '../../schema/trace-report.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import {
+  MAX_TRACE_KEYS,
+  type TraceEventsReport,
+  type TraceSearchReport,
+} from '../../schema/reports/trace-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import { storiesOf, type CallStory } from './call-story.ts';
 import { ladderOf } from './ladder-of.ts';

@@ -1,4 +1,4 @@
-import type { Ladder } from '../../schema/ladder.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
 
 /** Number of calls that are remembered, so that none is shown twice. */
 const MAX_CALLS = 10_000;

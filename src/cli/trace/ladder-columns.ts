@@ -1,7 +1,7 @@
 import { formatHostPort } from '../../common/host-port.ts';
-import type { LadderColumn } from '../../schema/ladder.ts';
-import { podNameOf } from '../../schema/member-id.ts';
-import type { LegOutline, SocketAddress } from '../../schema/trace-report.ts';
+import type { LadderColumn } from '../../schema/reports/ladder.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { LegOutline, SocketAddress } from '../../schema/reports/trace-report.ts';
 import { isFirstRequest, messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 
 export type Side = 'caller' | 'callee';

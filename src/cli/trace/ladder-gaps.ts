@@ -1,5 +1,5 @@
-import type { LadderGap } from '../../schema/ladder.ts';
-import { podNameOf } from '../../schema/member-id.ts';
+import type { LadderGap } from '../../schema/reports/ladder.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import { isFirstRequest, messagesOf, outlinedIn, type CallStory } from './call-story.ts';
 
 /** When a call or request began, in ms since 1970. */

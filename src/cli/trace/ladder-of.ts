@@ -1,5 +1,5 @@
-import type { Ladder, LadderRow } from '../../schema/ladder.ts';
-import type { DecisionCode } from '../../schema/trace-report.ts';
+import type { Ladder, LadderRow } from '../../schema/reports/ladder.ts';
+import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { withoutParam } from '../../sip/index.ts';
 import { isFirstRequest, messagesOf, type CallStory } from './call-story.ts';
 import { shown } from './decoded.ts';

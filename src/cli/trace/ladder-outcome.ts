@@ -1,5 +1,5 @@
-import type { LadderOutcome } from '../../schema/ladder.ts';
-import { podNameOf } from '../../schema/member-id.ts';
+import type { LadderOutcome } from '../../schema/reports/ladder.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { shown } from './decoded.ts';
 import { hostPortOf, type LadderColumns } from './ladder-columns.ts';

@@ -1,5 +1,5 @@
 import { printable } from '../../common/printable.ts';
-import type { Ladder, LadderColumn, LadderMessage, LadderRow } from '../../schema/ladder.ts';
+import type { Ladder, LadderColumn, LadderMessage, LadderRow } from '../../schema/reports/ladder.ts';
 
 /** Width of the terminal that ladders with up to five columns fit. */
 const WIDTH = 120;

@@ -1,4 +1,4 @@
-import type { DecisionCode } from '../../schema/trace-report.ts';
+import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import {
   isFirstRequest,
   messagesOf,

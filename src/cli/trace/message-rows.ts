@@ -1,5 +1,5 @@
 import { Tally } from '../../common/tally.ts';
-import type { LadderMessage } from '../../schema/ladder.ts';
+import type { LadderMessage } from '../../schema/reports/ladder.ts';
 import { H } from '../../sip/index.ts';
 import { isFirstRequest, type MessageStep } from './call-story.ts';
 import { decoded, shown } from './decoded.ts';

@@ -1,5 +1,5 @@
 import { addressPair } from '../../common/address-bytes.ts';
-import type { Ladder, LadderMessage } from '../../schema/ladder.ts';
+import type { Ladder, LadderMessage } from '../../schema/reports/ladder.ts';
 
 /** Says that the file is big-endian, with times in microseconds. */
 const MAGIC = 0xa1_b2_c3_d4;

@@ -1,4 +1,4 @@
-import type { Ladder } from '../../schema/ladder.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
 import type { SiteSummary } from '../site-summaries.ts';
 
 /** A pod on the page. */

@@ -1,5 +1,5 @@
-import { podNameOf } from '../../schema/member-id.ts';
-import type { PodDetails, ShardStatus } from '../../schema/pod-report.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { PodDetails, ShardStatus } from '../../schema/reports/pod-report.ts';
 import { newestShards } from '../newest-shards.ts';
 import { siteSummaries } from '../site-summaries.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PodDetails } from '../../schema/pod-report.ts';
+import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';

@@ -1,5 +1,5 @@
 // Preact's types declare the globals of browsers. This file keeps them out of the type check of the code that runs on Node.
-import type { Ladder } from '../../schema/ladder.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
 
 /** See page/ladder-document.ts. */
 export function ladderDocument(

@@ -1,4 +1,4 @@
-import type { Ladder } from '../../schema/ladder.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
 import { compiled } from './compiled.ts';
 import { ladderDocument } from './ladder-document.js';
 

@@ -23,7 +23,7 @@ const OF_BOTH = [
   ]),
 ];
 
-/** What these pods understand of routes and targets, with the names of schema/field-names.ts. */
+/** What these pods understand of routes and targets, with the names of schema/base/field-names.ts. */
 export const UNREPORTED_FIELDS: readonly string[] = [
   ...under('routes[]', [
     'from',

@@ -1,6 +1,6 @@
 import { createPublicKey, sign, verify, type KeyObject } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import type { MeshKey } from '../../schema/proxy-config.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
 
 const SCHEME = 'Rehome';
 const LABEL = 'EXPORTER-rehome-control';

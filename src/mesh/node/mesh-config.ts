@@ -1,6 +1,6 @@
 import { firstOwners } from '../../common/first-owners.ts';
 import { formatHostPort } from '../../common/host-port.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { MeshOptions, MeshTuning, RecordSource } from '../protocol/index.ts';
 
 /** The part of the config that the mesh reads. `mesh.keys` includes the keys of a key file. */

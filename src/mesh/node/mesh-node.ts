@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseHostPort } from '../../schema/address.ts';
+import { parseHostPort } from '../../schema/base/address.ts';
 import {
   Mesh,
   type RecordChange,

@@ -1,12 +1,12 @@
 import { Agent, request, type RequestOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
-import type { AddressAndPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/base/address.ts';
 import {
   controlStateText,
   type ControlProblem,
   type ControlReport,
   type ControlState,
-} from '../../schema/control.ts';
+} from '../../schema/reports/control.ts';
 import { clientSettings } from '../../mesh/node/tls-settings.ts';
 import type { KeyRing } from '../../mesh/node/key-ring.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { ControlReport, ControlState } from '../../schema/control.ts';
+import type { ControlReport, ControlState } from '../../schema/reports/control.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { BackOff } from '../../common/back-off.ts';
 import { stateDigest } from '../../reconcile/digest.ts';

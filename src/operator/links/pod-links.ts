@@ -1,10 +1,10 @@
-import type { AddressAndPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/base/address.ts';
 import { formatHostPort } from '../../common/host-port.ts';
-import { memberId } from '../../schema/member-id.ts';
-import { CONTROL_PORT, PORT_NAMES } from '../../schema/pod-ports.ts';
+import { memberId } from '../../schema/base/member-id.ts';
+import { CONTROL_PORT, PORT_NAMES } from '../../schema/resources/pod-ports.ts';
 import { containerPort, type Pod } from '../../kube/objects.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
-import type { MeshKey } from '../../schema/proxy-config.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
 import { ControlClient, type ControlIdentity } from './control-client.ts';
 import { PodLink, type LinkView, type PodLinkParts, type StateForPod } from './pod-link.ts';
 

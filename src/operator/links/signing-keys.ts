@@ -1,12 +1,12 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
-import { parseKeyFile } from '../../schema/proxy-config-keys.ts';
-import type { MeshKey } from '../../schema/proxy-config.ts';
+import { parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
 import { KubeError, type KubeApi } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { controlAuthorization, type SigningKey } from '../../mesh/node/control-signature.ts';
-import { createdAtMs, newKeyId } from '../../reconcile/key-id.ts';
+import { createdAtMs, newKeyId } from '../../reconcile/config/key-id.ts';
 
 /** Name of the Secret in the namespace of the operator, and the entry with one "id key" per line, the newest first. */
 const SECRET_NAME = 'rehome-operator';

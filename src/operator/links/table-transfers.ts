@@ -1,5 +1,5 @@
 import { openTable } from '../../numbers/table-version.ts';
-import type { Observed, ObservedPod } from '../../reconcile/observed.ts';
+import type { Observed, ObservedPod } from '../../reconcile/views/observed.ts';
 import type { ClusterTables } from '../cluster-tables.ts';
 import type { OperatorRuntime } from '../runtime.ts';
 import type { ControlClient } from './control-client.ts';

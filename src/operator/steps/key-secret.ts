@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { parseKeyFile } from '../../schema/proxy-config-keys.ts';
-import type { MeshKey } from '../../schema/proxy-config.ts';
+import { parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
 import { KubeError, type KubeErrorReason } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
-import { KEY_RINGS, KEY_SECRET, keyEntry } from '../../reconcile/key-secret.ts';
-import type { KeyRingName, ObservedCluster } from '../../reconcile/observed.ts';
+import { KEY_RINGS, KEY_SECRET, keyEntry } from '../../reconcile/config/key-secret.ts';
+import type { KeyRingName, ObservedCluster } from '../../reconcile/views/observed.ts';
 import { ownerReference } from '../../reconcile/owner.ts';
 import type { StepOf } from '../../reconcile/step.ts';
 import type { StepContext } from './step-context.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../schema/object-type.ts';
+import type { KubeObject } from '../../schema/resources/object-type.ts';
 import { KubeError, type KubeErrorReason, type ResourceKind } from '../../kube/api.ts';
 import {
   CONFIG_MAPS,

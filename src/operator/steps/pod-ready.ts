@@ -1,6 +1,6 @@
 import { PODS } from '../../kube/kinds.ts';
 import type { PodCondition } from '../../kube/objects.ts';
-import { TAKEN_OUT } from '../../reconcile/service-endpoints.ts';
+import { TAKEN_OUT } from '../../reconcile/network/service-endpoints.ts';
 import { eventStep, type StepOf } from '../../reconcile/step.ts';
 import { unless } from './objects.ts';
 import type { StepContext } from './step-context.ts';

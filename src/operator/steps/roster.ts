@@ -1,4 +1,4 @@
-import type { RosterStatus, SipCluster } from '../../schema/sip-cluster.ts';
+import type { RosterStatus, SipCluster } from '../../schema/resources/sip-cluster.ts';
 import type { JsonPatchOperation } from '../../kube/api.ts';
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
 import type { StepOf } from '../../reconcile/step.ts';

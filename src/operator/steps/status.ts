@@ -1,5 +1,5 @@
-import type { KubeObject, ObjectMeta } from '../../schema/object-type.ts';
-import { API_VERSION } from '../../schema/sip-cluster.ts';
+import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
+import { API_VERSION } from '../../schema/resources/sip-cluster.ts';
 import type { JsonPatchOperation, ResourceKind } from '../../kube/api.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { isEqual } from '../../reconcile/equal.ts';

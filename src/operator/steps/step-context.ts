@@ -1,7 +1,7 @@
-import type { ObjectMeta } from '../../schema/object-type.ts';
-import type { MeshKey } from '../../schema/proxy-config.ts';
+import type { ObjectMeta } from '../../schema/resources/object-type.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
 import type { KubeApi } from '../../kube/api.ts';
-import type { KeyRingName } from '../../reconcile/observed.ts';
+import type { KeyRingName } from '../../reconcile/views/observed.ts';
 import type { StepOf } from '../../reconcile/step.ts';
 import type { PodLinks } from '../links/pod-links.ts';
 import type { OwnWrites } from '../own-writes.ts';

@@ -1,4 +1,4 @@
-import type { AddressAndPort } from '../../schema/address.ts';
+import type { AddressAndPort } from '../../schema/base/address.ts';
 
 /** Assigns a port to each cluster in which the operator may be a voter, starting with the first one. */
 export class MeshPorts {

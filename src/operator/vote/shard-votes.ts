@@ -1,5 +1,5 @@
-import type { DialogShard, ShardVote } from '../../schema/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../../schema/object-type.ts';
+import type { DialogShard, ShardVote } from '../../schema/resources/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import { decodeVoterFile, encodeVoterFile, type VoterState } from '../../mesh/protocol/index.ts';
 import { KubeError, type JsonPatchOperation, type KubeApi } from '../../kube/api.ts';

@@ -1,5 +1,5 @@
-import type { DialogShard, ShardVote } from '../../schema/dialog-shard.ts';
-import { plausibleEpoch } from '../../schema/epoch.ts';
+import type { DialogShard, ShardVote } from '../../schema/resources/dialog-shard.ts';
+import { plausibleEpoch } from '../../schema/base/epoch.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import type { VoterState } from '../../mesh/protocol/index.ts';
 import { decodeVoterFile, encodeVoterFile } from '../../mesh/protocol/index.ts';

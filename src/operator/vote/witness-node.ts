@@ -1,5 +1,5 @@
-import type { AddressAndPort } from '../../schema/address.ts';
-import type { ObjectMeta } from '../../schema/object-type.ts';
+import type { AddressAndPort } from '../../schema/base/address.ts';
+import type { ObjectMeta } from '../../schema/resources/object-type.ts';
 import type { KubeApi } from '../../kube/api.ts';
 import type { MeshInstruments } from '../../mesh/node/instruments.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';

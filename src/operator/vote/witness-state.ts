@@ -1,7 +1,7 @@
-import { memberId } from '../../schema/member-id.ts';
-import type { MeshKey } from '../../schema/proxy-config.ts';
-import type { Observed } from '../../reconcile/observed.ts';
-import { meshOf } from '../../reconcile/pod-view.ts';
+import { memberId } from '../../schema/base/member-id.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
+import type { Observed } from '../../reconcile/views/observed.ts';
+import { meshOf } from '../../reconcile/views/pod-view.ts';
 import type { WitnessState } from './witness.ts';
 
 /** The state of the operator's vote; undefined unless the stored roster includes the operator. */

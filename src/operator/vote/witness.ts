@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { BackOff } from '../../common/back-off.ts';
-import type { ControlPeer, ControlRoster, ControlShard } from '../../schema/control.ts';
-import type { MeshKey, ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ControlPeer, ControlRoster, ControlShard } from '../../schema/reports/control.ts';
+import type { MeshKey, ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
 
 /** Pause after a conflict with the votes of another operator. */

@@ -6,8 +6,13 @@ import { endServer, listenAt } from '../../runtime/listen.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
-import { ORDERS_PAGE } from '../../schema/orders.ts';
-import type { BindingsReport, CdrsReport, DialogsReport, PodDetails } from '../../schema/pod-report.ts';
+import { ORDERS_PAGE } from '../../schema/reports/orders.ts';
+import type {
+  BindingsReport,
+  CdrsReport,
+  DialogsReport,
+  PodDetails,
+} from '../../schema/reports/pod-report.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
 import type { OrderDesk } from '../steering/order-desk.ts';

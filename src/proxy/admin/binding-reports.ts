@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { formatHostPort } from '../../common/host-port.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
-import type { BindingReport, BindingsReport } from '../../schema/pod-report.ts';
+import type { BindingReport, BindingsReport } from '../../schema/reports/pod-report.ts';
 import { CallSelector, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 import { textOf } from '../calls/cdr/cdr-text.ts';

@@ -2,7 +2,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import type { DialogReport, DialogsReport, LegReport } from '../../schema/pod-report.ts';
+import type { DialogReport, DialogsReport, LegReport } from '../../schema/reports/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { splitHostPort } from '../../common/host-port.ts';
-import type { Cdr } from '../../schema/cdr.ts';
-import type { CdrsReport } from '../../schema/pod-report.ts';
+import type { Cdr } from '../../schema/reports/cdr.ts';
+import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 import type { RecentCdrs } from '../calls/cdr/recent-cdrs.ts';

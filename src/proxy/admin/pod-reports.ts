@@ -13,8 +13,8 @@ import {
   type PodStatus,
   type ShardStatus,
   type ListsStatus,
-} from '../../schema/pod-report.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+} from '../../schema/reports/pod-report.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';

@@ -1,5 +1,5 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { type MeterReason, CallMeter, BURST_MS } from '../routes/call-meter.ts';
 import type { Flow } from '../transport/flow.ts';

@@ -1,5 +1,5 @@
 import type { MemoryAccount, MemoryBudget } from '../../runtime/memory-budget.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { CallTable } from '../calls/call-table.ts';
 
 type RoomConfig = Pick<ProxyConfig, 'limits' | 'replication'>;

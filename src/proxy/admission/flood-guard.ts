@@ -1,5 +1,5 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import { SourceTable } from '../base/source-table.ts';

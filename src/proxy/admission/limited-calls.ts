@@ -1,5 +1,5 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { CallTable } from '../calls/call-table.ts';

@@ -1,5 +1,5 @@
 import type { MemoryAccount, MemoryBudget } from '../../runtime/memory-budget.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
 /** Requests of existing calls are still accepted when a limit is exceeded by this factor. */

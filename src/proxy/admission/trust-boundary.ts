@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { HeaderFilter, type SipMessage } from '../../sip/index.ts';
 
 type TrustConfig = Pick<ProxyConfig, 'listeners' | 'topologyHiding'>;

@@ -1,5 +1,5 @@
 import type { Rewrite } from '../../dialog/rewrite.ts';
-import { parseHookAnswer, type HookAnswer } from '../../schema/hook-messages.ts';
+import { parseHookAnswer, type HookAnswer } from '../../schema/routing/hook-messages.ts';
 import type { HeaderLine } from '../../sip/index.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
 import { amended, refusal, targetsOf } from './amended-route.ts';

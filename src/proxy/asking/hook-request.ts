@@ -1,5 +1,5 @@
 import { wholeNumberIn } from '../../dialog/uri-number.ts';
-import { HOOK_VERSION, type HookRequest } from '../../schema/hook-messages.ts';
+import { HOOK_VERSION, type HookRequest } from '../../schema/routing/hook-messages.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
 import type { Route } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';

@@ -1,4 +1,4 @@
-import { shownUrl } from '../../schema/proxy-config.ts';
+import { shownUrl } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { PreviewedCall } from '../routes/preview.ts';
 import type { TargetChoice } from '../routes/target-chooser.ts';

@@ -4,7 +4,7 @@ import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';

@@ -1,5 +1,10 @@
 import type { Rewrite } from '../../dialog/rewrite.ts';
-import { ASK_TIMEOUT_MS, HOOK_TIMEOUT_MS, shownUrl, type HookSettings } from '../../schema/proxy-config.ts';
+import {
+  ASK_TIMEOUT_MS,
+  HOOK_TIMEOUT_MS,
+  shownUrl,
+  type HookSettings,
+} from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';

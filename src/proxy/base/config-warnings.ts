@@ -3,7 +3,7 @@ import { scopeOf } from '../../common/ip-address.ts';
 import { printable } from '../../common/printable.ts';
 import { configWarnings } from '../../compat/stored/warnings.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
-import { formatTarget, type ProxyConfig, type TargetConfig } from '../../schema/proxy-config.ts';
+import { formatTarget, type ProxyConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { siteRisks } from './site-risks.ts';
 
 /** Most addresses that one warning names. */

@@ -1,5 +1,5 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { DecisionCode } from '../../schema/trace-report.ts';
+import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import type { SipMessage } from '../../sip/index.ts';
 
 /** The request that a decision is about. */

@@ -6,8 +6,8 @@ import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
-import type { MeshKey, ProxyConfig } from '../../schema/proxy-config.ts';
-import { parseKeyFile, type KeySection } from '../../schema/proxy-config-keys.ts';
+import type { MeshKey, ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { parseKeyFile, type KeySection } from '../../schema/config/proxy-config-keys.ts';
 import type { ProxyMetrics } from './metrics.ts';
 
 type KeyConfig = Pick<ProxyConfig, 'mesh' | 'tokens' | 'control'>;

@@ -1,5 +1,5 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { TokenKeys } from './keys.ts';
 import { LimitReports } from './limit-reports.ts';
 import { LiveConfig } from './live-config.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { reportFailure, type Runtime } from './runtime.ts';
 
 /** A setting at the top of the config, such as `limits`. */

@@ -1,5 +1,5 @@
-import { isOneTypoApart } from '../../schema/did-you-mean.ts';
-import type { MemberConfig } from '../../schema/proxy-config-schema.ts';
+import { isOneTypoApart } from '../../schema/base/did-you-mean.ts';
+import type { MemberConfig } from '../../schema/config/proxy-config-schema.ts';
 
 type Member = Pick<MemberConfig, 'pod' | 'site'>;
 

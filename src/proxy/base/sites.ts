@@ -1,7 +1,7 @@
 import { firstOwners, type PlacedConfig } from '../../common/first-owners.ts';
 import { isIPv4, scopeOf } from '../../common/ip-address.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
-import type { SiteMap } from '../../schema/proxy-config.ts';
+import type { SiteMap } from '../../schema/config/proxy-config.ts';
 import type { LiveConfig } from './live-config.ts';
 
 /** The site of everything in a cluster without sites, and of an address that all sites reach. */

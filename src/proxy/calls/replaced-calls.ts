@@ -1,5 +1,5 @@
 import { withoutOwnHeaders } from '../../dialog/own-headers.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   H,
   MessageEdit,

@@ -3,7 +3,7 @@ import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { RemoteCopies } from '../../mesh/protocol/index.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';

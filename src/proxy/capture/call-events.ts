@@ -5,7 +5,7 @@ import type {
   TracedDecision,
   TracedEvent,
   TraceEventsReport,
-} from '../../schema/trace-report.ts';
+} from '../../schema/reports/trace-report.ts';
 import type { Call } from '../calls/call.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { SearchedParts } from './call-search.ts';

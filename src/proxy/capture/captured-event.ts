@@ -1,4 +1,4 @@
-import type { TracedDecision, TracedMessage } from '../../schema/trace-report.ts';
+import type { TracedDecision, TracedMessage } from '../../schema/reports/trace-report.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Listeners } from '../transport/listeners.ts';
 

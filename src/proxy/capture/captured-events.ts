@@ -1,5 +1,5 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { DecisionCode } from '../../schema/trace-report.ts';
+import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';

@@ -1,6 +1,11 @@
 import type { Transport } from '../../common/transport.ts';
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
-import type { CallOutline, DecisionCode, LegOutline, TracedDecision } from '../../schema/trace-report.ts';
+import type {
+  CallOutline,
+  DecisionCode,
+  LegOutline,
+  TracedDecision,
+} from '../../schema/reports/trace-report.ts';
 import type { CallFacts } from '../base/call-selector.ts';
 import { factsOf } from '../calls/dialog-filter.ts';
 import type { Flow } from '../transport/flow.ts';

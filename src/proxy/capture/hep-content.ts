@@ -1,5 +1,5 @@
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { Cdr } from '../../schema/cdr.ts';
+import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { CapturedDecision, CapturedMessage } from './captured-event.ts';
 import { PAYLOAD, type HepContent } from './hep/hep-encoder.ts';
 

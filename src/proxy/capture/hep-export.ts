@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
-import type { HepSettings } from '../../schema/capture-settings.ts';
-import { podNameOf } from '../../schema/member-id.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { HepSettings } from '../../schema/config/capture-settings.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { cseqMethodIn } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CapturedEvent } from './captured-event.ts';

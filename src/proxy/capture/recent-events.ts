@@ -1,6 +1,6 @@
 import { fnv1a } from '../../common/fnv.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { DecisionCode } from '../../schema/trace-report.ts';
+import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn } from '../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
 import type { CallTable } from '../calls/call-table.ts';

@@ -1,4 +1,4 @@
-import { MAX_TRACE_KEYS } from '../../schema/trace-report.ts';
+import { MAX_TRACE_KEYS } from '../../schema/reports/trace-report.ts';
 import { CallSelector, SELECTOR_KEYS } from '../base/call-selector.ts';
 import { readListQuery, type ListQuery } from '../base/list-query.ts';
 

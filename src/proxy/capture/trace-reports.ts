@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { TraceEventsReport, TraceSearchReport } from '../../schema/trace-report.ts';
+import type { TraceEventsReport, TraceSearchReport } from '../../schema/reports/trace-report.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { CallEvents, type CallEventParts } from './call-events.ts';
 import { CallSearch } from './call-search.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { Sites } from '../base/sites.ts';
 import type { TransportLayer } from '../transport/layer.ts';

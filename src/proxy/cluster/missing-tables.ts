@@ -1,6 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { lacksTable } from '../../schema/number-settings.ts';
-import type { RouteConfig } from '../../schema/proxy-config.ts';
+import { lacksTable } from '../../schema/routing/number-settings.ts';
+import type { RouteConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Peers } from './peers.ts';
 

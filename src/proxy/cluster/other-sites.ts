@@ -1,6 +1,6 @@
 import { TAKEOVER_AFTER_MS } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE, type Sites } from '../base/sites.ts';
 import type { MeshView } from './mesh-view.ts';

@@ -15,7 +15,7 @@ import {
   type MessageType,
 } from '../../common/codec.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
-import type { Order } from '../../schema/orders.ts';
+import type { Order } from '../../schema/reports/orders.ts';
 import type { Flow } from '../transport/flow.ts';
 import { ownText } from './own-text.ts';
 import {

@@ -1,8 +1,8 @@
 import type { FileState } from '../../runtime/followed-file.ts';
-import type { ConfigFileStatus } from '../../schema/pod-report.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
-import { proxySchema } from '../../schema/proxy-config-schema.ts';
-import { splitChange, type RestartChange, type SplitChange } from '../../schema/restart-fields.ts';
+import type { ConfigFileStatus } from '../../schema/reports/pod-report.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { proxySchema } from '../../schema/config/proxy-config-schema.ts';
+import { splitChange, type RestartChange, type SplitChange } from '../../schema/config/restart-fields.ts';
 import { warningsAbout } from '../base/config-warnings.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';

@@ -1,8 +1,8 @@
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import type { ControlReport } from '../../schema/control.ts';
-import type { PodStatus } from '../../schema/pod-report.ts';
-import { UNDERSTOOD_FIELDS } from '../../schema/understanding.ts';
+import type { ControlReport } from '../../schema/reports/control.ts';
+import type { PodStatus } from '../../schema/reports/pod-report.ts';
+import { UNDERSTOOD_FIELDS } from '../../schema/reports/understanding.ts';
 import type { CallCounts } from '../admin/call-reports.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { Credentials } from '../routes/credentials.ts';

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:https';
 import { Connections } from '../../runtime/connections.ts';
 import { endServer, listenAt } from '../../runtime/listen.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { ControlProblem, ControlReport } from '../../schema/control.ts';
+import type { ControlProblem, ControlReport } from '../../schema/reports/control.ts';
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 /** More than the largest number table. */

@@ -3,8 +3,12 @@ import type { TLSSocket, TlsOptions } from 'node:tls';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import { MountPaths } from '../../runtime/mount-paths.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
-import { parseControlState, readControlStateAhead, type ControlReport } from '../../schema/control.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import {
+  parseControlState,
+  readControlStateAhead,
+  type ControlReport,
+} from '../../schema/reports/control.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';

@@ -7,7 +7,7 @@ import type {
   VoterAddress,
 } from '../../mesh/protocol/index.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { ControlState } from '../../schema/control.ts';
+import type { ControlState } from '../../schema/reports/control.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';
 import { usableRouting } from '../routes/usable-routing.ts';

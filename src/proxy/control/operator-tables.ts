@@ -1,5 +1,5 @@
 import { openTable } from '../../numbers/table-version.ts';
-import type { DesiredTable } from '../../schema/number-settings.ts';
+import type { DesiredTable } from '../../schema/routing/number-settings.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
 import { Refused } from './control-server.ts';
 

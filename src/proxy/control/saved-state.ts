@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { NewestWrites } from '../../runtime/newest-writes.ts';
-import { controlStateText, parseControlState, type ControlState } from '../../schema/control.ts';
+import { controlStateText, parseControlState, type ControlState } from '../../schema/reports/control.ts';
 import type { CallState } from './state-config.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { without } from '../../common/without.ts';
-import type { ControlState } from '../../schema/control.ts';
-import type { PodSettings } from '../../schema/pod-settings.ts';
-import { proxySchema } from '../../schema/proxy-config-schema.ts';
-import { sitedTargets, type ListenerConfig, type ProxyConfig } from '../../schema/proxy-config.ts';
-import { splitChange } from '../../schema/restart-fields.ts';
+import type { ControlState } from '../../schema/reports/control.ts';
+import type { PodSettings } from '../../schema/config/pod-settings.ts';
+import { proxySchema } from '../../schema/config/proxy-config-schema.ts';
+import { sitedTargets, type ListenerConfig, type ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { splitChange } from '../../schema/config/restart-fields.ts';
 import { withAddresses } from '../transport/listeners.ts';
 
 /** The part of a state that a pod needs to carry calls. */

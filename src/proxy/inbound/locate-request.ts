@@ -3,7 +3,7 @@ import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 import type { Runtime } from '../base/runtime.ts';

@@ -1,4 +1,4 @@
-import { podNameOf } from '../../schema/member-id.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import { callIdIn, type SipMessage } from '../../sip/index.ts';
 import type { Decisions } from '../base/decisions.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';

@@ -1,7 +1,7 @@
 import { fnv1a } from '../../common/fnv.ts';
 import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/record.ts';
-import type { RelayReport } from '../../schema/pod-report.ts';
-import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/proxy-config.ts';
+import type { RelayReport } from '../../schema/reports/pod-report.ts';
+import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE, type Sites } from '../base/sites.ts';
 import type { OtherSites } from '../cluster/other-sites.ts';

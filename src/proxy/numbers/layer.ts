@@ -3,7 +3,7 @@ import { tablesIn } from '../../numbers/table-check.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import { NumberTables } from './number-tables.ts';
 import { SavedTables } from './saved-tables.ts';

@@ -1,7 +1,7 @@
 import { tablesIn } from '../../numbers/table-check.ts';
 import type { TableVersion } from '../../numbers/table-version.ts';
-import type { NumberLookup, TableStatus } from '../../schema/number-settings.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { NumberLookup, TableStatus } from '../../schema/routing/number-settings.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { numberedRouting, type Routing } from './numbered-routing.ts';

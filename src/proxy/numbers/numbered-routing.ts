@@ -1,5 +1,5 @@
-import { lacksTable, sourceOf, type NumberLookup } from '../../schema/number-settings.ts';
-import { calledTargets, type ProxyConfig, type RouteConfig } from '../../schema/proxy-config.ts';
+import { lacksTable, sourceOf, type NumberLookup } from '../../schema/routing/number-settings.ts';
+import { calledTargets, type ProxyConfig, type RouteConfig } from '../../schema/config/proxy-config.ts';
 
 export type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
 

@@ -1,7 +1,7 @@
 import type { ReadTable } from '../../numbers/read-table.ts';
 import { checkTable, type TableRouting } from '../../numbers/table-check.ts';
 import type { TableVersion } from '../../numbers/table-version.ts';
-import type { TableStatus } from '../../schema/number-settings.ts';
+import type { TableStatus } from '../../schema/routing/number-settings.ts';
 import type { Runtime } from '../base/runtime.ts';
 
 const MIB = 2 ** 20;

@@ -1,6 +1,6 @@
 import { plainAddress } from '../../common/ip-address.ts';
 import { SIP_PORT } from '../../common/transport.ts';
-import type { Reach } from '../../schema/proxy-config.ts';
+import type { Reach } from '../../schema/config/proxy-config.ts';
 import { parseUri, type SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import { isFirstHop } from './outbound.ts';

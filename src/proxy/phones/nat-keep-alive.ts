@@ -1,6 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';

@@ -1,5 +1,5 @@
 import type { MemoryAccount, MemoryBudget } from '../../runtime/memory-budget.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Binding, NewBinding } from './binding.ts';
 import { isListed } from './listed-contact.ts';
 import type { Registrations } from './registrations.ts';

@@ -2,7 +2,7 @@ import { isBusy } from '../../dialog/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';

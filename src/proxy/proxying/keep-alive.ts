@@ -1,6 +1,6 @@
 import { giveUpAcks } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../calls/call.ts';
 import type { OwnRequests } from '../calls/own-requests.ts';

@@ -2,7 +2,7 @@ import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
 import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';

@@ -1,7 +1,7 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   flat,
   H,

@@ -1,7 +1,7 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { relayedStatus } from '../../dialog/unavailable.ts';
-import { listsStatus } from '../../schema/next-on.ts';
+import { listsStatus } from '../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import type { LimitReports } from '../base/limit-reports.ts';

@@ -1,4 +1,4 @@
-import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/proxy-config.ts';
+import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { RequestClaims } from '../calls/request-claims.ts';

@@ -13,7 +13,7 @@ import {
   type RehomeJob,
   type RehomePolicy,
 } from '../../rehoming/index.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { type SipMessage, formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';

@@ -1,5 +1,5 @@
 import type { ReplacementPolicy } from '../../replacement/policy.ts';
-import type { TargetConfig } from '../../schema/proxy-config.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Call } from '../calls/call.ts';
 
 const DEFAULTS: ReplacementPolicy = {

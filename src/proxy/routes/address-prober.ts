@@ -1,6 +1,6 @@
 import type { Hop } from '../../dialog/hop.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { TargetProbe } from '../../schema/proxy-config.ts';
+import type { TargetProbe } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ClientHandle } from '../transactions/handles.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { rewriteAddress, rewriteUri } from '../../dialog/rewrite.ts';
 import { wholeNumberIn } from '../../dialog/uri-number.ts';
-import type { BalanceSettings } from '../../schema/balance-settings.ts';
+import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
 import { plainHeaderName, RoutedRequest } from './matching/routed-request.ts';
 import type { Route } from './routes.ts';

@@ -1,5 +1,5 @@
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { BalanceSettings } from '../../schema/balance-settings.ts';
+import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { Sites } from '../base/sites.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
 import { isShared } from './balance-key.ts';

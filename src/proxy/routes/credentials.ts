@@ -1,5 +1,5 @@
-import type { ControlReport } from '../../schema/control.ts';
-import type { TargetConfig } from '../../schema/proxy-config.ts';
+import type { ControlReport } from '../../schema/reports/control.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import {
   flat,
   H,

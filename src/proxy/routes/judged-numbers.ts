@@ -1,6 +1,6 @@
 import { rewriteUri } from '../../dialog/rewrite.ts';
 import { globalNumberIn, hasBracketedZero } from '../../dialog/uri-number.ts';
-import type { RouteConfig } from '../../schema/proxy-config.ts';
+import type { RouteConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
 import { calledBy, type Called } from './matching/called.ts';
 import { globalNumberFor } from './table-outcome.ts';

@@ -1,6 +1,6 @@
 import type { Steps } from '../../common/steps.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';

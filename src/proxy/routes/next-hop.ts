@@ -6,7 +6,7 @@ import type { CalleeStart, TargetStart } from '../../dialog/call-start.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
-import type { BalanceSettings } from '../../schema/balance-settings.ts';
+import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { Gateways } from '../cluster/gateways.ts';

@@ -11,7 +11,7 @@ import {
   type RouteConfig,
   type TargetAddress,
   type TargetConfig,
-} from '../../schema/proxy-config.ts';
+} from '../../schema/config/proxy-config.ts';
 import { buildResponse, HeaderFilter, parseMessage, reasonPhrase, SipMessage } from '../../sip/index.ts';
 import { isSharedAddress, NO_SITE } from '../base/sites.ts';
 import { withoutServers } from '../transport/dns/target-hosts.ts';

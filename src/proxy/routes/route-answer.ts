@@ -1,5 +1,5 @@
 import { rewriteUri } from '../../dialog/rewrite.ts';
-import type { RouteConfig } from '../../schema/proxy-config.ts';
+import type { RouteConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
 

@@ -1,16 +1,16 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { finish, type Steps } from '../../common/steps.ts';
-import type { BalanceSettings } from '../../schema/balance-settings.ts';
+import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
 import { contextsIn, globalNumberIn, numberIn } from '../../dialog/uri-number.ts';
-import type { StatusPattern } from '../../schema/next-on.ts';
+import type { StatusPattern } from '../../schema/routing/next-on.ts';
 import type {
   ListenerConfig,
   ProxyConfig,
   RouteConfig,
   TargetAddress,
   TargetConfig,
-} from '../../schema/proxy-config.ts';
+} from '../../schema/config/proxy-config.ts';
 import { parseUri, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';

@@ -1,7 +1,7 @@
 import { orderForCall } from '../../common/rendezvous.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { BalanceSettings } from '../../schema/balance-settings.ts';
-import type { TargetAddress } from '../../schema/proxy-config.ts';
+import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
+import type { TargetAddress } from '../../schema/config/proxy-config.ts';
 
 /** Whether a target orders its addresses by a hash, also where the calls of its servers decide first. */
 export function isHashed({ balance = 'Ordered' }: BalanceSettings): boolean {

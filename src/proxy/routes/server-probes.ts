@@ -1,4 +1,4 @@
-import { DEFAULT_PROBE, formatTarget, type TargetProbe } from '../../schema/proxy-config.ts';
+import { DEFAULT_PROBE, formatTarget, type TargetProbe } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import { AddressProber, type ProbeResult, type ProberParts } from './address-prober.ts';

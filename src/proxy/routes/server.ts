@@ -1,7 +1,7 @@
 import { hostPortKey } from '../../common/host-port.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { ServerState } from '../../schema/pod-report.ts';
-import { withSite, type TargetConfig } from '../../schema/proxy-config.ts';
+import type { ServerState } from '../../schema/reports/pod-report.ts';
+import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import type { CallTraits } from './probe-request.ts';
 

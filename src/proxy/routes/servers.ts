@@ -1,8 +1,8 @@
 import { hostPortKey } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { ServerState } from '../../schema/pod-report.ts';
-import { withSite, type TargetConfig } from '../../schema/proxy-config.ts';
+import type { ServerState } from '../../schema/reports/pod-report.ts';
+import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE, type Sites } from '../base/sites.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';

@@ -1,6 +1,6 @@
 import { globalNumberIn } from '../../dialog/uri-number.ts';
 import { dialledIn } from '../../numbers/number-keys.ts';
-import type { NumbersConfig } from '../../schema/number-settings.ts';
+import type { NumbersConfig } from '../../schema/routing/number-settings.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { calledBy } from './matching/called.ts';
 import type { RouteAnswer } from './route-answer.ts';

@@ -4,7 +4,7 @@ import type { Hop } from '../../dialog/hop.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import { withSite, type TargetConfig } from '../../schema/proxy-config.ts';
+import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RegisteredServers, TargetAccount } from '../cluster/registered-servers.ts';

@@ -1,7 +1,7 @@
 import { shardHash } from '../../dialog/token.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { TargetRegistrationStatus } from '../../schema/pod-report.ts';
-import type { ProxyConfig, TargetConfig } from '../../schema/proxy-config.ts';
+import type { TargetRegistrationStatus } from '../../schema/reports/pod-report.ts';
+import type { ProxyConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';

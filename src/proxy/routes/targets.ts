@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { isSecure, type Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import type { TargetReport } from '../../schema/pod-report.ts';
+import type { TargetReport } from '../../schema/reports/pod-report.ts';
 import {
   calledTargets,
   formatTarget,
@@ -9,7 +9,7 @@ import {
   type RouteConfig,
   type TargetAddress,
   type TargetConfig,
-} from '../../schema/proxy-config.ts';
+} from '../../schema/config/proxy-config.ts';
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RegisteredServers } from '../cluster/registered-servers.ts';

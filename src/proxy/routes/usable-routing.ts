@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
 

@@ -1,4 +1,4 @@
-import type { BalanceSettings } from '../../schema/balance-settings.ts';
+import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Sites } from '../base/sites.ts';

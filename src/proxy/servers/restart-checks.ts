@@ -1,6 +1,6 @@
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { DEFAULT_PROBE } from '../../schema/proxy-config.ts';
+import { DEFAULT_PROBE } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { LateByes } from '../calls/late-byes.ts';

@@ -1,4 +1,4 @@
-import { withSite } from '../../schema/proxy-config.ts';
+import { withSite } from '../../schema/config/proxy-config.ts';
 import type { ProxyMetrics } from '../base/metrics.ts';
 import type { Servers } from '../routes/servers.ts';
 

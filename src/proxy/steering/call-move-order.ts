@@ -1,4 +1,8 @@
-import { parseOrderedCallMove, type CallMoveReport, type OrderedCallMove } from '../../schema/call-move.ts';
+import {
+  parseOrderedCallMove,
+  type CallMoveReport,
+  type OrderedCallMove,
+} from '../../schema/reports/call-move.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
 import type { Orders } from './orders.ts';

@@ -1,8 +1,8 @@
-import type { StartedCallMove } from '../../schema/control.ts';
-import { didYouMean } from '../../schema/did-you-mean.ts';
-import { isPodName } from '../../schema/member-id.ts';
-import { parseSiteCordon, type OrderRequest } from '../../schema/orders.ts';
-import { withSite } from '../../schema/proxy-config.ts';
+import type { StartedCallMove } from '../../schema/reports/control.ts';
+import { didYouMean } from '../../schema/base/did-you-mean.ts';
+import { isPodName } from '../../schema/base/member-id.ts';
+import { parseSiteCordon, type OrderRequest } from '../../schema/reports/orders.ts';
+import { withSite } from '../../schema/config/proxy-config.ts';
 import type { Sites } from '../base/sites.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';

@@ -1,13 +1,13 @@
-import { parseCallMove } from '../../schema/call-move.ts';
-import { isPodName } from '../../schema/member-id.ts';
+import { parseCallMove } from '../../schema/reports/call-move.ts';
+import { isPodName } from '../../schema/base/member-id.ts';
 import {
   parseOrderRequest,
   parseSiteCordon,
   type OrderReceipt,
   type OrderRequest,
-} from '../../schema/orders.ts';
-import type { Problem } from '../../schema/problem.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+} from '../../schema/reports/orders.ts';
+import type { Problem } from '../../schema/base/problem.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { CallMoveOrder } from './call-move-order.ts';

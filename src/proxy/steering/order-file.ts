@@ -1,7 +1,7 @@
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { NewestWrites } from '../../runtime/newest-writes.ts';
-import { parseOrders, type Order } from '../../schema/orders.ts';
+import { parseOrders, type Order } from '../../schema/reports/orders.ts';
 
 /** The orders on disk, so that they outlive all processes. */
 export class OrderFile {

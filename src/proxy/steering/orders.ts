@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Order } from '../../schema/orders.ts';
+import type { Order } from '../../schema/reports/orders.ts';
 
 /** Room for an order about every shard, and about hundreds of pods and servers. */
 export const MAX_ORDERS = 2_048;

@@ -1,6 +1,6 @@
-import { parseSiteCordon, type SiteCordon } from '../../schema/orders.ts';
-import type { SiteDrainStatus } from '../../schema/pod-report.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import { parseSiteCordon, type SiteCordon } from '../../schema/reports/orders.ts';
+import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';

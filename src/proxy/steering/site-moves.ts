@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Sites } from '../base/sites.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ShardTable } from '../cluster/placement.ts';

@@ -1,5 +1,5 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { SITE_DRAINED } from '../../schema/pod-report.ts';
+import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';

@@ -1,6 +1,6 @@
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { Order } from '../../schema/orders.ts';
+import type { Order } from '../../schema/reports/orders.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';

@@ -2,7 +2,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';

@@ -1,6 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { SiteDrainStatus } from '../../schema/pod-report.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';

@@ -3,8 +3,12 @@ import { TokenBucket } from '../../common/token-bucket.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { FAILURES } from '../../replacement/policy.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { MAX_MOVE_FAILURES, type CallMoveReport, type StartedCallMove } from '../../schema/control.ts';
-import { isPodName, podNameOf } from '../../schema/member-id.ts';
+import {
+  MAX_MOVE_FAILURES,
+  type CallMoveReport,
+  type StartedCallMove,
+} from '../../schema/reports/control.ts';
+import { isPodName, podNameOf } from '../../schema/base/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';

@@ -2,7 +2,7 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
-import { podNameOf } from '../../schema/member-id.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';

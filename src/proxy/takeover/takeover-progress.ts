@@ -1,8 +1,8 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { RehomeEffect } from '../../rehoming/index.ts';
-import type { TakeoverReport } from '../../schema/control.ts';
-import { podNameOf } from '../../schema/member-id.ts';
+import type { TakeoverReport } from '../../schema/reports/control.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { TimerConfig } from '../../sip/index.ts';
 import type { BaseLayer } from '../base/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';

@@ -1,7 +1,7 @@
 import { Tally } from '../../common/tally.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
-import type { ControlReport } from '../../schema/control.ts';
+import type { ControlReport } from '../../schema/reports/control.ts';
 import type { Runtime } from '../base/runtime.ts';
 import {
   AUTHORITY_DIRECTORY,

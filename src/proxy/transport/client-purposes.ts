@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import type { OtherPurpose } from '../../schema/proxy-config.ts';
+import type { OtherPurpose } from '../../schema/config/proxy-config.ts';
 import { extensionsOf } from './certificate-extensions.ts';
 import { certificatesIn } from './pem.ts';
 

@@ -3,7 +3,7 @@ import { isPrivateAddress, plainAddress, subscriberOf } from '../../common/ip-ad
 import { SIP_PORT, type Transport } from '../../common/transport.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
 import type { Leg, PeerAddress } from '../../dialog/record.ts';
-import type { Reach } from '../../schema/proxy-config.ts';
+import type { Reach } from '../../schema/config/proxy-config.ts';
 import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 
 /** RFC 2606 §2, RFC 6762 §3. Kubernetes has its own DNS for names with more labels before `local`. */

@@ -1,6 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import { formatHostPort } from '../../common/host-port.ts';
-import type { TlsFailure } from '../../schema/pod-report.ts';
+import type { TlsFailure } from '../../schema/reports/pod-report.ts';
 import { ClientHandshake } from './client-handshake.ts';
 import type { FarEnd } from './tcp-connection.ts';
 

@@ -2,7 +2,7 @@ import { byName } from '../../common/by-name.ts';
 import { plainAddress } from '../../common/ip-address.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
-import { ownTargets, type RouteConfig, type TargetConfig } from '../../schema/proxy-config.ts';
+import { ownTargets, type RouteConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import type { Flow } from './flow.ts';

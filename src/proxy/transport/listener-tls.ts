@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
-import type { ListenerConfig } from '../../schema/proxy-config.ts';
+import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MissingCertificate } from './certificate-files.ts';
 import { TlsServer, type TlsEvents } from './tls-server.ts';

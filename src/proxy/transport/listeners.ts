@@ -3,9 +3,9 @@ import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { AdvertisedStatus } from '../../schema/pod-report.ts';
-import type { AssignedAddress } from '../../schema/control.ts';
-import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/proxy-config.ts';
+import type { AdvertisedStatus } from '../../schema/reports/pod-report.ts';
+import type { AssignedAddress } from '../../schema/reports/control.ts';
+import type { EndpointMedia, ListenerConfig, Reach } from '../../schema/config/proxy-config.ts';
 import { MAGIC_COOKIE, parseUri, uriPort } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
 

@@ -1,6 +1,6 @@
 import { finish, type Steps } from '../../common/steps.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
-import type { ListenerConfig } from '../../schema/proxy-config.ts';
+import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import type { SourceHosts } from './dns/source-hosts.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import type { Flow } from './flow.ts';

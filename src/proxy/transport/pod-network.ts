@@ -1,6 +1,6 @@
 import { DEFAULT_CONNECTIONS } from '../../common/transport.ts';
 import type { MemoryBudget } from '../../runtime/memory-budget.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { LimitReports } from '../base/limit-reports.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';

@@ -8,7 +8,7 @@ import {
 import { isIP } from 'node:net';
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { TargetConfig } from '../../schema/proxy-config.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CertificateAndKey } from './certificate-directory.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type Server,
   type TLSSocket,
 } from 'node:tls';
-import type { ListenerConfig } from '../../schema/proxy-config.ts';
+import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CertificateAndKey } from './certificate-directory.ts';
 import {

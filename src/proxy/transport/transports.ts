@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { defaultPort, isSecure, isWebSocket } from '../../common/transport.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
-import type { ListenerConfig } from '../../schema/proxy-config.ts';
+import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { MissingCertificate } from './certificate-files.ts';
 import { CongestionDetector } from './congestion-detector.ts';

@@ -2,7 +2,7 @@ import { flat } from '../../common/flat.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import type { Owner, ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { parseProxyConfig, type ProxyConfig } from '../../schema/proxy-config.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { copyOf } from '../calls/replicator.ts';

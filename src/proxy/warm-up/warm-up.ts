@@ -1,7 +1,7 @@
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { ProxyConfig } from '../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { Sandbox, type Failure } from './sandbox.ts';
 import type { RehomingPolicy } from './simulated-pod.ts';

@@ -1,7 +1,7 @@
 import { request, type RequestOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { ControlProblem, ControlReport } from '../../../src/schema/control.ts';
+import type { ControlProblem, ControlReport } from '../../../src/schema/reports/control.ts';
 import { clientSettings } from '../../../src/mesh/node/tls-settings.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { pause, until } from '../../../workbench/until.ts';

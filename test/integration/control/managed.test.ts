@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { memberId } from '../../../src/schema/member-id.ts';
+import { memberId } from '../../../src/schema/base/member-id.ts';
 import type { SocketAddress } from '../../../workbench/phones/phone-address.ts';
 import { until } from '../../../workbench/until.ts';
 import { Fleet, hangUp, requestThrough } from '../../sipp/fleet.ts';

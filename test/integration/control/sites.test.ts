@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { PodStatus } from '../../../src/schema/pod-report.ts';
+import type { PodStatus } from '../../../src/schema/reports/pod-report.ts';
 import type { StaticPod } from '../../../workbench/static/static-pod.ts';
 import { until } from '../../../workbench/until.ts';
 import { hangUp, requestThrough, type Fleet } from '../../sipp/fleet.ts';

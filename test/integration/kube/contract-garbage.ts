@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { CONFIG_MAPS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { ConfigMap } from '../../../src/kube/objects.ts';
 import { until } from '../../../workbench/until.ts';

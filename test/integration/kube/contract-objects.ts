@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import type { KubeApi } from '../../../src/kube/api.ts';
 import { CONFIG_MAPS, NODES, PODS, SECRETS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { Secret } from '../../../src/kube/objects.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { ResourceKind, WatchEvent } from '../../../src/kube/api.ts';
 import { CONFIG_MAPS, PODS } from '../../../src/kube/kinds.ts';
 import type { Pod } from '../../../src/kube/objects.ts';

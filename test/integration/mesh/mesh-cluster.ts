@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { createLogger, transports } from 'winston';
-import type { MeshKey } from '../../../src/schema/proxy-config.ts';
+import type { MeshKey } from '../../../src/schema/config/proxy-config.ts';
 import type { MeshConfig } from '../../../src/mesh/node/mesh-config.ts';
 import { MeshNode, type ProgramEffect } from '../../../src/mesh/node/mesh-node.ts';
 import type { MeshAddress } from '../../../src/mesh/node/links.ts';

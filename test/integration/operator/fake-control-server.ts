@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { ControlProblem, ControlReport, ControlState } from '../../../src/schema/control.ts';
+import type { ControlProblem, ControlReport, ControlState } from '../../../src/schema/reports/control.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { serverSettings } from '../../../src/mesh/node/tls-settings.ts';
 

@@ -1,14 +1,14 @@
-import { LABELS } from '../../../src/schema/annotations.ts';
-import { memberId } from '../../../src/schema/member-id.ts';
+import { LABELS } from '../../../src/schema/resources/annotations.ts';
+import { memberId } from '../../../src/schema/base/member-id.ts';
 import type { KubeApi, WatchEvent } from '../../../src/kube/api.ts';
 import { NODES, PODS, SECRETS } from '../../../src/kube/kinds.ts';
 import type { Node, Pod } from '../../../src/kube/objects.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
 import { keysIn } from '../../../src/operator/steps/key-secret.ts';
-import { CONTROL_PORT } from '../../../src/schema/pod-ports.ts';
+import { CONTROL_PORT } from '../../../src/schema/resources/pod-ports.ts';
 import { NAMESPACE } from '../../unit/operator/memory.ts';
 import { emptyReport, FakeControlServer } from './fake-control-server.ts';
-import { KEY_SECRET } from '../../../src/reconcile/key-secret.ts';
+import { KEY_SECRET } from '../../../src/reconcile/config/key-secret.ts';
 import { FakeMesh, type FakeMember } from './fake-mesh.ts';
 
 const STEP_MS = 10;

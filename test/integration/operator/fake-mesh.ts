@@ -3,8 +3,8 @@ import type {
   ControlRoster,
   ControlState,
   TakeoverReport,
-} from '../../../src/schema/control.ts';
-import type { ShardStatus } from '../../../src/schema/pod-report.ts';
+} from '../../../src/schema/reports/control.ts';
+import type { ShardStatus } from '../../../src/schema/reports/pod-report.ts';
 
 const SYNC_MS = 40;
 const SETTLE_MS = 60;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind } from '../../../src/kube/api.ts';
 import {
   CONFIG_MAPS,

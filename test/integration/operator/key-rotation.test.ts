@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import type { MeshKey } from '../../../src/schema/proxy-config.ts';
+import type { MeshKey } from '../../../src/schema/config/proxy-config.ts';
 import { SECRETS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { keysIn } from '../../../src/operator/steps/key-secret.ts';
 import { KeyRing } from '../../../src/mesh/node/key-ring.ts';
-import { newKeyId } from '../../../src/reconcile/key-id.ts';
-import { KEY_SECRET } from '../../../src/reconcile/key-secret.ts';
-import type { KeyRingName } from '../../../src/reconcile/observed.ts';
+import { newKeyId } from '../../../src/reconcile/config/key-id.ts';
+import { KEY_SECRET } from '../../../src/reconcile/config/key-secret.ts';
+import type { KeyRingName } from '../../../src/reconcile/views/observed.ts';
 import { NAMESPACE, sipCluster } from '../../unit/operator/memory.ts';
 import { World } from './world.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { RosterStatus } from '../../../src/schema/sip-cluster.ts';
+import type { RosterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 import { DIALOG_SHARDS, NODES, PODS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { NAMESPACE, sipCluster } from '../../unit/operator/memory.ts';

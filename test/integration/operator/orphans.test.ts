@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Condition } from '../../../src/schema/status-schema.ts';
+import type { Condition } from '../../../src/schema/status/status-schema.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { dialogShard, NAMESPACE, sipCluster } from '../../unit/operator/memory.ts';
 import { World } from './world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { TargetAddress } from '../../../src/schema/proxy-config.ts';
+import type { TargetAddress } from '../../../src/schema/config/proxy-config.ts';
 import { ENDPOINT_SLICES, PODS, SERVICES } from '../../../src/kube/kinds.ts';
 import type { EndpointSlice, Service } from '../../../src/kube/objects.ts';
 import { NAMESPACE } from '../../unit/operator/memory.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { MeshNode } from '../../../src/mesh/node/mesh-node.ts';
 import type { VoterStore } from '../../../src/mesh/node/voter-store.ts';

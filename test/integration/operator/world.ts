@@ -1,6 +1,6 @@
 import { afterEach } from '@jest/globals';
-import type { DialogShard } from '../../../src/schema/dialog-shard.ts';
-import type { RosterStatus, SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { DialogShard } from '../../../src/schema/resources/dialog-shard.ts';
+import type { RosterStatus, SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import type { JsonPatchOperation, KubeApi, ResourceKind } from '../../../src/kube/api.ts';
 import { DIALOG_SHARDS, NODES, PODS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { Node, Pod } from '../../../src/kube/objects.ts';

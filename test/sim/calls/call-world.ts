@@ -1,7 +1,7 @@
 import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
 import type { MoveResult } from '../../../src/proxy/takeover/call-moves.ts';
-import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
+import type { ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { proxyConfig } from '../../unit/proxy/fakes.ts';
 import type { SimNode } from '../node.ts';
 import { World, type WorldOptions } from '../world.ts';

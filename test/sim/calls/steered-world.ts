@@ -1,5 +1,5 @@
 import { hasOperator } from '../../../src/proxy/steering/has-operator.ts';
-import type { OrderRequest } from '../../../src/schema/orders.ts';
+import type { OrderRequest } from '../../../src/schema/reports/orders.ts';
 import { CallWorld, type Layout } from './call-world.ts';
 
 const WATCH_MS = 250;

@@ -1,7 +1,7 @@
-import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../../../src/schema/object-type.ts';
-import { lastValidSpec, type SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
-import type { ObservedCluster, ObservedNode, ObservedShard } from '../../../src/reconcile/observed.ts';
+import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/resources/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../../../src/schema/resources/object-type.ts';
+import { lastValidSpec, type SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
+import type { ObservedCluster, ObservedNode, ObservedShard } from '../../../src/reconcile/views/observed.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { readSpec } from '../../unit/reconcile/read-spec.ts';
 

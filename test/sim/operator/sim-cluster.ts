@@ -1,5 +1,5 @@
 import type { MeshEffect, PeerConfig } from '../../../src/mesh/protocol/index.ts';
-import type { Observed, ObservedPod } from '../../../src/reconcile/observed.ts';
+import type { Observed, ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { World } from '../world.ts';
 import type { Conditions } from '../network.ts';

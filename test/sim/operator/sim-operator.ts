@@ -1,6 +1,6 @@
-import type { ControlState } from '../../../src/schema/control.ts';
+import type { ControlState } from '../../../src/schema/reports/control.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
-import type { Observed } from '../../../src/reconcile/observed.ts';
+import type { Observed } from '../../../src/reconcile/views/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Step } from '../../../src/reconcile/step.ts';
 import { EPOCH_MS } from './objects.ts';

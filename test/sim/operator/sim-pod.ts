@@ -1,9 +1,9 @@
-import type { ControlReport, ControlState, TakeoverReport } from '../../../src/schema/control.ts';
-import { memberId } from '../../../src/schema/member-id.ts';
-import type { ObjectMeta } from '../../../src/schema/object-type.ts';
-import type { ShardStatus } from '../../../src/schema/pod-report.ts';
+import type { ControlReport, ControlState, TakeoverReport } from '../../../src/schema/reports/control.ts';
+import { memberId } from '../../../src/schema/base/member-id.ts';
+import type { ObjectMeta } from '../../../src/schema/resources/object-type.ts';
+import type { ShardStatus } from '../../../src/schema/reports/pod-report.ts';
 import type { MeshReport, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
-import type { ObservedPod } from '../../../src/reconcile/observed.ts';
+import type { ObservedPod } from '../../../src/reconcile/views/observed.ts';
 import type { SimNode } from '../node.ts';
 import type { World } from '../world.ts';
 import { EPOCH_MS, rfc3339 } from './objects.ts';

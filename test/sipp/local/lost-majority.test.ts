@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
+import type { SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 import { SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { pause, until } from '../../../workbench/until.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { PodStatus } from '../../../src/schema/pod-report.ts';
-import { HTTP_PORT } from '../../../src/schema/pod-ports.ts';
+import type { PodStatus } from '../../../src/schema/reports/pod-report.ts';
+import { HTTP_PORT } from '../../../src/schema/resources/pod-ports.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { podAt } from '../../../workbench/demo/demo-view.ts';
 import { hostPort } from '../../../workbench/phones/phone-address.ts';

@@ -1,4 +1,4 @@
-import type { DialogShard } from '../../../src/schema/dialog-shard.ts';
+import type { DialogShard } from '../../../src/schema/resources/dialog-shard.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { isAt, useCall, type DemoCalls } from '../../../workbench/demo/demo-calls.ts';
 import { DeadPods } from '../../../workbench/demo/dead-pods.ts';

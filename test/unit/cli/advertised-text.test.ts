@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { advertisedText } from '../../../src/cli/advertised-text.ts';
-import { podStatusSchema, type PodStatus } from '../../../src/schema/pod-report.ts';
+import { podStatusSchema, type PodStatus } from '../../../src/schema/reports/pod-report.ts';
 
 function podWith(pod: string, ...advertised: object[]): PodStatus {
   const entries = advertised.map((each) => ({

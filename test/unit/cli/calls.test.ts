@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { DialogReport, LegReport } from '../../../src/schema/pod-report.ts';
+import type { DialogReport, LegReport } from '../../../src/schema/reports/pod-report.ts';
 import { runCalls } from '../../../src/cli/commands/calls.ts';
 import { TestCluster, type Ran } from './cluster.ts';
 import { FakePod } from './fake-pod.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { dialogShardDefinition, sipClusterDefinition } from '../../../src/schema/crd.ts';
+import { dialogShardDefinition, sipClusterDefinition } from '../../../src/schema/resources/crd.ts';
 import { runCrds } from '../../../src/cli/commands/crds.ts';
 import { TestCluster } from './cluster.ts';
 

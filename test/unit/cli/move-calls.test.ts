@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
+import type { SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 import { runMoveCalls } from '../../../src/cli/commands/move-calls.ts';
 import { PODS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { TestCluster, type Ran } from './cluster.ts';

@@ -2,7 +2,7 @@ import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:cry
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { parseProxyConfig } from '../../../src/schema/proxy-config.ts';
+import { parseProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { checkNamedFiles } from '../../../src/cli/named-files-check.ts';
 import { openCredentials } from '../../../src/proxy/routes/credential-files.ts';
 import { pemIn, TestAuthority } from '../../test-authority.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
+import type { ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { warningsAbout } from '../../../src/proxy/base/config-warnings.ts';
 import { problemsText, readProxyConfig } from '../../../src/cli/proxy-config-file.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { PodDetails, ShardStatus } from '../../../src/schema/pod-report.ts';
+import type { PodDetails, ShardStatus } from '../../../src/schema/reports/pod-report.ts';
 import { runStatus } from '../../../src/cli/commands/status.ts';
 import { PODS } from '../../../src/kube/kinds.ts';
 import { TestCluster, type Ran } from './cluster.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { parseDialogShardSpec } from '../../../src/schema/dialog-shard.ts';
-import { parseProxyConfig } from '../../../src/schema/proxy-config.ts';
-import { parseSipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import { parseDialogShardSpec } from '../../../src/schema/resources/dialog-shard.ts';
+import { parseProxyConfig } from '../../../src/schema/config/proxy-config.ts';
+import { parseSipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 import { closedListeners } from '../../../src/compat/stored/closed-listeners.ts';
 import * as fields from '../../../src/compat/stored/deprecated-fields.ts';
 import { specDeprecations } from '../../../src/compat/stored/warnings.ts';

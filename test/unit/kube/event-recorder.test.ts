@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import { EventRecorder, type EventContent } from '../../../src/kube/event-recorder.ts';
 import { EVENTS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { KubeEvent } from '../../../src/kube/objects.ts';

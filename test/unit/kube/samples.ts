@@ -1,4 +1,4 @@
-import type { SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import type { ConfigMap, Node, Pod, PodDisruptionBudget } from '../../../src/kube/objects.ts';
 
 /** Reference to the sample cluster. */

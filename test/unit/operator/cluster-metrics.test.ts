@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import { sampleClusters } from '../../../src/operator/cluster-metrics.ts';
 import { OperatorMetrics } from '../../../src/operator/metrics.ts';
 import { settled } from '../reconcile/settled.ts';

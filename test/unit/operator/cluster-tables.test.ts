@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { observeFiles } from '../../../src/cli/observe-files.ts';
 import { ClusterTables } from '../../../src/operator/cluster-tables.ts';
-import type { Observed } from '../../../src/reconcile/observed.ts';
+import type { Observed } from '../../../src/reconcile/views/observed.ts';
 import { HEADER } from '../numbers/tables.ts';
 
 function specWith(route: object, ...targets: string[]): object {

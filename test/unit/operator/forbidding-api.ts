@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind } from '../../../src/kube/api.ts';
 
 /** An API that rejects reads of the kinds in `forbidden`, which may change. */

@@ -1,6 +1,6 @@
-import type { ClusterPolicy } from '../../../src/schema/cluster-policy.ts';
-import type { DialogShard } from '../../../src/schema/dialog-shard.ts';
-import { API_VERSION, type SipCluster } from '../../../src/schema/sip-cluster.ts';
+import type { ClusterPolicy } from '../../../src/schema/resources/cluster-policy.ts';
+import type { DialogShard } from '../../../src/schema/resources/dialog-shard.ts';
+import { API_VERSION, type SipCluster } from '../../../src/schema/resources/sip-cluster.ts';
 import { MemoryKubernetes } from '../../../workbench/kubernetes/api/memory-api.ts';
 
 /** An empty Kubernetes with numbered uids. */

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { LinkView } from '../../../src/operator/links/pod-link.ts';
 import type { ClusterObjects } from '../../../src/operator/observe.ts';
 import { OwnerCounts } from '../../../src/operator/owner-counts.ts';
-import type { Observed } from '../../../src/reconcile/observed.ts';
+import type { Observed } from '../../../src/reconcile/views/observed.ts';
 import { settled } from '../reconcile/settled.ts';
 
 test('the last count of an owner is used only once its pod is gone', () => {

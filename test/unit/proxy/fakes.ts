@@ -21,7 +21,7 @@ import type { Clock } from '../../../src/runtime/clock.ts';
 import { Lag } from '../../../src/runtime/lag.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
 import { TimingWheel } from '../../../src/runtime/timing-wheel.ts';
-import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { sampleDocument } from '../schema/sample-document.ts';
 
 /** The pod under test, its only shard, and the epoch in which pods own it. */

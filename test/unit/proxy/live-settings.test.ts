@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { proxySchema } from '../../../src/schema/proxy-config-schema.ts';
-import type { ObjectMember } from '../../../src/schema/schema.ts';
+import { proxySchema } from '../../../src/schema/config/proxy-config-schema.ts';
+import type { ObjectMember } from '../../../src/schema/base/schema.ts';
 import { proxyConfig } from './fakes.ts';
 import { COMMON, LIVE_CASES } from './live-cases.ts';
 import { PHONE, PhonePod } from './phones/phone-pod.ts';

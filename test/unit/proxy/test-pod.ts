@@ -12,8 +12,8 @@ import {
   type ResolveAll,
 } from '../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
-import type { Cdr } from '../../../src/schema/cdr.ts';
-import type { ProxyConfig } from '../../../src/schema/proxy-config.ts';
+import type { Cdr } from '../../../src/schema/reports/cdr.ts';
+import type { ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
 import { buildResponse, parseMessage, SipMessage } from '../../../src/sip/index.ts';
 import { sampleRecord } from '../dialog/sample-record.ts';
 import { FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD } from './fakes.ts';

@@ -1,4 +1,4 @@
-import type { SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
+import type { SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 
 /** The status after the first roster was stored. */
 export const EMPTY_STATUS: SipClusterStatus = {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { configMap, SHARED_CONFIG } from '../../../src/reconcile/config-map.ts';
-import { templateHash } from '../../../src/reconcile/template-hash.ts';
-import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import { configMap, SHARED_CONFIG } from '../../../src/reconcile/config/config-map.ts';
+import { templateHash } from '../../../src/reconcile/pods/template-hash.ts';
+import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 
 const URL = 'https://router.example/';
 

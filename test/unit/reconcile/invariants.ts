@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { memberId } from '../../../src/schema/member-id.ts';
+import { memberId } from '../../../src/schema/base/member-id.ts';
 import type { Plan } from '../../../src/reconcile/step.ts';
 import type { SimulatedCluster } from './world.ts';
 

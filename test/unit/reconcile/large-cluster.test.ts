@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import { configMap } from '../../../src/reconcile/config-map.ts';
+import { configMap } from '../../../src/reconcile/config/config-map.ts';
 import {
   controlStateText,
   parseControlState,
   readControlStateAhead,
   type ControlState,
-} from '../../../src/schema/control.ts';
-import { parsedSpec } from '../../../src/schema/parsed-specs.ts';
-import { expandEnvironment } from '../../../src/schema/proxy-config-environment.ts';
-import { parseProxyConfig } from '../../../src/schema/proxy-config.ts';
-import { checkSipClusterLength } from '../../../src/schema/sip-cluster.ts';
+} from '../../../src/schema/reports/control.ts';
+import { parsedSpec } from '../../../src/schema/resources/parsed-specs.ts';
+import { expandEnvironment } from '../../../src/schema/config/proxy-config-environment.ts';
+import { parseProxyConfig } from '../../../src/schema/config/proxy-config.ts';
+import { checkSipClusterLength } from '../../../src/schema/resources/sip-cluster.ts';
 import { fullSpec } from '../../cluster/full-spec.ts';
 import { largeSpec } from './large-spec.ts';
 import { METADATA, specOf } from './sample-cluster.ts';

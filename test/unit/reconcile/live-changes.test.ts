@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { ANNOTATIONS, LABELS } from '../../../src/schema/annotations.ts';
-import { conditionIn } from '../../../src/reconcile/status.ts';
+import { ANNOTATIONS, LABELS } from '../../../src/schema/resources/annotations.ts';
+import { conditionIn } from '../../../src/reconcile/status/status.ts';
 import { EARLIER_IMAGE } from './sim-pod.ts';
 import { SimulatedCluster } from './world.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { ANNOTATIONS } from '../../../src/schema/annotations.ts';
+import { ANNOTATIONS } from '../../../src/schema/resources/annotations.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
-import { OUT_OF_SERVICE } from '../../../src/reconcile/pod-view.ts';
+import { OUT_OF_SERVICE } from '../../../src/reconcile/views/pod-view.ts';
 import { checkPlan } from './invariants.ts';
 import { members, eventCounts, settled } from './settled.ts';
 import type { SimulatedCluster } from './world.ts';

@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { expandEnvironment } from '../../../src/schema/proxy-config-environment.ts';
-import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/proxy-config.ts';
-import { parseSipClusterSpec } from '../../../src/schema/sip-cluster.ts';
-import type { SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import { expandEnvironment } from '../../../src/schema/config/proxy-config-environment.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../src/schema/config/proxy-config.ts';
+import { parseSipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
+import type { SipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 import type { Container, Pod } from '../../../src/kube/objects.ts';
-import { configKeyOf, configMap } from '../../../src/reconcile/config-map.ts';
-import { podObject } from '../../../src/reconcile/pod-template.ts';
-import { templateHash } from '../../../src/reconcile/template-hash.ts';
-import { viewPods } from '../../../src/reconcile/pod-view.ts';
+import { configKeyOf, configMap } from '../../../src/reconcile/config/config-map.ts';
+import { podObject } from '../../../src/reconcile/pods/pod-template.ts';
+import { templateHash } from '../../../src/reconcile/pods/template-hash.ts';
+import { viewPods } from '../../../src/reconcile/views/pod-view.ts';
 
 const METADATA = { name: 'edge', namespace: 'default', uid: '1' };
 const ADDRESS = '192.0.2.7';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { plan } from '../../../src/reconcile/plan.ts';
-import { sanitise, type Observed } from '../../../src/reconcile/observed.ts';
+import { sanitise, type Observed } from '../../../src/reconcile/views/observed.ts';
 import fc from '../../fast-check.ts';
 import { checkPlan } from './invariants.ts';
 import { SimulatedCluster } from './world.ts';

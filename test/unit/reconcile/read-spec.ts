@@ -1,5 +1,5 @@
-import type { Parsed } from '../../../src/schema/problem.ts';
-import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import type { Parsed } from '../../../src/schema/base/problem.ts';
+import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 
 const results = new Map<string, Parsed<SipClusterSpec>>();
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, test } from '@jest/globals';
-import { parseControlState } from '../../../src/schema/control.ts';
-import type { Condition } from '../../../src/schema/status-schema.ts';
+import { parseControlState } from '../../../src/schema/reports/control.ts';
+import type { Condition } from '../../../src/schema/status/status-schema.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import { checkPlan } from './invariants.ts';
 import { eventCounts, settled } from './settled.ts';

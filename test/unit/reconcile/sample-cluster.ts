@@ -1,7 +1,7 @@
-import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import { parseSipClusterSpec, type SipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import { podObject } from '../../../src/reconcile/pod-template.ts';
-import { templateHash } from '../../../src/reconcile/template-hash.ts';
+import { podObject } from '../../../src/reconcile/pods/pod-template.ts';
+import { templateHash } from '../../../src/reconcile/pods/template-hash.ts';
 
 export const METADATA = { name: 'edge', namespace: 'sip', uid: 'cluster-uid' };
 

@@ -1,5 +1,5 @@
-import type { TakeoverReport } from '../../../src/schema/control.ts';
-import type { SipClusterStatus } from '../../../src/schema/sip-cluster.ts';
+import type { TakeoverReport } from '../../../src/schema/reports/control.ts';
+import type { SipClusterStatus } from '../../../src/schema/resources/sip-cluster.ts';
 import { EPOCHS_PER_RESET } from '../../../src/common/epoch.ts';
 import { isStaying, memberOf, type SimPod, type SimShard } from './sim-pod.ts';
 

@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
-import type { ObservedCluster } from '../../../src/reconcile/observed.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
+import type { ObservedCluster } from '../../../src/reconcile/views/observed.ts';
 
 /** Objects of a simulated cluster other than pods and shards. */
 export class SimObjects {

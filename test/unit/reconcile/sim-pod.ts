@@ -1,15 +1,19 @@
-import type { AdvertisedStatus } from '../../../src/schema/advertised-schema.ts';
-import { memberId } from '../../../src/schema/member-id.ts';
+import type { AdvertisedStatus } from '../../../src/schema/resources/advertised-schema.ts';
+import { memberId } from '../../../src/schema/base/member-id.ts';
 import type {
   ControlReport,
   ControlState,
   CallMoveReport,
   TakeoverReport,
-} from '../../../src/schema/control.ts';
-import type { ObjectMeta } from '../../../src/schema/object-type.ts';
-import type { ObservedNode, ObservedPod } from '../../../src/reconcile/observed.ts';
-import type { MemberStatus, ShardStatus, TargetRegistrationStatus } from '../../../src/schema/pod-report.ts';
-import { UNDERSTOOD_FIELDS } from '../../../src/schema/understanding.ts';
+} from '../../../src/schema/reports/control.ts';
+import type { ObjectMeta } from '../../../src/schema/resources/object-type.ts';
+import type { ObservedNode, ObservedPod } from '../../../src/reconcile/views/observed.ts';
+import type {
+  MemberStatus,
+  ShardStatus,
+  TargetRegistrationStatus,
+} from '../../../src/schema/reports/pod-report.ts';
+import { UNDERSTOOD_FIELDS } from '../../../src/schema/reports/understanding.ts';
 import type { Affinity } from './sim-scheduler.ts';
 
 type State = Omit<ControlState, 'term' | 'revision'>;

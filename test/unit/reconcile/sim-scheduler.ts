@@ -1,6 +1,6 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import type { ObservedNode } from '../../../src/reconcile/observed.ts';
+import type { ObservedNode } from '../../../src/reconcile/views/observed.ts';
 import type { SimPod } from './sim-pod.ts';
 
 /** Ticks from the scheduling of a pod until its process has joined. */

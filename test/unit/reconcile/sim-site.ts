@@ -1,8 +1,8 @@
 import { voterOf } from '../../../src/common/voter-names.ts';
-import type { IssuedList, Observed, ObservedPod } from '../../../src/reconcile/observed.ts';
-import { issuedList } from '../../../src/reconcile/site-list.ts';
+import type { IssuedList, Observed, ObservedPod } from '../../../src/reconcile/views/observed.ts';
+import { issuedList } from '../../../src/reconcile/sites/site-list.ts';
 import type { Plan } from '../../../src/reconcile/step.ts';
-import { SITE_DRAINED, type MemberStatus, type PodStatus } from '../../../src/schema/pod-report.ts';
+import { SITE_DRAINED, type MemberStatus, type PodStatus } from '../../../src/schema/reports/pod-report.ts';
 import { memberOf } from './sim-pod.ts';
 import { SimulatedCluster } from './world.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { networkPolicy } from '../../../src/reconcile/network.ts';
+import { networkPolicy } from '../../../src/reconcile/network/network.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Plan, StepOf } from '../../../src/reconcile/step.ts';
 import { METADATA, podOf, specOf } from './sample-cluster.ts';

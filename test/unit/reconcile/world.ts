@@ -1,13 +1,18 @@
-import type { ControlReport } from '../../../src/schema/control.ts';
-import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../../../src/schema/object-type.ts';
+import type { ControlReport } from '../../../src/schema/reports/control.ts';
+import { parseDialogShardSpec, type DialogShardStatus } from '../../../src/schema/resources/dialog-shard.ts';
+import type { KubeObject, ObjectMeta } from '../../../src/schema/resources/object-type.ts';
 import {
   lastValidSpec,
   type SipClusterSpec,
   type SipClusterStatus,
-} from '../../../src/schema/sip-cluster.ts';
+} from '../../../src/schema/resources/sip-cluster.ts';
 import { stateDigest } from '../../../src/reconcile/digest.ts';
-import type { Observed, ObservedNode, ObservedPod, ObservedShard } from '../../../src/reconcile/observed.ts';
+import type {
+  Observed,
+  ObservedNode,
+  ObservedPod,
+  ObservedShard,
+} from '../../../src/reconcile/views/observed.ts';
 import { plan } from '../../../src/reconcile/plan.ts';
 import type { Plan, Step, StepOf } from '../../../src/reconcile/step.ts';
 import { EMPTY_STATUS } from './empty-status.ts';

@@ -1,4 +1,4 @@
-import type { ClusterPolicy } from '../../../src/schema/cluster-policy.ts';
+import type { ClusterPolicy } from '../../../src/schema/resources/cluster-policy.ts';
 
 /** A part of a spec that needs consent. */
 export interface PolicyCase {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { parseProxyConfig } from '../../../src/schema/proxy-config.ts';
-import { parseSipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import { parseProxyConfig } from '../../../src/schema/config/proxy-config.ts';
+import { parseSipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 import { sampleDocument } from './sample-document.ts';
 import { sampleSpec } from './sample-spec.ts';
 

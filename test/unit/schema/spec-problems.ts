@@ -1,6 +1,6 @@
-import type { Problem } from '../../../src/schema/problem.ts';
-import { parseSipClusterSpec } from '../../../src/schema/sip-cluster.ts';
-import type { SipClusterSpec } from '../../../src/schema/sip-cluster.ts';
+import type { Problem } from '../../../src/schema/base/problem.ts';
+import { parseSipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
+import type { SipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
 import { sampleSpec } from './sample-spec.ts';
 
 /** The parsed sample spec with these changes. */

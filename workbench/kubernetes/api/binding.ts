@@ -1,5 +1,5 @@
 import type { V1Binding } from '@kubernetes/client-node';
-import type { KubeObject, Resource } from '../../../src/schema/object-type.ts';
+import type { KubeObject, Resource } from '../../../src/schema/resources/object-type.ts';
 import { isPlainObject } from '../../../src/common/plain-object.ts';
 import { KubeError, type ResourceKind } from '../../../src/kube/api.ts';
 import type { Pod } from '../../../src/kube/objects.ts';

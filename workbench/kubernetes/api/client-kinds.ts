@@ -1,6 +1,6 @@
 import type { V1Deployment, V1Namespace } from '@kubernetes/client-node';
-import type { CustomResourceDefinition } from '../../../src/schema/crd.ts';
-import type { Resource } from '../../../src/schema/object-type.ts';
+import type { CustomResourceDefinition } from '../../../src/schema/resources/crd.ts';
+import type { Resource } from '../../../src/schema/resources/object-type.ts';
 import type { ResourceKind } from '../../../src/kube/api.ts';
 
 // Kinds that Rehome does not use, but kubectl and other clients of a cluster do.

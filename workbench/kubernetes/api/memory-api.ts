@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { isPlainObject } from '../../../src/common/plain-object.ts';
 import {
   KubeError,

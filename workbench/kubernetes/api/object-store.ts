@@ -1,5 +1,5 @@
 import { KubeError, type ObjectRef, type ResourceKind, type WatchEvent } from '../../../src/kube/api.ts';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { StoredObject } from './json.ts';
 import { eventOf, isSelected, WatchStream, type Change, type StoreSelection } from './watch-stream.ts';
 

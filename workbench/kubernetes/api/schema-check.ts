@@ -1,5 +1,5 @@
-import { didYouMean } from '../../../src/schema/did-you-mean.ts';
-import type { StructuralSchema } from '../../../src/schema/structural-schema.ts';
+import { didYouMean } from '../../../src/schema/base/did-you-mean.ts';
+import type { StructuralSchema } from '../../../src/schema/resources/structural-schema.ts';
 import { isPlainObject } from '../../../src/common/plain-object.ts';
 import { sameJson, type JsonObject } from './json.ts';
 

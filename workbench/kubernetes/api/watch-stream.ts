@@ -1,5 +1,5 @@
 import type { KubeError, Selection, WatchEvent } from '../../../src/kube/api.ts';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { memberOf, wireCopy, type StoredObject } from './json.ts';
 
 /** One change of one object. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind } from '../../../src/kube/api.ts';
 import { apiVersionOf } from '../../../src/kube/resource-path.ts';
 import { ensureNamespace } from '../server/namespaces.ts';

@@ -1,5 +1,5 @@
 import type { V1Taint, V1Toleration } from '@kubernetes/client-node';
-import { LABELS } from '../../../src/schema/annotations.ts';
+import { LABELS } from '../../../src/schema/resources/annotations.ts';
 import type { Node, Pod } from '../../../src/kube/objects.ts';
 
 /** The node for a pod, or why there is none, in the words of the Kubernetes scheduler. */

@@ -2,9 +2,9 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../../src/schema/crd.ts';
-import { checkDialogShardChange, parseDialogShardSpec } from '../../../src/schema/dialog-shard.ts';
-import type { StructuralSchema } from '../../../src/schema/structural-schema.ts';
+} from '../../../src/schema/resources/crd.ts';
+import { checkDialogShardChange, parseDialogShardSpec } from '../../../src/schema/resources/dialog-shard.ts';
+import type { StructuralSchema } from '../../../src/schema/resources/structural-schema.ts';
 import type { ResourceKind } from '../../../src/kube/api.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import type { JsonObject } from '../api/json.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind, type Selection } from '../../../src/kube/api.ts';
 import { pause } from '../../until.ts';
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { dialogShardDefinition, sipClusterDefinition } from '../../../src/schema/crd.ts';
+import { dialogShardDefinition, sipClusterDefinition } from '../../../src/schema/resources/crd.ts';
 import type { KubeApi } from '../../../src/kube/api.ts';
 import { SIP_CLUSTERS } from '../../../src/kube/kinds.ts';
 import { killOrphans } from '../kubelet/orphan-guard.ts';

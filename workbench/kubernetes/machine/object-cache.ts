@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { Followed } from './follow.ts';
 
 /** The objects that `follow` reported, by namespace and name. */

@@ -1,4 +1,4 @@
-import { HTTP_PORT } from '../../../src/schema/pod-ports.ts';
+import { HTTP_PORT } from '../../../src/schema/resources/pod-ports.ts';
 import type { Deployment } from '../api/client-kinds.ts';
 
 const LABELS = { 'app.kubernetes.io/name': 'rehome-operator' };

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { EXIT_FAILED } from '../../../src/cli/output.ts';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { CommandLine } from '../../../src/cli/command-line.ts';
 import { KubeError } from '../../../src/kube/api.ts';
 import { EVENTS } from '../../../src/kube/kinds.ts';

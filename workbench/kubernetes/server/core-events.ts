@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { ResourceKind } from '../../../src/kube/api.ts';
 import type { KubeEvent } from '../../../src/kube/objects.ts';
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { apiVersionOf } from '../../../src/kube/resource-path.ts';
 import type { ServedKind } from './served-kinds.ts';
 import { tableOf } from './tables/table.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { ResourceKind } from '../../../src/kube/api.ts';
 
 /** Questions of a client about itself; they are answered when they are created, and not stored. */

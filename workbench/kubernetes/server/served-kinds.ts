@@ -2,8 +2,8 @@ import {
   dialogShardDefinition,
   sipClusterDefinition,
   type CustomResourceDefinition,
-} from '../../../src/schema/crd.ts';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+} from '../../../src/schema/resources/crd.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { ResourceKind } from '../../../src/kube/api.ts';
 import {
   CONFIG_MAPS,

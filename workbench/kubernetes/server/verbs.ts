@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import type { KubeObject } from '../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type JsonPatchOperation, type Subresource } from '../../../src/kube/api.ts';
 import { apiVersionOf } from '../../../src/kube/resource-path.ts';
 import { isPlainObject } from '../../../src/common/plain-object.ts';

@@ -1,4 +1,4 @@
-import { parseHostPort, type AddressAndPort } from '../../../src/schema/address.ts';
+import { parseHostPort, type AddressAndPort } from '../../../src/schema/base/address.ts';
 import { formatHostPort } from '../../../src/common/host-port.ts';
 import { UsageError } from '../../../src/runtime/usage-error.ts';
 import type { CommandLine } from '../../../src/cli/command-line.ts';

@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { ipFamily, parseHostPort } from '../../../src/schema/address.ts';
+import { ipFamily, parseHostPort } from '../../../src/schema/base/address.ts';
 import type { SocketAddress } from '../phone-address.ts';
 import { wallClockMs } from '../../wall-clock.ts';
 

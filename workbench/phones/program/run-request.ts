@@ -1,4 +1,4 @@
-import { parseHostPort } from '../../../src/schema/address.ts';
+import { parseHostPort } from '../../../src/schema/base/address.ts';
 import type { RunRequest } from './run-type.ts';
 
 /** Default and limits of a number in a request. */

@@ -1,6 +1,6 @@
 import { h, type ComponentChild } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Ladder } from '../../../schema/ladder.ts';
+import type { Ladder } from '../../../schema/reports/ladder.ts';
 import type { SearchAnswer } from '../answers.ts';
 import { ask, repeat } from './ask.ts';
 import { LadderView, LEGEND } from './ladder-view.ts';

@@ -1,7 +1,7 @@
 import { h } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import { printable } from '../../../common/printable.ts';
-import type { Ladder } from '../../../schema/ladder.ts';
+import type { Ladder } from '../../../schema/reports/ladder.ts';
 import { LadderView, LEGEND } from './ladder-view.ts';
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";

@@ -7,7 +7,7 @@ import type {
   LadderDecision,
   LadderMessage,
   LadderRow,
-} from '../../../schema/ladder.ts';
+} from '../../../schema/reports/ladder.ts';
 import { counted, secondsSince, utcTime } from './wording.ts';
 
 /** How to read a ladder. */

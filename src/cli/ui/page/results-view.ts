@@ -1,5 +1,5 @@
 import { h, type ComponentChild } from 'preact';
-import type { Ladder } from '../../../schema/ladder.ts';
+import type { Ladder } from '../../../schema/reports/ladder.ts';
 import { isolated } from './ladder-view.ts';
 import { timeOfDay } from './wording.ts';
 

@@ -1,7 +1,7 @@
 import type { DialogRecord } from '../../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS, type Owner } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
-import type { ProxyConfig } from '../../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { RecentIds } from '../../base/recent-ids.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

@@ -3,8 +3,8 @@ import { printableJson } from '../../../common/printable.ts';
 import { DAY_MS } from '../../../common/time-units.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
-import type { Cdr, CdrCause } from '../../../schema/cdr.ts';
-import { podNameOf } from '../../../schema/member-id.ts';
+import type { Cdr, CdrCause } from '../../../schema/reports/cdr.ts';
+import { podNameOf } from '../../../schema/base/member-id.ts';
 import {
   agreedCodec,
   audioStreamOf,

@@ -1,5 +1,5 @@
 import type { DialogRecord } from '../../../dialog/record.ts';
-import type { CdrCause } from '../../../schema/cdr.ts';
+import type { CdrCause } from '../../../schema/reports/cdr.ts';
 import { REFUSAL_RULES } from '../../base/refusal-rules.ts';
 import type { CallEnd } from './cdr.ts';
 

@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../../schema/proxy-config.ts';
+import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import { RecentIds } from '../../base/recent-ids.ts';

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { BackOff } from '../../../common/back-off.ts';
 import { MINUTE_MS } from '../../../common/time-units.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
-import { collectorOf, type HepSettings } from '../../../schema/capture-settings.ts';
+import { collectorOf, type HepSettings } from '../../../schema/config/capture-settings.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { handshakeErrorText } from '../../transport/handshake-errors.ts';
 import { openSocket, type CollectorSocket, type SocketEvents } from './collector-socket.ts';

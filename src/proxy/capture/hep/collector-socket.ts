@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { collectorOf, type HepSettings } from '../../../schema/capture-settings.ts';
+import { collectorOf, type HepSettings } from '../../../schema/config/capture-settings.ts';
 
 /** A collector that does not accept a connection, or takes no data, for this long has failed. */
 const STALL_MS = 10_000;

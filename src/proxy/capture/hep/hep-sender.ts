@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { maskSecrets } from '../../../dialog/mask-secrets.ts';
-import type { HepSettings } from '../../../schema/capture-settings.ts';
+import type { HepSettings } from '../../../schema/config/capture-settings.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { CollectorLink } from './collector-link.ts';
 import { HepEncoder, type HepContent } from './hep-encoder.ts';

@@ -1,6 +1,6 @@
 import type { DescriptionRole } from '../../../dialog/description-role.ts';
 import type { LegIndex, PeerAddress } from '../../../dialog/record.ts';
-import type { EndpointMedia } from '../../../schema/proxy-config.ts';
+import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import type { MediaQuality } from './media-quality.ts';
 
 /** Names of the two endpoints of a call in commands to relays. No text that an endpoint has chosen names a session. */

@@ -1,4 +1,4 @@
-import type { EndpointMedia } from '../../../schema/proxy-config.ts';
+import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import { parseStreams } from '../../../sip/index.ts';
 
 const CONNECTION = /^c=.*\r?\n/m;

@@ -1,4 +1,4 @@
-import type { EndpointMedia } from '../../../schema/proxy-config.ts';
+import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import type { Bencodable } from './bencode.ts';
 
 type Arguments = Readonly<Record<string, Bencodable>>;

@@ -1,7 +1,7 @@
 import { networkBits } from '../../../common/network-bits.ts';
 import type { Steps } from '../../../common/steps.ts';
 import { NetworkList } from '../../../runtime/network-list.ts';
-import { patternsIn, type RouteMatch } from '../../../schema/match-settings.ts';
+import { patternsIn, type RouteMatch } from '../../../schema/routing/match-settings.ts';
 import { RequestUriMatch, type UriFields } from './request-uri-match.ts';
 import type { Clue, Condition, Field } from './clue.ts';
 import { ClueIndex } from './clue-index.ts';

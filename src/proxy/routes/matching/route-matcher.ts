@@ -1,5 +1,5 @@
 import type { Steps } from '../../../common/steps.ts';
-import type { RouteConfig } from '../../../schema/proxy-config.ts';
+import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import type { Condition } from './clue.ts';
 import { ClueIndex } from './clue-index.ts';
 import { conditionsOf } from './conditions.ts';

@@ -6,7 +6,7 @@ import { canonicalHost } from '../../../common/ip-address.ts';
 import { orderForCall } from '../../../common/rendezvous.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
-import type { TargetAddress, TargetConfig } from '../../../schema/proxy-config.ts';
+import type { TargetAddress, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { NO_SITE, type Sites } from '../../base/sites.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { STEADY_MS } from '../../../../src/proxy/steering/steadiness.ts';
-import type { SiteDrainStatus } from '../../../../src/schema/pod-report.ts';
+import type { SiteDrainStatus } from '../../../../src/schema/reports/pod-report.ts';
 import { IS_NIGHTLY } from '../../../nightly.ts';
 import type { CallEnds } from '../endpoints/people.ts';
 import { PBX } from '../sip-network.ts';

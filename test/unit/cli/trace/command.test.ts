@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
-import type { Ladder } from '../../../../src/schema/ladder.ts';
+import type { Ladder } from '../../../../src/schema/reports/ladder.ts';
 import { requestText } from '../../proxy/test-pod.ts';
 import { TestCluster } from '../cluster.ts';
 import { FakePod } from '../fake-pod.ts';

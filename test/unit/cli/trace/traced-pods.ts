@@ -2,7 +2,7 @@ import { runTrace } from '../../../../src/cli/commands/trace.ts';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
 import type { Pod } from '../../../../src/proxy/pod.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import type { Ladder } from '../../../../src/schema/ladder.ts';
+import type { Ladder } from '../../../../src/schema/reports/ladder.ts';
 import { freePort } from '../../../integration/mesh/mesh-cluster.ts';
 import { proxyConfig } from '../../proxy/fakes.ts';
 import { CALLER } from '../../proxy/test-pod.ts';

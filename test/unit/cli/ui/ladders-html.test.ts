@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { laddersHtml } from '../../../../src/cli/ui/ladders-html.ts';
-import type { Ladder } from '../../../../src/schema/ladder.ts';
+import type { Ladder } from '../../../../src/schema/reports/ladder.ts';
 
 /** A ladder with this text in each of its strings that come from the network. */
 function ladderOf(text: string): Ladder {

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { ObjectMeta } from '../../../../src/schema/object-type.ts';
+import type { ObjectMeta } from '../../../../src/schema/resources/object-type.ts';
 import { SECRETS, SIP_CLUSTERS } from '../../../../src/kube/kinds.ts';
 import type { Secret } from '../../../../src/kube/objects.ts';
 import { keyIdsIn, keysIn, writeKeys } from '../../../../src/operator/steps/key-secret.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { RosterStatus, SipCluster } from '../../../../src/schema/sip-cluster.ts';
+import type { RosterStatus, SipCluster } from '../../../../src/schema/resources/sip-cluster.ts';
 import { KubeError, type KubeApi } from '../../../../src/kube/api.ts';
 import { CONFIG_MAPS, DIALOG_SHARDS, PODS, SIP_CLUSTERS } from '../../../../src/kube/kinds.ts';
 import type { Pod } from '../../../../src/kube/objects.ts';

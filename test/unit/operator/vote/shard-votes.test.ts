@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { MAX_EPOCH } from '../../../../src/common/epoch.ts';
-import type { SipCluster } from '../../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../../src/schema/resources/sip-cluster.ts';
 import { decodeVoterFile, encodeVoterFile, type VoterState } from '../../../../src/mesh/protocol/index.ts';
 import { KubeError, type JsonPatchOperation, type KubeApi } from '../../../../src/kube/api.ts';
 import { CONFIG_MAPS, DIALOG_SHARDS, SIP_CLUSTERS } from '../../../../src/kube/kinds.ts';

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
 import type { DialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { Logger } from '../../../../src/runtime/logger.ts';
-import type { DialogsReport, PodStatus } from '../../../../src/schema/pod-report.ts';
+import type { DialogsReport, PodStatus } from '../../../../src/schema/reports/pod-report.ts';
 import { freePort } from '../../../integration/mesh/mesh-cluster.ts';
 
 describe('AdminServer', () => {

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 import { CallCounter, reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
-import type { DialogsReport } from '../../../../src/schema/pod-report.ts';
+import type { DialogsReport } from '../../../../src/schema/reports/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { POD, SHARD } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';

@@ -1,4 +1,4 @@
-import type { HookRequest } from '../../../../src/schema/hook-messages.ts';
+import type { HookRequest } from '../../../../src/schema/routing/hook-messages.ts';
 import { buildResponse, type HeaderLine, type SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';

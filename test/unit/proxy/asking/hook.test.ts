@@ -7,8 +7,8 @@ import {
   MAX_OPEN_QUESTIONS,
   SERVICE_PAUSE_MS,
 } from '../../../../src/proxy/asking/service-gate.ts';
-import { DocumentPosition } from '../../../../src/schema/document-position.ts';
-import { hookRequestSchema } from '../../../../src/schema/hook-messages.ts';
+import { DocumentPosition } from '../../../../src/schema/base/document-position.ts';
+import { hookRequestSchema } from '../../../../src/schema/routing/hook-messages.ts';
 import { H } from '../../../../src/sip/index.ts';
 import { CALLER, callersRequest } from '../test-pod.ts';
 import { AGENTS, AskingPod, HOOK, PBX } from './asking-pod.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { HepExport } from '../../../../src/proxy/capture/hep-export.ts';
-import type { HepSettings } from '../../../../src/schema/capture-settings.ts';
+import type { HepSettings } from '../../../../src/schema/config/capture-settings.ts';
 import { until } from '../../../../workbench/until.ts';
 import { HepCollector } from '../../../hep-collector.ts';
 import { proxyConfig } from '../fakes.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { fnv1a } from '../../../../src/common/fnv.ts';
 import { MAX_QUERIES } from '../../../../src/proxy/capture/trace-reports.ts';
-import type { TraceEventsReport, TraceSearchReport } from '../../../../src/schema/trace-report.ts';
+import type { TraceEventsReport, TraceSearchReport } from '../../../../src/schema/reports/trace-report.ts';
 import { TracedPhones } from '../../cli/trace/traced-pods.ts';
 import { CALLER, requestText } from '../test-pod.ts';
 

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ConfigReload } from '../../../../src/proxy/control/config-reload.ts';
-import type { ConfigFileStatus } from '../../../../src/schema/pod-report.ts';
+import type { ConfigFileStatus } from '../../../../src/schema/reports/pod-report.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 

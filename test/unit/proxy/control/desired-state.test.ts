@@ -7,9 +7,9 @@ import {
 } from '../../../../src/proxy/control/desired-state.ts';
 import { SavedState } from '../../../../src/proxy/control/saved-state.ts';
 import { withState } from '../../../../src/proxy/control/state-config.ts';
-import { settingsOfPods } from '../../../../src/reconcile/pod-settings.ts';
+import { settingsOfPods } from '../../../../src/reconcile/config/pod-settings.ts';
 import { newLogger, type Logger } from '../../../../src/runtime/logger.ts';
-import type { ControlState } from '../../../../src/schema/control.ts';
+import type { ControlState } from '../../../../src/schema/reports/control.ts';
 import { specOf } from '../../reconcile/sample-cluster.ts';
 import { fakeRuntime, ManualClock, proxyConfig } from '../fakes.ts';
 

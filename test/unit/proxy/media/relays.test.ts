@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { MediaRelays, type MediaRelayParts } from '../../../../src/proxy/media/relays.ts';
-import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
+import type { TargetConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { proxyConfig, sitesOf } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 

@@ -1,7 +1,7 @@
 import { OperatorTables } from '../../../../src/proxy/control/operator-tables.ts';
 import { describe, expect, test } from '@jest/globals';
 import { NumberTables } from '../../../../src/proxy/numbers/number-tables.ts';
-import type { RouteConfig } from '../../../../src/schema/proxy-config.ts';
+import type { RouteConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { HEADER, tableOf } from '../../numbers/tables.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';

@@ -3,7 +3,7 @@ import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import type { LegReport } from '../../../../src/schema/pod-report.ts';
+import type { LegReport } from '../../../../src/schema/reports/pod-report.ts';
 import { buildResponse, H, type SipMessage } from '../../../../src/sip/index.ts';
 import {
   CONTACT,

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
 import { NextHops, type NextHopParts } from '../../../../src/proxy/routes/next-hop.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import type { Reach } from '../../../../src/schema/proxy-config.ts';
+import type { Reach } from '../../../../src/schema/config/proxy-config.ts';
 import { withoutGateways } from '../fakes.ts';
 
 const CONTACT = { address: '192.0.2.7', port: 5070 };

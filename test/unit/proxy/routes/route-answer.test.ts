@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { RouteConfig } from '../../../../src/schema/proxy-config.ts';
+import type { RouteConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { H } from '../../../../src/sip/index.ts';
 import { copyOfRecord, proxyConfig, takenOver } from '../fakes.ts';
 import { BOB, CALLER, requestText, TestPod } from '../test-pod.ts';

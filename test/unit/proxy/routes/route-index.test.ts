@@ -6,7 +6,7 @@ import { RouteMatcher } from '../../../../src/proxy/routes/matching/route-matche
 import { RoutedRequest } from '../../../../src/proxy/routes/matching/routed-request.ts';
 import { RouteTable } from '../../../../src/proxy/routes/routes.ts';
 import { NetworkList } from '../../../../src/runtime/network-list.ts';
-import type { RouteMatch } from '../../../../src/schema/match-settings.ts';
+import type { RouteMatch } from '../../../../src/schema/routing/match-settings.ts';
 import fc from '../../../fast-check.ts';
 import { CALLER, message, requestText } from '../test-pod.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import { RouteTable } from '../../../../src/proxy/routes/routes.ts';
-import type { RouteConfig } from '../../../../src/schema/proxy-config.ts';
+import type { RouteConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { SipUri } from '../../../../src/sip/uri.ts';
 import { requestText, TestPod } from '../test-pod.ts';

@@ -6,7 +6,7 @@ import { TargetHosts, type TargetServer } from '../../../../src/proxy/transport/
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { Listeners } from '../../../../src/proxy/transport/listeners.ts';
 import type { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
-import type { ProxyConfig, TargetAddress } from '../../../../src/schema/proxy-config.ts';
+import type { ProxyConfig, TargetAddress } from '../../../../src/schema/config/proxy-config.ts';
 import { buildResponse, H, parseMessage, SipMessage } from '../../../../src/sip/index.ts';
 import { VirtualClock } from '../../kube/virtual-clock.ts';
 import { FakeMesh, fakeRuntime, sitesOf, proxyConfig } from '../fakes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { usableRouting } from '../../../../src/proxy/routes/usable-routing.ts';
-import { parseProxyConfig, type ProxyConfig } from '../../../../src/schema/proxy-config.ts';
+import { parseProxyConfig, type ProxyConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { sampleDocument } from '../../schema/sample-document.ts';
 
 type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;

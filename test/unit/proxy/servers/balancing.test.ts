@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { previewInvite } from '../../../../src/proxy/routes/preview.ts';
 import { byHash } from '../../../../src/proxy/routes/server-order.ts';
-import { targetAddress } from '../../../../src/schema/target-address.ts';
+import { targetAddress } from '../../../../src/schema/routing/target-address.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';
 

@@ -1,7 +1,7 @@
 import type { PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { ResolveAll } from '../../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
-import type { MarkedEndpoint } from '../../../../src/schema/observed-servers.ts';
+import type { MarkedEndpoint } from '../../../../src/schema/reports/observed-servers.ts';
 import { buildResponse, type SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';

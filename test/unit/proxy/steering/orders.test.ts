@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { OrderFile } from '../../../../src/proxy/steering/order-file.ts';
 import { MAX_ORDERS, Orders } from '../../../../src/proxy/steering/orders.ts';
 import type { Logger } from '../../../../src/runtime/logger.ts';
-import type { Order } from '../../../../src/schema/orders.ts';
+import type { Order } from '../../../../src/schema/reports/orders.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 

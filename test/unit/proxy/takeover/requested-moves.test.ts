@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { relayOf } from '../../../../src/proxy/calls/dialog-filter.ts';
-import type { StartedCallMove } from '../../../../src/schema/control.ts';
+import type { StartedCallMove } from '../../../../src/schema/reports/control.ts';
 import { POD, proxyConfig, SHARD } from '../fakes.ts';
 import { ALICE, BOB, TestPod } from '../test-pod.ts';
 

@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
-import type { OtherPurpose } from '../../../../src/schema/tls-settings.ts';
+import type { OtherPurpose } from '../../../../src/schema/config/tls-settings.ts';
 import { extensions, pemIn, TestAuthority, type CertificateOptions } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';

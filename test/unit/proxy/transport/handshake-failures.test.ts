@@ -5,7 +5,7 @@ import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-limits.ts';
-import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
+import type { TargetConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { pemIn, TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 import { freePort, Loopback, request, until } from './loopback.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { AddressAssignment, Listeners, withAddresses } from '../../../../src/proxy/transport/listeners.ts';
 import { newLogger, type Logger } from '../../../../src/runtime/logger.ts';
-import type { ListenerConfig } from '../../../../src/schema/proxy-config.ts';
+import type { ListenerConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { fakeRuntime, ManualClock, proxyConfig } from '../fakes.ts';
 
 describe('Listeners', () => {

@@ -12,7 +12,7 @@ import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import type { Transports } from '../../../../src/proxy/transport/transports.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';
 import { MemoryBudget } from '../../../../src/runtime/memory-budget.ts';
-import type { ProxyConfig } from '../../../../src/schema/proxy-config.ts';
+import type { ProxyConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock, proxyConfig } from '../fakes.ts';
 import { freePort, request, until } from './loopback.ts';

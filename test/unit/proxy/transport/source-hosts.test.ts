@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { ProxyConfig } from '../../../../src/schema/proxy-config.ts';
+import type { ProxyConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';
 

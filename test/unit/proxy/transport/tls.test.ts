@@ -6,7 +6,7 @@ import { TargetHosts } from '../../../../src/proxy/transport/dns/target-hosts.ts
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { TargetTls } from '../../../../src/proxy/transport/target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
-import type { TargetConfig } from '../../../../src/schema/proxy-config.ts';
+import type { TargetConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { pause } from '../../../../workbench/until.ts';
 import { pemIn, TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';

@@ -1,4 +1,4 @@
-import type { CustomResourceDefinition, PrinterColumn } from '../../../../src/schema/crd.ts';
+import type { CustomResourceDefinition, PrinterColumn } from '../../../../src/schema/resources/crd.ts';
 import { ageText } from './age.ts';
 import type { Column } from './columns.ts';
 import { valueAt } from './json-path.ts';

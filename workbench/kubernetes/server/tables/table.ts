@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../../src/schema/object-type.ts';
+import type { KubeObject } from '../../../../src/schema/resources/object-type.ts';
 import type { ServedKind } from '../served-kinds.ts';
 import type { Column } from './columns.ts';
 import { customColumns } from './custom-columns.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { FinalByes } from '../../../../../src/proxy/takeover/final-byes.ts';
-import type { Cdr } from '../../../../../src/schema/cdr.ts';
+import type { Cdr } from '../../../../../src/schema/reports/cdr.ts';
 import { buildResponse } from '../../../../../src/sip/index.ts';
 import { copyOfRecord, proxyConfig, SHARD, takenOver } from '../../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../../test-pod.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { cdrLine, cdrOfCall, cdrOfRefusal } from '../../../../../src/proxy/calls/cdr/cdr.ts';
-import { cdrSchema } from '../../../../../src/schema/cdr.ts';
+import { cdrSchema } from '../../../../../src/schema/reports/cdr.ts';
 import { sampleRecord } from '../../../dialog/sample-record.ts';
 import { CALLER, message, requestText } from '../../test-pod.ts';
 

@@ -4,7 +4,7 @@ import type { Runtime } from '../../../../../src/proxy/base/runtime.ts';
 import { CollectorLink } from '../../../../../src/proxy/capture/hep/collector-link.ts';
 import { HepEncoder, PAYLOAD, type HepContent } from '../../../../../src/proxy/capture/hep/hep-encoder.ts';
 import { HepSender } from '../../../../../src/proxy/capture/hep/hep-sender.ts';
-import type { HepSettings } from '../../../../../src/schema/capture-settings.ts';
+import type { HepSettings } from '../../../../../src/schema/config/capture-settings.ts';
 import { until } from '../../../../../workbench/until.ts';
 import { HepCollector } from '../../../../hep-collector.ts';
 import { pemIn, TestAuthority } from '../../../../test-authority.ts';

@@ -3,7 +3,7 @@ import type { Transport } from '../../../../../src/common/transport.ts';
 import type { Runtime } from '../../../../../src/proxy/base/runtime.ts';
 import { findServers } from '../../../../../src/proxy/transport/dns/domain-servers.ts';
 import { TargetHosts } from '../../../../../src/proxy/transport/dns/target-hosts.ts';
-import type { TargetAddress } from '../../../../../src/schema/proxy-config.ts';
+import type { TargetAddress } from '../../../../../src/schema/config/proxy-config.ts';
 import { DnsServer, type Zone } from '../../../../dns-server.ts';
 import { fakeRuntime, ManualClock } from '../../fakes.ts';
 

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Transport } from '../../../../../src/common/transport.ts';
 import type { DomainServer, DomainServers } from '../../../../../src/proxy/transport/dns/domain-servers.ts';
 import { TargetHosts } from '../../../../../src/proxy/transport/dns/target-hosts.ts';
-import type { TargetAddress } from '../../../../../src/schema/proxy-config.ts';
+import type { TargetAddress } from '../../../../../src/schema/config/proxy-config.ts';
 import { fakeRuntime, ManualClock } from '../../fakes.ts';
 
 /** A little more than 30 s: long timers may be late. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { SipCluster } from '../../../../../src/schema/sip-cluster.ts';
+import type { SipCluster } from '../../../../../src/schema/resources/sip-cluster.ts';
 import {
   CONFIG_MAPS,
   EVENTS,

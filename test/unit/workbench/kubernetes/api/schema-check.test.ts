@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { matchesInCel } from '../../../../../src/schema/json-schema.ts';
-import type { StructuralSchema } from '../../../../../src/schema/structural-schema.ts';
+import { matchesInCel } from '../../../../../src/schema/base/json-schema.ts';
+import type { StructuralSchema } from '../../../../../src/schema/resources/structural-schema.ts';
 import {
   schemaProblems,
   unknownFields,

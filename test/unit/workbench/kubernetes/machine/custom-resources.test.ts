@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogShard } from '../../../../../src/schema/dialog-shard.ts';
+import type { DialogShard } from '../../../../../src/schema/resources/dialog-shard.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../../../../src/kube/kinds.ts';
 import { CUSTOM_RESOURCES } from '../../../../../workbench/kubernetes/machine/custom-resources.ts';
 import { MemoryKubernetes } from '../../../../../workbench/kubernetes/api/memory-api.ts';

@@ -1,6 +1,0 @@
-import type { ClusterListener } from '../schema/sip-cluster.ts';
-
-/** Whether pods get the address of a listener from the operator, and wait for it. Others are in their config. */
-export function isAssigned({ from, hostname }: ClusterListener['advertise']): boolean {
-  return from === 'NodeExternalIP' || from === 'Annotation' || hostname !== undefined;
-}

@@ -1,0 +1,294 @@
+import { memoised } from '../../common/memoised.ts';
+import { parseHostPort, type AddressAndPort } from '../../schema/base/address.ts';
+import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
+import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
+import type { MeshKey } from '../../schema/config/proxy-config.ts';
+import { literal } from '../../schema/config/proxy-config-environment.ts';
+import {
+  proxySchema,
+  type ListenerDocument,
+  type ProxyDocument,
+  type TargetConfig,
+} from '../../schema/config/proxy-config-schema.ts';
+import type { ClusterRoute, RouteConfig } from '../../schema/routing/route-settings.ts';
+import { MAX_ENTRIES, type Draft } from '../../schema/base/schema.ts';
+import {
+  addressMaps,
+  type ClusterListener,
+  type ClusterTarget,
+  type SipClusterSpec,
+} from '../../schema/resources/sip-cluster.ts';
+import { SIP_PORT } from '../../common/transport.ts';
+import type {
+  ClusterListenerTls,
+  ClusterTargetTls,
+  ListenerTlsSettings,
+  TargetTlsSettings,
+} from '../../schema/config/tls-settings.ts';
+import { isAssigned } from '../network/assigned-address.ts';
+import type { NamedListener } from '../network/former-names.ts';
+import type { KeyRingName } from '../views/observed.ts';
+import { ownedMetadata } from '../owner.ts';
+
+/** Mount paths in a pod. */
+export const CONFIG_DIRECTORY = '/etc/rehome';
+export const KEY_DIRECTORY = '/etc/rehome/keys';
+const CREDENTIALS_DIRECTORY = '/etc/rehome/credentials';
+const TLS_DIRECTORY = '/etc/rehome/tls';
+export const DATA_DIRECTORY = '/var/lib/rehome';
+
+/** Key of the ConfigMap with the public keys of the operator. Pods follow its changes. */
+export const CONTROL_KEYS = 'control-keys';
+
+/** Key of the ConfigMap for all pods that have no address of their own in the spec. */
+export const SHARED_CONFIG = 'config.yaml';
+
+/** Characters of routes, targets and sources in all configs together. Indentation triples them, and a ConfigMap holds 1 MiB. */
+const MAX_LISTS_LENGTH = 200_000;
+
+const POD_IP = '$(POD_IP)';
+
+/** A shard in the config of the pods; `group` is empty if it has none. */
+export interface StartShard {
+  name: string;
+  group: string;
+}
+
+/** A spec as the pods get it. */
+export type StartSpec = Omit<SipClusterSpec, 'listeners'> & { listeners: readonly NamedListener[] };
+
+/** The ConfigMap of a cluster: the configs of its pods, as JSON, and the public keys of the operator. */
+export function configMap(
+  metadata: ObjectMeta,
+  spec: StartSpec,
+  shards: readonly StartShard[],
+  controlKeys: readonly MeshKey[],
+): KubeObject & { data: Record<string, string> } {
+  const cluster = metadata.name;
+  const pods = mappedPods(spec);
+  // Only the operator refers to variables of the pod.
+  const fleet = { cluster, spec: literal(fitting(spec, pods.length + 1)), shards };
+  return {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: ownedMetadata(metadata, `${cluster}-proxy`),
+    data: {
+      ...Object.fromEntries(
+        ['', ...pods].map((pod) => [
+          configKeyOf(spec, pod),
+          `${JSON.stringify(proxyDocument(fleet, pod), undefined, 2)}\n`,
+        ]),
+      ),
+      [CONTROL_KEYS]: controlKeys.map(({ id, secret }) => `${id} ${secret}\n`).join(''),
+    },
+  };
+}
+
+/**
+ * The spec without its long lists, if so many copies of them may not fit into a ConfigMap. A pod gets them from the operator before it is
+ * ready, and from its saved state after a restart.
+ */
+function fitting(spec: StartSpec, copies: number): StartSpec {
+  const { listeners, routes, targets } = spec;
+  const lists = [routes, targets, listeners.map(({ proxyProtocol, sources }) => [proxyProtocol, sources])];
+  if (JSON.stringify(lists).length * copies <= MAX_LISTS_LENGTH) return spec;
+  // Pods of 35dc2ae6 take sources only from here. They refuse this many, where they would silently run with fewer.
+  const first = (networks: readonly string[]): string[] => networks.slice(0, MAX_ENTRIES + 1);
+  const shortened = listeners.map(({ proxyProtocol, sources, ...listener }) => ({
+    ...listener,
+    ...(sources && { sources: first(sources) }),
+    ...(proxyProtocol && { proxyProtocol: { from: first(proxyProtocol.from) } }),
+  }));
+  return { ...spec, listeners: shortened, routes: [], targets: [] };
+}
+
+/** Key of the ConfigMap with the config of a pod. */
+export function configKeyOf(spec: SipClusterSpec, pod: string): string {
+  return mappedPods(spec).includes(pod) ? `${pod}.yaml` : SHARED_CONFIG;
+}
+
+/** Names of the pods that have an entry in every map of addresses; undefined if there is no map. */
+export function podsWithAddress(spec: SipClusterSpec): string[] | undefined {
+  const [first, ...others] = addressMaps(spec).map(({ map }) => map);
+  if (first === undefined) return undefined;
+  return Object.keys(first).filter((pod) => others.every((map) => Object.hasOwn(map, pod)));
+}
+
+function mappedPods(spec: SipClusterSpec): string[] {
+  return [...new Set(spec.listeners.flatMap(({ advertise }) => Object.keys(advertise.map ?? {})))].sort();
+}
+
+/** What the configs of all pods are made from. */
+interface Fleet {
+  cluster: string;
+  spec: StartSpec;
+  shards: readonly StartShard[];
+}
+
+/**
+ * The config document of a pod (docs/reference/settings.md); for the shared config, `pod` is empty. Sections that the proxy has under the
+ * same name as the SipCluster are copied.
+ */
+function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
+  // The operator sends the addresses of the other targets later.
+  const targets = spec.targets.filter(({ addresses }) => addresses.length > 0);
+  const names = new Set(targets.map(({ name }) => name));
+  const isKnown = (target: string): boolean => names.has(target);
+  const document: Draft<ProxyDocument> = {
+    ...spec,
+    cluster,
+    pod: '$(POD_NAME)',
+    podUid: '$(POD_UID)',
+    node: '$(NODE_NAME)',
+    site: spec.sites?.self,
+    managed: true,
+    dataDir: DATA_DIRECTORY,
+    roster: { number: 0, members: [] },
+    // A pod that starts without an operator uses the roster in its voter file to find the owners of these shards.
+    shards: shards.map(({ name }) => name),
+    shardGroups: Object.fromEntries(
+      shards.flatMap(({ name, group }) => (group === '' ? [] : [[name, group]])),
+    ),
+    mesh: { bind: onPodAddress(MESH_PORT), keyFile: keyFileOf('mesh') },
+    tokens: { keyFile: keyFileOf('tokens') },
+    control: { bind: onPodAddress(CONTROL_PORT), keyFile: `${CONFIG_DIRECTORY}/${CONTROL_KEYS}` },
+    // `rehome status` comes through the API server. Whoever may read the pod knows its uid.
+    http: { bind: onPodAddress(HTTP_PORT), token: '$(POD_UID)' },
+    listeners: spec.listeners.map((listener) => listenerOfPods(listener, pod)),
+    routes: spec.routes
+      .filter(({ ask, to, media }) =>
+        [to, media, ask?.target].every((name) => name === undefined || isKnown(name)),
+      )
+      .map((route) => withKnownTargets(routeOfPods(route), isKnown)),
+    targets: targets.map(({ credentials, redirects, tls, ...target }) => ({
+      ...target,
+      ...(redirects?.to.some(isKnown) === true && { redirects: { to: redirects.to.filter(isKnown) } }),
+      ...(tls && { tls: targetTlsOfPods(tls) }),
+      ...(credentials && { credentials: credentialsOfPods(credentials) }),
+    })),
+    // The operator sends it to running pods, and those of an older release ignore it there.
+    capture: undefined,
+    // The operator rebalances, not the pods.
+    rebalance: undefined,
+    // Pods of an older release refuse settings that they do not know, so the default is left out.
+    failover: { ...spec.failover, warmUp: spec.failover.warmUp === false ? false : undefined },
+    replication: {
+      ...spec.replication,
+      saveToDisk: spec.replication.saveToDisk === false ? false : undefined,
+    },
+    drain: {
+      deletionWaitMs: spec.deletionWaitMs,
+      relayWaitMs: spec.relayWaitMs,
+      forwardForMs: spec.dns?.lagMs,
+    },
+  };
+  return { ...(proxySchema.write(document) as object), portOffset: '$(PORT_OFFSET)' };
+}
+
+/** The key files of a pod are named after the rings. */
+function keyFileOf(ring: KeyRingName): string {
+  return `${KEY_DIRECTORY}/${ring}`;
+}
+
+function listenerOfPods(listener: NamedListener, pod: string): Draft<ListenerDocument> {
+  const { name, formerNames, transports, sources, trusted, endpoints, origins, port, advertise, tls } =
+    listener;
+  return {
+    name,
+    bind: POD_IP,
+    port,
+    transports,
+    sources,
+    trusted,
+    endpoints,
+    origins,
+    advertise: advertised(advertise, pod),
+    ...(formerNames && { formerNames }),
+    ...(listener.proxyProtocol && { proxyProtocol: listener.proxyProtocol }),
+    ...(tls && { tls: listenerTlsOfPods(tls) }),
+  };
+}
+
+function onPodAddress(port: number): AddressAndPort {
+  return { address: POD_IP, port };
+}
+
+/** Credentials as the pods get them. */
+export function credentialsOfPods({
+  secretName,
+  ...credentials
+}: NonNullable<ClusterTarget['credentials']>): NonNullable<TargetConfig['credentials']> {
+  return { ...credentials, directory: credentialsDirectory(secretName) };
+}
+
+/** The routes as the pods get them; the same list for the same spec, so that its digest is computed once. */
+export const routesOfPods: (routes: readonly ClusterRoute[]) => readonly RouteConfig[] = memoised((routes) =>
+  routes.map(routeOfPods),
+);
+
+/** A route as the pods get it: its hook has files instead of Secrets. */
+function routeOfPods({ hook: given, ...route }: ClusterRoute): RouteConfig {
+  if (given === undefined) return route;
+  const { caSecretName, secretName, ...others } = given;
+  const hook = {
+    ...others,
+    ...(secretName !== undefined && { tokenFile: `${credentialsDirectory(secretName)}/token` }),
+    ...(caSecretName !== undefined && { caFile: `${tlsDirectory(caSecretName)}/ca.crt` }),
+  };
+  return { ...route, hook };
+}
+
+/** A route without the further targets that are not known. */
+function withKnownTargets(route: RouteConfig, isKnown: (target: string) => boolean): RouteConfig {
+  const { ask, hook, overflow } = route;
+  return {
+    ...route,
+    ...(overflow && { overflow: overflow.filter(isKnown) }),
+    ...(hook?.targets && { hook: { ...hook, targets: hook.targets.filter(isKnown) } }),
+    ...(ask?.targets && { ask: { ...ask, targets: ask.targets.filter(isKnown) } }),
+  };
+}
+
+/** Where a pod finds the credentials in a Secret. */
+export function credentialsDirectory(secretName: string): string {
+  return `${CREDENTIALS_DIRECTORY}/${secretName}`;
+}
+
+/** Where a pod finds the certificates in a Secret. */
+export function tlsDirectory(secretName: string): string {
+  return `${TLS_DIRECTORY}/${secretName}`;
+}
+
+/** The certificates of a listener as the pods get them. */
+export function listenerTlsOfPods({ secretNames, clients }: ClusterListenerTls): ListenerTlsSettings {
+  const directories = secretNames.map(tlsDirectory);
+  if (clients === undefined) return { directories };
+  const { secretName, ...others } = clients;
+  return { directories, clients: { ...others, directory: tlsDirectory(secretName) } };
+}
+
+/** The certificates for a target as the pods get them. */
+export function targetTlsOfPods({
+  caSecretName,
+  secretName,
+  ...others
+}: ClusterTargetTls): TargetTlsSettings {
+  return {
+    ...others,
+    ...(caSecretName !== undefined && { caDirectory: tlsDirectory(caSecretName) }),
+    ...(secretName !== undefined && { directory: tlsDirectory(secretName) }),
+  };
+}
+
+function advertised(advertise: ClusterListener['advertise'], pod: string): ListenerDocument['advertise'] {
+  const { from, map, port } = advertise;
+  const given = port === undefined ? {} : { port };
+  if (isAssigned(advertise)) return { fromOperator: true, ...given };
+  if (from === 'Map') return { ...given, ...mappedAddress(map?.[pod]) };
+  return { address: from === 'HostIP' ? '$(HOST_IP)' : POD_IP, ...given };
+}
+
+/** An entry may have a port, which replaces `advertise.port`. */
+function mappedAddress(entry = POD_IP): { address: string; port?: number } {
+  return parseHostPort(entry) ?? { address: parseHostPort(entry, SIP_PORT)?.address ?? entry };
+}

@@ -1,0 +1,15 @@
+import { memoised } from '../../common/memoised.ts';
+import { DocumentPosition } from '../../schema/base/document-position.ts';
+import { podSettings, type PodSettings } from '../../schema/config/pod-settings.ts';
+import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import { listenerTlsOfPods } from './config-map.ts';
+
+/** The settings of a spec as running pods get them. Each has its default if the spec has none, so that a removed one returns to it. */
+export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((spec) => {
+  const listeners = spec.listeners.map(({ tls, ...listener }) => ({
+    ...listener,
+    ...(tls && { tls: listenerTlsOfPods(tls) }),
+  }));
+  // The schema picks its fields from the spec.
+  return podSettings.read(podSettings.write({ ...spec, listeners }), new DocumentPosition()) as PodSettings;
+});

@@ -1,0 +1,166 @@
+import { rosterOf } from '../../schema/resources/cluster-sites.ts';
+import type { ControlPeer, ControlState } from '../../schema/reports/control.ts';
+import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import { routesOfPods } from './config-map.ts';
+import { missingShards } from '../cluster-objects.ts';
+import { SHARED_CONFIG } from './config-map.ts';
+import { stateDigest } from '../digest.ts';
+import { withFormerNames } from '../network/former-names.ts';
+import { understoodRouting, type OldPod } from './held-routing.ts';
+import { awaitsLocalSuccessor } from '../pods/node-drain.ts';
+import { settingsOfPods } from './pod-settings.ts';
+import { makesUnready, type MoveReason } from '../pods/pods-to-drain.ts';
+import { startedCallMove } from '../shards/call-move.ts';
+import type { Move } from '../shards/moves.ts';
+import { compareText } from '../order.ts';
+import type { PodView } from '../views/pod-view.ts';
+import { numberSiteList } from '../sites/site-list.ts';
+import type { OwnerAndStandbys } from '../shards/standbys.ts';
+import type { Step } from '../step.ts';
+import { areTargetsPending, observedServers, targetsOfPods } from './target-addresses.ts';
+import { addressState } from '../network/address-changes.ts';
+import type { World } from '../views/world.ts';
+
+/** What the states of all pods are made from. */
+export interface StateView {
+  world: World;
+  draining: ReadonlyMap<string, MoveReason>;
+  roster: RosterStatus | undefined;
+  placements: readonly OwnerAndStandbys[];
+  moves: readonly Move[];
+  /** Pods that do not understand the routes and targets in force. */
+  behind: readonly OldPod[];
+  /** The pods are to take only settings, routes and targets. */
+  isPaused?: boolean;
+}
+
+type DesiredState = Omit<ControlState, 'term' | 'revision'>;
+
+/** The states that are to be sent, and the pods that have theirs. */
+export interface StatePlan {
+  steps: Step[];
+  served: Set<PodView>;
+}
+
+/**
+ * Sends its desired state to every reachable pod that has not acknowledged it. A state without a shard would withdraw that shard, so nothing
+ * is sent while a DialogShard of `spec.shards` is missing.
+ */
+export function planStates(view: StateView): StatePlan {
+  const { behind, world, isPaused = false } = view;
+  const planned: StatePlan = { steps: [], served: new Set() };
+  if (missingShards(world).length > 0 || areTargetsPending(world)) return planned;
+  const shared = { ...sharedState(view), ...(isPaused && { paused: true }) };
+  for (const pod of world.pods) {
+    const { name, report, uid } = pod;
+    if (report === undefined || !getsState(pod, isPaused)) continue;
+    const routing = behind.some((each) => each.pod === pod) && understoodRouting(report, shared);
+    const state = { ...shared, ...routing, ...ownState(view, pod) };
+    if (hasState(pod, state, world.observed.operator.term)) planned.served.add(pod);
+    else planned.steps.push({ type: 'sendState', pod: name, uid, state, reason: reasonFor(pod, state) });
+  }
+  return planned;
+}
+
+/** While the operator is paused, older pods get none: they would follow all of it. */
+function getsState({ dead, mesh, reachable, report }: PodView, isPaused: boolean): boolean {
+  if (dead || !reachable || mesh === '') return false;
+  return !isPaused || report?.understands?.includes('paused') === true;
+}
+
+/** A restarted process has lost its state. */
+function hasState({ object, report }: PodView, state: DesiredState, term: number): boolean {
+  const isForgotten = report !== undefined && (report.revision === 0 || report.term < term);
+  return !isForgotten && object.sentState === stateDigest(state);
+}
+
+type OwnState = Pick<
+  DesiredState,
+  'handOver' | 'cordoned' | 'cordonReason' | 'addresses' | 'changeAddresses'
+>;
+type SharedState = Omit<DesiredState, keyof OwnState>;
+
+function sharedState({ world, roster, placements }: StateView): SharedState {
+  const { capture, routes, rehoming, sites } = world.spec;
+  const { numberTables = [] } = world.observed;
+  const callMove = startedCallMove(world);
+  const renamedListeners = renamedIn(world);
+  const servers = observedServers(world);
+  const list = {
+    peers: peersOf(world, roster),
+    shards: placements.map(({ shard, owner, standbys }) => ({
+      shard: shard.name,
+      group: shard.group,
+      placement: [...(owner === undefined ? [] : [owner]), ...standbys].map((pod) => pod.member),
+    })),
+  };
+  return {
+    roster: sites === undefined ? sentRoster(roster) : { ...rosterOf(sites), floor: {} },
+    ...list,
+    ...(sites && { siteList: numberSiteList(world, list) }),
+    routes: routesOfPods(routes),
+    targets: targetsOfPods(world),
+    ...(numberTables.length > 0 && { numberTables }),
+    rehoming,
+    settings: settingsOfPods(world.spec),
+    ...(servers && { servers }),
+    ...(capture && { capture }),
+    ...(callMove && { callMove }),
+    ...(renamedListeners.length > 0 && { renamedListeners }),
+  };
+}
+
+function sentRoster(roster: RosterStatus | undefined): ControlState['roster'] {
+  return {
+    number: roster?.number ?? 0,
+    resets: roster?.resets ?? 0,
+    members: (roster?.members ?? []).map(({ pod, role, mesh }) => ({ pod, role, mesh })),
+    floor: { ...roster?.floor },
+  };
+}
+
+function renamedIn({ observed, spec }: World): NonNullable<ControlState['renamedListeners']> {
+  const config = observed.cluster.configMap?.data[SHARED_CONFIG];
+  return withFormerNames(spec, config).flatMap(({ name, formerNames = [] }) =>
+    formerNames.length === 0 ? [] : [{ name, formerNames: [...formerNames] }],
+  );
+}
+
+function ownState({ world, draining, moves }: StateView, pod: PodView): OwnState {
+  const found = draining.get(pod.name);
+  const cordoned =
+    makesUnready(found) && !(found?.cause === 'NodeCordoned' && awaitsLocalSuccessor(pod, world));
+  return {
+    handOver: moves
+      .filter((move) => move.from === pod && move.requested)
+      .map(({ shard, to, cause, reason }) => ({ shard: shard.name, to: to.member, cause, reason }))
+      .sort((left, right) => compareText(left.shard, right.shard)),
+    ...addressState(world, pod, draining),
+    cordoned,
+    cordonReason: cordoned && found !== undefined ? found.reason : '',
+  };
+}
+
+/** All living pods, and the operator while it is a voter. */
+function peersOf({ pods, observed }: World, roster: RosterStatus | undefined): ControlPeer[] {
+  const { operator } = observed;
+  const isVoter = roster?.members.some((member) => member.pod === operator.member) === true;
+  return [
+    ...pods
+      .filter((pod) => !pod.dead && pod.mesh !== '')
+      .map(({ member, mesh, node, zone }): ControlPeer => ({ pod: member, role: 'proxy', mesh, node, zone })),
+    ...(isVoter
+      ? [{ pod: operator.member, role: 'witness' as const, mesh: operator.mesh, node: '', zone: '' }]
+      : []),
+  ];
+}
+
+function reasonFor({ name }: PodView, state: DesiredState): string {
+  if (state.paused === true) return `sending settings and routes to ${name}`;
+  if (state.handOver.length > 0) {
+    const shards = state.handOver.map((each) => each.shard).join(', ');
+    return `asking ${name} to hand over ${shards}: ${state.handOver[0]?.reason ?? ''}`;
+  }
+  if (state.cordoned) return `draining ${name}: ${state.cordonReason}`;
+  return `sending roster ${state.roster.number}, peers, shards and routes to ${name}`;
+}

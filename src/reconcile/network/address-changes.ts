@@ -1,0 +1,115 @@
+import { formatHostPort } from '../../common/host-port.ts';
+import type { AdvertisedStatus } from '../../schema/resources/advertised-schema.ts';
+import type { ControlState } from '../../schema/reports/control.ts';
+import { placeholdersIn } from '../../schema/resources/hostname-template.ts';
+import { assignedAddresses, missingAddress, wantedAddresses } from './advertised-addresses.ts';
+import type { PodView } from '../views/pod-view.ts';
+import { shardsOn, type World } from '../views/world.ts';
+
+// When a pod gets its first address, and when another one. Endpoints know the address in use, so a pod changes it only after its calls have
+// moved to other pods.
+
+/** The addresses in the state of a pod. `draining` has the names of the pods that are drained. */
+export function addressState(
+  world: World,
+  pod: PodView,
+  draining: Pick<ReadonlySet<string>, 'has'>,
+): Pick<ControlState, 'addresses' | 'changeAddresses'> {
+  const addresses = world.nowMs < publishedAtMs(pod, world) ? undefined : assignedAddresses(world, pod);
+  if (addresses === undefined) return {};
+  if (changeOf(pod, world) === undefined) return { addresses };
+  const isDrained = draining.has(pod.name) && shardsOn(pod, world) === 0;
+  const canTake = (other: PodView): boolean =>
+    (other.ready || isOpen(other)) && (!draining.has(other.name) || changeOf(other, world) !== undefined);
+  // If no pod can take its calls, it is better that at least new ones get the right address.
+  return isDrained || !othersOf(pod, world).some(canTake)
+    ? { addresses, changeAddresses: true }
+    : { addresses };
+}
+
+/** Why a pod is drained because of its address; undefined if it is not. Some pod always stays ready. */
+export function addressDrain(pod: PodView, world: World): string | undefined {
+  const loss = lossOf(pod, world);
+  const change = changeOf(pod, world);
+  if (loss === undefined && change === undefined) return undefined;
+  const takers = othersOf(pod, world).filter(
+    (other) => other.ready && other.report?.status.ready === true && lossOf(other, world) === undefined,
+  );
+  if (loss !== undefined) return takers.length > 0 ? `${pod.name} has lost its address: ${loss}` : undefined;
+  const isNext = world.pods.find((each) => changeOf(each, world) !== undefined) === pod;
+  const isFree = !pod.ready && shardsOn(pod, world) === 0;
+  return isFree || (isNext && takers.length > 0)
+    ? `${pod.name} changes its address ${change ?? ''}`
+    : undefined;
+}
+
+/** What a pod that has no address yet waits for; undefined if for nothing. */
+export function addressWait(pod: PodView, world: World): string | undefined {
+  if (isOpen(pod)) return undefined;
+  const missing = missingAddress(world, pod);
+  if (missing !== undefined) return `it has no address to advertise: ${missing}`;
+  return world.nowMs < publishedAtMs(pod, world)
+    ? 'it waits for dns.lag, so that its name leads to it'
+    : undefined;
+}
+
+/** When the next pod has waited for DNS; Infinity if none waits. */
+export function publishedDueAtMs(world: World): number {
+  return Math.min(...world.pods.map((pod) => publishedAtMs(pod, world)).filter((atMs) => atMs > world.nowMs));
+}
+
+/** `status.pods[].advertised`. Pods that do not report their addresses have those of the spec that they started with. */
+export function advertisedStatus(pod: PodView, world: World): readonly AdvertisedStatus[] {
+  if (isOpen(pod)) return inUse(pod);
+  if (!world.outdated.has(pod)) return wantedAddresses(world, pod);
+  return world.observed.cluster.status?.pods.find(({ uid }) => uid === pod.uid)?.advertised ?? [];
+}
+
+/** New pods get the names of former ones, so such a host name leads elsewhere, or nowhere, until DNS has caught up. */
+function publishedAtMs(pod: PodView, { spec }: World): number {
+  const { lagMs = 0 } = spec.dns ?? {};
+  if (lagMs === 0 || isOpen(pod)) return -Infinity;
+  const used = spec.listeners.flatMap(({ advertise }) => placeholdersIn(advertise.hostname ?? ''));
+  if (!used.includes('pod') && !used.includes('index')) return -Infinity;
+  return (pod.object.runningSinceMs ?? pod.startedAtMs) + lagMs;
+}
+
+/** `from A to B` if a pod should advertise another address than it does. */
+function changeOf(pod: PodView, world: World): string | undefined {
+  if (!canChange(pod, world) || missingAddress(world, pod) !== undefined) return undefined;
+  const assigned = assignedAddresses(world, pod) ?? {};
+  for (const used of inUse(pod)) {
+    const wanted = assigned[used.listener];
+    if (wanted !== undefined && shown(wanted) !== shown(used))
+      return `from ${shown(used)} to ${shown(wanted)}`;
+  }
+  return undefined;
+}
+
+/** Why the address that a pod advertises is no longer its own. A node that the operator cannot see proves nothing. */
+function lossOf(pod: PodView, world: World): string | undefined {
+  const isKnown = world.observed.nodesHidden === undefined && world.observed.nodes.length > 0;
+  const needsNode = world.spec.listeners.some(({ advertise }) => advertise.from === 'NodeExternalIP');
+  return canChange(pod, world) && (isKnown || !needsNode) ? missingAddress(world, pod) : undefined;
+}
+
+/** A pod with an older template may have other ports than the spec. */
+function canChange(pod: PodView, { outdated }: World): boolean {
+  return isOpen(pod) && pod.reachable && !pod.dead && !pod.terminating && !outdated.has(pod);
+}
+
+function othersOf(pod: PodView, { pods }: World): PodView[] {
+  return pods.filter((other) => other !== pod && other.reachable && !other.dead && !other.terminating);
+}
+
+function isOpen(pod: PodView): boolean {
+  return inUse(pod).length > 0;
+}
+
+function inUse({ report }: PodView): readonly AdvertisedStatus[] {
+  return report?.status.advertised ?? [];
+}
+
+function shown({ address, ip, port }: Pick<AdvertisedStatus, 'address' | 'ip' | 'port'>): string {
+  return formatHostPort(address, port) + (ip === undefined ? '' : ` (${ip})`);
+}

@@ -1,0 +1,107 @@
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
+import { establishedAtMs, isEstablished } from '../views/evidence.ts';
+import type { Observed } from '../views/observed.ts';
+import type { PodView } from '../views/pod-view.ts';
+import { hearsVoters, isInMinority } from '../sites/site-reports.ts';
+import type { Plan, Step } from '../step.ts';
+import { specInForce, viewWorld, type World } from '../views/world.ts';
+
+/** Reason in the condition Ready of a pod that the operator has taken out of its Services. */
+export const TAKEN_OUT = 'DeadForMesh';
+
+/**
+ * A pod stays out for this long, counted from the time in its condition, which has whole seconds. Another operator may have taken it out
+ * because of reports that are still on their way to this one.
+ */
+const LEAST_OUT_MS = 2000;
+
+/**
+ * Takes pods that the mesh considers dead out of their Services, and puts them back when it hears them again. Both steps write the
+ * condition Ready, which a living kubelet overwrites with its own view (decision 0018).
+ */
+export function planEndpoints(world: World): Plan {
+  const suspects = world.pods.filter((pod) => pod.object.ready && reporters(pod, false, world).length > 0);
+  const takenOut = world.pods.filter(({ object }) => object.takenOut === true);
+  const dues = [
+    ...(suspects.length > 0 ? world.pods.filter((pod) => pod.ready).map(establishedAtMs) : []),
+    ...takenOut.map(returnsAtMs),
+  ];
+  return {
+    steps: [
+      ...removalSteps(suspects, world),
+      ...takenOut.filter((pod) => mayReturn(pod, world)).map(returnStep),
+    ],
+    againAtMs: Math.min(Infinity, ...dues.filter((due) => due > world.nowMs)),
+  };
+}
+
+/** The whole plan of an operator that is not the leader, whose node may be the one that has died. */
+export function planAsFollower(observed: Observed, nowMs: number): Plan {
+  const { deletionTimestamp, annotations } = observed.cluster.metadata;
+  const inForce = specInForce(observed.cluster);
+  const isLeftAlone = deletionTimestamp !== undefined || annotations?.[ANNOTATIONS.paused.key] !== undefined;
+  if (inForce === undefined || isLeftAlone) return { steps: [], againAtMs: Infinity };
+  return planEndpoints(viewWorld(observed, inForce, nowMs));
+}
+
+/** A pod is taken out only on the word of one that stays in, so the Service keeps an endpoint. */
+function removalSteps(suspects: readonly PodView[], world: World): Step[] {
+  const outvoted = suspects.filter((pod) => accusers(pod, world).length > reporters(pod, true, world).length);
+  return outvoted.flatMap((pod): Step[] => {
+    const staying = accusers(pod, world).filter((each) => !outvoted.includes(each));
+    if (staying.length === 0 || !isEstablished(pod, world)) return [];
+    const { name, uid } = pod;
+    const reason = `taking ${name} out of its Services: other pods consider it dead`;
+    return [{ type: 'setPodReady', name, uid, ready: false, reason }];
+  });
+}
+
+/** The pods that consider this one dead, and whose word counts. To a pod in a minority, it is the majority that seems dead. */
+function accusers(pod: PodView, world: World): PodView[] {
+  return reporters(pod, false, world).filter(
+    (each) => isEstablished(each, world) && !each.terminating && hearsMajority(each, world),
+  );
+}
+
+function hearsMajority(pod: PodView, world: World): boolean {
+  // The pods of a site that is cut off still tell which of them have died.
+  if (world.spec.sites !== undefined) return hearsVoters(pod) || isInMinority(world);
+  const { report } = pod;
+  if (report === undefined) return false;
+  const { members, roster } = report.status;
+  return 1 + members.filter(({ alive, voter }) => alive && voter).length >= roster.majority;
+}
+
+/** The other pods whose latest report has this pod as alive, or as dead. */
+function reporters(pod: PodView, alive: boolean, { pods }: World): PodView[] {
+  return pods.filter(
+    (other) =>
+      other !== pod &&
+      other.reachable &&
+      other.report?.status.members.some((each) => each.pod === pod.member && each.alive === alive) === true,
+  );
+}
+
+/** A link fails only after its poll has timed out, so reports from before the removal prove nothing. */
+function mayReturn(pod: PodView, world: World): boolean {
+  if (world.nowMs < returnsAtMs(pod) || pod.dead || !pod.reachable) return false;
+  if (pod.report?.status.ready !== true || isOnUnreadyNode(pod, world)) return false;
+  const hearing = reporters(pod, true, world).filter(
+    ({ object }) => object.reportedAtMs >= pod.object.readySinceMs,
+  );
+  return hearing.length > reporters(pod, false, world).length;
+}
+
+/** The node controller keeps the pods of such a node unready, and leaves a condition alone that is False already. */
+function isOnUnreadyNode({ node }: PodView, { observed }: World): boolean {
+  return observed.nodes.some(({ metadata, ready }) => metadata.name === node && !ready);
+}
+
+function returnsAtMs({ object }: PodView): number {
+  return object.readySinceMs + LEAST_OUT_MS;
+}
+
+function returnStep({ name, uid }: PodView): Step {
+  const reason = `putting ${name} back into its Services: other pods hear it again`;
+  return { type: 'setPodReady', name, uid, ready: true, reason };
+}

@@ -1,0 +1,67 @@
+import type { ObjectMeta } from '../../schema/resources/object-type.ts';
+import { isPlainObject } from '../../common/plain-object.ts';
+
+const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Adds to a core/v1 Affinity that the pod must not run on these nodes. A SipCluster may contain any object here: the API server rejects the
+ * pod if it is invalid, but the plan must not fail.
+ */
+export function avoidingNodes(affinity: Fields, nodes: readonly string[]): Fields {
+  if (nodes.length === 0) return affinity;
+  const nodeAffinity = fieldsOf(affinity['nodeAffinity']);
+  const { nodeSelectorTerms: given } = fieldsOf(nodeAffinity[REQUIRED]);
+  // Kubernetes accepts a single value for each requirement on a field.
+  const others = nodes.map((name) => ({ key: 'metadata.name', operator: 'NotIn', values: [name] }));
+  // One of the terms must match, so each of them needs the requirements.
+  const nodeSelectorTerms = (Array.isArray(given) ? given : [{}]).map(fieldsOf).map((term) => {
+    const { matchFields } = term;
+    return { ...term, matchFields: [...listOf(matchFields), ...others] };
+  });
+  return { ...affinity, nodeAffinity: { ...nodeAffinity, [REQUIRED]: { nodeSelectorTerms } } };
+}
+
+/** Whether a node meets what a core/v1 Affinity requires of its labels and its name. */
+export function allowsNode(affinity: Fields, { name, labels = {} }: ObjectMeta): boolean {
+  const { nodeSelectorTerms: terms } = fieldsOf(fieldsOf(affinity['nodeAffinity'])[REQUIRED]);
+  if (!Array.isArray(terms)) return true;
+  return terms
+    .map(fieldsOf)
+    .some(
+      ({ matchExpressions, matchFields }) =>
+        listOf(matchExpressions).every((each) => isMet(fieldsOf(each), labels)) &&
+        listOf(matchFields).every((each) => isMet(fieldsOf(each), { 'metadata.name': name })),
+    );
+}
+
+/** For a core/v1 NodeSelectorRequirement. */
+function isMet({ key, operator, values }: Fields, actual: Readonly<Record<string, string>>): boolean {
+  const value = actual[String(key)];
+  const listed = listOf(values);
+  switch (operator) {
+    case 'In':
+      return listed.includes(value);
+    case 'NotIn':
+      return !listed.includes(value);
+    case 'Exists':
+      return value !== undefined;
+    case 'DoesNotExist':
+      return value === undefined;
+    case 'Gt':
+      return Number(value) > Number(listed[0]);
+    case 'Lt':
+      return Number(value) < Number(listed[0]);
+    default:
+      return false;
+  }
+}
+
+function listOf(given: unknown): readonly unknown[] {
+  return Array.isArray(given) ? given : [];
+}
+
+function fieldsOf(given: unknown): Fields {
+  return isPlainObject(given) ? given : {};
+}

@@ -1,0 +1,88 @@
+import { isLost } from '../views/evidence.ts';
+import { newPod } from './outdated-pods.ts';
+import { countedPods, type MoveReason } from './pods-to-drain.ts';
+import { freeNames } from './pod-names.ts';
+import { defaultRequests } from './pod-resources.ts';
+import type { PodView } from '../views/pod-view.ts';
+import { eventStep, type Step } from '../step.ts';
+import type { World } from '../views/world.ts';
+
+/** Creates missing pods, each with an Event. */
+export function creationSteps(world: World, draining: ReadonlyMap<string, MoveReason>): Step[] {
+  const { metadata } = world.observed.cluster;
+  const { count, reason, replaced } = podsToCreate(world, draining);
+  const about = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' } as const;
+  return freeNames(world, count).flatMap((name, index): Step[] => {
+    const dead = replaced[index];
+    const note = `creating ${name}${dead === undefined ? `: ${reason}` : ` to replace ${dead}`}`;
+    const event = eventStep(about, dead === undefined ? 'PodCreated' : 'PodReplaced', note);
+    return [creationStep(world, name, note), { ...event, creationOf: name }];
+  });
+}
+
+/** Creates one pod; it must not run on the nodes in `avoided`. */
+export function creationStep(world: World, name: string, reason: string, avoided?: readonly string[]): Step {
+  const defaulted = Object.keys(defaultRequests(world.spec.podTemplate));
+  return { type: 'createPod', name, object: newPod(world, name, avoided), defaulted, reason };
+}
+
+interface Creation {
+  count: number;
+  reason: string;
+  /** Names of pods that died, according to the previous status. */
+  replaced: string[];
+}
+
+/** The missing pods, and during a rollout with surge one more at a time. */
+function podsToCreate(world: World, draining: ReadonlyMap<string, MoveReason>): Creation {
+  const { spec, pods } = world;
+  const living = pods.filter((pod) => !pod.dead);
+  const capacity = countedPods(world, draining);
+  const isOutdated = capacity.some((pod) => world.outdated.has(pod));
+  const { maxSurge } = spec.rollout;
+  // The next pod is replaced only when the previous one is gone, and its successor runs.
+  const isStarting = capacity.some((pod) => !world.outdated.has(pod) && !pod.joined);
+  const isNext = isOutdated && !isStarting && living.every((pod) => !pod.terminating || isLost(pod, world));
+  const desired = spec.replicas + (isNext ? maxSurge : 0);
+  // Without surge, names, host ports and addresses are free only when the object of the previous pod is gone.
+  const present = (maxSurge === 0 ? pods : living.filter((pod) => !pod.terminating)).filter(
+    (pod) => !isLost(pod, world),
+  );
+  const failed = pods.filter((pod) => hasFailedOnStart(pod, world)).length;
+  const count = Math.min(desired - capacity.length - failed, spec.replicas + maxSurge - present.length);
+  const isSurge = capacity.length >= spec.replicas;
+  return {
+    count: Math.max(0, count),
+    reason: isSurge
+      ? 'it will replace a pod with an older template'
+      : `${capacity.length} of ${spec.replicas} pods exist`,
+    replaced: isSurge ? [] : deadPods(world),
+  };
+}
+
+/** Pods that were alive in the previous status and have died since. */
+function deadPods(world: World): string[] {
+  const { observed, pods } = world;
+  const before = observed.cluster.status?.pods ?? [];
+  return before
+    .filter(({ uid, phase }) => {
+      const pod = pods.find((each) => each.uid === uid);
+      return phase !== 'Draining' && (pod === undefined || pod.dead || isLost(pod, world));
+    })
+    .map(({ name }) => name);
+}
+
+/** A pod that fails this soon after its creation was rejected by its kubelet. The next one is created only after this time, since it would fail, too. */
+const FAILED_START_PAUSE_MS = 10_000;
+
+/** Whether a pod failed right after its creation. */
+export function hasFailedOnStart({ object, createdAtMs }: PodView, { nowMs }: World): boolean {
+  const ageMs = nowMs - createdAtMs;
+  return object.phase === 'Failed' && ageMs >= 0 && ageMs < FAILED_START_PAUSE_MS;
+}
+
+/** When the next of these pods is replaced; Infinity if there is none. */
+export function failedDueAtMs(world: World): number {
+  const failed = world.pods.filter((pod) => hasFailedOnStart(pod, world));
+  return Math.min(Infinity, ...failed.map((pod) => pod.createdAtMs + FAILED_START_PAUSE_MS));
+}

@@ -1,0 +1,121 @@
+import type { RosterMember } from '../../schema/resources/sip-cluster.ts';
+import { countedPods, countsAsReplica, inPlaceRollout, type MoveReason } from './pods-to-drain.ts';
+import { requestedSinceMs, type Move } from '../shards/moves.ts';
+import { hasFailedOnStart } from './pod-creation.ts';
+import { isUnschedulable, type PodView } from '../views/pod-view.ts';
+import { isInMinority } from '../sites/site-reports.ts';
+import { eventStep, type Step } from '../step.ts';
+import { dialogsOn, shardsOn, type World } from '../views/world.ts';
+
+/** A pod that does not hand over its shards within this time is deleted, and its standbys take over (protocol §5). */
+const HANDOVER_TIMEOUT_MS = 10_000;
+
+/** Input of the checks. */
+export interface DeletionView {
+  world: World;
+  draining: ReadonlyMap<string, MoveReason>;
+  moves: readonly Move[];
+  /** Members of the current roster, and those of the desired one. */
+  members: readonly RosterMember[];
+  target: readonly RosterMember[];
+}
+
+/** Why a pod cannot be deleted yet; empty if it can. */
+type Check = (pod: PodView, view: DeletionView) => string;
+
+/** All of them must pass. */
+const CHECKS: readonly Check[] = [successorIsMissing, isStranded, ownsShards, holdsLastCopy, isStillVoter];
+
+/** Deletes dead pods, and drained pods that are not needed any more, each with an Event. */
+export function deletionSteps(view: DeletionView): Step[] {
+  return view.world.pods.flatMap((pod) => {
+    const { name, uid } = pod;
+    const reason = reasonToDelete(pod, view);
+    if (reason === undefined) return [];
+    return [
+      { type: 'deletePod', name, uid, reason },
+      eventStep({ kind: 'Pod', name, uid }, 'PodDeleted', reason),
+    ];
+  });
+}
+
+/** When the next late handover times out; Infinity if there is none. */
+export function deletionDueAtMs({ moves, world }: DeletionView): number {
+  const dues = moves.map((move) => (requestedSinceMs(move) ?? world.nowMs) + HANDOVER_TIMEOUT_MS);
+  return Math.min(Infinity, ...dues.filter((due) => due > world.nowMs));
+}
+
+function reasonToDelete(pod: PodView, view: DeletionView): string | undefined {
+  if (pod.terminating) return undefined;
+  if (pod.dead) return hasFailedOnStart(pod, view.world) ? undefined : `${pod.name} has ended`;
+  const draining = view.draining.get(pod.name);
+  if (draining === undefined || !isPermanent(draining, view.world)) return undefined;
+  return CHECKS.every((check) => check(pod, view) === '')
+    ? `${draining.reason}; it has been drained`
+    : undefined;
+}
+
+/** Without surge, a pod on a cordoned node is left to its eviction: there may be no other node for it. */
+function isPermanent(draining: MoveReason, { spec }: World): boolean {
+  if (draining.cause === 'NodeCordoned') return spec.rollout.maxSurge > 0;
+  return !countsAsReplica(draining);
+}
+
+/**
+ * With surge, the new pod must be ready before the old one is deleted, unless the new one needs its room. Other pods with an old template
+ * may be unready: only their own successors can mend that.
+ */
+function successorIsMissing(pod: PodView, { world, draining }: DeletionView): string {
+  if (world.spec.rollout.maxSurge === 0 || draining.get(pod.name)?.cause === 'ScaleIn') return '';
+  if (isUnschedulable(pod) || isReplacedInPlace(pod, world)) return '';
+  const settled = countedPods(world, draining).filter((each) => each.ready || world.outdated.has(each));
+  return settled.length >= world.spec.replicas ? '' : 'its successor is not ready';
+}
+
+function isReplacedInPlace(pod: PodView, world: World): boolean {
+  const inPlace = inPlaceRollout(world);
+  return inPlace?.state === 'due' && inPlace.pod === pod;
+}
+
+/** Without a majority, no standby could take over. Without the keys of the sites, the operator cannot see what a pod owns. */
+function isStranded(pod: PodView, { world }: DeletionView): string {
+  if (!isInMinority(world)) return '';
+  const mayOwn = shardsOn(pod, world) > 0 || (pod.ready && pod.report === undefined);
+  return mayOwn ? 'its shards cannot move without a majority of the voters' : '';
+}
+
+function ownsShards(pod: PodView, { world, moves }: DeletionView): string {
+  const count = shardsOn(pod, world);
+  if (count === 0 || isIdleAndAlone(pod, world)) return '';
+  const late = moves.filter((move) => move.from === pod && isLate(move, world));
+  return late.length === count ? '' : `it still owns ${count} shards`;
+}
+
+/** A pod without calls has nothing to hand over. While another pod is ready, its shards still move first. */
+function isIdleAndAlone(pod: PodView, world: World): boolean {
+  return world.pods.every((each) => each === pod || each.dead || !each.ready) && dialogsOn(pod, world) === 0;
+}
+
+function isLate(move: Move, { nowMs }: World): boolean {
+  const since = requestedSinceMs(move);
+  return move.requested && since !== undefined && nowMs - since >= HANDOVER_TIMEOUT_MS;
+}
+
+/** Every shard with a copy on this pod must have a complete copy on a pod that stays. */
+function holdsLastCopy(pod: PodView, { world, draining }: DeletionView): string {
+  const staying = world.pods.filter((each) => !each.dead && each !== pod && !draining.has(each.name));
+  const needed = world.shards.find(({ owner, standbysInSync }) => {
+    const holders = [...standbysInSync, owner?.member ?? ''];
+    const others = staying.filter((each) => each !== owner && holders.includes(each.member));
+    return (
+      standbysInSync.includes(pod.member) && others.length === 0 && staying.some((each) => each !== owner)
+    );
+  });
+  return needed === undefined ? '' : `it holds the only copy of ${needed.name}`;
+}
+
+/** A pod that must be removed from the roster is deleted only after that. If it keeps its place until its successor joins, it can be deleted now. */
+function isStillVoter(pod: PodView, { members, target }: DeletionView): string {
+  const isIn = (list: readonly RosterMember[]): boolean => list.some((member) => member.pod === pod.member);
+  return isIn(members) && !isIn(target) ? 'it must be removed from the roster first' : '';
+}

@@ -1,0 +1,288 @@
+import type {
+  V1Container,
+  V1EnvVar,
+  V1Pod,
+  V1PodSecurityContext,
+  V1PodSpec,
+  V1SecurityContext,
+  V1Volume,
+  V1VolumeMount,
+  V1WeightedPodAffinityTerm,
+} from '@kubernetes/client-node';
+import { LABELS } from '../../schema/resources/annotations.ts';
+import { namePrefix } from '../../schema/resources/cluster-sites.ts';
+import type { Json, ObjectMeta, Resource } from '../../schema/resources/object-type.ts';
+import { HTTP_PORT } from '../../schema/resources/pod-ports.ts';
+import { advertisedName } from '../../schema/config/proxy-config-environment.ts';
+import { HEADLESS_SERVICES } from '../../schema/resources/service-schema.ts';
+import type { ClusterListener, PodTemplate, SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import { isPlainObject } from '../../common/plain-object.ts';
+import {
+  CONFIG_DIRECTORY,
+  configKeyOf,
+  credentialsDirectory,
+  DATA_DIRECTORY,
+  KEY_DIRECTORY,
+  tlsDirectory,
+} from '../config/config-map.ts';
+import { KEY_RINGS, KEY_SECRET, keyEntry } from '../config/key-secret.ts';
+import { avoidingNodes } from './node-affinity.ts';
+import { ownedMetadata } from '../owner.ts';
+import { containerPorts } from '../network/pod-ports.ts';
+import { podResources } from './pod-resources.ts';
+import { podUser } from './pod-user.ts';
+import { ordinalOf, type PodView } from '../views/pod-view.ts';
+import { credentialSecrets, tlsSecrets } from './template-hash.ts';
+
+/** Seconds for each phase of a drain; the grace period is their sum. */
+const GRACE_SECONDS = { newCalls: 3, handOver: 10, ringing: 60, ending: 8 } as const;
+
+/** Readiness probe: a pod is unready after two seconds. */
+const PROBE = { periodSeconds: 1, timeoutSeconds: 1, failureThreshold: 2, successThreshold: 1 } as const;
+
+/** Liveness probe: a process that hangs is restarted after a minute. */
+const LIVENESS = { periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 } as const;
+
+/** Startup probe: a new process has one minute to answer. */
+const STARTUP = { periodSeconds: 1, timeoutSeconds: 1, failureThreshold: 60 } as const;
+
+/** Allows the cluster autoscaler to evict the pod, although it has no controller that Kubernetes knows. */
+const SAFE_TO_EVICT = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
+const HOST_LABEL = 'kubernetes.io/hostname';
+
+/** The cluster of a pod. */
+interface Owner {
+  metadata: ObjectMeta;
+  spec: SipClusterSpec;
+  templateHash: string;
+  /** Its existing pods. */
+  pods?: readonly PodView[];
+}
+
+/** The manifest of a pod; it must not run on the nodes in `avoided`. */
+export function podObject(
+  owner: Owner,
+  name: string,
+  avoided: readonly string[] = [],
+): Resource<'Pod', V1Pod, 'spec'> {
+  const { metadata, spec } = owner;
+  const cluster = metadata.name;
+  const owned = ownedMetadata(metadata, name);
+  const { volumes, volumeMounts } = podVolumes(cluster, spec);
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      ...owned,
+      labels: {
+        ...spec.podTemplate.labels,
+        ...owned.labels,
+        [LABELS.pod.key]: name,
+        [LABELS.templateHash.key]: owner.templateHash,
+      },
+      annotations: { [SAFE_TO_EVICT]: 'true', ...spec.podTemplate.annotations },
+    },
+    spec: {
+      restartPolicy: 'Always',
+      terminationGracePeriodSeconds: graceSeconds(spec),
+      automountServiceAccountToken: false,
+      // Kubernetes would otherwise add variables for every Service, which could be taken for settings.
+      enableServiceLinks: false,
+      nodeSelector: { ...spec.nodeSelector },
+      // With the DNS server of the node, a pod in the network of the node could not resolve Services.
+      ...(spec.hostNetwork && { hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' }),
+      ...(spec.dns?.podNames === true && {
+        hostname: name,
+        subdomain: `${cluster}-${HEADLESS_SERVICES.pods}`,
+      }),
+      ...scheduling(owner, avoided),
+      securityContext: {
+        ...POD,
+        ...podUser(spec.podTemplate, owner.pods ?? []),
+        ...spec.podTemplate.securityContext,
+      },
+      containers: [
+        {
+          ...container(spec, name, ordinalOf(namePrefix(cluster, spec), name) * spec.portStep),
+          volumeMounts,
+        },
+      ],
+      volumes,
+    },
+  };
+}
+
+/** Time for the drain, and for keeping calls that no other pod can take. */
+export function graceSeconds({ deletionWaitMs, dns, relayWaitMs }: SipClusterSpec): number {
+  const budgets = Object.values(GRACE_SECONDS).reduce((sum, each) => sum + each, 0);
+  return budgets + Math.ceil((deletionWaitMs + relayWaitMs + (dns?.lagMs ?? 0)) / 1000);
+}
+
+/** Weights with which a pod avoids the nodes of pods with its own template, and of all pods of the cluster. */
+const WEIGHTS = { template: 100, cluster: 10 } as const;
+
+/**
+ * Scheduling constraints of the template, with defaults. Pods with an older template hardly count: a rollout removes them, and their nodes
+ * must not stay empty.
+ */
+function scheduling(
+  { metadata, spec, templateHash }: Owner,
+  avoided: readonly string[],
+): Partial<Json<V1PodSpec>> {
+  const { affinity, tolerations, topologySpreadConstraints, imagePullSecrets } = spec.podTemplate;
+  const { priorityClassName, serviceAccountName } = spec.podTemplate;
+  const ofCluster = { [LABELS.cluster.key]: metadata.name };
+  const ofTemplate = { ...ofCluster, [LABELS.templateHash.key]: templateHash };
+  const labelSelector = { matchLabels: ofTemplate };
+  const apart = {
+    podAntiAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [
+        awayFrom(ofTemplate, WEIGHTS.template),
+        awayFrom(ofCluster, WEIGHTS.cluster),
+      ],
+    },
+  };
+  return {
+    affinity: avoidingNodes(affinity ?? apart, avoided),
+    ...(tolerations.length > 0 && { tolerations: [...tolerations] }),
+    ...(topologySpreadConstraints.length > 0 && {
+      topologySpreadConstraints: topologySpreadConstraints.map((each) => ({ ...each, labelSelector })),
+    }),
+    ...(imagePullSecrets.length > 0 && { imagePullSecrets: imagePullSecrets.map((name) => ({ name })) }),
+    ...(priorityClassName !== undefined && { priorityClassName }),
+    ...(serviceAccountName !== undefined && { serviceAccountName }),
+  };
+}
+
+/** Avoids the nodes of pods with these labels. */
+function awayFrom(matchLabels: Record<string, string>, weight: number): V1WeightedPodAffinityTerm {
+  return { weight, podAffinityTerm: { topologyKey: HOST_LABEL, labelSelector: { matchLabels } } };
+}
+
+/** `offset` is added to all ports of the pod. */
+function container(spec: SipClusterSpec, name: string, offset: number): Json<V1Container> {
+  const httpPort = HTTP_PORT + offset;
+  const { podTemplate } = spec;
+  const { imagePullPolicy } = podTemplate;
+  const isAlive = { httpGet: { path: '/livez', port: httpPort } };
+  return {
+    name: 'proxy',
+    image: spec.image,
+    ...(imagePullPolicy !== undefined && { imagePullPolicy }),
+    command: ['rehome'],
+    args: ['proxy', '--config', `${CONFIG_DIRECTORY}/${configKeyOf(spec, name)}`],
+    env: environment(spec, offset),
+    ports: containerPorts(spec, offset),
+    resources: podResources(podTemplate),
+    securityContext: containerSecurity(podTemplate),
+    startupProbe: { ...isAlive, ...STARTUP },
+    readinessProbe: { httpGet: { path: '/readyz', port: httpPort }, ...PROBE },
+    livenessProbe: { ...isAlive, ...LIVENESS },
+  };
+}
+
+/** Variables of the user and the operator. The config refers to those of the operator. */
+function environment({ podTemplate, listeners }: SipClusterSpec, offset: number): V1EnvVar[] {
+  const fields = [
+    ['POD_NAME', 'metadata.name'],
+    ['POD_UID', 'metadata.uid'],
+    ['POD_IP', 'status.podIP'],
+    ['NODE_NAME', 'spec.nodeName'],
+    ['HOST_IP', 'status.hostIP'],
+    ...listeners.flatMap(annotationField),
+  ] as const;
+  const own = [
+    ...fields.map(([name, fieldPath]) => ({ name, valueFrom: { fieldRef: { fieldPath } } })),
+    { name: 'PORT_OFFSET', value: String(offset) },
+  ];
+  const names = new Set<string>(own.map(({ name }) => name));
+  return [...podTemplate.env.filter(({ name }) => !names.has(name)), ...own];
+}
+
+/** After a rollback, the config that an operator of 35dc2ae6 writes refers to this variable. */
+function annotationField({
+  name,
+  advertise: { from, annotation = '' },
+}: ClusterListener): [string, string][] {
+  return from === 'Annotation' ? [[advertisedName(name), `metadata.annotations['${annotation}']`]] : [];
+}
+
+/** As Pod Security `restricted` requires it. */
+const POD: Json<V1PodSecurityContext> = {
+  runAsNonRoot: true,
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+
+/** As Pod Security `restricted` requires it, and with a read-only file system. */
+const CONTAINER: Json<V1SecurityContext> = {
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ['ALL'] },
+};
+
+/** Security context of the container. */
+export function containerSecurity({ containerSecurityContext = {} }: PodTemplate): Json<V1SecurityContext> {
+  const { capabilities } = containerSecurityContext;
+  return {
+    ...CONTAINER,
+    ...containerSecurityContext,
+    ...(isPlainObject(capabilities) && { capabilities: { ...CONTAINER.capabilities, ...capabilities } }),
+  };
+}
+
+/** A volume and its mount path. */
+interface MountedVolume {
+  name: string;
+  source: Omit<Json<V1Volume>, 'name'>;
+  mountPath: string;
+}
+
+/** Volumes of the pod, and their mounts in the container. */
+export function podVolumes(
+  cluster: string,
+  spec: SipClusterSpec,
+): { volumes: Json<V1Volume>[]; volumeMounts: V1VolumeMount[] } {
+  const all = mountedVolumes(cluster, spec);
+  return {
+    volumes: all.map(({ name, source }) => ({ name, ...source })),
+    volumeMounts: all.map(({ name, mountPath, source }) => ({
+      name,
+      mountPath,
+      ...(!('emptyDir' in source) && { readOnly: true }),
+    })),
+  };
+}
+
+function mountedVolumes(cluster: string, spec: SipClusterSpec): MountedVolume[] {
+  return [
+    { name: 'config', source: { configMap: { name: `${cluster}-proxy` } }, mountPath: CONFIG_DIRECTORY },
+    { name: 'keys', source: keySource(cluster, spec), mountPath: KEY_DIRECTORY },
+    ...credentialSecrets(spec).map((secretName, index) => ({
+      name: `credentials-${index}`,
+      source: optionalSecret(secretName),
+      mountPath: credentialsDirectory(secretName),
+    })),
+    ...tlsSecrets(spec).map((secretName, index) => ({
+      name: `tls-${index}`,
+      source: optionalSecret(secretName),
+      mountPath: tlsDirectory(secretName),
+    })),
+    // The root file system is read-only.
+    { name: 'data', source: { emptyDir: {} }, mountPath: DATA_DIRECTORY },
+  ];
+}
+
+/** The pods of a cluster do not see the keys of others. */
+function keySource(cluster: string, { sites }: SipClusterSpec): MountedVolume['source'] {
+  if (sites !== undefined) {
+    const shared = KEY_RINGS.map((ring) => ({ key: ring, path: ring }));
+    return { secret: { secretName: sites.keysSecretName, items: shared } };
+  }
+  const items = KEY_RINGS.map((ring) => ({ key: keyEntry(cluster, ring), path: ring }));
+  return { secret: { secretName: KEY_SECRET, items } };
+}
+
+/** Pods start without it, and report what is missing. */
+function optionalSecret(secretName: string): object {
+  return { secret: { secretName, optional: true } };
+}

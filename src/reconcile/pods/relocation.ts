@@ -1,0 +1,107 @@
+import type { RelocationStatus } from '../../schema/resources/sip-cluster.ts';
+import { isLost } from '../views/evidence.ts';
+import { unsettled } from '../shards/moves.ts';
+import { fitsNode } from './node-fit.ts';
+import { creationStep } from './pod-creation.ts';
+import { freeNames } from './pod-names.ts';
+import type { MoveReason } from './pods-to-drain.ts';
+import { timeOf, type PodView } from '../views/pod-view.ts';
+import { REPLACEMENT_TIMEOUT_MS, replacementPod, sharedNode } from './shared-node.ts';
+import { eventStep, type Step } from '../step.ts';
+import type { World } from '../views/world.ts';
+
+/** Pause after an attempt that failed because no other node had room. */
+const RETRY_MS = 600_000;
+
+/** A new pod that will replace one on a shared node. */
+export interface Relocation {
+  /** Name of the new pod. */
+  pod: string;
+  /** The shared node. */
+  node: string;
+  /** Nodes that the new pod must not run on. */
+  avoided: string[];
+  reason: string;
+}
+
+/**
+ * Plans to replace a pod on a node whose loss would cost the majority, if another node may have room. The new pod starts first; then the
+ * surplus is removed from the fullest node. Each relocation makes the distribution more even, so that pods do not move back and forth.
+ */
+export function planRelocation(
+  world: World,
+  draining: ReadonlyMap<string, MoveReason>,
+): Relocation | undefined {
+  const { observed, spec, nowMs } = world;
+  const { roster } = observed.cluster.status ?? {};
+  if (spec.rollout.maxSurge === 0 || nowMs < retryDueAtMs(world) || !isAtRest(world, draining))
+    return undefined;
+  const shared = sharedNode(world, roster);
+  const [pod] = freeNames(world, 1);
+  if (shared === undefined || pod === undefined) return undefined;
+  const { node, pods } = shared;
+  const countOn = (name: string): number => world.pods.filter((each) => each.node === name).length;
+  const avoided = [...new Set(world.pods.map((each) => each.node))]
+    .filter((name) => countOn(name) + 1 >= countOn(node))
+    .sort();
+  const hasRoom = observed.nodes.some(
+    (each) => !avoided.includes(each.metadata.name) && fitsNode(spec, each),
+  );
+  if (!hasRoom) return undefined;
+  const names = pods.map(({ name }) => name).join(', ');
+  return { pod, node, avoided, reason: `creating ${pod} on another node: ${names} share node ${node}` };
+}
+
+/** Creates the new pod, with an Event. */
+export function relocationSteps(world: World, relocation: Relocation | undefined): Step[] {
+  if (relocation === undefined) return [];
+  const { metadata } = world.observed.cluster;
+  const { pod: name, reason, avoided } = relocation;
+  const about = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' } as const;
+  return [
+    creationStep(world, name, reason, avoided),
+    { ...eventStep(about, 'RelocationStarted', reason), creationOf: name },
+  ];
+}
+
+/** The entry in the status: the relocation that starts now, or the last one until it has succeeded or is not needed any more. */
+export function relocationStatus(
+  world: World,
+  relocation: Relocation | undefined,
+): RelocationStatus | undefined {
+  const { status } = world.observed.cluster;
+  if (relocation !== undefined) {
+    const { pod, node } = relocation;
+    return { pod, node, startedAt: new Date(world.nowMs).toISOString() };
+  }
+  const hasSurplus = world.pods.filter(({ dead }) => !dead).length > world.spec.replicas;
+  const replacement = replacementPod(world);
+  const hasSucceeded = replacement?.ready === true && replacement.node !== status?.relocation?.node;
+  const isOver = hasSucceeded || sharedNode(world, status?.roster) === undefined;
+  return isOver && !hasSurplus ? undefined : status?.relocation;
+}
+
+/** When a relocation has to be checked again; Infinity if there is none. */
+export function relocationDueAtMs(world: World): number {
+  const replacement = replacementPod(world);
+  const timeoutMs = replacement === undefined ? Infinity : replacement.createdAtMs + REPLACEMENT_TIMEOUT_MS;
+  const retryMs = retryDueAtMs(world);
+  return Math.min(...[timeoutMs, retryMs].filter((due) => due > world.nowMs), Infinity);
+}
+
+function retryDueAtMs({ observed }: World): number {
+  const { relocation } = observed.cluster.status ?? {};
+  return relocation === undefined ? -Infinity : timeOf(relocation.startedAt) + RETRY_MS;
+}
+
+/** Whether all replicas are ready and up to date, and nothing moves. */
+function isAtRest(world: World, draining: ReadonlyMap<string, MoveReason>): boolean {
+  const { spec, outdated, shards } = world;
+  const pods = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
+  const isSettled = (pod: PodView): boolean => pod.ready && !outdated.has(pod) && !draining.has(pod.name);
+  const isMoving = shards.some(({ resource: { status } }) => {
+    const pending = status?.pendingMove;
+    return pending !== undefined && pending.refused === undefined;
+  });
+  return pods.length === spec.replicas && pods.every(isSettled) && !isMoving && unsettled(world).length === 0;
+}

@@ -1,0 +1,35 @@
+import { memoised } from '../../common/memoised.ts';
+import { isPlainObject } from '../../common/plain-object.ts';
+import type { ObjectMember } from '../../schema/base/schema.ts';
+import { sipClusterSchema } from '../../schema/resources/sip-cluster-schema.ts';
+import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import { canonicalText, digest } from '../digest.ts';
+import { podVolumes } from './pod-template.ts';
+import { HASHED_MEMBERS, withoutDefaults } from './template-hash.ts';
+
+/**
+ * Hash of what no running pod can take: the fields with the mark `restart`, and the volumes for those with the mark `mount`. Defaults are
+ * left out, so that a new version of the operator, with new fields, does not replace any pod.
+ */
+export const restartHash: (spec: SipClusterSpec) => string = memoised((spec) => {
+  const written = withoutDefaults(
+    sipClusterSchema.write({ ...spec, routes: [], targets: [] }),
+    HASHED_MEMBERS,
+  );
+  return digest([spec.image, podVolumes('', spec).volumes, markedValues(written, HASHED_MEMBERS, '').sort()]);
+});
+
+/** One text for each marked value, and one for each entry of a list that has some; their order does not matter. */
+function markedValues(written: unknown, members: readonly ObjectMember[], path: string): string[] {
+  if (Array.isArray(written))
+    return written.flatMap((entry: unknown) => markedValues(entry, members, path).join() || []);
+  if (!isPlainObject(written)) return [];
+  return members
+    .filter(({ key }) => written[key] !== undefined)
+    .flatMap(({ key, field }) =>
+      field.restart === undefined
+        ? markedValues(written[key], field.schema.members ?? [], `${path}.${key}`)
+        : [`${path}.${key}=${canonicalText(written[key])}`],
+    )
+    .sort();
+}

@@ -1,0 +1,167 @@
+import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
+import { compareLists, compareText } from '../order.ts';
+import { timeOf, type PodView } from '../views/pod-view.ts';
+import type { ShardView } from '../views/shard-view.ts';
+import { isLeavingSite } from '../sites/site-reports.ts';
+import type { World } from '../views/world.ts';
+
+/** A move in progress. The handover is requested when the new owner has a complete copy. */
+export interface Move {
+  shard: ShardView;
+  from: PodView;
+  to: PodView;
+  cause: MoveCause;
+  reason: string;
+  /** The new owner has a complete copy, and the handover is being requested. */
+  requested: boolean;
+}
+
+/** After this time, calls that are still being re-homed do not delay a rebalance any more. */
+const REHOMING_TIMEOUT_MS = 60_000;
+
+/** After this time, a takeover that the new owner has not reported does not delay a rebalance any more. */
+const TRANSIT_TIMEOUT_MS = 30_000;
+
+/** The results of `unsettled`, which the status of each shard asks for. */
+const UNSETTLED = new WeakMap<World, readonly ShardView[]>();
+
+/**
+ * The moves in progress, at most one per shard: all necessary ones, and as many of a rebalance as are allowed at the same time. A move that
+ * has started continues.
+ */
+export function planMoves(
+  world: World,
+  candidates: AssignablePods,
+  assignments: readonly Assignment[],
+): Move[] {
+  const desired = assignments
+    .flatMap((assignment) => moveOf(assignment, candidates) ?? [])
+    .filter(({ from }) => !isLeavingSite(from));
+  const isNeeded = (move: Move): boolean => move.cause !== 'Rebalance' || hasStarted(move);
+  const needed = desired.filter(isNeeded);
+  if (!mayRebalance(world, candidates)) return needed;
+  const begun = needed.filter((move) => move.cause === 'Rebalance').length + unsettled(world).length;
+  const others = desired.filter((move) => !isNeeded(move)).sort(byProgress);
+  return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];
+}
+
+/** When the next unfinished move stops delaying a rebalance; Infinity if there is none. */
+export function settledAtMs(world: World): number {
+  const dues = unsettled(world).map(({ takeover, resource }) =>
+    takeover === undefined ? transitEndsAtMs({ resource }) : takeover.startedAtMs + REHOMING_TIMEOUT_MS,
+  );
+  return Math.min(Infinity, ...dues);
+}
+
+/** Shards whose last takeover is still re-homing calls, or has not been reported yet. */
+export function unsettled(world: World): readonly ShardView[] {
+  const { shards, nowMs } = world;
+  const found =
+    UNSETTLED.get(world) ?? shards.filter((shard) => isRehoming(shard, nowMs) || isInTransit(shard, nowMs));
+  UNSETTLED.set(world, found);
+  return found;
+}
+
+/** Whether a shard has left its old owner, and the new one has not reported the takeover yet. */
+export function isInTransit({ abroad, owner, takeover, resource }: ShardView, nowMs: number): boolean {
+  const pending = resource.status?.pendingMove;
+  if (pending === undefined || pending.refused !== undefined || abroad !== undefined) return false;
+  const hasArrived = owner?.name === pending.to && owner.name !== pending.from;
+  const hasLeft = owner === undefined || (hasArrived && takeover === undefined);
+  return hasLeft && nowMs - timeOf(pending.requestedAt) < TRANSIT_TIMEOUT_MS;
+}
+
+/** Whether a move was requested a moment ago, and both of its pods answer. */
+export function isBeingHandedOver(shard: ShardView, { pods, nowMs }: World): boolean {
+  const pending = shard.resource.status?.pendingMove;
+  if (pending === undefined || pending.refused !== undefined || nowMs >= transitEndsAtMs(shard)) return false;
+  return [pending.from, pending.to].every((name) =>
+    pods.some((pod) => pod.name === name && pod.reachable && !pod.dead),
+  );
+}
+
+/** When the requested move of a shard should have taken place. */
+export function transitEndsAtMs({ resource }: Pick<ShardView, 'resource'>): number {
+  return timeOf(resource.status?.pendingMove?.requestedAt) + TRANSIT_TIMEOUT_MS;
+}
+
+function isRehoming({ takeover }: ShardView, nowMs: number): boolean {
+  if (takeover === undefined || takeover.durationMs !== undefined) return false;
+  return nowMs - takeover.startedAtMs < REHOMING_TIMEOUT_MS;
+}
+
+function moveOf({ shard, owner: to, move }: Assignment, { receivers }: AssignablePods): Move | undefined {
+  if (move === undefined || to === undefined || shard.owner === undefined || shard.owner === to)
+    return undefined;
+  const mayReceive = receivers.includes(to) || (to.reachable && hasStarted({ shard, to }));
+  if (!mayReceive) return undefined;
+  const requested = shard.ownerReport !== undefined && shard.standbysInSync.includes(to.member);
+  return { shard, from: shard.owner, to, ...move, requested };
+}
+
+/** A rebalance waits until all replicas can take shards, no pod is being drained, and no shard is in another site. */
+function mayRebalance({ spec, shards }: World, { draining, receivers }: AssignablePods): boolean {
+  const isDraining = shards.some((shard) => shard.owner !== undefined && draining.has(shard.owner.name));
+  const areHome = shards.every(({ abroad }) => abroad === undefined);
+  return spec.rebalance.enabled && receivers.length >= spec.replicas && !isDraining && areHome;
+}
+
+/** Whether the status records this move. A pod that is unready for a moment does not cancel it. */
+function hasStarted({ shard, to }: Pick<Move, 'shard' | 'to'>): boolean {
+  return shard.resource.status?.pendingMove?.to === to.name;
+}
+
+/** First the moves that can be requested now, then those with the fewest dialogs. */
+function byProgress(left: Move, right: Move): number {
+  const key = ({ shard, requested }: Move): number[] => [requested ? 0 : 1, shard.dialogs];
+  return compareLists(key(left), key(right)) || compareText(left.shard.name, right.shard.name);
+}
+
+/** The entry in the status for a move in progress, or for a request that cannot be fulfilled. */
+export function pendingMove(
+  world: World,
+  assignment: Assignment,
+  move: Move | undefined,
+): PendingMove | undefined {
+  const { shard, refused } = assignment;
+  const before = shard.resource.status?.pendingMove;
+  const desired = move === undefined ? rejectedRequest(shard, refused) : requestedMove(move);
+  if (desired === undefined) return undefined;
+  const isSame = before?.to === desired.to && before.from === desired.from && before.cause === desired.cause;
+  return { ...desired, requestedAt: isSame ? before.requestedAt : new Date(world.nowMs).toISOString() };
+}
+
+/** When the move was requested, in milliseconds since 1970; undefined if the status does not have it yet. */
+export function requestedSinceMs({ shard, to }: Move): number | undefined {
+  const before = shard.resource.status?.pendingMove;
+  return before?.to === to.name ? timeOf(before.requestedAt) : undefined;
+}
+
+function requestedMove({ shard, from, to, cause, reason }: Move): Omit<PendingMove, 'requestedAt'> {
+  const refusal = from.report?.refusedHandOvers.find(
+    (each) => each.shard === shard.name && each.to === to.member,
+  );
+  return {
+    cause,
+    from: from.name,
+    to: to.name,
+    reason,
+    ...(refusal === undefined ? {} : { refused: refusal.why }),
+  };
+}
+
+function rejectedRequest(
+  { owner }: ShardView,
+  refused: Assignment['refused'],
+): Omit<PendingMove, 'requestedAt'> | undefined {
+  if (refused === undefined) return undefined;
+  const { to, why } = refused;
+  return {
+    cause: 'ByHand',
+    from: owner?.name ?? '',
+    to,
+    reason: `a user requested the move to ${to}`,
+    refused: why,
+  };
+}

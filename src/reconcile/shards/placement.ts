@@ -1,0 +1,99 @@
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
+import { isDeadForMesh } from '../views/evidence.ts';
+import { drainReason } from '../pods/node-drain.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
+import { lastMove } from '../status/last-move.ts';
+import type { MoveReason } from '../pods/pods-to-drain.ts';
+import { compareText } from '../order.ts';
+import type { PodView } from '../views/pod-view.ts';
+import type { ShardView } from '../views/shard-view.ts';
+import { Spread } from './spread.ts';
+import type { World } from '../views/world.ts';
+
+/** Which pods can get shards: voters that are not drained now or soon. With sites, a pod needs no vote. */
+export function findCandidates(
+  world: World,
+  draining: ReadonlyMap<string, MoveReason>,
+  members: readonly { pod: string }[],
+): AssignablePods {
+  const isVoter = (pod: PodView): boolean =>
+    !pod.dead &&
+    pod.joined &&
+    (world.spec.sites !== undefined || members.some((member) => member.pod === pod.member));
+  const eligible = world.pods.filter(
+    (pod) => isVoter(pod) && !draining.has(pod.name) && drainReason(pod, world) === undefined,
+  );
+  // The mesh notices a dead pod long before its kubelet or the operator does.
+  const receivers = eligible.filter((pod) => pod.ready && pod.reachable && !isDeadForMesh(pod, world));
+  return { draining, eligible, receivers };
+}
+
+/** The desired owner of every shard: first those that a user requested, then an even distribution of each group with as few moves as possible. */
+export function planOwners(world: World, candidates: AssignablePods): Assignment[] {
+  const requested = world.shards.flatMap((shard) => requestedAssignment(shard, world, candidates) ?? []);
+  const decided = new Set(requested.map(({ shard }) => shard));
+  const others = world.shards.filter((shard) => !decided.has(shard));
+  const spread = new Spread(world, candidates);
+  for (const { shard, owner } of requested) if (owner !== undefined) spread.count(shard, owner);
+  const groups = [...new Set(others.map((shard) => shard.group))].sort();
+  const assignments = groups.flatMap((group) => spread.even(others.filter((shard) => shard.group === group)));
+  return [...requested, ...assignments].sort((left, right) => compareText(left.shard.name, right.shard.name));
+}
+
+/** For shards whose owner is determined by a request, an earlier move by hand or `preferredPods`, and for shards that cannot move. */
+function requestedAssignment(
+  shard: ShardView,
+  world: World,
+  candidates: AssignablePods,
+): Assignment | undefined {
+  return (
+    byHand(shard, candidates) ??
+    movedByHand(shard, world, candidates) ??
+    preferred(shard, candidates) ??
+    unmoved(shard, candidates)
+  );
+}
+
+function byHand(shard: ShardView, { draining, receivers }: AssignablePods): Assignment | undefined {
+  const to = shard.resource.metadata.annotations?.[ANNOTATIONS.moveTo.key] ?? '';
+  if (to === '' || shard.owner?.name === to) return undefined;
+  const owner = receivers.find((pod) => pod.name === to);
+  if (owner !== undefined) {
+    const reason = `a user requested the move of ${shard.resource.metadata.name} to ${to}`;
+    return { shard, owner, move: { cause: 'ByHand', reason }, refused: undefined };
+  }
+  // The owner may have to be drained in any case.
+  if (shard.owner === undefined || draining.has(shard.owner.name)) return undefined;
+  const refused = { to, why: `${to} is not available: it must be a ready voter that is not being drained` };
+  return { shard, owner: shard.owner, move: undefined, refused };
+}
+
+function preferred(shard: ShardView, { eligible, receivers }: AssignablePods): Assignment | undefined {
+  const pods = shard.owner === undefined ? eligible : receivers;
+  for (const name of shard.spec.preferredPods) {
+    const isThere = shard.owner?.name === name && eligible.includes(shard.owner);
+    const owner = isThere ? shard.owner : pods.find((pod) => pod.name === name);
+    if (owner === undefined) continue;
+    const reason = `${shard.resource.metadata.name} prefers ${name}`;
+    const move = shard.owner === undefined || isThere ? undefined : ({ cause: 'Preferred', reason } as const);
+    return { shard, owner, move, refused: undefined };
+  }
+  return undefined;
+}
+
+/** A shard that was moved by hand stays until its owner is drained, regardless of `preferredPods` and the balance. */
+function movedByHand(shard: ShardView, world: World, { draining }: AssignablePods): Assignment | undefined {
+  const { owner, resource } = shard;
+  if (owner === undefined || draining.has(owner.name)) return undefined;
+  // `pendingMove` counts until the new owner reports the takeover.
+  const moves = [lastMove(shard, world, draining), resource.status?.pendingMove];
+  const isByHand = moves.some((move) => move?.cause === 'ByHand' && move.to === owner.name);
+  return isByHand ? { shard, owner, move: undefined, refused: undefined } : undefined;
+}
+
+/** A shard stays if its owner is not being drained, even if the owner could not get new shards. */
+function unmoved(shard: ShardView, { draining, eligible }: AssignablePods): Assignment | undefined {
+  const { owner } = shard;
+  if (owner === undefined || draining.has(owner.name) || eligible.includes(owner)) return undefined;
+  return { shard, owner, move: undefined, refused: undefined };
+}

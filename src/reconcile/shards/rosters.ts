@@ -1,0 +1,266 @@
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
+import type { RosterMember, RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import { MAX_RESETS, resetsOf } from '../../common/epoch.ts';
+import { countsAsReplica, type MoveReason } from '../pods/pods-to-drain.ts';
+import { compareText } from '../order.ts';
+import type { PodView } from '../views/pod-view.ts';
+import {
+  adoptedSinceMs,
+  adopters,
+  hasEnded,
+  highestEpochs,
+  isPresent,
+  majorityOf,
+  podOfMember,
+  voterReport,
+} from '../views/roster-view.ts';
+import type { Step } from '../step.ts';
+import { shardsOn, type World } from '../views/world.ts';
+
+/** How long the first roster, and a reset, wait for pods that have not joined yet. */
+const JOIN_TIMEOUT_MS = 10_000;
+
+/** The roster in force after this plan. */
+export interface RosterPlan {
+  roster: RosterStatus | undefined;
+  /** Why the roster is stored; undefined if it has not changed. */
+  store: { kind: 'issued' | 'reset' | 'adopted'; reason: string } | undefined;
+  /** The desired members, which the roster reaches in steps of one voter. */
+  target: RosterMember[];
+  againAtMs: number;
+}
+
+/** Decides whether the roster changes now (protocol §7). */
+export function planRoster(world: World, draining: ReadonlyMap<string, MoveReason>): RosterPlan {
+  // Sites have fixed voters. Two operators could each reset them (protocol §11).
+  if (world.spec.sites !== undefined)
+    return { roster: undefined, store: undefined, target: [], againAtMs: Infinity };
+  const present = world.observed.cluster.status?.roster;
+  if (present === undefined) return firstRoster(world, undefined, 'the first roster');
+  const giveUp = reasonToReset(world, present);
+  if (giveUp !== undefined) return firstRoster(world, present, giveUp);
+  const target = targetMembers(world, draining, present.members);
+  const idle: RosterPlan = { roster: present, store: undefined, target, againAtMs: Infinity };
+  const since = adoptedSinceMs(present);
+  if (since === undefined) return recordAdoption(world, idle, present);
+  const next = changeOne(world, present, target);
+  if (next === undefined) return idle;
+  const dueAtMs = since + world.spec.failover.suspectAfterMs;
+  if (world.nowMs < dueAtMs) return { ...idle, againAtMs: dueAtMs };
+  return {
+    ...idle,
+    roster: {
+      ...previousRequest(present),
+      number: highestNumber(world, present) + 1,
+      resets: present.resets,
+      members: next.members,
+      floor: floorAfterChange(world, present),
+    },
+    store: { kind: 'issued', reason: next.reason },
+  };
+}
+
+/** The step that stores the roster. */
+export function storeSteps(plan: RosterPlan, world: World): Step[] {
+  const { roster, store } = plan;
+  if (roster === undefined || store === undefined) return [];
+  const previousNumber = world.observed.cluster.status?.roster?.number ?? 0;
+  return [{ type: 'storeRoster', status: roster, previousNumber, reason: store.reason }];
+}
+
+function recordAdoption(world: World, idle: RosterPlan, present: RosterStatus): RosterPlan {
+  const adopted = adopters(world, present).length;
+  if (adopted < majorityOf(present.members)) return idle;
+  return {
+    ...idle,
+    roster: { ...present, adoptedAt: new Date(world.nowMs).toISOString() },
+    store: {
+      kind: 'adopted',
+      reason: `roster ${present.number} was adopted by ${adopted} of ${present.members.length} voters`,
+    },
+  };
+}
+
+/** Adds before it removes, so that the number of voters never drops below the previous one. The operator is added first and removed last. */
+function changeOne(
+  world: World,
+  { members }: RosterStatus,
+  target: readonly RosterMember[],
+): { members: RosterMember[]; reason: string } | undefined {
+  const missing = without(target, members).sort(witnessFirst);
+  const [added] = missing;
+  if (added !== undefined) return { members: [...members, added], reason: `adding ${nameOf(added)}` };
+  const surplus = without(members, target).sort(
+    (left, right) => deadFirst(world, left, right) || witnessFirst(right, left),
+  );
+  const [removed] = surplus;
+  if (removed === undefined) return undefined;
+  return {
+    members: members.filter((member) => member !== removed),
+    reason: `removing ${nameOf(removed)}`,
+  };
+}
+
+function without(members: readonly RosterMember[], others: readonly RosterMember[]): RosterMember[] {
+  return members.filter((member) => !others.some((other) => other.pod === member.pod));
+}
+
+function witnessFirst(left: RosterMember, right: RosterMember): number {
+  const order = Number(right.role === 'witness') - Number(left.role === 'witness');
+  return order || compareText(left.pod, right.pod);
+}
+
+function deadFirst(world: World, left: RosterMember, right: RosterMember): number {
+  const isDead = (member: RosterMember): number => Number(!isPresent(world, member));
+  return isDead(right) - isDead(left);
+}
+
+function nameOf({ pod, role }: RosterMember): string {
+  return role === 'witness' ? 'the operator' : pod;
+}
+
+/** Why the roster must be reset; undefined if it need not. */
+function reasonToReset(world: World, present: RosterStatus): string | undefined {
+  const request = world.observed.cluster.metadata.annotations?.[ANNOTATIONS.newRoster.key];
+  if (request !== undefined && request !== '' && request !== (present.handledRequest ?? ''))
+    return `a user requested a reset: ${request}`;
+  const ended = present.members.filter((member) => hasEnded(world, member));
+  if (present.members.length - ended.length >= majorityOf(present.members)) return undefined;
+  return `${ended.length} of ${present.members.length} voters are lost for good`;
+}
+
+/** The first roster, or one after a reset: all pods that have joined and answer. It waits for missing pods for a limited time. */
+function firstRoster(world: World, former: RosterStatus | undefined, reason: string): RosterPlan {
+  const voters = world.pods.filter((pod) => isVoter(pod) && isResponsive(pod) && !pod.terminating);
+  const waiting = world.pods.filter((pod) => !pod.dead && !pod.terminating);
+  const idle: RosterPlan = {
+    roster: former,
+    store: undefined,
+    target: voters.map(memberOf),
+    againAtMs: Infinity,
+  };
+  if (voters.length === 0) return idle;
+  const allAreThere = voters.length >= world.spec.replicas && voters.length === waiting.length;
+  const dueAtMs = Math.max(...waiting.map((pod) => pod.createdAtMs)) + JOIN_TIMEOUT_MS;
+  if (!allAreThere && world.nowMs < dueAtMs) return { ...idle, againAtMs: dueAtMs };
+  const members = voters.map(memberOf);
+  const number = highestNumber(world, former) + 1;
+  const isFirst = former === undefined && number === 1;
+  return {
+    ...idle,
+    roster: {
+      ...handledRequest(world),
+      number,
+      resets: isFirst ? 0 : nextResets(world, former),
+      members: needsWitness(members.length) ? [...members, witness(world)] : members,
+      floor: {},
+    },
+    store: { kind: former === undefined ? 'issued' : 'reset', reason },
+  };
+}
+
+function previousRequest({ handledRequest: request }: RosterStatus): { handledRequest?: string } {
+  return request === undefined ? {} : { handledRequest: request };
+}
+
+function handledRequest({ observed }: World): { handledRequest?: string } {
+  const request = observed.cluster.metadata.annotations?.[ANNOTATIONS.newRoster.key] ?? '';
+  return request === '' ? {} : { handledRequest: request };
+}
+
+/** The highest roster number in the status and in all reports. */
+function highestNumber(world: World, present: RosterStatus | undefined): number {
+  const reported = world.pods.map((pod) => pod.report?.status.roster.number ?? 0);
+  return [present?.number ?? 0, ...reported]
+    .filter(Number.isFinite)
+    .reduce((most, each) => Math.max(most, each), 0);
+}
+
+/** The highest epochs that the adopters have voted for, and at least the previous floor. */
+function floorAfterChange(world: World, present: RosterStatus): Record<string, number> {
+  const granted = adopters(world, present).map(({ pod }) => voterReport(world, pod)?.granted ?? {});
+  return record(highestEpochs([present.floor, ...granted, ...votes(world)]));
+}
+
+/** After a reset, all former epochs are void, including those that only pods know because the status was lost. */
+function nextResets(world: World, former: RosterStatus | undefined): number {
+  const granted = highestEpochs(world.pods.map((pod) => pod.report?.granted ?? {}));
+  const highest = Math.max(former?.resets ?? 0, ...[...granted.values()].map(resetsOf));
+  return Math.min(highest + 1, MAX_RESETS);
+}
+
+/** Votes of the operator, which are stored in the DialogShards. */
+function votes({ shards }: World): Record<string, number>[] {
+  return shards.flatMap(({ name, resource }) => {
+    const epoch = resource.status?.vote?.epoch;
+    return epoch === undefined ? [] : [{ [name]: epoch }];
+  });
+}
+
+function record(epochs: ReadonlyMap<string, number>): Record<string, number> {
+  return Object.fromEntries([...epochs].sort(([left], [right]) => compareText(left, right)));
+}
+
+/** With this number of pods, the operator is the third voter (protocol §7). */
+const PODS_WITH_WITNESS = 2;
+
+/** The desired members of the roster. */
+export function targetMembers(
+  world: World,
+  draining: ReadonlyMap<string, MoveReason>,
+  present: readonly RosterMember[],
+): RosterMember[] {
+  const isMember = ({ member }: PodView): boolean => present.some(({ pod }) => pod === member);
+  const staying = world.pods.filter(
+    (pod) => isVoter(pod) && (isMember(pod) || mayVoteAtOnce(pod)) && countsAsReplica(draining.get(pod.name)),
+  );
+  const members = staying.map(memberOf);
+  const desired = Math.max(world.spec.replicas, members.length);
+  for (const member of placeholders(world, present)) {
+    const isNeeded = members.length < desired || ownsShards(world, member);
+    if (isNeeded && !members.some(({ pod }) => pod === member.pod)) members.push(member);
+  }
+  return needsWitness(members.length) ? [...members, witness(world)] : members;
+}
+
+/** Whether a pod can vote. */
+export function isVoter(pod: PodView): boolean {
+  return pod.joined && !pod.dead && pod.mesh !== '';
+}
+
+/** Whether a pod answers. A silent voter could prevent the adoption of the roster. */
+export function isResponsive(pod: PodView): boolean {
+  return pod.reachable || pod.ready;
+}
+
+/** A pod that has just started does not vote for a while. A roster that needs its vote would block every claim until then. */
+function mayVoteAtOnce(pod: PodView): boolean {
+  return isResponsive(pod) && pod.report?.settling !== true;
+}
+
+/** The roster member for a pod. */
+export function memberOf({ member, mesh }: PodView): RosterMember {
+  return { pod: member, role: 'proxy', mesh };
+}
+
+/** The roster member for the operator. */
+export function witness({ observed: { operator } }: World): RosterMember {
+  return { pod: operator.member, role: 'witness', mesh: operator.mesh };
+}
+
+/** Whether the operator is a voter in clusters of this size. */
+export function needsWitness(pods: number): boolean {
+  return pods === PODS_WITH_WITNESS;
+}
+
+/** Members that are drained or dead keep their place until a new pod replaces them; living ones first. */
+function placeholders(world: World, present: readonly RosterMember[]): RosterMember[] {
+  const proxies = present.filter((member) => member.role === 'proxy');
+  const isLiving = (member: RosterMember): boolean => isPresent(world, member);
+  return [...proxies.filter(isLiving), ...proxies.filter((member) => !isLiving(member))];
+}
+
+function ownsShards(world: World, member: RosterMember): boolean {
+  const pod = podOfMember(world, member);
+  return pod !== undefined && !pod.dead && shardsOn(pod, world) > 0;
+}

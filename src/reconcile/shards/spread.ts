@@ -1,0 +1,136 @@
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { Assignment, AssignablePods } from './assignment.ts';
+import { compareLists, compareText } from '../order.ts';
+import { timeOf, type PodView } from '../views/pod-view.ts';
+import type { ShardView } from '../views/shard-view.ts';
+import type { World } from '../views/world.ts';
+
+/** After this time, a pod that must be drained hands over to another pod with a complete copy, rather than wait for the chosen one. */
+const SYNC_TIMEOUT_MS = 5000;
+
+/** Distributes shards over pods. It counts the shards and dialogs that each pod gets. */
+export class Spread {
+  readonly #world: World;
+  readonly #candidates: AssignablePods;
+  readonly #total = new Map<PodView, { shards: number; dialogs: number }>();
+
+  constructor(world: World, candidates: AssignablePods) {
+    this.#world = world;
+    this.#candidates = candidates;
+  }
+
+  /** Counts a shard that stays with its owner. */
+  count(shard: ShardView, owner: PodView): void {
+    const { shards, dialogs } = this.#load(owner);
+    this.#total.set(owner, { shards: shards + 1, dialogs: dialogs + shard.dialogs });
+  }
+
+  /** Distributes the shards of one group evenly: the numbers of shards differ by at most one, and as few shards as possible move. */
+  even(shards: readonly ShardView[]): Assignment[] {
+    const { eligible } = this.#candidates;
+    const kept = new Map(eligible.map((pod) => [pod, shards.filter((shard) => shard.owner === pod)]));
+    const quota = this.#quotas(kept, shards.length);
+    const assignments: Assignment[] = [];
+    const unassigned = shards.filter((shard) => shard.owner === undefined || !kept.has(shard.owner));
+    for (const [pod, own] of kept) {
+      const surplus = this.#world.spec.rebalance.enabled ? own.length - (quota.get(pod) ?? 0) : 0;
+      const released = new Set(releaseOrder(own).slice(0, Math.max(0, surplus)));
+      unassigned.push(...released);
+      for (const shard of own.filter((each) => !released.has(each)))
+        assignments.push(this.#assign(shard, pod, undefined));
+    }
+    const room = new Map(eligible.map((pod) => [pod, (quota.get(pod) ?? 0) - ownedIn(assignments, pod)]));
+    return [...assignments, ...this.#assignAll(unassigned, room)];
+  }
+
+  /** The number of shards for each pod. If it cannot be equal, pods with more shards keep one more. */
+  #quotas(kept: ReadonlyMap<PodView, readonly ShardView[]>, count: number): Map<PodView, number> {
+    const pods = [...kept.keys()].sort((left, right) => {
+      const had = (kept.get(right)?.length ?? 0) - (kept.get(left)?.length ?? 0);
+      return had || this.#byLoad(left, right);
+    });
+    const floor = Math.floor(count / Math.max(1, pods.length));
+    const more = count - floor * pods.length;
+    return new Map(pods.map((pod, index) => [pod, index < more ? floor + 1 : floor]));
+  }
+
+  /** Assigns shards without an owner to pods with room, those with the most dialogs first. */
+  #assignAll(shards: readonly ShardView[], room: Map<PodView, number>): Assignment[] {
+    const heaviestFirst = [...shards].sort(
+      (left, right) => right.dialogs - left.dialogs || compareText(left.name, right.name),
+    );
+    return heaviestFirst.map((shard) => {
+      const pod = this.#bestPod(shard, room);
+      if (pod === undefined) return { shard, owner: shard.owner, move: undefined, refused: undefined };
+      room.set(pod, (room.get(pod) ?? 0) - 1);
+      return this.#assign(shard, pod, this.#whyMove(shard, pod));
+    });
+  }
+
+  /** A pod with room. If possible, it is the destination of a move in progress, then one with a complete copy, then the one with the least load. */
+  #bestPod(shard: ShardView, room: ReadonlyMap<PodView, number>): PodView | undefined {
+    const { eligible, receivers, draining } = this.#candidates;
+    const mustMoveNow = shard.owner !== undefined && draining.has(shard.owner.name);
+    const pods = mustMoveNow ? receivers : eligible;
+    const isLate = mustMoveNow && isHeldUp(shard, this.#world.nowMs);
+    const keys = new Map(
+      pods.map((pod) => {
+        const isLacking = shard.standbysInSync.includes(pod.member) ? 0 : 1;
+        const isElsewhere = shard.resource.status?.pendingMove?.to === pod.name ? 0 : 1;
+        const isGoing = mustMoveNow && isLacking + isElsewhere === 0;
+        const left = room.get(pod) ?? 0;
+        const lack = left > 0 ? 0 : 1 - left;
+        return [pod, [isGoing ? 0 : 1, isLate ? isLacking : 0, lack, isElsewhere, isLacking]];
+      }),
+    );
+    const [best] = [...pods].sort(
+      (left, right) => compareLists(keys.get(left) ?? [], keys.get(right) ?? []) || this.#byLoad(left, right),
+    );
+    return best;
+  }
+
+  #whyMove({ owner }: ShardView, to: PodView): Assignment['move'] {
+    if (owner === undefined || owner === to) return undefined;
+    const draining = this.#candidates.draining.get(owner.name);
+    if (draining !== undefined) return draining;
+    return { cause: 'Rebalance', reason: `${to.name} has fewer shards than ${owner.name}` };
+  }
+
+  #assign(shard: ShardView, owner: PodView, move: Assignment['move']): Assignment {
+    this.count(shard, owner);
+    return { shard, owner, move, refused: undefined };
+  }
+
+  #load(pod: PodView): { shards: number; dialogs: number } {
+    return this.#total.get(pod) ?? { shards: 0, dialogs: 0 };
+  }
+
+  #byLoad(left: PodView, right: PodView): number {
+    const [first, second] = [this.#load(left), this.#load(right)];
+    return (
+      first.shards - second.shards || first.dialogs - second.dialogs || compareText(left.name, right.name)
+    );
+  }
+}
+
+/** Whether the new owner has lacked a complete copy for too long. */
+function isHeldUp({ resource, standbysInSync }: ShardView, nowMs: number): boolean {
+  const pending = resource.status?.pendingMove;
+  if (pending === undefined || nowMs - timeOf(pending.requestedAt) < SYNC_TIMEOUT_MS) return false;
+  return !standbysInSync.some((member) => podNameOf(member) === pending.to);
+}
+
+function ownedIn(assignments: readonly Assignment[], pod: PodView): number {
+  return assignments.filter((assignment) => assignment.owner === pod).length;
+}
+
+/** The order in which shards leave a pod with too many: first those that are moving already, then those with the fewest dialogs. */
+function releaseOrder(shards: readonly ShardView[]): ShardView[] {
+  const key = (shard: ShardView): number[] => [
+    shard.resource.status?.pendingMove?.cause === 'Rebalance' ? 0 : 1,
+    shard.dialogs,
+  ];
+  return [...shards].sort(
+    (left, right) => compareLists(key(left), key(right)) || compareText(left.name, right.name),
+  );
+}

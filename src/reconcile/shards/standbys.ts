@@ -1,0 +1,122 @@
+import type { Assignment, AssignablePods } from './assignment.ts';
+import { countsAsReplica } from '../pods/pods-to-drain.ts';
+import { compareLists } from '../order.ts';
+import type { PodView } from '../views/pod-view.ts';
+import type { ShardView } from '../views/shard-view.ts';
+import type { World } from '../views/world.ts';
+
+/** Owner and standbys of a shard, as they are sent to the pods. */
+export interface OwnerAndStandbys {
+  shard: ShardView;
+  /** The current owner; without one, the pod that should claim the shard. */
+  owner: PodView | undefined;
+  standbys: PodView[];
+}
+
+/**
+ * Chooses the standbys of all shards. The destination of a move comes first, then pods on other nodes and in other zones than the owner and
+ * the other standbys, then pods that already have a copy, then those with the fewest copies. The first standby succeeds the owner,
+ * so the shards of one owner get different first standbys: all survivors then share the work of a takeover.
+ */
+export function placeStandbys(
+  world: World,
+  candidates: AssignablePods,
+  assignments: readonly Assignment[],
+  receiverOf: (shard: ShardView) => PodView | undefined,
+): OwnerAndStandbys[] {
+  const holders = world.pods.filter((pod) => mayHold(pod, candidates));
+  const held = new Map<PodView, number>();
+  const successorsOf = new Map<PodView, Map<PodView, number>>();
+  return assignments.map((assignment) => {
+    const { shard } = assignment;
+    const owner = shard.owner ?? assignment.owner;
+    if (owner === undefined) return { shard, owner, standbys: [] };
+    const successors = successorsOf.get(owner) ?? new Map<PodView, number>();
+    const standbys = chooseFor(
+      { world, candidates, holders, held, successors },
+      shard,
+      owner,
+      receiverOf(shard),
+    );
+    const [first] = standbys;
+    if (first !== undefined) successorsOf.set(owner, successors.set(first, (successors.get(first) ?? 0) + 1));
+    for (const pod of standbys) held.set(pod, (held.get(pod) ?? 0) + 1);
+    return { shard, owner, standbys };
+  });
+}
+
+/** Maximum number of standbys of a shard. */
+export function possibleStandbys({ spec, pods }: World, candidates: AssignablePods): number {
+  const holders = pods.filter((pod) => mayHold(pod, candidates)).length;
+  return Math.max(0, Math.min(spec.replication.factor, holders - 1));
+}
+
+interface Choice {
+  world: World;
+  candidates: AssignablePods;
+  holders: readonly PodView[];
+  /** Number of copies that each pod has got so far. */
+  held: ReadonlyMap<PodView, number>;
+  /** Of how many of the owner's shards each pod is the first standby so far. */
+  successors: ReadonlyMap<PodView, number>;
+}
+
+/** A cordoned pod comes back, so it can have copies if no other pod can. */
+function mayHold(pod: PodView, { draining }: AssignablePods): boolean {
+  return !pod.dead && !pod.terminating && pod.joined && countsAsReplica(draining.get(pod.name));
+}
+
+function chooseFor(
+  choice: Choice,
+  shard: ShardView,
+  owner: PodView,
+  receiver: PodView | undefined,
+): PodView[] {
+  const count = choice.world.spec.replication.factor;
+  const chosen: PodView[] = [];
+  if (receiver !== undefined && receiver !== owner) chosen.push(receiver);
+  while (chosen.length < count) {
+    const rest = choice.holders.filter((pod) => pod !== owner && !chosen.includes(pod));
+    const best = leastBy(rest, (pod) => costs(choice, pod, shard, [owner, ...chosen]));
+    if (best === undefined) break;
+    chosen.push(best);
+  }
+  return chosen;
+}
+
+/** The disadvantages of a pod, most important first. */
+function costs(
+  { candidates, held, successors }: Choice,
+  pod: PodView,
+  { standbys }: ShardView,
+  copies: readonly PodView[],
+): number[] {
+  const [owner] = copies;
+  const index = standbys.indexOf(pod.member);
+  return [
+    // A pod that waits for its address cannot re-home a call.
+    pod.report?.status.advertised?.length === 0 ? 1 : 0,
+    candidates.draining.has(pod.name) ? 1 : 0,
+    owner !== undefined && isSame(pod.node, owner.node) ? 1 : 0,
+    copies.filter((copy) => isSame(pod.node, copy.node)).length,
+    copies.filter((copy) => isSame(pod.zone, copy.zone)).length === copies.length ? 1 : 0,
+    index < 0 ? 1 : 0,
+    copies.length === 1 ? (successors.get(pod) ?? 0) : 0,
+    index,
+    held.get(pod) ?? 0,
+  ];
+}
+
+/** Whether both are known and equal. */
+function isSame(left: string, right: string): boolean {
+  return left !== '' && left === right;
+}
+
+function leastBy(pods: readonly PodView[], costsOf: (pod: PodView) => number[]): PodView | undefined {
+  let best: { pod: PodView; costs: number[] } | undefined;
+  for (const pod of pods) {
+    const found = costsOf(pod);
+    if (best === undefined || compareLists(found, best.costs) < 0) best = { pod, costs: found };
+  }
+  return best?.pod;
+}

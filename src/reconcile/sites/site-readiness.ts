@@ -1,0 +1,30 @@
+import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
+import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
+import { timeOf, type PodView } from '../views/pod-view.ts';
+import { conditionIn } from '../status/status.ts';
+
+/** After a drain, the kubelet has this long to notice that a pod is ready again. */
+const FILL_LAG_MS = 15_000;
+
+/**
+ * The pod as the plan takes it. In a drained site it fails its readiness probe, so that its Services send it no calls. But nothing is wrong
+ * with it, so it counts as ready.
+ */
+export function withSiteReadiness(
+  pod: PodView,
+  status: SipClusterStatus | undefined,
+  nowMs: number,
+): PodView {
+  const { dead, ready, reachable, report, terminating } = pod;
+  if (ready || dead || terminating || !reachable || report === undefined) return pod;
+  const wasReady = status?.pods.some((each) => each.uid === pod.uid && each.ready) === true;
+  const isFilling = wasReady && report.status.ready && nowMs < fillEndsAtMs(status);
+  return isFilling || report.status.reason.startsWith(SITE_DRAINED) ? { ...pod, ready: true } : pod;
+}
+
+/** When the kubelet decides again which pods are ready; Infinity during a drain. */
+export function fillEndsAtMs(status: SipClusterStatus | undefined): number {
+  const drained = conditionIn(status?.conditions, 'SiteDrained');
+  if (drained === undefined) return -Infinity;
+  return drained.status === 'False' ? timeOf(drained.lastTransitionTime) + FILL_LAG_MS : Infinity;
+}

@@ -1,0 +1,247 @@
+import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import { disagreement, orphanedVoters, orphanStatus, isLost, isReadyButDead } from '../views/evidence.ts';
+import { appliedFinding, type Delivery } from './applied-condition.ts';
+import type { AssignablePods } from '../shards/assignment.ts';
+import { availableFinding } from './available-condition.ts';
+import { isServed } from '../views/lease-gap.ts';
+import { listed } from './listed.ts';
+import { loadBalancerFindings } from './load-balancers.ts';
+import { unsettled, type Move } from '../shards/moves.ts';
+import { rejectionText } from './pod-status.ts';
+import { troubleOf, type PodView } from '../views/pod-view.ts';
+import type { Relocation } from '../pods/relocation.ts';
+import { rolloutFinding } from './rollout-condition.ts';
+import { isLive, majorityOf } from '../views/roster-view.ts';
+import { sharedNode } from '../pods/shared-node.ts';
+import { siteFindings, votersFinding } from '../sites/site-conditions.ts';
+import { answering, isLeavingSite } from '../sites/site-reports.ts';
+import { possibleStandbys } from '../shards/standbys.ts';
+import type { Finding } from './status.ts';
+import { objectProblems } from './object-problems.ts';
+import { areTargetsPending, targetsOfPods, unreadyRelays } from '../config/target-addresses.ts';
+import { registeredFinding } from './target-registrations.ts';
+import { tlsFindings } from './target-tls.ts';
+import type { World } from '../views/world.ts';
+
+/** What the conditions are derived from. */
+export interface ConditionView {
+  world: World;
+  candidates: AssignablePods;
+  roster: RosterStatus | undefined;
+  moves: readonly Move[];
+  /** A pod that is moved off a shared node from now on. */
+  relocation: Relocation | undefined;
+  /** Problems of the current spec; empty if it is in force. */
+  rejected: string;
+  paused: string | undefined;
+  delivery: Delivery;
+}
+
+/** The conditions of a SipCluster with a valid spec. */
+export function clusterFindings(view: ConditionView): Finding[] {
+  return [
+    acceptedFinding(view),
+    readyFinding(view),
+    protectedFinding(view),
+    quorumFinding(view),
+    movingFinding(view),
+    nodesFinding(view),
+    referencesFinding(view),
+    evidenceFinding(view),
+    rolloutFinding(view.world),
+    appliedFinding(view.world, view.delivery, view.rejected),
+    spreadFinding(view.world, view.roster),
+    registeredFinding(view.world),
+    availableFinding(view.world),
+    ...tlsFindings(view.world),
+    ...mediaFindings(view.world),
+    ...loadBalancerFindings(view.world),
+    ...siteFindings(view.world),
+  ];
+}
+
+/** Whether the current spec is in force. */
+export function acceptedFinding({ rejected }: Pick<ConditionView, 'rejected'>): Finding {
+  if (rejected === '')
+    return { type: 'Accepted', status: 'True', reason: 'AsDesired', message: 'the current spec is in force' };
+  return { type: 'Accepted', status: 'False', reason: 'SpecInvalid', message: rejected };
+}
+
+function readyFinding({ world }: ConditionView): Finding {
+  const { spec, pods, shards } = world;
+  const living = pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world));
+  const ready = living.filter((pod) => pod.ready && !isReadyButDead(pod, world)).length;
+  const unowned = shards.filter((shard) => !isServed(shard, world)).map((shard) => shard.name);
+  const counted = `${ready} of ${spec.replicas} pods are ready`;
+  const not = (reason: Finding['reason'], message: string): Finding => ({
+    type: 'Ready',
+    status: 'False',
+    reason,
+    message,
+  });
+  const why = (texts: readonly string[]): string => (texts.length === 0 ? '' : `; ${listed(texts)}`);
+  if (living.length < spec.replicas)
+    return not('PodsMissing', `${living.length} of ${spec.replicas} pods exist${why(absences(world))}`);
+  if (ready < spec.replicas)
+    return not(
+      living.some((pod) => !pod.joined) ? 'PodsStarting' : 'PodsUnready',
+      `${counted}${why(living.flatMap(troubleText))}`,
+    );
+  if (unowned.length > 0 || shards.length === 0)
+    return not(
+      'ShardsUnowned',
+      unowned.length > 0 ? `no working owner: ${listed(unowned)}` : 'there are no shards yet',
+    );
+  return {
+    type: 'Ready',
+    status: 'True',
+    reason: 'AsDesired',
+    message: `${spec.replicas} pods ${answering(pods).some(isLeavingSite) ? 'pass new calls to another site' : 'accept calls'}`,
+  };
+}
+
+/** Why pods are missing. */
+function absences(world: World): string[] {
+  const refusal = rejectionText(world);
+  const failed = world.pods.filter((pod) => pod.dead).flatMap(troubleText);
+  return refusal === undefined ? failed : [refusal, ...failed];
+}
+
+function troubleText(pod: PodView): string[] {
+  const trouble = pod.ready ? undefined : troubleOf(pod);
+  return trouble === undefined ? [] : [`${pod.name}: ${trouble}`];
+}
+
+function protectedFinding({ world, candidates }: ConditionView): Finding {
+  const desired = possibleStandbys(world, candidates);
+  const here = world.shards.filter(({ abroad }) => abroad === undefined);
+  if (
+    desired === 0 &&
+    world.spec.sites &&
+    here.every((each) => each.standbysInSync.length > each.localCopies)
+  ) {
+    const message = 'every shard has a standby in another site';
+    return { type: 'Protected', status: 'True', reason: 'AsDesired', message };
+  }
+  if (desired === 0) {
+    const message = 'there is no second pod for copies, or replication.factor is 0';
+    return { type: 'Protected', status: 'False', reason: 'NoStandbyPossible', message };
+  }
+  const short = here.filter((shard) => shard.localCopies < desired).map((shard) => shard.name);
+  if (short.length === 0) {
+    const message = `every shard has ${desired} standbys in sync`;
+    return { type: 'Protected', status: 'True', reason: 'AsDesired', message };
+  }
+  const message = `fewer than ${desired} standbys in sync: ${listed(short)}`;
+  return { type: 'Protected', status: 'False', reason: 'StandbysMissing', message };
+}
+
+function quorumFinding({ world, roster }: ConditionView): Finding {
+  if (world.spec.sites !== undefined) return votersFinding(world, world.spec.sites);
+  if (roster === undefined)
+    return { type: 'Quorum', status: 'False', reason: 'RosterMissing', message: 'there is no roster yet' };
+  const live = roster.members.filter((member) => isLive(world, member)).length;
+  const message = `${live} of ${roster.members.length} voters of roster ${roster.number} are alive`;
+  if (live < majorityOf(roster.members))
+    return { type: 'Quorum', status: 'False', reason: 'MajorityLost', message };
+  if (roster.adoptedAt === undefined)
+    return { type: 'Quorum', status: 'Unknown', reason: 'RosterPending', message };
+  return { type: 'Quorum', status: 'True', reason: 'AsDesired', message };
+}
+
+function movingFinding({ world, moves, paused }: ConditionView): Finding {
+  if (paused !== undefined) {
+    const message = `sip.rehome.dev/paused is set${paused === '' ? '' : `: ${paused}`}`;
+    return { type: 'Moving', status: 'Unknown', reason: 'OperatorPaused', message };
+  }
+  if (moves.length > 0) {
+    const message = listed(
+      moves.map(({ shard, from, to }) => `${shard.name} from ${from.name} to ${to.name}`),
+    );
+    return { type: 'Moving', status: 'True', reason: 'MovingShards', message };
+  }
+  const rehoming = unsettled(world).map((shard) => shard.name);
+  if (rehoming.length > 0)
+    return {
+      type: 'Moving',
+      status: 'True',
+      reason: 'RehomingCalls',
+      message: `re-homing calls of ${listed(rehoming)}`,
+    };
+  return { type: 'Moving', status: 'False', reason: 'NothingMoves', message: 'no shard is moving' };
+}
+
+function nodesFinding({ world }: ConditionView): Finding {
+  const { nodesHidden } = world.observed;
+  if (nodesHidden === undefined)
+    return {
+      type: 'NodesVisible',
+      status: 'True',
+      reason: 'AsDesired',
+      message: 'the operator can read nodes',
+    };
+  const message = `the operator cannot read nodes and ignores their cordons, taints and health: ${nodesHidden}`;
+  return { type: 'NodesVisible', status: 'False', reason: 'NodesForbidden', message };
+}
+
+function referencesFinding({ world }: ConditionView): Finding {
+  const problems = objectProblems(world);
+  const [first] = problems;
+  const type = 'ReferencesFound';
+  if (first === undefined)
+    return { type, status: 'True', reason: 'AsDesired', message: 'all references exist' };
+  const message = listed(problems.map((each) => each.message));
+  return { type, status: 'False', reason: first.reason, message };
+}
+
+function evidenceFinding({ world }: ConditionView): Finding {
+  const doubts = world.pods.flatMap((pod) => {
+    const doubt = pod.dead ? undefined : disagreement(pod, world);
+    return doubt === undefined ? [] : [`${pod.name}: ${doubt}`];
+  });
+  const gone = orphanedVoters(world).map(
+    (member) => `${member}: its pod was deleted, but other pods consider it alive`,
+  );
+  const type = 'EvidenceAgrees';
+  if (doubts.length === 0 && gone.length > 0)
+    return { type, status: orphanStatus(world), reason: 'EvidenceDisagrees', message: listed(gone) };
+  if (doubts.length === 0)
+    return { type, status: 'True', reason: 'AsDesired', message: 'Kubernetes, the mesh and the pods agree' };
+  return { type, status: 'False', reason: 'EvidenceDisagrees', message: listed([...doubts, ...gone]) };
+}
+
+/** Whether the media relays answer; nothing if the spec has none. */
+function mediaFindings(world: World): Finding[] {
+  const groups = targetsOfPods(world).filter(({ mediaRelays }) => mediaRelays !== undefined);
+  if (groups.length === 0) return [];
+  const type = 'MediaReady';
+  const empty = groups.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
+  if (empty.length > 0 && !areTargetsPending(world)) {
+    const message = `targets without a media relay: ${listed(empty)}`;
+    return [{ type, status: 'False', reason: 'ReferencesMissing', message }];
+  }
+  const living = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
+  const silent = [
+    ...unreadyRelays(world),
+    ...living.flatMap(({ report }) => report?.status.unavailableMediaRelays ?? []),
+  ];
+  if (silent.length === 0)
+    return [{ type, status: 'True', reason: 'AsDesired', message: 'all media relays answer' }];
+  const message = `media relays that do not answer every pod: ${listed([...new Set(silent)].sort())}`;
+  return [{ type, status: 'False', reason: 'MediaRelayUnavailable', message }];
+}
+
+/** Whether the loss of any single node would leave a majority. Several pods can share a node, for example after a drain. */
+export function spreadFinding(world: World, roster: RosterStatus | undefined): Finding {
+  const type = 'Spread';
+  const shared = sharedNode(world, roster);
+  const hasSites = world.spec.sites !== undefined;
+  if (shared === undefined) {
+    const message = hasSites ? 'no node has all of several pods' : 'a majority survives the loss of any node';
+    return { type, status: 'True', reason: 'AsDesired', message };
+  }
+  const { node, pods } = shared;
+  const cost = hasSites ? 'send all calls to another site' : 'cost the majority of the voters';
+  const message = `${pods.map(({ name }) => name).join(', ')} run on node ${node}: its loss would ${cost}`;
+  return { type, status: 'False', reason: 'NodeHasMajority', message };
+}

@@ -1,0 +1,185 @@
+import { LABELS } from '../../schema/resources/annotations.ts';
+import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
+import { appliedConfigMaps } from './applied-condition.ts';
+import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
+import { isLost } from '../views/evidence.ts';
+import { restartStatus } from './full-restart.ts';
+import { clusterLosses, unreportedDialogs } from './lost-calls.ts';
+import type { Observed } from '../views/observed.ts';
+import { callMoveStatus } from '../shards/call-move.ts';
+import { podStatuses } from './pod-status.ts';
+import { relocationStatus } from '../pods/relocation.ts';
+import { siteStatuses } from '../sites/site-status.ts';
+import { conditionIn, conditionsOf, decideWrite, type Finding, type WriteDecision } from './status.ts';
+import { targetRegistrations } from './target-registrations.ts';
+import type { SpecInForce } from '../views/world.ts';
+
+/** The part of the status that is written together; the roster is written separately. */
+export type ClusterStatus = Omit<SipClusterStatus, 'roster'>;
+
+/** The status of a cluster with a valid spec. */
+export function clusterStatus(view: ConditionView, inForce: SpecInForce): ClusterStatus {
+  const { world, candidates, roster } = view;
+  const { observed, nowMs, shards } = world;
+  const { metadata, status: before } = observed.cluster;
+  const { generation = 0 } = metadata;
+  const pods = podStatuses(world, candidates.draining, roster);
+  const conditions = conditionsOf(clusterFindings(view), before?.conditions, generation, nowMs);
+  const phase = phaseOf(conditions, before?.phase);
+  const configMaps = appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True');
+  return {
+    observedGeneration: generation,
+    phase,
+    message: (phase === 'Starting' ? '' : outageText(conditions)) + messageOf(conditions),
+    replicas: world.pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world)).length,
+    selector: `${LABELS.cluster.key}=${world.cluster}`,
+    readyReplicas: pods.filter((pod) => pod.ready).length,
+    dialogs: pods.reduce((sum, pod) => sum + pod.dialogs, unreportedDialogs(world)),
+    shards: shards.length,
+    pods,
+    specInForce: { generation: inForce.generation, json: inForce.json },
+    ...(configMaps !== undefined && { appliedConfigMaps: configMaps }),
+    ...optionalParts(view),
+    ...restartStatus(world),
+    conditions,
+    countedAt: new Date(nowMs).toISOString(),
+  };
+}
+
+function optionalParts(view: ConditionView): Partial<ClusterStatus> {
+  const { world } = view;
+  const relocation = relocationStatus(world, view.relocation);
+  const registrations = targetRegistrations(world);
+  const callMove =
+    view.paused === undefined ? callMoveStatus(world) : world.observed.cluster.status?.callMove;
+  const callsLost = clusterLosses(world);
+  const sites = siteStatuses(world);
+  return {
+    ...(registrations.length > 0 && { targetRegistrations: registrations }),
+    ...(callMove !== undefined && { callMove }),
+    ...(callsLost !== undefined && { callsLost }),
+    ...(relocation !== undefined && { relocation }),
+    ...(sites !== undefined && { sites }),
+  };
+}
+
+/** The status of a cluster that never had a valid spec. */
+export function rejectedClusterStatus({ cluster }: Observed, rejected: string, nowMs: number): ClusterStatus {
+  const { metadata, status } = cluster;
+  const { generation = 0 } = metadata;
+  return {
+    ...emptyStatus(metadata.name),
+    ...(status?.callsLost !== undefined && { callsLost: status.callsLost }),
+    observedGeneration: generation,
+    phase: 'Failed',
+    message: rejected,
+    conditions: conditionsOf([acceptedFinding({ rejected })], status?.conditions, generation, nowMs),
+    countedAt: new Date(nowMs).toISOString(),
+  };
+}
+
+/** The status of a cluster that is being deleted: the previous one with another phase. */
+export function deletingStatus({ cluster }: Observed, nowMs: number): ClusterStatus {
+  const { metadata, status } = cluster;
+  const { generation = 0 } = metadata;
+  const finding: Finding = {
+    type: 'Ready',
+    status: 'False',
+    reason: 'Deleting',
+    message: 'the cluster is being deleted',
+  };
+  const own = { ...emptyStatus(metadata.name), ...status };
+  delete own.roster;
+  const others = own.conditions.filter((each) => each.type !== finding.type);
+  return {
+    ...own,
+    observedGeneration: generation,
+    phase: 'Deleting',
+    message: finding.message,
+    conditions: [...others, ...conditionsOf([finding], status?.conditions, generation, nowMs)],
+  };
+}
+
+/** Whether the status of a cluster must be written now. */
+export function decideClusterWrite(
+  before: SipClusterStatus | undefined,
+  desired: ClusterStatus,
+  nowMs: number,
+): WriteDecision {
+  if (before === undefined) return { due: true, againAtMs: Infinity };
+  const own = { ...before };
+  delete own.roster;
+  return decideWrite<ClusterStatus>(own, desired, withoutCounts, nowMs);
+}
+
+function withoutCounts(status: ClusterStatus): unknown {
+  return { ...status, countedAt: '', dialogs: 0, pods: status.pods.map((pod) => ({ ...pod, dialogs: 0 })) };
+}
+
+function emptyStatus(cluster: string): SipClusterStatus {
+  return {
+    observedGeneration: 0,
+    phase: 'Pending',
+    message: '',
+    replicas: 0,
+    readyReplicas: 0,
+    dialogs: 0,
+    shards: 0,
+    selector: `${LABELS.cluster.key}=${cluster}`,
+    pods: [],
+    conditions: [],
+  };
+}
+
+/** Conditions that need attention if they are False, the most urgent one first. */
+const URGENT: readonly Finding['type'][] = [
+  'Accepted',
+  'Quorum',
+  'Ready',
+  'ReferencesFound',
+  'SitesAgree',
+  'SitesConnected',
+  'SiteDrained',
+  'EvidenceAgrees',
+  'TargetsRegistered',
+  'TlsReady',
+  'MediaReady',
+  'UpToDate',
+  'Applied',
+  'Protected',
+  'LoadBalancersReady',
+  'RemoteCopies',
+  'Spread',
+];
+
+/** The phase Degraded does not tell a total outage from a partial one, so the message begins with that. */
+function outageText(conditions: SipClusterStatus['conditions']): string {
+  const available = conditionIn(conditions, 'Available');
+  return available === undefined || available.status === 'True' ? '' : `${available.message}; `;
+}
+
+/** What the most urgent condition says. A missing object can be the reason why pods are not ready. */
+function messageOf(conditions: SipClusterStatus['conditions']): string {
+  const urgent = URGENT.flatMap((type) => conditionIn(conditions, type) ?? []).filter(
+    // Without a roster, the condition Ready says what the first pods wait for.
+    ({ status, reason }) =>
+      status === 'False' && !['RosterMissing', 'Applying', 'SiteInService'].includes(reason),
+  );
+  const [first] = urgent;
+  if (first === undefined) return conditionIn(conditions, 'Ready')?.message ?? '';
+  const cause = urgent.find(({ type }) => first.type === 'Ready' && type === 'ReferencesFound');
+  return cause === undefined ? first.message : `${first.message}; ${cause.message}`;
+}
+
+/** From the conditions, and from whether the cluster has ever been ready. */
+function phaseOf(
+  conditions: SipClusterStatus['conditions'],
+  before: SipClusterStatus['phase'] | undefined,
+): SipClusterStatus['phase'] {
+  const isTrue = (type: Finding['type']): boolean => conditionIn(conditions, type)?.status === 'True';
+  const hasQuorum = conditionIn(conditions, 'Quorum')?.reason !== 'MajorityLost';
+  if (isTrue('Moving') && hasQuorum) return 'Moving';
+  if (isTrue('Ready') && hasQuorum) return 'Ready';
+  const wasStarting = before === undefined || ['Pending', 'Starting', 'Failed'].includes(before);
+  return wasStarting ? 'Starting' : 'Degraded';
+}

@@ -1,0 +1,137 @@
+import type { TakeoverReport } from '../../schema/reports/control.ts';
+import type { DialogShardStatus, MoveCause, MoveRecord } from '../../schema/resources/dialog-shard.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import { ALL_RESTARTED, isFullRestart } from './full-restart.ts';
+import type { MoveReason } from '../pods/pods-to-drain.ts';
+import type { ShardView } from '../views/shard-view.ts';
+import { knownMembers } from '../sites/site-reports.ts';
+import type { World } from '../views/world.ts';
+
+/** Part of the message of the mesh for an owner whose process restarted in the same pod (src/mesh/protocol/evidence.ts). */
+const RESTARTED = 'has restarted';
+
+/** The last change of owner: a new record if the owner has reported a takeover, otherwise the previous one with current counts. */
+export function lastMove(
+  shard: ShardView,
+  world: World,
+  draining: ReadonlyMap<string, MoveReason>,
+): MoveRecord | undefined {
+  const { arrival, resource } = shard;
+  const before = resource.status?.lastMove;
+  if (arrival === undefined) return before;
+  if (arrival.epoch === before?.epoch) return progress(before, arrival);
+  if (arrival.epoch < (before?.epoch ?? 0)) return before;
+  return newRecord(shard, arrival, causeOf(shard, arrival, world, draining));
+}
+
+/**
+ * Number of calls that were lost because no copy was left. A saved copy is newer than the count in the status, so calls that it lacks have
+ * ended.
+ */
+export function callsLost(
+  { claim, dialogs, restored }: TakeoverReport,
+  before: DialogShardStatus | undefined,
+): number {
+  if (claim !== 'vacant' || restored === true || before === undefined || before.epoch === 0) return 0;
+  return Math.max(0, before.dialogs - dialogs);
+}
+
+function progress(before: MoveRecord, takeover: TakeoverReport): MoveRecord {
+  const { dialogs, rehomed, kept, lost } = takeover;
+  return {
+    ...before,
+    dialogs,
+    rehomed,
+    kept,
+    failed: Math.max(before.failed, lost),
+    ...durationOf(takeover),
+  };
+}
+
+function newRecord(
+  { resource, owner }: ShardView,
+  takeover: TakeoverReport,
+  { cause, reason }: MoveReason,
+): MoveRecord {
+  const { status } = resource;
+  const { from, epoch, dialogs, rehomed, kept, lost, startedAtMs } = takeover;
+  return {
+    cause,
+    from: from === '' ? (status?.lastMove?.to ?? '') : podNameOf(from),
+    to: owner?.name ?? '',
+    epoch,
+    reason,
+    dialogs,
+    rehomed,
+    kept,
+    failed: lost + callsLost(takeover, status),
+    startedAt: timeText(startedAtMs),
+    ...durationOf(takeover),
+  };
+}
+
+function durationOf({ durationMs }: TakeoverReport): { durationMs?: number } {
+  return durationMs === undefined ? {} : { durationMs };
+}
+
+/** The clock of a pod can be wrong. */
+function timeText(timeMs: number): string {
+  const time = new Date(timeMs);
+  return Number.isNaN(time.getTime()) ? new Date(0).toISOString() : time.toISOString();
+}
+
+function causeOf(
+  shard: ShardView,
+  takeover: TakeoverReport,
+  world: World,
+  draining: ReadonlyMap<string, MoveReason>,
+): MoveReason {
+  const { why: reason } = takeover;
+  if (takeover.claim !== 'handover' && hadOwner(shard, takeover) && isFullRestart(world))
+    return { cause: 'PodRestarted', reason: ALL_RESTARTED };
+  switch (takeover.claim) {
+    case 'dead':
+      return { cause: reason.includes(RESTARTED) ? 'PodRestarted' : 'PodDied', reason };
+    case 'vacant':
+      return { cause: hadOwner(shard, takeover) ? 'PodDied' : 'FirstPlacement', reason };
+    case 'handover':
+      return returnCause(shard, takeover, world) ?? handOverCause(shard, takeover, world, draining);
+    case 'renew':
+      return { cause: 'Unknown', reason };
+  }
+}
+
+/** Whether the shard had an owner before. The status may already name the new one, also in an epoch in which it never acted. */
+function hadOwner({ resource: { status }, owner }: ShardView, { epoch }: TakeoverReport): boolean {
+  if (status === undefined || status.epoch === 0) return false;
+  return status.lastMove !== undefined || (status.epoch < epoch && status.owner !== owner?.name);
+}
+
+/** For a shard that a pod of another site has handed over; undefined for any other. */
+function returnCause(
+  { resource }: ShardView,
+  { from }: TakeoverReport,
+  { pods, spec }: World,
+): MoveReason | undefined {
+  if (spec.sites === undefined) return undefined;
+  const site = knownMembers(pods).get(from)?.site ?? resource.status?.ownerSite;
+  if (site === undefined || site === spec.sites.self) return undefined;
+  return { cause: 'ReturnHome', reason: `site ${site} has returned the shard` };
+}
+
+/** The requested move, or the reason for draining the former owner: a pod that shuts down starts handovers by itself. */
+function handOverCause(
+  { resource, owner }: ShardView,
+  { from, why }: TakeoverReport,
+  { pods }: World,
+  draining: ReadonlyMap<string, MoveReason>,
+): MoveReason {
+  const pending = resource.status?.pendingMove;
+  if (pending !== undefined && pending.to === owner?.name)
+    return { cause: pending.cause, reason: pending.reason };
+  const former = pods.find((pod) => pod.member === from);
+  if (former === undefined || former.dead)
+    return { cause: 'PodDeleted', reason: `${podNameOf(from)} was deleted` };
+  const cause: MoveCause = 'Unknown';
+  return draining.get(former.name) ?? { cause, reason: why };
+}

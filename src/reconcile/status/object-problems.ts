@@ -1,0 +1,92 @@
+import type { ConditionReason } from '../../schema/status/reasons.ts';
+import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import { addressProblems } from '../network/advertised-addresses.ts';
+import { tlsDirectory } from '../config/config-map.ts';
+import { obstructingObjects } from '../views/foreign-objects.ts';
+import { KEY_RINGS, KEY_SECRET, keyEntry } from '../config/key-secret.ts';
+import { tableProblems } from './table-problems.ts';
+import { targetProblems } from '../config/target-addresses.ts';
+import { tlsSecrets } from '../pods/template-hash.ts';
+import type { World } from '../views/world.ts';
+
+/** A problem of an object that the cluster refers to, or that the operator creates for it. */
+export interface ObjectProblem {
+  reason: ConditionReason;
+  message: string;
+  /** Set for servers and addresses, which come and go while the spec is in force. */
+  isSpecInForce?: boolean;
+}
+
+/** All of them: first refused number tables, then what is missing, then what belongs to others, what Kubernetes rejected, and what others keep changing. */
+export function objectProblems(world: World): ObjectProblem[] {
+  const missing = [
+    ...keyProblems(world),
+    ...world.spec.targets.flatMap((target) => credentialProblems(target, world)),
+    ...certificateProblems(world),
+  ];
+  const awaited = [...targetProblems(world), ...addressProblems(world)];
+  const taken = obstructingObjects(world).map(
+    ({ kind, name }) => `${kind} ${name} exists, but does not belong to this cluster`,
+  );
+  const rejected = (world.observed.rejectedObjects ?? []).map(
+    ({ name, why }) => `Kubernetes rejected ${name}: ${why}`,
+  );
+  const contested = (world.observed.contestedObjects ?? []).map(
+    (name) => `another client keeps changing ${name}`,
+  );
+  return [
+    ...tableProblems(world).map((message): ObjectProblem => ({ reason: 'NumberTableRefused', message })),
+    ...missing.map((message): ObjectProblem => ({ reason: 'ReferencesMissing', message })),
+    ...awaited.map((message): ObjectProblem => ({
+      reason: 'ReferencesMissing',
+      message,
+      isSpecInForce: true,
+    })),
+    ...taken.map((message): ObjectProblem => ({ reason: 'NameTaken', message })),
+    ...rejected.map((message): ObjectProblem => ({ reason: 'ObjectRejected', message })),
+    ...contested.map((message): ObjectProblem => ({ reason: 'ObjectContested', message })),
+  ];
+}
+
+/** Keys that are not the operator's own, and that pods therefore do not get. */
+function keyProblems({ cluster, observed, spec }: World): string[] {
+  const { keys = {}, siteKeyProblems = [] } = observed.cluster;
+  if (spec.sites !== undefined) return [...siteKeyProblems];
+  return KEY_RINGS.filter((ring) => keys[ring]?.length === 0).map(
+    (ring) => `Secret ${KEY_SECRET} has no valid keys under ${keyEntry(cluster, ring)}`,
+  );
+}
+
+/** The operator cannot read the Secrets of the user. The pods report what is missing, as soon as they have the current template and mount them. */
+function mountingPods({ pods, outdated }: World): World['pods'] {
+  return pods.filter((pod) => pod.reachable && !outdated.has(pod));
+}
+
+function certificateProblems(world: World): string[] {
+  const missing = new Set(mountingPods(world).flatMap(({ report }) => report?.missingCertificates ?? []));
+  const causes = mountingPods(world).flatMap(({ report }) => report?.certificateProblems ?? []);
+  return tlsSecrets(world.spec)
+    .filter((secretName) => missing.has(tlsDirectory(secretName)))
+    .map((secretName) => {
+      const { why } = causes.find(({ directory }) => directory === tlsDirectory(secretName)) ?? {};
+      return withCause(`Secret ${secretName} does not exist, or has no valid certificate`, why);
+    });
+}
+
+/** Pods of older versions report no cause. */
+function withCause(problem: string, why: string | undefined): string {
+  return why === undefined ? problem : `${problem}: ${why}`;
+}
+
+function credentialProblems(
+  { name, credentials }: SipClusterSpec['targets'][number],
+  world: World,
+): string[] {
+  if (credentials === undefined) return [];
+  const reported = mountingPods(world).flatMap(({ report }) => report?.missingCredentials ?? []);
+  const missing = new Set(reported.flatMap(({ target, files }) => (target === name ? files : [])));
+  if (missing.size === 0) return [];
+  const what = `Secret ${credentials.secretName} with the credentials of target ${name}`;
+  const { why } = reported.find(({ target }) => target === name) ?? {};
+  return [withCause(`${what} does not exist, or has no ${[...missing].join(' and no ')}`, why)];
+}

@@ -1,0 +1,91 @@
+import type { ClusterPodStatus, RosterStatus } from '../../schema/resources/sip-cluster.ts';
+import { addressWait, advertisedStatus } from '../network/address-changes.ts';
+import { drainReason, reasonToWait } from '../pods/node-drain.ts';
+import { disagreement, isLost } from '../views/evidence.ts';
+import { hasFixedSettings } from '../pods/outdated-pods.ts';
+import type { MoveReason } from '../pods/pods-to-drain.ts';
+import { troubleOf, type PodView } from '../views/pod-view.ts';
+import { isLeavingSite } from '../sites/site-reports.ts';
+import { dialogsOn, shardsOn, type World } from '../views/world.ts';
+
+/** `status.pods`: all pods that have an object. */
+export function podStatuses(
+  world: World,
+  draining: ReadonlyMap<string, MoveReason>,
+  roster: RosterStatus | undefined,
+): ClusterPodStatus[] {
+  return world.pods.map((pod) => {
+    const found = draining.get(pod.name);
+    const isOutdated = !pod.dead && world.outdated.has(pod);
+    const advertised = advertisedStatus(pod, world);
+    const version = pod.report?.status.version;
+    return {
+      name: pod.name,
+      uid: pod.uid,
+      node: pod.node,
+      address: pod.object.podIP,
+      ...(version !== undefined && { version }),
+      ...(advertised.length > 0 && { advertised }),
+      ready: pod.ready && !pod.dead,
+      ...(found === undefined ? phaseOf(pod, world, roster) : drainingPhase(found, isLost(pod, world))),
+      ...(isOutdated ? { outdated: true } : {}),
+      ...(hasFixedSettings(pod, world.spec) && { fixedSettings: true }),
+      dialogs: dialogsOn(pod, world),
+      shards: shardsOn(pod, world),
+    };
+  });
+}
+
+type PhaseReason = Pick<ClusterPodStatus, 'phase' | 'reason' | 'cause'>;
+
+function drainingPhase({ cause, reason }: MoveReason, isGone: boolean): PhaseReason {
+  if (isGone) return { phase: 'Dead', reason, cause };
+  return { phase: cause === 'PodUnready' ? 'Unready' : 'Draining', reason, cause };
+}
+
+function phaseOf(pod: PodView, world: World, roster: RosterStatus | undefined): PhaseReason {
+  if (pod.dead)
+    return { phase: 'Dead', reason: pod.object.trouble ?? 'its containers have exited, or its node is gone' };
+  const doubt = doubtText(pod, world);
+  if (doubt !== undefined) return { phase: 'Unready', reason: doubt };
+  const serves = isLeavingSite(pod) ? 'its site is drained' : 'it accepts calls';
+  if (pod.ready) return { phase: 'Ready', reason: `${serves}${waitingText(pod, world)}` };
+  return unreadyPhase(pod, world, roster);
+}
+
+function unreadyPhase(pod: PodView, world: World, roster: RosterStatus | undefined): PhaseReason {
+  const trouble = troubleOf(pod) ?? addressWait(pod, world);
+  if (pod.report === undefined) return { phase: 'Starting', reason: trouble ?? startingReason(pod) };
+  const isVoter = roster?.members.some((member) => member.pod === pod.member) === true;
+  if (!isVoter && world.spec.sites === undefined)
+    return { phase: 'Joining', reason: trouble ?? 'it is not in the roster yet' };
+  const reason = pod.report.status.reason || 'its kubelet does not report it as ready';
+  return { phase: 'Unready', reason: trouble ?? reason };
+}
+
+/** Why a pod may not be alive; undefined if nothing suggests that. */
+function doubtText(pod: PodView, world: World): string | undefined {
+  if (pod.object.takenOut !== true) return disagreement(pod, world);
+  return 'it was taken out of its Services, because other pods considered it dead';
+}
+
+/** Why a pod that accepts calls is not being drained yet, although its node is. */
+function waitingText(pod: PodView, world: World): string {
+  const why = drainReason(pod, world);
+  const first = why === undefined ? undefined : reasonToWait(pod, world);
+  return why === undefined || first === undefined ? '' : `; its node ${why}, but ${first}`;
+}
+
+function startingReason({ node, object }: PodView): string {
+  if (node === '') return 'it has no node yet';
+  return object.podIP === '' ? 'it has no address yet' : 'it has not answered yet';
+}
+
+/** Which pods Kubernetes rejected, and why; undefined if there are none. */
+export function rejectionText({ observed }: World): string | undefined {
+  const { rejectedPods = [] } = observed;
+  const [first] = rejectedPods;
+  if (first === undefined) return undefined;
+  const names = rejectedPods.map(({ name }) => name).join(', ');
+  return `Kubernetes rejected ${names}: ${first.why}`;
+}

@@ -1,0 +1,171 @@
+import type { DialogShardStatus, PendingMove } from '../../schema/resources/dialog-shard.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
+import type { Assignment, AssignablePods } from '../shards/assignment.ts';
+import { lastMove } from './last-move.ts';
+import { isActing } from '../views/lease-gap.ts';
+import { countedDialogs, shardLoss } from './lost-calls.ts';
+import { isInTransit, pendingMove, unsettled, type Move } from '../shards/moves.ts';
+import { isServedAbroad, type ShardView } from '../views/shard-view.ts';
+import { possibleStandbys } from '../shards/standbys.ts';
+import { conditionsOf, decideWrite, type Finding, type WriteDecision } from './status.ts';
+import type { RejectedShard, World } from '../views/world.ts';
+
+/** The part of the status that is written together; the vote is written separately. */
+export type ShardStatusWithoutVote = Omit<DialogShardStatus, 'vote'>;
+
+/** The status of a valid shard. */
+export function shardStatus(
+  world: World,
+  candidates: AssignablePods,
+  assignment: Assignment,
+  move: Move | undefined,
+): ShardStatusWithoutVote {
+  const { shard } = assignment;
+  const { metadata, status } = shard.resource;
+  const { generation = 0 } = metadata;
+  // A move stays in the status until the new owner reports the takeover. Then its cause is copied to `lastMove`.
+  const pending =
+    pendingMove(world, assignment, move) ??
+    (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
+  const record = lastMove(shard, world, candidates.draining);
+  const loss = shardLoss(shard, world);
+  const findings = [ownedFinding(shard, world), protectedFinding(shard, possibleStandbys(world, candidates))];
+  return {
+    observedGeneration: generation,
+    phase: phaseOf(world, shard, pending),
+    ...ownership(shard),
+    standbys: shard.standbys.map(podNameOf),
+    standbysInSync: shard.standbysInSync.map(podNameOf),
+    ...(record === undefined ? {} : { lastMove: record }),
+    ...(loss === undefined ? {} : { lastLoss: loss }),
+    ...(pending === undefined ? {} : { pendingMove: pending }),
+    conditions: conditionsOf(findings, status?.conditions, generation, world.nowMs),
+    countedAt: new Date(world.nowMs).toISOString(),
+  };
+}
+
+function ownership(
+  shard: ShardView,
+): Pick<ShardStatusWithoutVote, 'owner' | 'ownerUid' | 'ownerSite' | 'epoch' | 'dialogs'> {
+  const { abroad, owner, ownerMember, resource, epoch } = shard;
+  return {
+    owner: owner?.name ?? '',
+    ownerUid: owner?.uid ?? '',
+    ...(abroad && { owner: podNameOf(ownerMember), ownerSite: abroad.site }),
+    epoch: Math.max(epoch, resource.status?.epoch ?? 0),
+    dialogs: countedDialogs(shard),
+  };
+}
+
+/** The status of an ignored shard. */
+export function rejectedStatus(
+  { shard, reason, message }: RejectedShard,
+  nowMs: number,
+): ShardStatusWithoutVote {
+  const generation = shard.metadata.generation ?? 0;
+  const finding: Finding = { type: 'Owned', status: 'False', reason, message };
+  return {
+    observedGeneration: generation,
+    phase: 'Pending',
+    owner: '',
+    ownerUid: '',
+    epoch: shard.status?.epoch ?? 0,
+    standbys: [],
+    standbysInSync: [],
+    dialogs: 0,
+    conditions: conditionsOf([finding], shard.status?.conditions, generation, nowMs),
+    countedAt: new Date(nowMs).toISOString(),
+  };
+}
+
+/** Whether the status of a shard must be written now. */
+export function decideShardWrite(
+  before: DialogShardStatus | undefined,
+  desired: ShardStatusWithoutVote,
+  nowMs: number,
+): WriteDecision {
+  return decideWrite<ShardStatusWithoutVote>(
+    before === undefined ? undefined : ownPart(before),
+    desired,
+    withoutCounts,
+    nowMs,
+  );
+}
+
+function ownPart(status: DialogShardStatus): ShardStatusWithoutVote {
+  const own = { ...status };
+  delete own.vote;
+  return own;
+}
+
+function withoutCounts(status: ShardStatusWithoutVote): unknown {
+  const { lastMove: record } = status;
+  return {
+    ...status,
+    countedAt: '',
+    dialogs: 0,
+    lastMove: record === undefined ? undefined : { ...record, dialogs: 0, rehomed: 0, kept: 0, failed: 0 },
+  };
+}
+
+function phaseOf(
+  world: World,
+  shard: ShardView,
+  pending: PendingMove | undefined,
+): DialogShardStatus['phase'] {
+  if (isServedAbroad(shard)) return 'Active';
+  if (shard.owner === undefined)
+    return (shard.resource.status?.epoch ?? 0) > 0 || shard.epoch > 0 ? 'Unowned' : 'Pending';
+  if (shard.ownerReport !== undefined && !isActing(shard, world)) return 'Isolated';
+  const isMoving =
+    (pending !== undefined && pending.refused === undefined) || unsettled(world).includes(shard);
+  return isMoving ? 'Moving' : 'Active';
+}
+
+function ownedFinding(shard: ShardView, world: World): Finding {
+  const { abroad, owner, ownerReport, ownerMember } = shard;
+  if (abroad !== undefined) return abroadFinding(podNameOf(ownerMember), abroad);
+  if (owner === undefined) {
+    const message = ownerMember === '' ? 'no pod has claimed it' : `${podNameOf(ownerMember)} is dead`;
+    return { type: 'Owned', status: 'False', reason: 'NoOwner', message };
+  }
+  if (ownerReport === undefined) {
+    const message = `${owner.name} does not answer the operator`;
+    return { type: 'Owned', status: 'Unknown', reason: 'OwnerSilent', message };
+  }
+  if (!isActing(shard, world)) {
+    const message = `${owner.name} cannot reach a majority of the voters`;
+    return { type: 'Owned', status: 'False', reason: 'LeaseLost', message };
+  }
+  return { type: 'Owned', status: 'True', reason: 'AsDesired', message: `${owner.name} is the owner` };
+}
+
+function abroadFinding(pod: string, { site, isHeard }: NonNullable<ShardView['abroad']>): Finding {
+  const owner = `${pod} in site ${site}`;
+  if (isHeard)
+    return { type: 'Owned', status: 'True', reason: 'OwnedAbroad', message: `${owner} is the owner` };
+  return { type: 'Owned', status: 'Unknown', reason: 'SiteUnreachable', message: `${owner} is not heard` };
+}
+
+function protectedFinding({ abroad, localCopies, standbysInSync }: ShardView, desired: number): Finding {
+  const type = 'Protected';
+  if (abroad !== undefined)
+    return {
+      type,
+      status: 'Unknown',
+      reason: 'OwnedAbroad',
+      message: `site ${abroad.site} keeps its copies`,
+    };
+  if (desired === 0 && standbysInSync.length > localCopies)
+    return { type, status: 'True', reason: 'AsDesired', message: 'a standby in another site is in sync' };
+  if (desired === 0)
+    return {
+      type,
+      status: 'False',
+      reason: 'NoStandbyPossible',
+      message: 'there is no other pod for a copy',
+    };
+  const message = `${Math.min(localCopies, desired)} of ${desired} standbys are in sync`;
+  if (localCopies < desired) return { type, status: 'False', reason: 'StandbysMissing', message };
+  return { type, status: 'True', reason: 'AsDesired', message };
+}

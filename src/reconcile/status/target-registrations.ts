@@ -1,0 +1,36 @@
+import type { TargetRegistration } from '../../schema/resources/sip-cluster.ts';
+import { isLost } from '../views/evidence.ts';
+import type { Finding } from './status.ts';
+import type { World } from '../views/world.ts';
+
+/** `status.targetRegistrations`: the targets with `register`, each with the pod that registers there. */
+export function targetRegistrations(world: World): TargetRegistration[] {
+  const reports = world.pods
+    .filter((pod) => !pod.dead && !isLost(pod, world))
+    .flatMap(({ name, report }) =>
+      (report?.status.targetRegistrations ?? []).map((each) => ({ pod: name, ...each })),
+    );
+  const isAway = world.shards.some(({ abroad }) => abroad?.isHeard === true);
+  return world.spec.targets.flatMap(({ name: target, register }) => {
+    const there = reports.filter((report) => report.target === target);
+    // The shard of a registration may be in another site, whose pods this operator does not see.
+    if (register === undefined || (isAway && there.length === 0)) return [];
+    const waiting = { target, pod: '', registered: false, why: 'the owner of its shard is being elected' };
+    return [there.find(({ registered }) => registered) ?? there[0] ?? waiting];
+  });
+}
+
+/** Whether calls from all targets with `register` come in. */
+export function registeredFinding(world: World): Finding {
+  const type = 'TargetsRegistered';
+  const missing = targetRegistrations(world).filter(({ registered }) => !registered);
+  if (missing.length === 0)
+    return {
+      type,
+      status: 'True',
+      reason: 'AsDesired',
+      message: 'a pod is registered at each target with register',
+    };
+  const message = missing.map(({ target, why }) => `${target}: ${why}`).join('; ');
+  return { type, status: 'False', reason: 'RegistrationMissing', message };
+}

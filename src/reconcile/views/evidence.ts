@@ -1,0 +1,182 @@
+import type { ObservedNode } from './observed.ts';
+import { timeOf, type PodView } from './pod-view.ts';
+import { conditionIn, type Finding } from '../status/status.ts';
+import type { World } from './world.ts';
+
+/** After this time, a pod that became ready has connected to the others. */
+const ESTABLISHED_MS = 3000;
+
+/** leaseDurationSeconds of the Lease of a node; the kubelet renews it every 10 s. */
+const NODE_LEASE_MS = 40_000;
+
+/** A pod that still exists this long after its grace period has a kubelet that does not work. */
+const KUBELET_GRACE_MS = 30_000;
+
+/** Kubelet and pod may disagree on the readiness for this long, because the kubelet probes periodically. */
+const READINESS_LAG_MS = 15_000;
+
+/** After this time the kubelet is right: the Service sends no new calls to the pod, whatever the pod reports. */
+const KUBELET_WINS_MS = 30_000;
+
+/**
+ * Whether a pod is lost: it does not answer, its kubelet is silent, and most of the other pods consider it dead or have never seen it.
+ * Its process may still run behind a network failure. So the pod is replaced, but its object is left to its kubelet. If the pod answers
+ * again, it is a normal pod.
+ */
+export function isLost(pod: PodView, world: World): boolean {
+  if (pod.dead || pod.reachable) return false;
+  return (isDeadForMesh(pod, world) || isUnknownToMesh(pod, world)) && isKubeletSilent(pod, world);
+}
+
+/** Whether most of the established pods that know this pod consider it dead. */
+export function isDeadForMesh(pod: PodView, world: World): boolean {
+  const words = world.pods
+    .filter((other) => other !== pod && other.reachable && isEstablished(other, world))
+    .flatMap((other) => other.report?.status.members.filter((member) => member.pod === pod.member) ?? []);
+  const dead = words.filter((member) => !member.alive).length;
+  return dead > 0 && dead * 2 > words.length;
+}
+
+/** Whether a pod is dead for the mesh, although its condition Ready has been true for long enough for the others to know it. */
+export function isReadyButDead(pod: PodView, world: World): boolean {
+  return isEstablished(pod, world) && isDeadForMesh(pod, world);
+}
+
+/** Whether no established pod has ever seen this pod. */
+function isUnknownToMesh({ member, report }: PodView, world: World): boolean {
+  if (report !== undefined) return false;
+  const witnesses = world.pods.filter((other) => other.reachable && isEstablished(other, world));
+  return (
+    witnesses.length > 0 &&
+    witnesses.every((each) => each.report?.status.members.every(({ pod }) => pod !== member))
+  );
+}
+
+/** Whether a pod has been ready for long enough to know the others. */
+export function isEstablished(pod: PodView, { nowMs }: World): boolean {
+  return pod.ready && !pod.dead && nowMs >= establishedAtMs(pod);
+}
+
+/** When a ready pod counts as established. */
+export function establishedAtMs({ object }: PodView): number {
+  return object.readySinceMs + ESTABLISHED_MS;
+}
+
+/** What Kubernetes, the mesh and the pod itself report differently about a pod; undefined if they agree. */
+export function disagreement(pod: PodView, world: World): string | undefined {
+  return DISAGREEMENTS.find(({ holds }) => holds(pod, world))?.message;
+}
+
+/** Whether a string is a message of `disagreement`. */
+export function isDisagreement(text: string): boolean {
+  return DISAGREEMENTS.some(({ message }) => message === text);
+}
+
+/** In order of precedence. While one of them holds, the operator leaves the pod its shards; the exception is `isUnreadyForKubelet`. */
+const DISAGREEMENTS: readonly { holds: (pod: PodView, world: World) => boolean; message: string }[] = [
+  {
+    holds: isReadyButDead,
+    message: 'its kubelet reports it as ready, but other pods consider it dead',
+  },
+  {
+    holds: (pod, world) => pod.reachable && nodeOf(pod, world)?.ready === false,
+    message: 'its node is not ready, but the pod answers',
+  },
+  {
+    holds: (pod, world) => pod.reachable && isNodeGone(pod, world),
+    message: 'its node is gone, but the pod answers',
+  },
+  {
+    holds: isReadyOnlyForItself,
+    message: 'it reports itself as ready, but its kubelet does not',
+  },
+];
+
+/** When the next unreachable pod can count as lost; Infinity if there is none. */
+export function lostDueAtMs(world: World): number {
+  const dues = world.pods
+    .filter((pod) => !pod.dead && !pod.reachable)
+    .flatMap((pod) => [leaseEndsAtMs(nodeOf(pod, world)), deletionOverdueAtMs(pod)]);
+  return Math.min(Infinity, ...dues.filter((due) => due > world.nowMs));
+}
+
+/** Whether the kubelet has reported a pod as unready for too long to be a delay, although the pod reports itself as ready. */
+export function isUnreadyForKubelet(pod: PodView, world: World): boolean {
+  if (!isReadyOnlyForItself(pod, world) || nodeOf(pod, world)?.ready === false) return false;
+  return world.nowMs - pod.object.readySinceMs >= KUBELET_WINS_MS;
+}
+
+/** When the next disagreement about the readiness of a pod has to be checked again; Infinity if there is none. */
+export function disagreementDueAtMs({ pods, nowMs }: World): number {
+  const dues = pods
+    .filter((pod) => !pod.dead && !pod.ready && pod.reachable && pod.object.readySinceMs > 0)
+    .flatMap(({ object }) => [READINESS_LAG_MS, KUBELET_WINS_MS].map((ms) => object.readySinceMs + ms));
+  return Math.min(Infinity, ...dues.filter((due) => due > nowMs));
+}
+
+function isReadyOnlyForItself(pod: PodView, { nowMs }: World): boolean {
+  if (pod.ready || !pod.reachable || pod.terminating || pod.report?.status.ready !== true) return false;
+  const { readySinceMs, takenOut = false } = pod.object;
+  return !takenOut && readySinceMs > 0 && nowMs - readySinceMs >= READINESS_LAG_MS;
+}
+
+/** By the health of the node, its Lease, or a deletion that is overdue. The operator may have no permission to read the first two. */
+function isKubeletSilent(pod: PodView, world: World): boolean {
+  const node = nodeOf(pod, world);
+  if (node?.ready === false || isNodeGone(pod, world)) return true;
+  return world.nowMs >= Math.min(leaseEndsAtMs(node), deletionOverdueAtMs(pod));
+}
+
+function leaseEndsAtMs(node: ObservedNode | undefined): number {
+  return node?.renewedAtMs === undefined ? Infinity : node.renewedAtMs + NODE_LEASE_MS;
+}
+
+/** `deletionTimestamp` is the end of the grace period. */
+function deletionOverdueAtMs({ object }: PodView): number {
+  const { deletionTimestamp } = object.metadata;
+  return deletionTimestamp === undefined ? Infinity : timeOf(deletionTimestamp) + KUBELET_GRACE_MS;
+}
+
+function nodeOf({ node }: PodView, { observed }: World): ObservedNode | undefined {
+  return observed.nodes.find(({ metadata }) => metadata.name === node);
+}
+
+/** Without permission to read nodes, no node counts as gone. */
+function isNodeGone(pod: PodView, world: World): boolean {
+  return pod.node !== '' && world.observed.nodes.length > 0 && nodeOf(pod, world) === undefined;
+}
+
+/** A last report of a deleted pod can arrive after its object is gone. Orphaned voters are reported only after this time. */
+const ORPHAN_DELAY_MS = 5000;
+
+/**
+ * Member ids of voters whose pod has no object any more, although most pods consider them alive: they were deleted by force, or are cut
+ * off from the API server. They are replaced like deleted pods, and their epochs are outdated, so that they cannot do any harm.
+ */
+export function orphanedVoters(world: World): string[] {
+  const { observed, pods } = world;
+  const members = observed.cluster.status?.roster?.members ?? [];
+  const witnesses = pods.filter((pod) => pod.reachable && isEstablished(pod, world));
+  return members
+    .filter(({ pod, role }) => role === 'proxy' && pods.every((each) => each.member !== pod))
+    .map(({ pod }) => pod)
+    .filter((member) => {
+      const words = witnesses.flatMap((pod) =>
+        (pod.report?.status.members ?? []).filter((each) => each.pod === member),
+      );
+      return words.filter(({ alive }) => alive).length * 2 > words.length;
+    });
+}
+
+/** `Unknown` at first, and `False` when it lasts. */
+export function orphanStatus(world: World): Finding['status'] {
+  const dueAtMs = orphansDueAtMs(world);
+  return dueAtMs > world.nowMs ? 'Unknown' : 'False';
+}
+
+/** When orphaned voters are reported. */
+export function orphansDueAtMs({ observed, nowMs }: World): number {
+  const before = conditionIn(observed.cluster.status?.conditions, 'EvidenceAgrees');
+  if (before === undefined || before.status === 'True') return nowMs + ORPHAN_DELAY_MS;
+  return before.status === 'False' ? nowMs : timeOf(before.lastTransitionTime) + ORPHAN_DELAY_MS;
+}

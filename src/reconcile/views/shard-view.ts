@@ -1,0 +1,153 @@
+import type { TakeoverReport } from '../../schema/reports/control.ts';
+import type { DialogShardSpec } from '../../schema/resources/dialog-shard.ts';
+import type { MemberStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
+import type { ObservedShard } from './observed.ts';
+import { compareText } from '../order.ts';
+import type { PodView } from './pod-view.ts';
+import { knownMembers } from '../sites/site-reports.ts';
+
+/** A shard, combined with the reports of the pods. */
+export interface ShardView {
+  name: string;
+  group: string;
+  resource: ObservedShard;
+  spec: DialogShardSpec;
+  /** Member id of the newest known owner, and its epoch; empty if there is none. */
+  ownerMember: string;
+  epoch: number;
+  /** The owner, if it is a living pod. */
+  owner: PodView | undefined;
+  /** Set if the owner is a pod of another site. The pods bring the shard back; the operator leaves it alone. */
+  abroad: { site: string; isHeard: boolean } | undefined;
+  /** What the owner reports about the shard; undefined while it does not answer. */
+  ownerReport: ShardStatus | undefined;
+  /** Member ids. */
+  standbys: string[];
+  standbysInSync: string[];
+  /** Number of those in sync that are in the site of the owner. */
+  localCopies: number;
+  dialogs: number;
+  /** The takeover in the current epoch, if the owner has reported it. */
+  takeover: TakeoverReport | undefined;
+  /** The takeover with which the owner got the shard. Later ones may only have renewed its claim. */
+  arrival: TakeoverReport | undefined;
+}
+
+/** The lists in reports by shard, since each shard is looked up in the reports of all pods. */
+const BY_SHARD = new WeakMap<readonly object[], ReadonlyMap<string, readonly object[]>>();
+
+/** All valid shards, sorted by name. */
+export function viewShards(
+  shards: readonly ObservedShard[],
+  pods: readonly PodView[],
+  site?: string,
+): ShardView[] {
+  const living = pods.filter((pod) => !pod.dead);
+  const members = site === undefined ? [] : [...knownMembers(living)];
+  const foreign = new Map(members.filter(([, member]) => (member.site ?? site) !== site));
+  return shards
+    .flatMap((shard) => (shard.spec === undefined ? [] : [viewShard(shard, shard.spec, living, foreign)]))
+    .sort((left, right) => compareText(left.name, right.name));
+}
+
+function viewShard(
+  resource: ObservedShard,
+  spec: DialogShardSpec,
+  living: readonly PodView[],
+  foreign: ReadonlyMap<string, MemberStatus>,
+): ShardView {
+  const { name } = resource.metadata;
+  const newest = newestOwnership(name, living);
+  const owner = living.find((pod) => pod.member === newest.owner);
+  const reported = owner === undefined ? undefined : reportOf(owner, name);
+  const ownerReport = reported?.role === 'owner' && reported.epoch === newest.epoch ? reported : undefined;
+  const takeover = living
+    .flatMap((pod) => takeoversOf(pod, name))
+    .find((each) => each.epoch === newest.epoch);
+  const abroad = abroadAt(foreign.get(newest.owner));
+  const { standbys = [], standbysInSync = [] } = ownerReport ?? {};
+  return {
+    name,
+    group: spec.group,
+    resource,
+    spec,
+    ownerMember: newest.owner,
+    epoch: newest.epoch,
+    owner,
+    abroad,
+    ownerReport: owner?.reachable === true ? ownerReport : undefined,
+    standbys: [...standbys],
+    standbysInSync: [...standbysInSync],
+    localCopies: standbysInSync.filter((member) => !foreign.has(member)).length,
+    dialogs: abroad === undefined ? dialogsOf(owner, name, takeover) : copiesOf(name, living),
+    takeover,
+    arrival: arrivalOf(owner, takeover),
+  };
+}
+
+/** Whether the owner of a shard is a pod of another site that is heard. */
+export function isServedAbroad({ abroad }: ShardView): boolean {
+  return abroad?.isHeard === true;
+}
+
+function abroadAt(owner: MemberStatus | undefined): ShardView['abroad'] {
+  return owner && { site: owner.site ?? '', isHeard: owner.alive };
+}
+
+/** An owner in another site reports to its own operator, so the copies in this site are counted. */
+function copiesOf(shard: string, living: readonly PodView[]): number {
+  return Math.max(0, ...living.map((pod) => reportOf(pod, shard)?.copies ?? 0));
+}
+
+/** The highest epoch wins; within an epoch, the report of the owner. */
+function newestOwnership(shard: string, living: readonly PodView[]): { owner: string; epoch: number } {
+  const words = living.flatMap((pod) => {
+    const word = reportOf(pod, shard);
+    return word === undefined || word.owner === '' || !(word.epoch > 0)
+      ? []
+      : [{ owner: word.owner, epoch: word.epoch, isOwn: word.owner === pod.member }];
+  });
+  words.sort((left, right) => right.epoch - left.epoch || Number(right.isOwn) - Number(left.isOwn));
+  return words[0] ?? { owner: '', epoch: 0 };
+}
+
+function reportOf(pod: PodView, shard: string): ShardStatus | undefined {
+  return entriesOf(pod.report?.status.shards, shard)[0];
+}
+
+function takeoversOf(pod: PodView, shard: string): readonly TakeoverReport[] {
+  return entriesOf(pod.report?.takeovers, shard);
+}
+
+function entriesOf<Entry extends { shard: string }>(
+  list: readonly Entry[] | undefined,
+  shard: string,
+): readonly Entry[] {
+  if (list === undefined) return [];
+  const byShard = BY_SHARD.get(list) ?? groupedByShard(list);
+  BY_SHARD.set(list, byShard);
+  return (byShard.get(shard) ?? []) as readonly Entry[];
+}
+
+function groupedByShard(list: readonly { shard: string }[]): Map<string, object[]> {
+  const groups = new Map<string, object[]>();
+  for (const entry of list) groups.set(entry.shard, [...(groups.get(entry.shard) ?? []), entry]);
+  return groups;
+}
+
+/** After a renewal, the latest takeover of the owner that was not one. */
+function arrivalOf(
+  owner: PodView | undefined,
+  takeover: TakeoverReport | undefined,
+): TakeoverReport | undefined {
+  if (owner === undefined || takeover?.claim !== 'renew') return takeover;
+  return takeoversOf(owner, takeover.shard)
+    .filter(({ claim }) => claim !== 'renew')
+    .sort((left, right) => right.epoch - left.epoch)[0];
+}
+
+/** Until the new owner has counted, the number of dialogs is that of the takeover. */
+function dialogsOf(owner: PodView | undefined, shard: string, takeover: TakeoverReport | undefined): number {
+  const count = owner?.report?.dialogs[shard] ?? takeover?.dialogs;
+  return count !== undefined && count >= 0 ? count : 0;
+}

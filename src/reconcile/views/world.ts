@@ -1,0 +1,108 @@
+import { namePrefix } from '../../schema/resources/cluster-sites.ts';
+import { specText } from '../../schema/resources/parsed-specs.ts';
+import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import type { Observed, ObservedCluster, ObservedShard } from './observed.ts';
+import { needsReplacement } from '../pods/outdated-pods.ts';
+import { viewPods, type PodView } from './pod-view.ts';
+import { viewShards, type ShardView } from './shard-view.ts';
+import { withSiteReadiness } from '../sites/site-readiness.ts';
+import { foreignShardsOn } from '../sites/site-reports.ts';
+
+/** Observed state of a cluster, prepared for all parts of the plan. */
+export interface World {
+  observed: Observed;
+  nowMs: number;
+  cluster: string;
+  /** What the names of its pods and shards begin with. */
+  prefix: string;
+  spec: SipClusterSpec;
+  /** metadata.generation of the spec in force. */
+  generation: number;
+  /** Sorted by ordinal. */
+  pods: PodView[];
+  /** Those with an older template, which are to be replaced. */
+  outdated: ReadonlySet<PodView>;
+  /** Shards with a valid spec, sorted by name. */
+  shards: ShardView[];
+  /** Shards with an invalid spec. */
+  rejected: RejectedShard[];
+}
+
+/** A DialogShard that is ignored. */
+export interface RejectedShard {
+  shard: ObservedShard;
+  reason: 'SpecInvalid' | 'ClusterMissing';
+  message: string;
+}
+
+/** Prepares the observed state for the spec in force. */
+export function viewWorld(observed: Observed, inForce: SpecInForce, nowMs: number): World {
+  const cluster = observed.cluster.metadata.name;
+  const { sites } = inForce.spec;
+  const pods = viewPods(cluster, observed.pods, observed.nodes, sites).map((pod) =>
+    withSiteReadiness(pod, observed.cluster.status, nowMs),
+  );
+  const shards = observed.shards.map((shard) => checkedForSite(shard, sites?.self));
+  return {
+    observed,
+    nowMs,
+    cluster,
+    prefix: namePrefix(cluster, inForce.spec),
+    spec: inForce.spec,
+    generation: inForce.generation,
+    pods,
+    outdated: new Set(pods.filter((pod) => needsReplacement(pod, inForce.spec))),
+    shards: viewShards(shards, pods, sites?.self),
+    rejected: shards.filter(({ spec }) => spec === undefined).map(invalidShard),
+  };
+}
+
+/** All sites share one space of names. */
+function checkedForSite(shard: ObservedShard, site: string | undefined): ObservedShard {
+  if (site === undefined || shard.metadata.name.startsWith(`${site}-`)) return shard;
+  const message = `must begin with ${site}-, the site of its SipCluster`;
+  const problems = [...shard.problems, { path: 'metadata.name', code: 'CONFIG_VALUE', message } as const];
+  return { ...shard, spec: undefined, problems };
+}
+
+/** A shard with an invalid spec, with all problems in one message. */
+export function invalidShard(shard: ObservedShard): RejectedShard {
+  const message = shard.problems.map((problem) => `${problem.path}: ${problem.message}`).join('; ');
+  return { shard, reason: 'SpecInvalid', message };
+}
+
+/** The spec that the pods run on. */
+export interface SpecInForce {
+  spec: SipClusterSpec;
+  generation: number;
+  /** As the user wrote it, as JSON. */
+  json: string;
+}
+
+/** The current spec if it is valid, otherwise the last valid one; undefined if there never was one. */
+export function specInForce(cluster: ObservedCluster): SpecInForce | undefined {
+  const { spec, problems, accepted, metadata } = cluster;
+  if (spec !== undefined && problems.length === 0)
+    return { spec, generation: metadata.generation ?? 0, json: specText(cluster.written) };
+  if (accepted === undefined) return undefined;
+  return { ...accepted, json: cluster.status?.specInForce?.json ?? '' };
+}
+
+/** The problems of the current spec in one message; empty if it is in force. */
+export function rejection(cluster: ObservedCluster): string {
+  const { spec, problems } = cluster;
+  if (spec !== undefined && problems.length === 0) return '';
+  if (problems.length === 0) return 'there is no spec';
+  return problems.map(({ path, message }) => (path === '' ? message : `${path}: ${message}`)).join('; ');
+}
+
+/** Number of dialogs in the shards that a pod owns, those of other sites included. */
+export function dialogsOn(pod: PodView, { shards }: World): number {
+  const foreign = foreignShardsOn(pod).reduce((sum, { shard }) => sum + (pod.report?.dialogs[shard] ?? 0), 0);
+  return shards.reduce((sum, shard) => (shard.owner === pod ? sum + shard.dialogs : sum), foreign);
+}
+
+/** Number of shards that a pod owns, those of other sites included. */
+export function shardsOn(pod: PodView, { shards }: World): number {
+  return shards.filter((shard) => shard.owner === pod).length + foreignShardsOn(pod).length;
+}

@@ -1,0 +1,38 @@
+import { without } from '../../common/without.ts';
+import { failoverFields, replicationFields } from './failover-settings.ts';
+import { list, object, type ValueOf } from '../base/schema.ts';
+import { name } from '../base/schema-value.ts';
+import { endpoints, origins, proxyProtocol, sharedSettings, sources, trusted } from './shared-settings.ts';
+import { siteFields } from './site-settings.ts';
+import { listenerTls } from './tls-settings.ts';
+
+/** What a SipCluster sets in the config of its pods, apart from sockets and from what the desired state has in fields of its own. */
+export const podSettings = object({
+  ...without(sharedSettings, 'capture', 'rehoming'),
+  replication: { schema: object(replicationFields), doc: 'Copies of dialogs on other pods.', default: {} },
+  failover: {
+    schema: object(failoverFields),
+    doc: 'When the calls of a dead pod are taken over.',
+    default: {},
+  },
+  sites: { schema: object(siteFields), doc: 'How calls move between sites.', optional: true },
+  listeners: {
+    schema: list(
+      object({
+        name: { schema: name, doc: 'Name of the listener.' },
+        sources,
+        trusted,
+        endpoints,
+        origins,
+        proxyProtocol,
+        tls: listenerTls,
+      }),
+      { keys: ['name'] },
+    ),
+    doc: 'The listeners. A pod ignores those that it does not have.',
+    default: [],
+  },
+});
+
+/** The settings that an operator sends to running pods. */
+export type PodSettings = ValueOf<typeof podSettings>;

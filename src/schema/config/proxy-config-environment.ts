@@ -1,0 +1,87 @@
+import { isPlainObject } from '../../common/plain-object.ts';
+import { ipFamily } from '../base/address.ts';
+import { didYouMean } from '../base/did-you-mean.ts';
+import { DocumentPosition } from '../base/document-position.ts';
+import type { Problem } from '../base/problem.ts';
+
+const NAMES = ['POD_NAME', 'POD_UID', 'POD_IP', 'HOST_IP', 'NODE_NAME', 'ZONE', 'PORT_OFFSET'];
+
+/** Prefix of the variables with the addresses that listeners advertise. */
+const ADVERTISE_PREFIX = 'ADVERTISE_';
+
+/** The variable with the address of a listener that advertises the value of an annotation. */
+export function advertisedName(listener: string): string {
+  return `${ADVERTISE_PREFIX}${listener.toUpperCase().replaceAll(/[^A-Z0-9]/g, '_')}`;
+}
+
+/** The variables that a config file may refer to as `$(NAME)`: only those that the manifest of a pod sets, since others may be secrets. */
+export function podEnvironment(
+  environment: Readonly<Record<string, string | undefined>>,
+): Record<string, string> {
+  const used: Record<string, string> = {};
+  for (const [name, value] of Object.entries(environment))
+    if (value !== undefined && (NAMES.includes(name) || name.startsWith(ADVERTISE_PREFIX)))
+      used[name] = value;
+  return used;
+}
+
+// `$$(NAME)` stands for the text `$(NAME)`, as in the `command` of a container.
+const REFERENCE = /\$?\$\(([A-Za-z_][A-Za-z0-9_]*)\)/g;
+
+/** Replaces every `$(NAME)` in the strings of a document; unknown names stay and are problems. */
+export function expandEnvironment(
+  document: unknown,
+  environment: Readonly<Record<string, string>>,
+): { document: unknown; problems: Problem[] } {
+  const at = new DocumentPosition();
+  return { document: expand(document, environment, at), problems: at.problems };
+}
+
+/** The same document, written so that `expandEnvironment` changes none of its strings. */
+export function literal<T>(document: T): T {
+  return literalOf(document) as T;
+}
+
+function literalOf(given: unknown): unknown {
+  if (typeof given === 'string') return given.replace(REFERENCE, '$$$&');
+  if (Array.isArray(given)) return given.map(literalOf);
+  if (!isPlainObject(given)) return given;
+  return Object.fromEntries(Object.entries(given).map(([key, each]) => [key, literalOf(each)]));
+}
+
+function expand(
+  given: unknown,
+  environment: Readonly<Record<string, string>>,
+  at: DocumentPosition,
+): unknown {
+  if (typeof given === 'string') return expandText(given, environment, at);
+  if (Array.isArray(given))
+    return given.map((each: unknown, position) => expand(each, environment, at.index(position)));
+  if (!isPlainObject(given)) return given;
+  return Object.fromEntries(
+    Object.entries(given).map(([key, each]) => [key, expand(each, environment, at.key(key))]),
+  );
+}
+
+function expandText(
+  text: string,
+  environment: Readonly<Record<string, string>>,
+  at: DocumentPosition,
+): string {
+  return text.replace(REFERENCE, (reference, name: string, offset: number) => {
+    if (reference.startsWith('$$')) return reference.slice(1);
+    const value = Object.hasOwn(environment, name) ? environment[name] : undefined;
+    if (value === undefined) {
+      at.problem('CONFIG_VALUE', `${reference} is not in the environment${adviceOn(name, environment)}`);
+      return reference;
+    }
+    // `$(POD_IP):7946` must work for IPv4 and IPv6 (RFC 3986 §3.2.2).
+    const portFollows = text[offset + reference.length] === ':';
+    return portFollows && ipFamily(value) === 6 ? `[${value}]` : value;
+  });
+}
+
+function adviceOn(name: string, environment: Readonly<Record<string, string>>): string {
+  const near = didYouMean(name, Object.keys(environment));
+  return near === undefined ? '' : `; did you mean $(${near})?`;
+}

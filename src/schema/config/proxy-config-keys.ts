@@ -1,0 +1,55 @@
+import { isPlainObject } from '../../common/plain-object.ts';
+import { DocumentPosition } from '../base/document-position.ts';
+import type { Parsed } from '../base/problem.ts';
+import { meshKey } from './proxy-config-schema.ts';
+import type { MeshKey } from './proxy-config-schema.ts';
+import type { Draft } from '../base/schema.ts';
+
+const KEY_LINE = /^(\S+)\s+(\S+)$/;
+
+/** A section of a config document that has keys, or the name of a file with them. */
+export type KeySection = 'mesh' | 'tokens' | 'control';
+
+/** 32 bytes in base64url. */
+const PUBLIC_KEY = /^[\w-]{43}$/;
+
+/** The key file of a section, whatever else is wrong with the document. */
+export function keyFileOf(document: unknown, name: KeySection): string | undefined {
+  const section = isPlainObject(document) ? document[name] : undefined;
+  const keyFile = isPlainObject(section) ? section['keyFile'] : undefined;
+  return typeof keyFile === 'string' ? keyFile : undefined;
+}
+
+/**
+ * Reads a key file: one "id secret" per line, empty lines and lines that start with # ignored. In that of `control`, the second word is a
+ * public key.
+ */
+export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed<readonly MeshKey[]> {
+  const file = new DocumentPosition(`${section}.keyFile`);
+  const keys = new Map<string | undefined, Draft<MeshKey> | undefined>();
+  for (const [index, line] of text.split('\n').entries()) {
+    const content = line.trim();
+    if (content === '' || content.startsWith('#')) continue;
+    const at = new DocumentPosition(`${file.path} line ${index + 1}`, file.problems);
+    const key = readKey(content, section, at);
+    if (key?.id !== undefined && keys.has(key.id))
+      at.key('id').problem('CONFIG_DUPLICATE', `${key.id} is listed twice`);
+    keys.set(key?.id, key);
+  }
+  if (keys.size === 0) file.problem('CONFIG_REQUIRED', 'has no key: write one per line, "id secret"');
+  if (file.problems.length > 0) return { ok: false, problems: file.problems };
+  // Without problems every key is complete.
+  return { ok: true, value: [...keys.values()] as MeshKey[] };
+}
+
+// The message must not quote the line, which may be a secret.
+function readKey(line: string, section: KeySection, at: DocumentPosition): Draft<MeshKey> | undefined {
+  const [, id, secret] = KEY_LINE.exec(line) ?? [];
+  if (section === 'control' && secret !== undefined && !PUBLIC_KEY.test(secret)) {
+    at.problem('CONFIG_VALUE', 'must be an id and an Ed25519 public key in base64url');
+    return undefined;
+  }
+  if (id !== undefined) return meshKey.read({ id, secret }, at);
+  at.problem('CONFIG_VALUE', 'must be an id and a secret, separated by a space');
+  return undefined;
+}

@@ -1,0 +1,128 @@
+import { DEPRECATED_SETTINGS } from '../../compat/stored/deprecated-fields.ts';
+import { deprecations, upgraded } from '../../compat/stored/field-upgrade.ts';
+import { parseAdvertised, type AddressAndPort } from '../base/address.ts';
+import { isFixedVoter } from './fixed-voter.ts';
+import { freeze } from '../base/freeze.ts';
+import { DocumentPosition } from '../base/document-position.ts';
+import { memberId } from '../base/member-id.ts';
+import type { ObservedServers } from '../reports/observed-servers.ts';
+import type { Parsed, Problem } from '../base/problem.ts';
+import { checkProxyDocument } from './proxy-config-checks.ts';
+import { proxySchema } from './proxy-config-schema.ts';
+import type { ListenerDocument, MemberConfig, MeshKey, ProxyDocument } from './proxy-config-schema.ts';
+import { checkRecordTransports } from '../routing/register-checks.ts';
+import { checkSecuredTargets, securedTarget } from '../routing/secured-target.ts';
+import { numberedShards } from '../base/shard-names.ts';
+import type { SiteMap } from './site-settings.ts';
+import { sitedTargets } from '../routing/target-sites.ts';
+
+export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.ts';
+export type { SiteMap } from './site-settings.ts';
+export type { OtherPurpose } from './tls-settings.ts';
+export type { RouteConfig } from '../routing/route-settings.ts';
+export {
+  ASK_TIMEOUT_MS,
+  HOOK_TIMEOUT_MS,
+  MAX_SERVICE_TIMEOUT_MS,
+  shownUrl,
+  type HookSettings,
+} from '../routing/service-settings.ts';
+export { formatTarget, withSite, type TargetAddress } from '../routing/target-address.ts';
+export { calledTargets, listenersByTarget, ownTargets } from '../routing/called-targets.ts';
+export { followsLists } from './fixed-voter.ts';
+export { sitedTargets } from '../routing/target-sites.ts';
+export { DEFAULT_PROBE } from './shared-settings.ts';
+export type { EndpointMedia, Reach, RelayEngineName, TargetBalance, TargetProbe } from './shared-settings.ts';
+
+/** A listener with the address that it advertises. */
+export interface ListenerConfig extends Omit<ListenerDocument, 'advertise'> {
+  /** With `fromOperator`, a placeholder until the operator sends the address. */
+  advertise: AddressAndPort;
+  /** The operator sends the advertised address (`ControlState.addresses`); until then the listener is closed. */
+  fromOperator?: true;
+}
+
+type Completed = 'shards' | 'mesh' | 'listeners' | 'portOffset' | 'control';
+
+/** The settings of one proxy process (docs/reference/settings.md), all defaults filled in; durations in milliseconds. */
+export interface ProxyConfig extends Omit<ProxyDocument, Completed> {
+  /** Member id: the name of the pod, or `memberId(name, podUid)` where the document has a uid. */
+  pod: string;
+  shards: readonly string[];
+  /** What the operator knows about the servers of the targets. */
+  servers?: ObservedServers | undefined;
+  /** Under operators, the pods and shards of all sites. In static mode, the roster says where they are. */
+  siteMap?: SiteMap | undefined;
+  /** One line for each deprecated setting of the document. */
+  deprecations?: readonly string[];
+  /** The tolerated problems of the document. */
+  mistakes?: readonly Problem[];
+  mesh: Omit<ProxyDocument['mesh'], 'bind' | 'keys'> & { bind: AddressAndPort; keys: readonly MeshKey[] };
+  listeners: readonly ListenerConfig[];
+  /** `keys` has the public keys of the operator. */
+  control?: NonNullable<ProxyDocument['control']> & { keys: readonly MeshKey[] };
+}
+
+/** Reads a config document: all its problems, or the config. */
+export function parseProxyConfig(document: unknown): Parsed<ProxyConfig> {
+  const root = new DocumentPosition();
+  const draft = proxySchema.read(upgraded(document, DEPRECATED_SETTINGS), root);
+  if (draft !== undefined) checkProxyDocument(draft, root);
+  checkRecordTransports(document, draft?.targets, root);
+  // The operator has checked the targets of its pods.
+  if (draft !== undefined && draft.managed !== true) checkSecuredTargets(draft, root);
+  const { problems } = root;
+  if (problems.some(({ tolerated }) => tolerated === undefined)) return { ok: false, problems };
+  // Without other problems the draft is complete.
+  const config = complete(draft as ProxyDocument);
+  if (problems.length > 0) config.mistakes = problems;
+  const used = deprecations(document, DEPRECATED_SETTINGS);
+  return { ok: true, value: freeze(used.length === 0 ? config : { ...config, deprecations: used }) };
+}
+
+/** Fills in the defaults that depend on other settings. */
+function complete({ portOffset, control, ...given }: ProxyDocument): ProxyConfig {
+  const shifted = (bind: AddressAndPort): AddressAndPort => ({ ...bind, port: bind.port + portOffset });
+  const self = given.roster.members.find((member) => member.pod === given.pod);
+  return {
+    ...given,
+    ...locationOf(given, self),
+    pod: given.podUid === undefined ? given.pod : memberId(given.pod, given.podUid),
+    shards: shardsOf(given),
+    mesh: {
+      ...given.mesh,
+      bind: given.mesh.bind ? shifted(given.mesh.bind) : (self?.mesh ?? { address: '', port: 0 }),
+      keys: given.mesh.keys ?? [],
+    },
+    listeners: given.listeners.map(({ advertise, ...listener }) => ({
+      ...listener,
+      port: listener.port + portOffset,
+      advertise: {
+        address: listener.bind,
+        port: advertise?.port ?? listener.port + portOffset,
+        ...parseAdvertised(advertise?.address ?? listener.bind),
+      },
+      ...(advertise?.fromOperator === true && { fromOperator: true as const }),
+    })),
+    targets: sitedTargets(given.targets.map(securedTarget), given.site ?? self?.site),
+    http: { ...given.http, bind: shifted(given.http.bind) },
+    ...(control && { control: { ...control, bind: shifted(control.bind), keys: [] } }),
+  };
+}
+
+function shardsOf(given: Omit<ProxyDocument, 'control' | 'portOffset'>): readonly string[] {
+  if (isFixedVoter(given)) return [];
+  return typeof given.shards === 'number' ? numberedShards(given.cluster, given.shards) : given.shards;
+}
+
+function locationOf(
+  given: Pick<ProxyDocument, 'node' | 'site' | 'zone'>,
+  self: MemberConfig | undefined,
+): Pick<ProxyConfig, 'node' | 'site' | 'zone'> {
+  const site = given.site ?? self?.site;
+  return {
+    node: self?.node ?? given.node,
+    zone: self?.zone ?? given.zone,
+    ...(site !== undefined && { site }),
+  };
+}

@@ -1,0 +1,354 @@
+import { balanceSettings } from '../routing/balance-settings.ts';
+import { LOG_LEVELS } from '../../common/log-levels.ts';
+import { HOUR_MS, HOUR_SECONDS, MINUTE_MS } from '../../common/time-units.ts';
+import { TRANSPORTS } from '../../common/transport.ts';
+import { capture } from './capture-settings.ts';
+import { duration, seconds } from '../base/duration-schema.ts';
+import { bans, limits, targetLimits } from './limit-settings.ts';
+import { statusPatterns } from '../routing/next-on.ts';
+import { register } from '../routing/register-settings.ts';
+import { registrations } from './registration-settings.ts';
+import { BINDS_SOCKET } from '../base/restart-reasons.ts';
+import { rewrite } from '../routing/rewrite-settings.ts';
+import { list, MAX_ENTRIES, MAX_TABLE_ENTRIES, object } from '../base/schema.ts';
+import type { ValueOf } from '../base/schema.ts';
+import {
+  choice,
+  flag,
+  headerPattern,
+  integer,
+  line,
+  name,
+  network,
+  origin,
+  source,
+  targetName,
+  withoutRule,
+} from '../base/schema-value.ts';
+import { serverSettings } from '../routing/server-settings.ts';
+import { targetContact } from '../routing/target-contact.ts';
+
+// The settings that a SipCluster passes on to its pods: both schemas take them from here.
+
+const MONTH_MS = 720 * HOUR_MS;
+/** A transaction gives up by itself after 64 x T1, 32 s (RFC 3261 §17.1.2.2). */
+const MAX_PROBE_TIMEOUT_SECONDS = 30;
+/** Low enough for the API server to check every flag of every target. */
+const MAX_RELAY_FLAGS = 16;
+
+/** Transports of a listener. */
+export const transports = {
+  schema: list(choice(...TRANSPORTS), { minItems: 1, maxItems: TRANSPORTS.length }),
+  doc: 'Transports of the listener, all on its port.',
+  default: ['UDP'],
+  restart: BINDS_SOCKET,
+} as const;
+
+/** Endpoints of a listener. */
+export const endpoints = {
+  schema: object({
+    reach: {
+      schema: choice('Auto', 'Contact', 'Source'),
+      doc: 'Where requests to an endpoint go if no proxy has put itself into the route. Contact: to the address in its Contact. Source: to the address that it last sent from. Auto: to the source if the Contact is not where the endpoint is, as behind NAT, otherwise to the Contact. Set Contact if endpoints send through a gateway that lets nothing back in.',
+      default: 'Auto',
+    },
+    media: {
+      schema: choice('RTP', 'SRTP', 'WebRTC'),
+      doc: 'What the endpoints send and receive in calls with a media relay. RTP: plain RTP. SRTP: keys in the session description (RFC 4568). WebRTC: DTLS-SRTP with ICE, as browsers do.',
+      default: 'RTP',
+    },
+    mediaInterface: {
+      schema: name,
+      doc: 'Interface of the media relays that the endpoints send their media to. For rtpengine, a name from `--interface=NAME/ADDRESS`. For RTPProxy, `internal` or `external` for the addresses of `-l INTERNAL/EXTERNAL`, or a label from `-l LABEL@ADDRESS`. Default: the default interface of the relay.',
+      optional: true,
+    },
+  }),
+  doc: 'How the endpoints of the listener are reached.',
+  default: {},
+} as const;
+
+/** Who may begin calls at a listener. */
+export const sources = {
+  schema: list(source, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
+  doc: 'Networks, addresses and host names that may send requests outside calls, such as an INVITE; others get 403. A name stands for all its addresses, and is looked up every 30 s. `any` stands for everyone: use it only if no route from the listener leads to a trunk, or if those routes have a `match.source`. Default: the addresses of all targets. Everyone gets an answer to OPTIONS.',
+  optional: true,
+} as const;
+
+/** The web origins from which browsers may connect to a listener. */
+export const origins = {
+  schema: list(origin, { minItems: 1, maxItems: MAX_ENTRIES }),
+  doc: 'Origins of the web pages that may open a WebSocket, such as https://phone.example; others get 403. Clients other than browsers send none and may connect. Default: any.',
+  optional: true,
+} as const;
+
+/** The load balancers in front of a listener. */
+export const proxyProtocol = {
+  schema: object({
+    from: {
+      schema: list(network, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
+      doc: 'Networks and addresses of the load balancers. Each of their connections must begin with the header. Others may connect directly, without one. Whoever is listed here can claim any address.',
+    },
+  }),
+  doc: 'Reads the address of each client from the header of the PROXY protocol, version 1 or 2, over TCP, TLS, WS and WSS. `sources`, bans, limits, CDRs and logs then see the client instead of the load balancer.',
+  optional: true,
+} as const;
+
+/** Whether a listener is inside the trust domain. */
+export const trusted = {
+  schema: flag,
+  doc: 'Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it.',
+  default: true,
+} as const;
+
+/** Settings that the config of a pod has under the same names as its SipCluster. */
+export const sharedSettings = {
+  rehoming: {
+    schema: object({
+      method: {
+        schema: choice('Reinvite', 'Update', 'Auto', 'Challenge'),
+        doc: 'The request that re-homes a leg. Reinvite: a re-INVITE with the last SDP, which every phone supports. Update: an UPDATE without SDP, for endpoints that list it in Allow and are not known to ignore its Contact. An endpoint that ignores it anyway is lost: what it sends goes to the dead pod. Auto: as Update, but followed by a re-INVITE after 5 s, unless the endpoint has sent something to the new pod; if one is rejected, the other is tried once. Challenge: a re-INVITE without SDP to the caller, whose new offer then goes to the callee; for endpoints whose addresses or codecs may have changed. Calls with a media relay use Reinvite instead.',
+        default: 'Reinvite',
+      },
+      body: {
+        schema: choice('Outbound', 'Inbound', 'None'),
+        doc: 'The session description in a re-INVITE that re-homes a leg. Outbound: what this endpoint was last sent. Inbound: what the other endpoint sent last; the media relay translates it again, and a call without a relay gets one if its route names some by now. None: none; the endpoint makes an offer, and gets what it was last sent as the answer. Inbound and None need method Reinvite or Auto.',
+        default: 'Outbound',
+      },
+      legsPerSecond: {
+        schema: integer(1, 1_000_000),
+        doc: 'Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is.',
+        default: 4_000,
+      },
+      perPeer: {
+        schema: object({
+          legsPerSecond: {
+            schema: integer(1, 1_000_000),
+            doc: 'Maximum number of legs that are re-homed per second at one address.',
+            default: 1_000,
+          },
+          maxInFlight: {
+            schema: integer(1, 1_000_000),
+            doc: 'Maximum number of unanswered re-home requests to one address.',
+            default: 200,
+          },
+        }),
+        doc: 'Limits for a single address, so that a trunk with a rate limit is not flooded.',
+        default: {},
+      },
+    }),
+    doc: 'How endpoints learn their new address when a call moves to another pod: by which request, and how fast.',
+    default: {},
+  },
+  calls: {
+    schema: object({
+      maxDurationMs: {
+        schema: duration(0, MONTH_MS),
+        doc: 'Maximum duration of an answered call. After that, both sides get a BYE. 0s: no limit.',
+        default: '12h',
+      },
+      keepAlive: {
+        schema: object({
+          everyMs: {
+            schema: duration(1_000, HOUR_MS),
+            doc: 'Time without a message from an endpoint after which it gets an OPTIONS request.',
+            default: '1m',
+          },
+          misses: {
+            schema: integer(1, 100),
+            doc: 'Number of consecutive OPTIONS requests without an answer after which the call is ended. An endpoint that answers 481 ends it at once.',
+            default: 3,
+          },
+        }),
+        doc: 'Checks with OPTIONS whether the endpoints of each call are still there. Without it, only session timers and `maxDuration` end a call whose endpoints have vanished.',
+        optional: true,
+      },
+    }),
+    doc: 'When a pod ends a call by itself.',
+    default: {},
+  },
+  capture,
+  topologyHiding: {
+    schema: object({
+      callId: {
+        schema: choice('pass', 'mask'),
+        doc: 'pass: both legs have the same Call-ID and tags. mask: each leg has its own.',
+        default: 'pass',
+      },
+      untrustedHeaders: {
+        schema: list(headerPattern, { maxItems: MAX_ENTRIES }),
+        doc: 'Headers that are removed from the messages of endpoints at listeners with `trusted: false`. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.',
+        default: ['P-*', 'X-*', 'Remote-Party-ID', 'Diversion', 'History-Info'],
+      },
+    }),
+    doc: 'What one side of a call can see of the other. Via, Record-Route, Route and Contact are always hidden.',
+    default: {},
+  },
+  sip: {
+    schema: object({
+      t1Ms: {
+        schema: duration(10, MINUTE_MS),
+        doc: 'Timer T1: estimated round-trip time. A message over UDP is sent again after T1.',
+        default: '500ms',
+      },
+      t2Ms: {
+        schema: duration(10, MINUTE_MS),
+        doc: 'Timer T2: longest interval between two retransmissions.',
+        default: '4s',
+      },
+      t4Ms: {
+        schema: duration(10, MINUTE_MS),
+        doc: 'Timer T4: longest time that a message stays in the network.',
+        default: '5s',
+      },
+      batchDelayMs: {
+        schema: duration(0, 50),
+        doc: 'How long a pod that receives more than 500 messages a second collects them before it handles them. This saves up to a third of its CPU time, and delays each message by up to this time. 0s turns it off.',
+        default: '8ms',
+      },
+    }),
+    doc: 'Timers of SIP transactions (RFC 3261, section 17), and the batching of messages.',
+    default: {},
+  },
+  log: {
+    schema: object({
+      level: {
+        schema: choice(...LOG_LEVELS),
+        doc: 'Lowest level that is logged.',
+        default: 'info',
+      },
+    }),
+    doc: 'Log lines on standard output.',
+    default: {},
+  },
+  limits,
+  bans,
+  registrations,
+} as const;
+
+const relayEngine = choice('rtpengine', 'RTPProxy');
+
+/** The probes of a target whose `probe` sets nothing. */
+export const DEFAULT_PROBE = {
+  intervalSeconds: 5,
+  timeoutSeconds: 2,
+  failureThreshold: 3,
+  successThreshold: 1,
+} as const;
+
+/** Fields that the targets of a SipCluster and of a config file have in common. */
+export const targetFields = {
+  name: { schema: name, doc: 'Name of the target; routes refer to it.' },
+  mediaRelays: {
+    schema: object({
+      engine: {
+        schema: relayEngine,
+        doc: 'The program that the relays run. RTPProxy cannot translate, so the listeners of its routes must have `endpoints.media: RTP`. Default: rtpengine.',
+        optional: true,
+      },
+      flags: {
+        schema: list(withoutRule(line), { maxItems: MAX_RELAY_FLAGS }),
+        doc: 'Flags for the relays, in addition to those that the calls need, as in the ng protocol of rtpengine. RTPProxy takes none.',
+        default: [],
+      },
+      whenUnavailable: {
+        schema: choice('Reject', 'Bypass'),
+        doc: 'What happens to a new call if no relay takes it. Reject: the caller gets 503. Bypass: the endpoints send their media to each other.',
+        default: 'Reject',
+      },
+    }),
+    doc: 'Makes the target a group of media relays: its addresses are their UDP ports for commands, `--listen-ng` of rtpengine or `-s` of RTPProxy. Routes name it in `media`, not in `to`.',
+    optional: true,
+  },
+  scope: {
+    schema: choice('Global', 'Site'),
+    doc: 'To which site the addresses without ;site= belong, and the endpoints of a Service. Global: to none. Site: to the site of the pod that has this config, so that each site has its own servers at them. Default: Global.',
+    optional: true,
+  },
+  ...balanceSettings,
+  largeRequests: {
+    schema: choice('TryTCP', 'UDP'),
+    doc: 'How requests of more than 1,300 bytes go to a server of the target that is reached over UDP. TryTCP: over TCP at the same port, if the listener has TCP and the server takes it, and otherwise over UDP (RFC 3261, section 18.1.1). UDP: always over UDP, in fragments. Default: TryTCP.',
+    optional: true,
+  },
+  probe: {
+    schema: object({
+      intervalSeconds: {
+        schema: seconds(1, HOUR_SECONDS),
+        doc: 'Seconds from one OPTIONS to the next.',
+        default: DEFAULT_PROBE.intervalSeconds,
+      },
+      timeoutSeconds: {
+        schema: seconds(1, MAX_PROBE_TIMEOUT_SECONDS),
+        doc: 'Seconds without an answer that count as a failure. 408 and 503 are failures, too.',
+        default: DEFAULT_PROBE.timeoutSeconds,
+      },
+      failureThreshold: {
+        schema: integer(1, 100),
+        doc: 'Consecutive failures after which an address counts as down.',
+        default: DEFAULT_PROBE.failureThreshold,
+      },
+      successThreshold: {
+        schema: integer(1, 100),
+        doc: 'Consecutive answers after which it counts as up again.',
+        default: DEFAULT_PROBE.successThreshold,
+      },
+    }),
+    doc: 'Checks each address with OPTIONS. Addresses that are down are tried last.',
+    optional: true,
+  },
+  ...serverSettings,
+  contact: targetContact,
+  nextOn: {
+    schema: statusPatterns,
+    doc: 'Statuses of this target after which its next address is tried, and then the next target, even if the callee has rung: codes such as 404, or the classes 4xx, 5xx and 6xx. 4xx leaves out 401, 407, 422 and 423. An address that cannot be reached is always passed over. Default: 408 and 503 for the next address, and 408 and 5xx before ringing for the next target.',
+    optional: true,
+  },
+  redirects: {
+    schema: object({
+      to: {
+        schema: list(withoutRule(targetName), { minItems: 1, maxItems: MAX_ENTRIES }),
+        doc: 'Names of the targets, which may include this one. A Contact must name an address of one of them, or its host name as the config has it.',
+      },
+    }),
+    doc: 'Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.',
+    optional: true,
+  },
+  register,
+  rewrite,
+  ...targetLimits,
+} as const;
+
+/** The challenges that credentials answer. */
+export const digestVariantsDoc =
+  'Supported are MD5, SHA-256 and SHA-512-256, each also with `-sess`; `qop` with `auth`, `auth-int` or none; `userhash`; and names and passwords in UTF-8 (RFC 7616, RFC 8760).';
+
+/** The realm of credentials. */
+export const realm = {
+  schema: line,
+  doc: 'Realm that the credentials are for. Challenges for another one are not answered. Set it if the target passes on challenges of others, such as those of its customers. Default: any realm.',
+  optional: true,
+} as const;
+
+/** Credentials of a target, as a pod gets them. */
+export const targetCredentials = {
+  schema: object({
+    directory: {
+      schema: line,
+      doc: 'Directory with the files `username` and `password`, as a mounted Secret has them. Changes need no restart.',
+    },
+    realm,
+  }),
+  doc: `Digest credentials, with which the pod answers 401 and 407 of the target: to new calls, to other requests outside calls but REGISTER, to requests within calls, and to its own. The callers do not see these responses. ${digestVariantsDoc}`,
+  optional: true,
+} as const;
+
+/** How an endpoint sends media. */
+export type EndpointMedia = ValueOf<(typeof endpoints)['schema']>['media'];
+/** The program that a media relay runs. */
+export type RelayEngineName = ValueOf<typeof relayEngine>;
+/** How an endpoint is reached. */
+export type Reach = ValueOf<(typeof endpoints)['schema']>['reach'];
+/** How the addresses of a target are probed. */
+export type TargetProbe = ValueOf<(typeof targetFields)['probe']['schema']>;
+/** Which address of a target is tried first. */
+export type TargetBalance = ValueOf<(typeof targetFields)['balance']['schema']>;

@@ -1,0 +1,140 @@
+import { list, object, type ValueOf } from '../base/schema.ts';
+import { anyText, choice } from '../base/schema-value.ts';
+import { count } from '../status/status-schema.ts';
+
+/** The causes for which a call ends, with their meaning. */
+export const CDR_CAUSES = {
+  bye: 'An endpoint hung up.',
+  unreachable: 'An endpoint hung up, and the other one did not respond to the BYE.',
+  left: 'An endpoint no longer knew the call (481). As a rule it had hung up, and its BYE was lost, for example with a pod.',
+  lost: 'The call could not go on: an endpoint did not respond for a minute after a change of pods, or sent a malformed answer. `reason` says which.',
+  session_expired: 'Nobody refreshed the session in time.',
+  max_duration: 'The call reached `calls.maxDuration`.',
+  keep_alive: 'An endpoint no longer answered, or no longer knew the call.',
+  server_lost: 'The server of the call was lost, or no longer knew the call, and `whenServerLost` ended it.',
+  site_lost:
+    'An endpoint was out of reach because its site was silent, and that lasted for two hours. No BYE was sent.',
+  shutdown: 'The pod was stopping, and no other one could take the call.',
+  cancelled: 'The caller hung up before the call was answered.',
+  rejected: 'The callee, or the proxy in front of it, did not accept the call.',
+  unauthorized:
+    'The target asked for credentials, and did not accept those of the pod. As a rule the password is wrong.',
+  unanswered: 'No address of the target responded, or the call rang for too long.',
+  refused:
+    'The pod refused the call, for example because no route matches or a limit is reached. `rule` says which.',
+} as const;
+
+/** Why a call ended, in one word. */
+export type CdrCause = keyof typeof CDR_CAUSES;
+
+const causes = Object.keys(CDR_CAUSES) as CdrCause[];
+
+/** The schema of a call detail record (CDR). Each field is in every record. */
+export const cdrSchema = object({
+  cdr: {
+    schema: anyText,
+    doc: 'Identifies the call. If two records have the same value, ignore the second.',
+  },
+  cluster: { schema: anyText, doc: 'Name of the cluster.' },
+  start: {
+    schema: anyText,
+    doc: 'When the INVITE arrived. All times are in UTC, in the format of RFC 3339.',
+  },
+  ring: { schema: anyText, doc: 'When the callee began to ring; empty if it did not.' },
+  answer: { schema: anyText, doc: 'When the call was answered; empty if it was not.' },
+  end: { schema: anyText, doc: 'When the call ended.' },
+  durationMs: { schema: count, doc: 'Milliseconds from answer to end; 0 for an unanswered call.' },
+  status: { schema: count, doc: 'Status code of the final response to the INVITE.' },
+  statusLine: {
+    schema: anyText,
+    doc: 'That code with its reason phrase, in the words of the callee if the response came from there.',
+  },
+  calleeStatusLine: {
+    schema: anyText,
+    doc: 'The last final response of a target, as it was sent; empty if there was none. It differs if the caller got another one, as after a 503 or a rejected password.',
+  },
+  cause: { schema: choice(...causes), doc: 'Why the call ended; see [causes](#causes).' },
+  rule: {
+    schema: anyText,
+    doc: 'The rule by which the pod refused the call or gave it up; see [rules](#rules). Empty if there is none.',
+  },
+  endedBy: {
+    schema: choice('caller', 'callee', 'pod'),
+    doc: 'Who ended the call.',
+  },
+  reason: {
+    schema: anyText,
+    doc: 'Reason header (RFC 3326) of the message that ended the call; empty if it had none.',
+  },
+  from: { schema: anyText, doc: 'From header of the INVITE, without its tag.' },
+  to: { schema: anyText, doc: 'To header of the INVITE.' },
+  requestUri: { schema: anyText, doc: 'Request-URI of the INVITE.' },
+  sentRequestUri: {
+    schema: anyText,
+    doc: 'Request-URI with which the INVITE was last sent, after rewriting and with secrets masked; empty if it was not sent.',
+  },
+  assertedIdentity: {
+    schema: anyText,
+    doc: 'P-Asserted-Identity of the caller, or else Remote-Party-ID. It is present even if the caller withholds the number.',
+  },
+  privacy: {
+    schema: anyText,
+    doc: 'Privacy header of the caller. If it contains `id`, `user` or `full`, do not show the identity to others.',
+  },
+  callId: { schema: anyText, doc: 'Call-ID of the caller.' },
+  calleeCallId: {
+    schema: anyText,
+    doc: 'Call-ID towards the callee, or towards its first server. It differs with `topologyHiding.callId: mask`.',
+  },
+  source: { schema: anyText, doc: 'host:port of the caller, as the pod saw it when the INVITE came.' },
+  sourceTransport: { schema: anyText, doc: 'Transport of the caller: UDP, TCP, TLS, WS or WSS.' },
+  destination: {
+    schema: anyText,
+    doc: 'host:port to which the INVITE was last sent; empty if it was not.',
+  },
+  destinationTransport: {
+    schema: anyText,
+    doc: 'Transport over which the INVITE was last sent; empty if it was not.',
+  },
+  listener: { schema: anyText, doc: 'Listener that received the INVITE: `from` of the route.' },
+  target: {
+    schema: anyText,
+    doc: 'Target that got the call last: `to` of the route, one in its `overflow`, or one to which the call was redirected. Empty for a call to the endpoint of another call, as in an attended transfer.',
+  },
+  chosenBy: {
+    schema: anyText,
+    doc: 'What chose that target, or refused or redirected the call: the route, and after a colon the row or answer that decided, if there was one. Empty for a call without a route.',
+  },
+  via: { schema: anyText, doc: 'Listener that sent the INVITE: `via` of the route.' },
+  shard: { schema: anyText, doc: 'Shard of the call; empty if the pod refused it.' },
+  pods: { schema: list(anyText), doc: 'The pods that acted for the call, the first one first.' },
+  servers: {
+    schema: list(anyText),
+    doc: 'host:port of the servers that had the call, the first one first: several if one was replaced, and at most the first and the last 20. Empty unless a target has answered.',
+  },
+  callerMedia: {
+    schema: anyText,
+    doc: 'host:port at which the caller wanted its audio, from its last session description; empty if it gave none. A private address often explains a call without audio.',
+  },
+  calleeMedia: { schema: anyText, doc: 'The same for the callee.' },
+  codec: {
+    schema: anyText,
+    doc: 'The first codec that the last offer and answer have in common, such as PCMA/8000; empty if there is none.',
+  },
+  mediaRelay: {
+    schema: anyText,
+    doc: 'host:port of the media relay that the call had last; empty if it had none.',
+  },
+  callerPackets: {
+    schema: count,
+    doc: 'RTP packets from the caller at that relay. If only one side has 0, the other one heard nothing.',
+  },
+  calleePackets: { schema: count, doc: 'RTP packets from the callee at that relay.' },
+  mos: {
+    schema: count,
+    doc: 'Mean opinion score of the worse direction, from 1 to 5, as the relay computes it from RTCP; 0 if it could not.',
+  },
+});
+
+/** A call detail record. */
+export type Cdr = ValueOf<typeof cdrSchema>;

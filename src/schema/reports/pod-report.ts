@@ -1,0 +1,349 @@
+import type { Transport } from '../../common/transport.ts';
+import { advertisedList } from '../resources/advertised-schema.ts';
+import type { CallMoveReport } from './call-move.ts';
+import type { Cdr } from './cdr.ts';
+import { tableStatusSchema } from '../routing/number-settings.ts';
+import type { Order } from './orders.ts';
+import { list, object } from '../base/schema.ts';
+import type { ValueOf } from '../base/schema.ts';
+import { anyText, choice, flag } from '../base/schema-value.ts';
+import { listsStatusSchema } from './site-lists.ts';
+import { count, epoch } from '../status/status-schema.ts';
+
+export type { AdvertisedStatus } from '../resources/advertised-schema.ts';
+export type { ListsStatus } from './site-lists.ts';
+
+/** How the reason of a pod begins that is not ready because it cannot write its voter file. */
+export const CANNOT_VOTE = 'cannot vote';
+
+const role = {
+  schema: choice('proxy', 'witness'),
+  doc: 'A witness votes and carries no calls.',
+  default: 'proxy',
+} as const;
+
+const shardStatus = object({
+  shard: { schema: anyText, doc: 'Name of the shard.' },
+  owner: { schema: anyText, doc: 'Member id of the owner; empty if it is not known.', default: '' },
+  epoch: { schema: epoch, doc: 'Epoch of the owner.', default: 0 },
+  role: {
+    schema: choice('none', 'owner', 'standby', 'holder'),
+    doc: 'Role of this pod. A holder has a copy, but is not a standby any more.',
+    default: 'none',
+  },
+  acting: { schema: flag, doc: 'Whether this pod owns the shard and holds its lease.', default: false },
+  inSync: { schema: flag, doc: 'Whether the copy of this pod is complete.', default: false },
+  standbys: { schema: list(anyText), doc: 'Member ids of the standbys.', default: [] },
+  standbysInSync: { schema: list(anyText), doc: 'Those with a complete copy.', default: [] },
+  remoteCopiesInSync: {
+    schema: count,
+    doc: 'How many of those are in other sites than the owner. Only an owner with a site reports it.',
+    optional: true,
+  },
+  home: { schema: anyText, doc: 'The site that the shard belongs to; absent without sites.', optional: true },
+  copies: { schema: count, doc: 'Number of dialogs of the shard that this pod has a copy of.', default: 0 },
+});
+
+const targetRegistration = object({
+  target: { schema: anyText, doc: 'Name of the target.' },
+  registered: { schema: flag, doc: 'Whether the pod is registered there.', default: false },
+  why: { schema: anyText, doc: 'Why the last REGISTER failed; empty if it did not.', default: '' },
+});
+
+const tlsFailure = object({
+  target: { schema: anyText, doc: 'Name of the target.' },
+  address: { schema: anyText, doc: 'host:port of its server.', default: '' },
+  why: { schema: anyText, doc: 'Why the handshake failed.', default: '' },
+});
+
+const configFile = object({
+  problems: { schema: list(anyText), doc: 'Why the file was refused; empty if it was not.', default: [] },
+  needsRestart: {
+    schema: list(
+      object({
+        path: { schema: anyText, doc: 'The setting.' },
+        why: { schema: anyText, doc: 'Why a running pod cannot take it.', default: '' },
+      }),
+    ),
+    doc: 'Changes in the last valid file that are not in force.',
+    default: [],
+  },
+});
+
+/** How the reason begins of a pod that is unready only because its site is drained. */
+export const SITE_DRAINED = 'site drained';
+
+const siteDrain = object({
+  to: { schema: anyText, doc: 'The site that gets the shards; empty if none can.', default: '' },
+  problem: {
+    schema: anyText,
+    doc: 'Why the site that was asked for does not get them; absent if it does.',
+    optional: true,
+  },
+  shards: { schema: count, doc: 'Number of shards that pods of this site still own.', default: 0 },
+  calls: {
+    schema: count,
+    doc: 'Number of calls on all pods that still need a pod, server, relay or network of this site.',
+    default: 0,
+  },
+  callsThroughPods: { schema: count, doc: 'Those of them that need its pods.', default: 0 },
+});
+
+const memberStatus = object({
+  pod: { schema: anyText, doc: 'Member id.' },
+  role,
+  site: { schema: anyText, doc: 'Its site; absent without sites.', optional: true },
+  alive: { schema: flag, doc: 'Whether this pod considers the member alive.', default: false },
+  linked: { schema: flag, doc: 'Whether this pod is connected to the member.', default: false },
+  voter: { schema: flag, doc: 'Whether the member is in the roster.', default: false },
+});
+
+/** The schema of the state of a pod. */
+export const podStatusSchema = object({
+  pod: { schema: anyText, doc: 'Member id of this pod.', default: '' },
+  cluster: { schema: anyText, doc: 'Name of the cluster.', default: '' },
+  role,
+  site: { schema: anyText, doc: 'Site of this pod; absent without sites.', optional: true },
+  version: {
+    schema: anyText,
+    doc: 'Version of Rehome that this pod runs; absent before 0.4.',
+    optional: true,
+  },
+  boot: { schema: anyText, doc: 'Identifies the process; it changes with every restart.', default: '' },
+  ready: { schema: flag, doc: 'Whether the pod accepts new calls.', default: false },
+  reason: { schema: anyText, doc: 'Why the pod is not ready; empty if it is.', default: '' },
+  advertised: {
+    schema: advertisedList,
+    doc: 'The addresses in use, by listener; empty while the pod waits for one. Pods of 0.2 leave it out.',
+    optional: true,
+  },
+  draining: { schema: flag, doc: 'Whether the pod is shutting down.', default: false },
+  roster: {
+    schema: object({
+      number: { schema: epoch, doc: 'Number of the roster in force.', default: 0 },
+      majority: { schema: count, doc: 'Number of voters that are a majority.', default: 0 },
+      conflict: {
+        schema: flag,
+        doc: 'Whether another roster has the same number and other members.',
+        default: false,
+      },
+    }),
+    doc: 'The roster in force.',
+    default: {},
+  },
+  members: { schema: list(memberStatus), doc: 'The other members of the mesh.', default: [] },
+  shards: { schema: list(shardStatus), doc: 'The shards as this pod knows them.', default: [] },
+  lists: {
+    schema: listsStatusSchema,
+    doc: 'The lists that operators publish for their sites; absent in other clusters.',
+    optional: true,
+  },
+  targetRegistrations: {
+    schema: list(targetRegistration),
+    doc: 'The targets at which this pod has to register; absent if there are none.',
+    optional: true,
+  },
+  tlsFailures: {
+    schema: list(tlsFailure),
+    doc: 'Servers of targets with which the last TLS handshake failed, at most five minutes ago; absent if there are none.',
+    optional: true,
+  },
+  numberTables: {
+    schema: list(tableStatusSchema),
+    doc: 'The number tables that routes name; absent if there are none.',
+    optional: true,
+  },
+  unavailableMediaRelays: {
+    schema: list(anyText),
+    doc: 'host:port of the media relays that do not answer this pod; absent if there are none.',
+    optional: true,
+  },
+  configFile: {
+    schema: configFile,
+    doc: 'The result of the last reload of the config file, in static mode; absent before the first.',
+    optional: true,
+  },
+  siteDrain: {
+    schema: siteDrain,
+    doc: 'The drain of the site of this pod; absent if none is asked for.',
+    optional: true,
+  },
+  dialogs: {
+    schema: object({
+      early: { schema: count, doc: 'Ringing calls.', default: 0 },
+      confirmed: { schema: count, doc: 'Answered calls.', default: 0 },
+    }),
+    doc: 'Number of dialogs.',
+    default: {},
+  },
+  legs: {
+    schema: object({
+      home: { schema: count, doc: 'Legs whose endpoint is known to send to this pod.', default: 0 },
+      away: { schema: count, doc: 'Legs whose endpoint is not.', default: 0 },
+    }),
+    doc: 'Number of legs.',
+    default: {},
+  },
+  transactions: { schema: count, doc: 'Number of SIP transactions.', default: 0 },
+  timers: { schema: count, doc: 'Number of running timers.', default: 0 },
+  heldMessages: {
+    schema: count,
+    doc: 'Number of messages that wait for the owner of their call to be elected.',
+    default: 0,
+  },
+});
+
+/** The state of a pod, as the operator gets it. */
+export type PodStatus = ValueOf<typeof podStatusSchema>;
+/** A shard as one pod knows it. */
+export type ShardStatus = ValueOf<typeof shardStatus>;
+/** The registration of a pod at a target. */
+export type TargetRegistrationStatus = ValueOf<typeof targetRegistration>;
+/** A failed TLS handshake with a target. */
+export type TlsFailure = ValueOf<typeof tlsFailure>;
+/** The result of a reload of the config file. */
+export type ConfigFileStatus = ValueOf<typeof configFile>;
+/** The drain of a site, as one of its pods knows it. */
+export type SiteDrainStatus = ValueOf<typeof siteDrain>;
+/** A member of the mesh as one pod knows it. */
+export type MemberStatus = ValueOf<typeof memberStatus>;
+
+/** The state of a server, which is one address of a target. Where several apply, the last one counts. */
+export type ServerState = 'up' | 'unready' | 'draining' | 'lost';
+
+/** An address of a target as one pod knows it. */
+export interface TargetReport {
+  target: string;
+  /** As in the settings; for a name, each server that it leads to. */
+  address: string;
+  /** What `rehome cordon` accepts for it: host:port, with its IP address and with its host names. */
+  names: string[];
+  /** The site that it belongs to; absent if it has none. */
+  site?: string;
+  /** Present if the pod sends nothing there, because it is a private address of another site. */
+  unreachable?: true;
+  health: 'up' | 'down' | 'unprobed';
+  /** Why its probes fail; empty if they do not. */
+  why: string;
+  /** Whether it has asked for a pause, by a 503 with Retry-After. */
+  paused: boolean;
+  state: ServerState;
+  /** Why it gets no new calls; absent if it does. */
+  drains?: string;
+  /** Why `whenServerLost` misses a restart between two probes; absent if the pod knows no such reason. */
+  restartsUnnoticed?: string;
+  /** Its calls on all pods, ringing ones included. */
+  calls: number;
+}
+
+/** A media relay as one pod knows it. */
+export interface RelayReport {
+  target: string;
+  /** host:port of its control port. */
+  address: string;
+  /** The site that it belongs to; absent if it has none. */
+  site?: string;
+  up: boolean;
+}
+
+/** Body of GET /debug/status. Pods of earlier releases report only their `PodStatus`. */
+export interface PodDetails extends PodStatus {
+  targets?: TargetReport[];
+  mediaRelays?: RelayReport[];
+  /** Targets whose servers are not replaced although their settings say so, and why; absent if there are none. */
+  replacementsOff?: { target: string; why: string }[];
+  /** In static mode, the cordons and moves that are in force. */
+  orders?: Order[];
+  /** In static mode, the progress of the last move of calls on this pod. */
+  callMove?: CallMoveReport;
+}
+
+/** One leg of a dialog. */
+export interface LegReport {
+  side: 'caller' | 'callee';
+  /** The caller by From, or the callee by To: user@host, or a telephone number. */
+  party: string;
+  callId: string;
+  remoteTarget: string;
+  /** host:port that the endpoint last sent from. */
+  address: string;
+  listener: string;
+  transport: Transport;
+  /** The pod that the endpoint is known to send to, and its epoch. */
+  home: { pod: string; epoch: number };
+  /** Whether the owner is making the endpoint send to it. */
+  rehoming: boolean;
+  /** Present while the owner sends the endpoint nothing, because a silent site may still carry the call. */
+  leftAlone?: true;
+  /** For how long the call has waited for the endpoint to connect again; left out if it does not. */
+  awaitedSeconds?: number;
+  /** `refused` and `unreached`: the last re-home failed and is tried again. */
+  rehomeResult: 'settled' | 'refused' | 'unreached';
+  /** Status code of the last rejection; 0 if there was none. */
+  status: number;
+  attempts: number;
+}
+
+/** One dialog of a pod. */
+export interface DialogReport {
+  id: string;
+  shard: string;
+  owner: string;
+  epoch: number;
+  version: number;
+  state: 'early' | 'confirmed';
+  /** Seconds since the call was answered; while it rings, since it began. */
+  ageSeconds: number;
+  /** host:port of the media relay; empty if there is none. */
+  relay: string;
+  /** Name of the target; empty for the endpoint of another call. Pods of earlier releases leave it out. */
+  target?: string;
+  /** host:port of the server of the callee; absent if it is none. */
+  server?: string;
+  /** The sites in which an endpoint has an address that no other site reaches; absent if there are none. */
+  boundTo?: string[];
+  legs: [LegReport, LegReport];
+}
+
+/** Body of GET /debug/dialogs. */
+export interface DialogsReport {
+  pod: string;
+  /** Number of all dialogs; `dialogs` may have fewer. */
+  total: number;
+  dialogs: DialogReport[];
+}
+
+/** Body of GET /debug/cdrs. */
+export interface CdrsReport {
+  pod: string;
+  /** Number of all selected CDRs; `cdrs` may have only the last ones. */
+  total: number;
+  /** The pod still has all CDRs that it has written since this time (RFC 3339). */
+  keptSince: string;
+  cdrs: Cdr[];
+}
+
+/** A registered phone. */
+export interface BindingReport {
+  /** Address of record, as user@host. */
+  account: string;
+  /** URI in the phone's Contact. */
+  contact: string;
+  /** host:port that its REGISTER came from, and to which its calls go. */
+  address: string;
+  transport: Transport;
+  listener: string;
+  /** The pod with its socket or connection. */
+  pod: string;
+  shard: string;
+  /** Seconds until it has to register again; 0 if it is late. */
+  expiresSeconds: number;
+}
+
+/** Body of GET /debug/registrations. */
+export interface BindingsReport {
+  pod: string;
+  /** Number of all selected bindings in the shards of this pod; `bindings` may have fewer. */
+  total: number;
+  bindings: BindingReport[];
+}

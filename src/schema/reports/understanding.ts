@@ -1,0 +1,44 @@
+import { memoised } from '../../common/memoised.ts';
+import { refusedValues, UNREPORTED_FIELDS } from '../../compat/stored/unreported-fields.ts';
+import { controlStateSchema, type ControlReport, type ControlState } from './control.ts';
+import { fieldsOf, usedFields } from '../base/field-names.ts';
+
+/** The parts of a desired state that come from the spec. */
+type Part = 'routes' | 'targets' | 'capture' | 'settings';
+const ASKED = /^(routes|targets|capture|settings|paused)\b/;
+
+/** What a pod of this version reports as `understands`. */
+export const UNDERSTOOD_FIELDS: readonly string[] = fieldsOf(controlStateSchema.json).filter((name) =>
+  ASKED.test(name),
+);
+
+/** What a part of a state needs of a pod. */
+function needsOf(part: Part): (value: object) => { fields: string[]; written: unknown } {
+  const json = controlStateSchema.json.properties?.[part] ?? {};
+  return memoised((value) => {
+    const { [part]: written } = controlStateSchema.write({ [part]: value }) as Record<string, unknown>;
+    return { fields: usedFields(json, written, part), written };
+  });
+}
+
+const NEEDS = {
+  routes: needsOf('routes'),
+  targets: needsOf('targets'),
+  capture: needsOf('capture'),
+  settings: needsOf('settings'),
+};
+
+/** What the pod with this report would ignore or refuse in these parts of a state. Of an unknown section, only its name is listed. */
+export function unknownFields(
+  { understands }: Pick<ControlReport, 'understands'>,
+  parts: { readonly [P in Part]?: ControlState[P] | undefined },
+): string[] {
+  const known = new Set(understands ?? UNREPORTED_FIELDS);
+  return Object.entries(parts).flatMap(([part, value]) => {
+    if (value === undefined) return [];
+    const { fields, written } = NEEDS[part as Part](value);
+    const unknown = fields.filter((name) => !known.has(name));
+    const outermost = unknown.filter((name) => !unknown.some((other) => name.startsWith(`${other}.`)));
+    return understands === undefined ? [...outermost, ...refusedValues(written, part)] : outermost;
+  });
+}

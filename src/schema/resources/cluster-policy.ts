@@ -1,0 +1,203 @@
+import { isPlainObject } from '../../common/plain-object.ts';
+import { DocumentPosition } from '../base/document-position.ts';
+import type { PodTemplate } from './pod-template-schema.ts';
+import type { Parsed, Problem } from '../base/problem.ts';
+import { list, object } from '../base/schema.ts';
+import type { Field, ValueOf } from '../base/schema.ts';
+import { flag, line } from '../base/schema-value.ts';
+import { hostOf } from '../routing/service-settings.ts';
+import type { SipClusterSpec } from './sip-cluster.ts';
+import type { ClusterListenerTls } from '../config/tls-settings.ts';
+
+const allowed = (what: string): Field<boolean> => ({
+  schema: flag,
+  doc: `Whether SipClusters may use ${what}.`,
+  default: false,
+});
+const names = (what: string): Field<readonly string[]> => ({
+  schema: list(line),
+  doc: `Names of ${what} that SipClusters may use: NAME, NAMESPACE/NAME, or * for all.`,
+  default: [],
+});
+
+const policySchema = object({
+  privileged: allowed('security contexts that Pod Security restricted rejects'),
+  hostNetwork: allowed('the network of nodes'),
+  capabilities: names('Linux capabilities'),
+  priorityClasses: names('PriorityClasses'),
+  serviceAccounts: names('ServiceAccounts'),
+  secrets: names('Secrets'),
+  siteSecrets: names('Secrets with the keys of sites'),
+  hooks: names('hosts of hooks, with the port if the URL has one,'),
+});
+
+/**
+ * What SipClusters may use that their authors may have no permission for, because the operator creates the pods. It is the value `policy` of
+ * the operator's Helm chart, which also has it checked by the API server (templates/admission-policy.yaml).
+ */
+export type ClusterPolicy = ValueOf<typeof policySchema>;
+
+/** Reads a policy; what it leaves out is not allowed. */
+export function parseClusterPolicy(document: unknown): Parsed<ClusterPolicy> {
+  const at = new DocumentPosition('policy');
+  const draft = policySchema.read(document, at);
+  if (at.problems.length > 0) return { ok: false, problems: at.problems };
+  // Without problems the draft is complete.
+  return { ok: true, value: draft as ClusterPolicy };
+}
+
+/** A field of a spec that needs the consent of the policy. */
+interface Use {
+  path: string;
+  needs: keyof ClusterPolicy;
+  /** For lists of names. */
+  name?: string;
+}
+
+/** Fields of a valid spec that the policy does not allow, each with the value that would allow it. */
+export function checkClusterPolicy(
+  spec: SipClusterSpec,
+  namespace: string | undefined,
+  policy: ClusterPolicy,
+): Problem[] {
+  return usesOf(spec)
+    .filter((use) => !isAllowed(use, namespace, policy))
+    .map(({ path, needs, name }) => ({
+      path: `spec.${path}`,
+      code: 'CONFIG_FORBIDDEN',
+      message:
+        name === undefined
+          ? `is not allowed without policy.${needs}: true in the Helm chart of the operator`
+          : `${name} is not allowed: add it to policy.${needs} in the Helm chart of the operator`,
+    }));
+}
+
+/** For readers of a spec who do not know the policy: the consent that its hooks need, one line each. */
+export function hookConsents(spec: SipClusterSpec): string[] {
+  const lines = hookUses(spec).map(
+    ({ name = '', needs }) => `a hook needs ${name} in policy.${needs} in the Helm chart of the operator`,
+  );
+  return [...new Set(lines)];
+}
+
+function isAllowed({ needs, name = '' }: Use, namespace = '', policy: ClusterPolicy): boolean {
+  const consent = policy[needs];
+  if (typeof consent === 'boolean') return consent;
+  return ['*', name, `${namespace}/${name}`].some((each) => consent.includes(each));
+}
+
+function usesOf(spec: SipClusterSpec): Use[] {
+  const { hostNetwork, podTemplate } = spec;
+  const { priorityClassName, serviceAccountName, securityContext, containerSecurityContext } = podTemplate;
+  return [
+    ...(hostNetwork ? [{ path: 'hostNetwork', needs: 'hostNetwork' } as const] : []),
+    ...named('podTemplate.priorityClassName', 'priorityClasses', priorityClassName),
+    ...named('podTemplate.serviceAccountName', 'serviceAccounts', serviceAccountName),
+    ...secretUses(spec),
+    ...named('sites.keysSecretName', 'siteSecrets', spec.sites?.keysSecretName),
+    ...hookUses(spec),
+    ...securityUses('podTemplate.securityContext', securityContext),
+    ...securityUses('podTemplate.containerSecurityContext', containerSecurityContext),
+    ...appArmorUses(podTemplate),
+  ];
+}
+
+function named(path: string, needs: keyof ClusterPolicy, name: string | undefined): Use[] {
+  return name === undefined ? [] : [{ path, needs, name }];
+}
+
+function secretUses({ listeners, podTemplate, targets }: SipClusterSpec): Use[] {
+  const uses: [path: string, name: string | undefined][] = [
+    ...podTemplate.imagePullSecrets.map((name, index): [string, string] => [
+      `podTemplate.imagePullSecrets[${index}]`,
+      name,
+    ]),
+    ...podTemplate.env.map(({ valueFrom }, index): [string, string | undefined] => [
+      `podTemplate.env[${index}].valueFrom.secretKeyRef`,
+      nameIn(valueFrom?.['secretKeyRef']),
+    ]),
+    ...listeners.flatMap(({ tls }, index) => tlsUses(`listeners[${index}].tls`, tls)),
+    ...targets.flatMap(({ tls }, index): [string, string | undefined][] => [
+      [`targets[${index}].tls.caSecretName`, tls?.caSecretName],
+      [`targets[${index}].tls.secretName`, tls?.secretName],
+    ]),
+    ...targets.map(({ credentials }, index): [string, string | undefined] => [
+      `targets[${index}].credentials.secretName`,
+      credentials?.secretName,
+    ]),
+  ];
+  return uses.flatMap(([path, name]) => named(path, 'secrets', name));
+}
+
+/** A hook makes pods send HTTP requests from inside the cluster. */
+function hookUses({ routes }: SipClusterSpec): Use[] {
+  return routes.flatMap(({ hook }, index) => [
+    ...named(`routes[${index}].hook.url`, 'hooks', hook && hostOf(hook.url)),
+    ...named(`routes[${index}].hook.secretName`, 'secrets', hook?.secretName),
+    ...named(`routes[${index}].hook.caSecretName`, 'secrets', hook?.caSecretName),
+  ]);
+}
+
+function tlsUses(
+  path: string,
+  tls: ClusterListenerTls | undefined,
+): [path: string, name: string | undefined][] {
+  const names = tls?.secretNames ?? [];
+  return [
+    ...names.map((name, index): [string, string] => [`${path}.secretNames[${index}]`, name]),
+    [`${path}.clients.secretName`, tls?.clients?.secretName],
+  ];
+}
+
+function nameIn(reference: unknown): string | undefined {
+  return isPlainObject(reference) ? String(reference['name']) : undefined;
+}
+
+const isConfined = (profile: unknown): boolean =>
+  isPlainObject(profile) && ['RuntimeDefault', 'Localhost'].includes(String(profile['type']));
+
+/** Fields of security contexts with the values that Pod Security restricted accepts. Any other field needs `privileged`. */
+const HARMLESS: Readonly<Record<string, (value: unknown) => boolean>> = {
+  allowPrivilegeEscalation: (value) => value === false,
+  appArmorProfile: isConfined,
+  capabilities: (value) => isPlainObject(value) && dropsAll(value['drop']),
+  fsGroup: () => true,
+  fsGroupChangePolicy: () => true,
+  privileged: (value) => value === false,
+  procMount: (value) => value === 'Default',
+  readOnlyRootFilesystem: () => true,
+  runAsGroup: () => true,
+  runAsNonRoot: (value) => value === true,
+  runAsUser: (value) => value !== 0,
+  seccompProfile: isConfined,
+  supplementalGroups: () => true,
+};
+
+/** Without a list, the default drops all capabilities. */
+function dropsAll(drop: unknown): boolean {
+  return drop === undefined || (Array.isArray(drop) && drop.includes('ALL'));
+}
+
+function securityUses(path: string, context: Readonly<Record<string, unknown>> = {}): Use[] {
+  const { capabilities } = context;
+  const added = isPlainObject(capabilities) ? (capabilities['add'] ?? []) : [];
+  return [
+    ...Object.entries(context).flatMap(([key, value]): Use[] =>
+      Object.hasOwn(HARMLESS, key) && HARMLESS[key]?.(value) === true
+        ? []
+        : [{ path: `${path}.${key}`, needs: 'privileged' }],
+    ),
+    ...(Array.isArray(added) ? added : [added]).map((name, index): Use => ({
+      path: `${path}.capabilities.add[${index}]`,
+      needs: 'capabilities',
+      name: String(name),
+    })),
+  ];
+}
+
+/** Annotations that turn AppArmor off, like `appArmorProfile`. */
+function appArmorUses({ annotations }: PodTemplate): Use[] {
+  return Object.keys(annotations)
+    .filter((key) => key.startsWith('container.apparmor.security.beta.kubernetes.io/'))
+    .map((key) => ({ path: `podTemplate.annotations.${key}`, needs: 'privileged' }));
+}

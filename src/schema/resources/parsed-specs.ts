@@ -1,0 +1,57 @@
+import { memoised } from '../../common/memoised.ts';
+import type { Parsed } from '../base/problem.ts';
+import {
+  lastValidSpec,
+  parseSipClusterSpec,
+  type SipClusterSpec,
+  type SipClusterStatus,
+} from './sip-cluster.ts';
+
+// The operator reads a spec and the last valid one before every plan, so long ones are remembered by their text.
+
+/** Shorter specs are read faster than a plan is made. */
+const MIN_LENGTH = 10_000;
+/** Characters of all remembered specs. */
+const MAX_LENGTH = 16_000_000;
+
+const known = new Map<string, Parsed<SipClusterSpec>>();
+let length = 0;
+
+const textOfObject = memoised((spec: object) => JSON.stringify(spec));
+
+/** A written spec as JSON. */
+export function specText(spec: unknown): string {
+  return typeof spec === 'object' && spec !== null ? textOfObject(spec) : JSON.stringify(spec ?? null);
+}
+
+/** Reads a spec for the cluster with this status. */
+export function parsedSpec(spec: unknown, status: SipClusterStatus | undefined): Parsed<SipClusterSpec> {
+  const key = `${specText(spec)}\n${status?.specInForce?.json ?? ''}`;
+  return remembered(key, () => parseSipClusterSpec(spec, lastValidSpec(status)));
+}
+
+/** The last valid spec; undefined if there is none, or if this version of the operator considers it invalid. */
+export function parsedSpecInForce(status: SipClusterStatus | undefined): SipClusterSpec | undefined {
+  const json = status?.specInForce?.json;
+  if (json === undefined) return undefined;
+  const parsed = remembered(`${json}\n${json}`, () => {
+    const written = lastValidSpec(status);
+    return parseSipClusterSpec(written, written);
+  });
+  return parsed.ok ? parsed.value : undefined;
+}
+
+function remembered(key: string, parse: () => Parsed<SipClusterSpec>): Parsed<SipClusterSpec> {
+  if (key.length < MIN_LENGTH) return parse();
+  const found = known.get(key);
+  if (found !== undefined) return found;
+  const parsed = parse();
+  known.set(key, parsed);
+  length += key.length;
+  for (const oldest of known.keys()) {
+    if (length <= MAX_LENGTH) break;
+    known.delete(oldest);
+    length -= oldest.length;
+  }
+  return parsed;
+}

@@ -1,0 +1,122 @@
+import { TRANSPORTS } from '../../common/transport.ts';
+import { DocumentPosition } from '../base/document-position.ts';
+import type { Parsed } from '../base/problem.ts';
+import { checkHeaderName, checkRewrite } from './rewrite-checks.ts';
+import { rewrite } from './rewrite-settings.ts';
+import { checkRejection } from './route-outcome-checks.ts';
+import { rejection } from './route-settings.ts';
+import { list, MAX_ENTRIES, object, record, type ValueOf } from '../base/schema.ts';
+import { anyText, choice, integer, listenerName, matching, port, targetName } from '../base/schema-value.ts';
+import { headerName } from './service-settings.ts';
+
+/** It changes only if a field is removed or gets another meaning. */
+export const HOOK_VERSION = 1;
+/** The longest body of an answer. A call keeps its rewrites in its record. */
+export const MAX_ANSWER_BYTES = 16_384;
+/** As in `rewrite.setHeaders`. */
+const MAX_HEADERS = 16;
+/** Copies of a call leave out longer lists, which only a config can bring back. */
+export const MAX_ANSWER_PREFIXES = 64;
+
+const version = integer(HOOK_VERSION, HOOK_VERSION);
+const headerValue = matching(
+  'one line without control characters',
+  '^[^\\x00-\\x08\\x0a-\\x1f\\x7f]+$',
+  4096,
+);
+
+const address = object({
+  uri: { schema: anyText, doc: 'The URI as it is written.' },
+  user: {
+    schema: anyText,
+    doc: 'Its user or telephone number, without parameters; empty if it has none. A number has no separators, and begins with the prefix in its `phone-context`.',
+  },
+});
+
+/** What a pod posts to a hook. */
+export const hookRequestSchema = object({
+  version: { schema: version, doc: 'Version of this format. Fields may be added within a version.' },
+  method: { schema: anyText, doc: 'Method of the request: INVITE for a call.' },
+  callId: { schema: anyText, doc: 'Call-ID of the sender. After the death of a pod it may come again.' },
+  requestUri: { schema: address, doc: 'The Request-URI, before any rewrite.' },
+  from: { schema: address, doc: 'The address in From.' },
+  to: { schema: address, doc: 'The address in To.' },
+  assertedIdentity: { schema: list(address), doc: 'The addresses in P-Asserted-Identity.' },
+  source: {
+    schema: object({
+      address: { schema: anyText, doc: 'IP address.' },
+      port: { schema: port, doc: 'Port to which responses go.' },
+      transport: { schema: choice(...TRANSPORTS), doc: 'Transport.' },
+    }),
+    doc: 'Where the request came from.',
+  },
+  listener: { schema: listenerName, doc: 'Name of the listener that received it.' },
+  target: { schema: targetName, doc: 'The target that gets it unless the answer names others.' },
+  headers: {
+    schema: record(list(anyText)),
+    doc: 'The values of each header in `sendHeaders` that the request has, by its name as written there.',
+  },
+});
+
+/** What a hook answers. */
+export const hookAnswerSchema = object({
+  version: { schema: version, doc: 'Version of this format.', optional: true },
+  reject: {
+    schema: rejection,
+    doc: 'The sender gets this response. Of the other fields, only `headers` may be set.',
+    optional: true,
+    mayBeEmpty: true,
+  },
+  targets: {
+    schema: list(targetName, { minItems: 1, maxItems: MAX_ENTRIES }),
+    doc: 'Names of configured targets, tried in this order instead of those of the route.',
+    optional: true,
+  },
+  rewrite: {
+    ...rewrite,
+    doc: `Applied after the rewrite of the route and before that of the target, for the whole call. A list has at most ${MAX_ANSWER_PREFIXES} prefixes.`,
+  },
+  headers: {
+    schema: record(headerValue, MAX_HEADERS),
+    doc: 'Headers by name, set in this request only, or in the response of `reject`. Those that SIP itself needs, such as Via, are not allowed.',
+    optional: true,
+  },
+  hashKey: {
+    schema: matching('a key', '.', 256),
+    doc: 'Takes the place of the key of `balance: Hash`, whatever the `balance` of the target is: calls with the same key go to the same server.',
+    optional: true,
+  },
+});
+
+export type HookRequest = ValueOf<typeof hookRequestSchema>;
+export type HookAnswer = ValueOf<typeof hookAnswerSchema>;
+
+/** Reads the JSON of an answer: all its problems, or the answer. */
+export function parseHookAnswer(document: unknown): Parsed<HookAnswer> {
+  const at = new DocumentPosition();
+  const draft = hookAnswerSchema.read(document, at);
+  // Without problems the draft is complete.
+  if (at.problems.length === 0) checkAnswer(draft as HookAnswer, at);
+  return at.problems.length > 0
+    ? { ok: false, problems: at.problems }
+    : { ok: true, value: draft as HookAnswer };
+}
+
+function checkAnswer(answer: HookAnswer, at: DocumentPosition): void {
+  checkRejection(answer.reject, at.key('reject'));
+  for (const key of ['targets', 'rewrite', 'hashKey'] as const)
+    if (answer.reject && answer[key] !== undefined)
+      at.key(key).problem('CONFIG_CONFLICT', 'cannot be combined with reject');
+  for (const name of Object.keys(answer.headers ?? {}))
+    checkHeaderName(headerName.read(name, at.key('headers')), at.key('headers'));
+  if (answer.rewrite) checkAnswerRewrite(answer.rewrite, at.key('rewrite'));
+}
+
+function checkAnswerRewrite(rules: NonNullable<HookAnswer['rewrite']>, at: DocumentPosition): void {
+  checkRewrite(rules, at);
+  for (const [index, { value }] of rules.setHeaders.entries())
+    headerValue.read(value, at.key('setHeaders').index(index).key('value'));
+  for (const [key, rule] of Object.entries(rules))
+    if ('prefixes' in rule && rule.prefixes.length > MAX_ANSWER_PREFIXES)
+      at.key(key).problem('CONFIG_VALUE', `must have at most ${MAX_ANSWER_PREFIXES} prefixes`);
+}

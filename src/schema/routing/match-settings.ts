@@ -1,0 +1,94 @@
+import type { JsonSchema } from '../base/json-schema.ts';
+import {
+  list,
+  MAX_ENTRIES,
+  MAX_TABLE_ENTRIES,
+  object,
+  record,
+  type Schema,
+  type ValueOf,
+} from '../base/schema.ts';
+import { choice, line, network, numberLike, withoutRule } from '../base/schema-value.ts';
+
+/** One pattern, or several. */
+type Patterns = string | readonly string[];
+
+const MAX_HEADERS = 16;
+
+const pattern = withoutRule(line);
+const patternList = list(pattern, { minItems: 1, maxItems: MAX_TABLE_ENTRIES });
+const EITHER: JsonSchema = { oneOf: [patternList.json, pattern.json] };
+
+const patterns: Schema<Patterns> = {
+  json: EITHER,
+  read: (given, at) => (Array.isArray(given) ? patternList : pattern).read(given, at),
+  sanitise: (given) => (Array.isArray(given) ? patternList : pattern).sanitise(given),
+  write: (given) => given,
+};
+
+/** It is a text in the CRD, on which typed clients rely. */
+const onePattern: Schema<string> = {
+  ...numberLike(line),
+  read(given, at): string | undefined {
+    if (!Array.isArray(given)) return line.read(given, at);
+    at.problem('CONFIG_TYPE', 'takes one pattern: write a list as requestUris');
+    return undefined;
+  },
+};
+
+/** The conditions of a route. */
+export const match = object({
+  methods: {
+    schema: list(
+      choice('INFO', 'INVITE', 'MESSAGE', 'NOTIFY', 'OPTIONS', 'PUBLISH', 'REFER', 'REGISTER', 'SUBSCRIBE'),
+      {
+        minItems: 1,
+        maxItems: MAX_ENTRIES,
+      },
+    ),
+    doc: 'Methods of the requests. Without it, INVITE and MESSAGE. OPTIONS that no route takes, or that ask for the pod itself, are answered by the pod; PUBLISH, REFER, REGISTER and SUBSCRIBE without a route get 405. NOTIFY and INFO mean those outside dialogs, such as a notice of voicemail; without a route they get 481. A REFER makes phones call any number: name its sources.',
+    optional: true,
+  },
+  requestUri: {
+    schema: onePattern,
+    doc: 'Pattern for the Request-URI, in any letter case: `user`, `user@host` or `user@host:port`, such as `+49*` or `*@example.com`. The only wildcard is `*`, for any text; `%2A` is the star key. The number of a tel URI counts as its user. A pattern without `@` is also compared with all of user@host, or with the host if there is no user. `sips:`, `tel:` or `urn:` before a pattern limits it to that scheme. URI parameters are not compared. For a list of patterns, use `requestUris`.',
+    optional: true,
+  },
+  requestUris: {
+    schema: patterns,
+    doc: 'Patterns as in `requestUri`, one of which matches the Request-URI. If a route has both settings, a pattern of either is enough.',
+    optional: true,
+  },
+  from: {
+    schema: patterns,
+    doc: 'Pattern for the URI in From, as in `requestUri`, or a list of which one matches. Any caller can forge its From.',
+    optional: true,
+  },
+  to: { schema: patterns, doc: 'The same for the URI in To.', optional: true },
+  assertedIdentity: {
+    schema: patterns,
+    doc: 'The same for the SIP and tel URIs in P-Asserted-Identity; one of them is enough. It never matches at a listener with `trusted: false`.',
+    optional: true,
+  },
+  headers: {
+    // The API server would drop a header without a pattern, and the route would take more requests.
+    schema: record({ ...patterns, json: { ...EITHER, nullable: true } }, MAX_HEADERS),
+    doc: "Headers that the request has, by name, each with a pattern for its value or a list of which one matches. The only wildcard is `*`, so `'*'` asks only for the header. Letter case does not count. Each field of a repeated header, and each element of a comma list, is a value.",
+    optional: true,
+  },
+  source: {
+    schema: list(network, { minItems: 1, maxItems: MAX_TABLE_ENTRIES }),
+    doc: 'Networks, one of which contains the source address.',
+    optional: true,
+  },
+});
+
+/** The conditions of a route, as a config has them. */
+export type RouteMatch = ValueOf<typeof match>;
+
+/** A setting with one pattern, several or none, as a list. */
+export function patternsIn<Entry = string>(
+  given: string | readonly Entry[] | undefined,
+): readonly (Entry | string)[] {
+  return typeof given === 'string' ? [given] : (given ?? []);
+}

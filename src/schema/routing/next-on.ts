@@ -1,0 +1,36 @@
+import { Invalid, list, MAX_ENTRIES, quoted, value, type Schema } from '../base/schema.ts';
+
+/** A status code, or a class of them such as `5xx`. */
+export type StatusPattern = number | string;
+
+const PATTERN = '^[456]([0-9]{2}|[xX]{2})$';
+const EXPECTED = 'a status code from 400 to 699, or one of 4xx, 5xx and 6xx';
+
+const statusPattern: Schema<StatusPattern> = value<StatusPattern>(
+  {
+    oneOf: [
+      { type: 'integer', minimum: 400, maximum: 699 },
+      { type: 'string', pattern: PATTERN, maxLength: 3 },
+    ],
+  },
+  (given) => {
+    const text = typeof given === 'number' || typeof given === 'string' ? String(given) : '';
+    if (!new RegExp(PATTERN).test(text))
+      return new Invalid('CONFIG_VALUE', `must be ${EXPECTED}, is ${quoted(given)}`);
+    return Number(text) || text.toLowerCase();
+  },
+);
+
+/** The statuses after which a request goes to the next address or target. */
+export const statusPatterns: Schema<readonly StatusPattern[]> = list(statusPattern, {
+  maxItems: MAX_ENTRIES,
+});
+
+/** These ask the sender to repeat its request with a password or a longer interval, so they have to reach it. */
+const FOR_SENDER: readonly number[] = [401, 407, 422, 423];
+
+/** Whether a `nextOn` has this status. */
+export function listsStatus(nextOn: readonly StatusPattern[], status: number): boolean {
+  if (nextOn.includes(status)) return true;
+  return !FOR_SENDER.includes(status) && nextOn.includes(`${String(Math.floor(status / 100))}xx`);
+}

@@ -1,0 +1,105 @@
+import type { DocumentPosition } from '../base/document-position.ts';
+import { list, object } from '../base/schema.ts';
+import type { Draft, Schema, ValueOf } from '../base/schema.ts';
+import { anyText, line, objectName, withoutRule } from '../base/schema-value.ts';
+import { count } from '../status/status-schema.ts';
+
+/** Each holds 1 MiB. */
+const MAX_CONFIG_MAPS = 16;
+
+/** A row of a number table, and where it is written. */
+export interface NumberRow {
+  readonly file: string;
+  readonly line: number;
+  /** Its number or prefix, without separators. */
+  readonly pattern: string;
+  readonly target: string;
+}
+
+/** A number table as routes use it. */
+export interface NumberLookup {
+  readonly targets: readonly { readonly name: string }[];
+  /** The row with the longest match for the user part of a URI, whose escapes have been replaced. */
+  find(user: string): NumberRow | undefined;
+}
+
+/** Where the number table of a route comes from. */
+export interface NumbersConfig {
+  file?: string;
+  configMaps?: readonly string[];
+  /** The table itself, which no document has. A pod adds it to the routes in force. */
+  table?: NumberLookup;
+}
+
+const numbersSchema: Schema<NumbersConfig> = object({
+  file: {
+    schema: line,
+    doc: 'In a config file: path of the CSV file, relative to the config file. It has at most 32 MiB.',
+    optional: true,
+  },
+  configMaps: {
+    schema: list(withoutRule(objectName), { minItems: 1, maxItems: MAX_CONFIG_MAPS }),
+    doc: 'In a SipCluster: names of ConfigMaps in its namespace. Each of their keys is a CSV file with a header, and all make one table. A ConfigMap holds 1 MiB.',
+    optional: true,
+  },
+});
+
+/** Field `numbers` of a route. */
+export const numbers = {
+  schema: numbersSchema,
+  doc: 'A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, or a prefix that ends in `*`. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.',
+  optional: true,
+} as const;
+
+const source = { schema: anyText, doc: 'Its file, or `ConfigMap` and the names of its ConfigMaps.' } as const;
+const problem = { schema: anyText, doc: 'Why its newest content is refused.', optional: true } as const;
+
+/** A table as the operator wants a pod to have it. */
+export const desiredTableSchema = object({
+  source,
+  digest: {
+    schema: anyText,
+    doc: 'Identifies its last good content. Without it, the pod keeps what it has.',
+    optional: true,
+  },
+  problem,
+});
+
+/** A table in the status of a pod. */
+export const tableStatusSchema = object({
+  source,
+  numbers: { schema: count, doc: 'Number of its rows in force; 0 if the pod has no table.', default: 0 },
+  digest: { schema: anyText, doc: 'Identifies the content in force; empty if there is none.', default: '' },
+  problem,
+});
+
+export type DesiredTable = ValueOf<typeof desiredTableSchema>;
+export type TableStatus = ValueOf<typeof tableStatusSchema>;
+
+/** The name of a table. Routes with the same one share the table. */
+export function sourceOf({ configMaps = [], file }: NumbersConfig): string {
+  return file ?? `ConfigMap ${configMaps.join(', ')}`;
+}
+
+/** Reports tables that are not named by `setting`, which is the one that works in the document. */
+export function checkNumbers(
+  routes: Draft<readonly { numbers?: NumbersConfig }[]> | undefined,
+  setting: 'file' | 'configMaps',
+  document: DocumentPosition,
+): void {
+  const [other, place] =
+    setting === 'file' ? (['configMaps', 'SipCluster'] as const) : (['file', 'config file'] as const);
+  for (const [index, route] of (routes ?? []).entries()) {
+    if (route?.numbers === undefined) continue;
+    const at = document.key('routes').index(index).key('numbers');
+    if (route.numbers[other] !== undefined)
+      at.key(other).problem('CONFIG_CONFLICT', `is only for a ${place}: use ${setting}`);
+    else if (route.numbers[setting] === undefined && !at.hasProblem() && !at.key(setting).hasProblem())
+      at.key(setting).problem('CONFIG_REQUIRED', 'is missing');
+  }
+}
+
+/** Whether a route names a table that the pod does not have. */
+export function lacksTable({ numbers }: { readonly numbers?: NumbersConfig | undefined }): boolean {
+  return numbers !== undefined && numbers.table === undefined;
+}

@@ -1,0 +1,40 @@
+import { DAY_SECONDS, MINUTE_SECONDS } from '../../common/time-units.ts';
+import { seconds } from '../base/duration-schema.ts';
+import { Invalid, object, type Schema } from '../base/schema.ts';
+import { name, text } from '../base/schema-value.ts';
+import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from '../base/sip-address.ts';
+
+const RECORD = "[A-Za-z0-9_.!~*'()&=+$,/-]{1,128}@[A-Za-z0-9.:\\[\\]-]{1,255}";
+const RECORD_PATTERN = new RegExp(`^${RECORD}$`);
+
+/** user@domain, also as a SIP URI. `checkRecordTransports` sees to a transport in it. */
+const addressOfRecord: Schema<string> = text({
+  expected: 'an address of record such as account@carrier.example',
+  parse: (given) => {
+    const address = parseSipAddress(given);
+    if (address instanceof Invalid) return address;
+    return RECORD_PATTERN.test(address.where) ? address.where : undefined;
+  },
+  json: { pattern: `${BEFORE_ADDRESS}${RECORD}${AFTER_ADDRESS}`, maxLength: 420 },
+});
+
+/** How the pods register at a target. */
+export const register = {
+  schema: object({
+    address: {
+      schema: addressOfRecord,
+      doc: 'Address of record, as user@domain or a SIP URI. The REGISTER is for this domain, and calls come in for this user.',
+    },
+    via: {
+      schema: name,
+      doc: 'Name of the listener that sends the REGISTER, and that receives the calls of the target.',
+    },
+    expiresSeconds: {
+      schema: seconds(MINUTE_SECONDS, DAY_SECONDS),
+      doc: 'Requested duration of the registration. The target may choose another one. It is renewed after 50 to 90 % of it.',
+      default: 600,
+    },
+  }),
+  doc: 'Registers at the target, for carriers that send calls to where a REGISTER came from. One pod in each site does so, the owner of a shard; if the shard moves, its next owner registers at once. `credentials` answer the challenge.',
+  optional: true,
+} as const;

@@ -1,0 +1,90 @@
+import { PrefixIndex } from '../../common/prefix-index.ts';
+import type { DocumentPosition } from '../base/document-position.ts';
+import type { AddressRewriteConfig, RewriteConfig } from './rewrite-settings.ts';
+import type { Draft } from '../base/schema.ts';
+
+const ADDRESSES = ['requestUri', 'from', 'to', 'assertedIdentity', 'diversion'] as const;
+
+/** Headers that the pod writes itself, and what to set instead. */
+const OWN_HEADERS: ReadonlyMap<string, string> = new Map([
+  ['from', 'set rewrite.from'],
+  ['f', 'set rewrite.from'],
+  ['to', 'set rewrite.to'],
+  ['t', 'set rewrite.to'],
+  ['authorization', 'set credentials of the target'],
+  ['proxy-authorization', 'set credentials of the target'],
+  ...[
+    'via',
+    'v',
+    'call-id',
+    'i',
+    'cseq',
+    'contact',
+    'm',
+    'max-forwards',
+    'route',
+    'record-route',
+    'rack',
+    'content-length',
+    'l',
+    'content-type',
+    'c',
+    'content-encoding',
+    'e',
+  ].map((name): [string, string] => [name, 'remove it']),
+]);
+
+type Rewriting = { readonly rewrite?: Draft<RewriteConfig> | undefined } | undefined;
+
+/** Reports rewriting rules of routes or targets that cannot work. */
+export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: DocumentPosition): void {
+  for (const [index, { rewrite } = {}] of (rewriting ?? []).entries())
+    checkRewrite(rewrite, all.index(index).key('rewrite'));
+}
+
+/** Reports the rules of one `rewrite` that cannot work. */
+export function checkRewrite(rewrite: Draft<RewriteConfig> | undefined, at: DocumentPosition): void {
+  for (const address of ADDRESSES) {
+    checkAddress(rewrite?.[address], at.key(address));
+    checkParameters(rewrite?.[address]?.setParameters, at.key(address).key('setParameters'));
+  }
+  for (const [position, header] of (rewrite?.setHeaders ?? []).entries())
+    checkHeaderName(header?.name, at.key('setHeaders').index(position).key('name'));
+}
+
+/** Reports the name of a header that only the pod may write. */
+export function checkHeaderName(name = '', at: DocumentPosition): void {
+  const advice = OWN_HEADERS.get(name.toLowerCase());
+  if (advice !== undefined) at.problem('CONFIG_CONFLICT', `${name} is written by the pod: ${advice}`);
+  if (/^x-rehome-/i.test(name))
+    at.tolerate(
+      'CONFIG_CONFLICT',
+      `${name} is never sent, because only the pod writes X-Rehome-*: choose another name`,
+    );
+}
+
+function checkParameters(parameters: readonly (string | undefined)[] = [], list: DocumentPosition): void {
+  const names = parameters.map((parameter) => parameter?.split('=', 1)[0]?.toLowerCase());
+  for (const [position, name] of names.entries()) {
+    if (name === undefined) continue;
+    const at = list.index(position);
+    if (name === 'rh') at.problem('CONFIG_CONFLICT', 'rh is written by the pod: remove it');
+    else if (names.indexOf(name) < position) at.problem('CONFIG_DUPLICATE', `${name} is listed twice`);
+  }
+}
+
+function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: DocumentPosition): void {
+  const { prefixes = [], user } = address ?? {};
+  if (user !== undefined && prefixes.length > 0)
+    at.key('prefixes').problem('CONFIG_CONFLICT', 'has no effect, because user replaces the number');
+  const index = new PrefixIndex(prefixes.map((each) => each?.strip));
+  for (const [position, prefix] of prefixes.entries()) {
+    const { strip } = prefix ?? {};
+    if (strip === undefined) continue;
+    const earlier = index.firstOf(strip);
+    if (earlier < position)
+      at.key('prefixes')
+        .index(position)
+        .problem('CONFIG_CONFLICT', `never applies: entry ${earlier} matches the same numbers`);
+  }
+}

@@ -1,0 +1,108 @@
+import { list, MAX_TABLE_ENTRIES, object, type ValueOf } from '../base/schema.ts';
+import { headerPattern, host, line, matching, numberLike, withoutRule } from '../base/schema-value.ts';
+
+const MAX_HEADERS = 16;
+const MAX_PARAMETERS = 16;
+
+/** RFC 3261 §25.1, without escapes and the asterisk in a name. */
+const NAME = "[A-Za-z0-9_.!~'+-]";
+const VALUE = "([A-Za-z0-9_.!~*'()/:&+$\\[\\]-]|%[0-9A-Fa-f]{2})+";
+const parameterPattern = withoutRule(
+  matching('the name of a URI parameter, or its beginning and * as in x-*', `^(${NAME}+|${NAME}*\\*)$`, 64),
+);
+const parameter = withoutRule(
+  matching('a URI parameter without its semicolon, such as user=phone', `^${NAME}+(=${VALUE})?$`, 256),
+);
+
+/** Digits and signs of a dialled number. */
+export const DIALLED = '^[+*0-9]*$';
+const digits = numberLike(matching('the beginning of a telephone number, such as +49', DIALLED, 32));
+
+const address = object({
+  prefixes: {
+    schema: list(
+      object({
+        strip: {
+          schema: digits,
+          doc: 'Prefix to remove, in quotes. Without it, all numbers match.',
+          default: '',
+        },
+        add: { schema: digits, doc: 'Prefix to add instead, in quotes.', default: '' },
+      }),
+      { maxItems: MAX_TABLE_ENTRIES },
+    ),
+    doc: 'Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay.',
+    default: [],
+  },
+  user: {
+    schema: numberLike(
+      matching('the user part of a SIP URI, such as alice', "^[A-Za-z0-9_.!~*'()&=+$,/-]+$", 256),
+    ),
+    doc: 'User part, instead of the given one, such as the name of an account.',
+    optional: true,
+  },
+  domain: {
+    schema: host,
+    doc: 'Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.',
+    optional: true,
+  },
+  removeParameters: {
+    schema: list(parameterPattern, { maxItems: MAX_PARAMETERS }),
+    doc: 'Names of URI parameters that are removed, such as `user`. * at the end matches any rest.',
+    optional: true,
+  },
+  setParameters: {
+    schema: list(parameter, { maxItems: MAX_PARAMETERS }),
+    doc: 'URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.',
+    optional: true,
+  },
+});
+
+const rewritten = (
+  what: string,
+): { schema: typeof address; doc: string; optional: true; mayBeEmpty: true } => ({
+  schema: address,
+  doc: what,
+  optional: true,
+  mayBeEmpty: true,
+});
+
+/** How requests are changed on their way to a target. */
+export const rewrite = {
+  schema: object({
+    requestUri: rewritten('Changes to the Request-URI.'),
+    from: rewritten('Changes to the URI in From. An anonymous one (RFC 3323) stays.'),
+    to: rewritten('Changes to the URI in To.'),
+    assertedIdentity: rewritten('Changes to the URIs in P-Asserted-Identity, if the request has any.'),
+    diversion: rewritten('Changes to the URIs in Diversion, if the request has any.'),
+    removeHeaders: {
+      schema: list(withoutRule(headerPattern), { maxItems: MAX_HEADERS }),
+      doc: 'Headers that are removed. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.',
+      default: [],
+    },
+    setHeaders: {
+      schema: list(
+        object({
+          name: {
+            schema: withoutRule(
+              matching('the name of a header, such as X-Tenant', "^[A-Za-z0-9.!%_+`'~-]+$", 128),
+            ),
+            doc: 'Name of the header.',
+          },
+          value: { schema: numberLike(line), doc: 'Its value.' },
+        }),
+        { maxItems: MAX_HEADERS, keys: ['name'] },
+      ),
+      doc: 'Headers that are added, or replaced if the request has them.',
+      default: [],
+    },
+  }),
+  doc: 'Changes to what is sent to the target. The other end of the call does not see them: it keeps its own From and To. `rehome plan --message` shows a request before and after.',
+  optional: true,
+  mayBeEmpty: true,
+} as const;
+
+/** How requests are changed on their way to a target. */
+export type RewriteConfig = ValueOf<(typeof rewrite)['schema']>;
+/** How an address in them is changed. */
+export type AddressRewriteConfig = ValueOf<typeof address>;

@@ -1,0 +1,53 @@
+import type { DocumentPosition } from '../base/document-position.ts';
+import type { RouteConfig } from './route-settings.ts';
+import type { Draft } from '../base/schema.ts';
+
+type Setting = keyof RouteConfig;
+
+/** The settings that say what becomes of a request. A route has exactly one. */
+export const OUTCOMES: readonly Setting[] = ['to', 'numbers', 'reject', 'redirect'];
+/** Those with which the pod answers the request itself. */
+export const ANSWERS: readonly Setting[] = ['reject', 'redirect'];
+/** What has no effect then. */
+const FOR_TARGETS: readonly Setting[] = [
+  'overflow',
+  'nextOn',
+  'media',
+  'shardGroup',
+  'maxCalls',
+  'callsPerSecond',
+  'hook',
+  'ask',
+];
+const CHALLENGES: readonly (number | undefined)[] = [401, 407];
+
+/** Reports routes that do not say what becomes of their requests, or say it twice. */
+export function checkOutcomes(
+  routes: Draft<readonly RouteConfig[]> | undefined,
+  document: DocumentPosition,
+): void {
+  for (const [index, route] of (routes ?? []).entries())
+    if (route) checkOutcome(route, document.key('routes').index(index));
+}
+
+function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
+  const has = (setting: Setting): boolean => route[setting] !== undefined || at.key(setting).hasProblem();
+  const [outcome, ...others] = OUTCOMES.filter(has);
+  const need =
+    has('hook') || has('ask')
+      ? 'a route with hook or ask needs to or numbers, for the calls whose answer names no target'
+      : `a route needs one of ${OUTCOMES.join(', ')}`;
+  if (outcome === undefined) at.key('to').problem('CONFIG_REQUIRED', `is missing: ${need}`);
+  const isAnswered = outcome !== undefined && ANSWERS.includes(outcome);
+  for (const other of isAnswered ? [...others, ...FOR_TARGETS.filter(has)] : others)
+    at.key(other).problem('CONFIG_CONFLICT', `cannot be combined with ${outcome}: remove one of them`);
+  if (!ANSWERS.some(has) && !has('via'))
+    at.key('via').problem('CONFIG_REQUIRED', 'is missing: Name of the listener that sends the request.');
+  checkRejection(route.reject, at.key('reject'));
+}
+
+/** Reports a status that the pod cannot answer with. */
+export function checkRejection(reject: Draft<RouteConfig>['reject'], at: DocumentPosition): void {
+  if (CHALLENGES.includes(reject?.status))
+    at.key('status').problem('CONFIG_VALUE', 'asks for a password, which the pod cannot check: use 403');
+}

@@ -1,0 +1,49 @@
+import { defaultPort, isSecure } from '../../common/transport.ts';
+import type { DocumentPosition } from '../base/document-position.ts';
+import type { TargetAddress } from './target-address.ts';
+import { isChosenByDns, sendersIn, type Target, type Transported } from './transport-checks.ts';
+
+/** A target with `tls` is reached only by TLS, also where DNS would choose the transport. Other targets stay as they are. */
+export function securedTarget<Given extends { addresses: readonly TargetAddress[]; tls?: object }>(
+  target: Given,
+): Given {
+  return target.tls === undefined ? target : { ...target, addresses: target.addresses.map(securedAddress) };
+}
+
+function securedAddress(address: TargetAddress): TargetAddress {
+  if (address.byDns?.includes('TLS') !== true) return address;
+  return { ...address, port: defaultPort('TLS'), transport: 'TLS', byDns: ['TLS'] };
+}
+
+/** Reports targets with `tls` that would get requests in plain text. */
+export function checkSecuredTargets(document: Transported, root: DocumentPosition): void {
+  const causesOf = plainTextCauses(document);
+  for (const [index, target = {}] of (document.targets ?? []).entries()) {
+    const at = root.key('targets').index(index).key('tls');
+    for (const cause of causesOf(target))
+      at.tolerate('CONFIG_CONFLICT', `has no effect, because ${cause}`, target.name);
+  }
+}
+
+/** Returns a function that says why a target of the document gets requests in plain text in spite of its `tls`, each with the remedy. */
+export function plainTextCauses(document: Transported): (target: Target) => string[] {
+  const sendersTo = sendersIn(document);
+  return (target) => causesFor(target, sendersTo(target).length > 0);
+}
+
+function causesFor(target: Target, getsRequests: boolean): string[] {
+  if (target.tls === undefined) return [];
+  if (target.mediaRelays !== undefined) return ['media relays are reached in plain text: remove tls'];
+  // A trunk that only calls in has `tls` for the connections back to its Contact.
+  if (!getsRequests) return [];
+  if (target.service !== undefined)
+    return [
+      'a Service is reached in plain text: put its DNS name with ;transport=tls into addresses instead, or remove tls',
+    ];
+  return (target.addresses ?? []).flatMap((address, index) => {
+    const transport = isChosenByDns(address) ? undefined : address?.transport;
+    if (transport === undefined || isSecure(transport)) return [];
+    const remedy = `write it with ;transport=${transport === 'WS' ? 'wss' : 'tls'}, or remove tls`;
+    return [`addresses[${index}] is reached in plain text over ${transport}: ${remedy}`];
+  });
+}

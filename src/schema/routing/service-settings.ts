@@ -1,0 +1,133 @@
+import { SECOND_MS } from '../../common/time-units.ts';
+import { duration } from '../base/duration-schema.ts';
+import { Invalid, list, MAX_ENTRIES, object, type Schema, type ValueOf } from '../base/schema.ts';
+import { choice, line, matching, objectName, targetName, text, withoutRule } from '../base/schema-value.ts';
+
+/** Defaults of `hook.timeout` and `ask.timeout`, in ms. A redirect server over UDP gets its INVITE three times by then. */
+export const HOOK_TIMEOUT_MS = 500;
+export const ASK_TIMEOUT_MS = 2_000;
+/** The longest of either, in ms. */
+export const MAX_SERVICE_TIMEOUT_MS: number = 10 * SECOND_MS;
+
+const MAX_HEADERS = 16;
+
+/** Without a user, a password and a fragment, so that every reader finds the same host. */
+const URL_PATTERN = '^https?://([A-Za-z0-9_.-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?(/[!-"$-~]*)?$';
+const URL_EXPRESSION = new RegExp(URL_PATTERN);
+
+const A_URL = 'a URL without a user and a password, such as http://router.telephony:8080/route';
+/** It does not quote the URL, which may have a secret. */
+const NO_URL = new Invalid('CONFIG_VALUE', `must be ${A_URL}`);
+
+const url: Schema<string> = withoutRule(
+  text({
+    expected: A_URL,
+    parse: (given) => (URL_EXPRESSION.test(given) && URL.canParse(given) ? given : NO_URL),
+    json: { pattern: URL_PATTERN, maxLength: 1024 },
+  }),
+);
+
+/** The name of one SIP header. */
+export const headerName: Schema<string> = withoutRule(
+  matching('the name of a header, such as X-Tenant', "^[A-Za-z0-9.!%_+`'~-]+$", 128),
+);
+
+const timeout = duration(10, MAX_SERVICE_TIMEOUT_MS);
+const headerNames = list(headerName, { maxItems: MAX_HEADERS });
+const targetNames = list(withoutRule(targetName), { maxItems: MAX_ENTRIES });
+
+const onFailure = {
+  schema: choice('Default', 'Reject'),
+  doc: 'What becomes of a request without a valid answer in time. Default: it goes on as if the service had no objection. Reject: its sender gets 503. Without the setting, Default.',
+  optional: true,
+} as const;
+
+const hookFields = {
+  url: { schema: url, doc: 'HTTP or HTTPS URL that gets a POST for each request that the route takes.' },
+  timeoutMs: { schema: timeout, doc: 'Time for the whole answer. Default: 500ms.', optional: true },
+  onFailure,
+  targets: {
+    schema: targetNames,
+    doc: 'Targets that an answer may name, besides those of the route. Without it, all targets; but a target is probed, and checked against `via`, only if some route names it.',
+    optional: true,
+  },
+  sendHeaders: { schema: headerNames, doc: 'Names of further headers that the hook gets.', optional: true },
+} as const;
+
+const HOOK_DOC =
+  'Asks an HTTP service, which rejects the request or names its targets, rewrites and headers (docs/routing.md).';
+
+const podHook = object({
+  ...hookFields,
+  tokenFile: {
+    schema: line,
+    doc: 'File with a token, which is sent as `Authorization: Bearer`. A change needs no restart.',
+    optional: true,
+  },
+  caFile: {
+    schema: line,
+    doc: 'With HTTPS, a PEM file with the CA certificates that verify the service. Default: the public CAs that Node.js trusts.',
+    optional: true,
+  },
+});
+
+const clusterHookSchema = object({
+  ...hookFields,
+  secretName: {
+    schema: withoutRule(objectName),
+    mount: 'Secret',
+    doc: 'Secret with the key `token`, which is sent as `Authorization: Bearer`. Running pods follow its content.',
+    optional: true,
+  },
+  caSecretName: {
+    schema: withoutRule(objectName),
+    mount: 'Secret',
+    doc: 'With HTTPS, a Secret whose `ca.crt` has the CA certificates that verify the service. Default: the public CAs that Node.js trusts.',
+    optional: true,
+  },
+});
+
+/** The hook of a route, as pods have it. */
+export const hook = { schema: podHook, doc: HOOK_DOC, optional: true } as const;
+
+/** The hook of a route in a SipCluster. */
+export const clusterHook = {
+  schema: clusterHookSchema,
+  doc: `${HOOK_DOC} Its host needs \`policy.hooks\` in the Helm chart of the operator.`,
+  optional: true,
+} as const;
+
+/** The redirect server of a route. */
+export const ask = {
+  schema: object({
+    target: { schema: withoutRule(targetName), doc: 'Name of the target with the redirect servers.' },
+    timeoutMs: { schema: timeout, doc: 'Time for the final response. Default: 2s.', optional: true },
+    onFailure,
+    copyHeaders: {
+      schema: headerNames,
+      doc: 'Names of headers that are copied from a 302 into the INVITE, besides Identity. Those of the caller are removed.',
+      optional: true,
+    },
+    targets: {
+      schema: targetNames,
+      doc: 'Targets to which the Contacts of a 302 may lead the call. Without it, or if no Contact names an address of one, the call keeps its targets.',
+      optional: true,
+    },
+  }),
+  doc: 'Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/routing.md).',
+  optional: true,
+} as const;
+
+export type HookSettings = ValueOf<typeof podHook>;
+export type ClusterHookSettings = ValueOf<typeof clusterHookSchema>;
+export type AskSettings = ValueOf<(typeof ask)['schema']>;
+
+/** The host of a valid URL as it is written there, with its port if it has one. */
+export function hostOf(hookUrl: string): string {
+  return hookUrl.split('/')[2] ?? '';
+}
+
+/** The URL of a hook as logs, traces and plans show it: without its query, which may have a secret. */
+export function shownUrl(hookUrl: string): string {
+  return hookUrl.replace(/\?.*/, '');
+}
