@@ -31,7 +31,7 @@ import { SavedState } from './control/saved-state.ts';
 import { withState } from './control/state-config.ts';
 import { RelayClient } from './media/relay-client.ts';
 import { openNumbersLayer, type NumbersLayer } from './numbers/layer.ts';
-import { Pod } from './pod.ts';
+import { newPod, type Pod } from './pod.ts';
 import { hasOperator } from './steering/has-operator.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
@@ -80,8 +80,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   reportOutput(log, runtime.metrics);
   const built = await build(written, file, runtime);
   const { admin, assignment, control, feed, keys, node, pod, transports, voterFile } = built;
-  const { config } = pod.base;
-  const { mesh } = pod.cluster;
+  const { config, mesh } = pod;
   const stop = untilStop(mesh, log);
 
   await startSteering(built);
@@ -90,7 +89,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   if (isOpen) await pod.start();
   await node.start();
   voterFile.start(() => {
-    pod.cluster.peers.broadcast({ kind: 'cannotVote' });
+    pod.peers.broadcast({ kind: 'cannotVote' });
   });
   if (config.control) await control?.start(config.control.bind);
   keys.follow(feed.touch);
@@ -112,25 +111,25 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
 
 /** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
 async function startSteering({ admin, control, pod }: ProxyProcess): Promise<void> {
-  const { config } = pod.base;
+  const { config } = pod;
   const { readiness, reports } = admin;
   if (config.role === 'witness') return;
   const store = new VoterFile(join(config.dataDir, ORDERS_FILE));
-  if (!hasOperator(config)) await pod.steering.loop.start({ readiness, reports, store });
-  pod.steering.siteLoop.start({ readiness, reports, isPaused: () => control?.isPaused === true });
+  if (!hasOperator(config)) await pod.steering.start({ readiness, reports, store });
+  pod.siteLoop.start({ readiness, reports, isPaused: () => control?.isPaused === true });
 }
 
 async function drainAndStop(built: ProxyProcess): Promise<void> {
   const { admin, configWatch, control, feed, hep, keys, node, numbers, pod, saved, voterFile } = built;
   admin.readiness.isDraining = true;
-  pod.servers.drainWaits.stop();
+  pod.drainWaits.stop();
   feed.touch();
-  await pod.steering.siteLoop.leave(control ? () => control.plannedMoves : pod.steering.loop.leave()).run();
+  await pod.siteLoop.leave(control ? () => control.plannedMoves : pod.steering.leave()).run();
   configWatch.stop();
   keys.stop();
   await control?.stop();
   await saved.close();
-  await pod.steering.loop.saved;
+  await pod.steering.saved;
   await numbers.stop();
   await pod.stop();
   await hep.stop();
@@ -152,7 +151,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const memory = new MemoryBudget(MEMORY_SHARES, PROCESS_MEMORY);
   const { targetHosts, targetTls, transports } = await openTransports(config, runtime, memory);
   const numbers = await openNumbersLayer({ config, file, runtime, touchReport: feed.touch });
-  const pod: Pod = new Pod({
+  const pod: Pod = newPod({
     config: numbers.tables.config,
     memory,
     mesh,
@@ -163,14 +162,14 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     tokens: keys.tokens,
     touchReport: feed.touch,
   });
-  numbers.tables.follow(pod.base.live);
+  numbers.tables.follow(pod.live);
   const listed: ListedShards | undefined = newListedShards(pod, node);
-  const assignment = new AddressAssignment(config.listeners, addresses, pod.transport.listeners, log);
+  const assignment = new AddressAssignment(config.listeners, addresses, pod.listeners, log);
   const network: PodNetwork = { assignment, targetTls, transports };
   const admin = newAdminLayer(pod, { network, node, numbers, voterFile });
-  const hep = new HepExport(runtime, { config, events: pod.capture.events });
-  followSettings(pod.base.live, { hep, keys, node });
-  followNetworkSettings(network, pod.base.live);
+  const hep = new HepExport(runtime, { config, events: pod.events });
+  followSettings(pod.live, { hep, keys, node });
+  followNetworkSettings(network, pod.live);
   const control = newControlLayer(pod, { admin, feed, keys, network, node, numbers, saved });
   return {
     admin,
@@ -201,7 +200,7 @@ async function restore(
   return { addresses: state?.addresses ?? {}, config, saved };
 }
 
-function newListedShards({ base: { config, live, runtime } }: Pod, node: MeshNode): ListedShards | undefined {
+function newListedShards({ config, live, runtime }: Pod, node: MeshNode): ListedShards | undefined {
   return followsLists(config) ? new ListedShards(live, node, runtime.wheel) : undefined;
 }
 
@@ -219,8 +218,8 @@ async function openTransports(
 }
 
 /** Reloads the config file of a pod without an operator, once it is started. */
-function newConfigWatch(file: ConfigFile, { base }: Pod, { reports }: AdminLayer): FollowedFile {
-  const reload = new ConfigReload(base.runtime, base.live, (status) => {
+function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: AdminLayer): FollowedFile {
+  const reload = new ConfigReload(runtime, live, (status) => {
     reports.configFile = status;
   });
   const read: ReadFile = async (isWanted) => {
@@ -279,11 +278,11 @@ function openMesh(
       wallMs: () => wallMs() + clock.offsetMs(),
     },
     random: () => random.next(),
-    source: { read: (shard, key) => built().pod.cluster.records.read(shard, key) },
+    source: { read: (shard, key) => built().pod.records.read(shard, key) },
     onEffect: (effect) => {
       const { listed, pod } = built();
       listed?.update(effect);
-      pod.takeover.events.dispatch(effect);
+      pod.meshEvents.dispatch(effect);
     },
   });
 }

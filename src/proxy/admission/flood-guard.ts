@@ -1,9 +1,7 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
 import { SourceTable } from '../base/source-table.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { ReplacementLayer } from '../replacement/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { CallSources } from './call-sources.ts';
 
@@ -11,10 +9,7 @@ import type { CallSources } from './call-sources.ts';
 const BURST_MS = 5_000;
 
 /** Dependencies of `FloodGuard`. */
-export interface FloodGuardParts {
-  readonly addresses: ClusterAddresses;
-  readonly config: Pick<ProxyConfig, 'bans'>;
-  readonly limitReports: LimitReports;
+export interface FloodGuardParts extends ReplacementLayer {
   readonly sources: CallSources;
 }
 

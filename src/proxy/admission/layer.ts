@@ -1,8 +1,4 @@
-import type { BaseLayer } from '../base/layer.ts';
-import type { CallsLayer } from '../calls/layer.ts';
-import type { ClusterLayer } from '../cluster/layer.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
-import type { TransportLayer } from '../transport/layer.ts';
+import type { ReplacementLayer } from '../replacement/layer.ts';
 import { CallLimits } from './call-limits.ts';
 import { CallRoom } from './call-room.ts';
 import { CallSources } from './call-sources.ts';
@@ -12,7 +8,7 @@ import { TransactionLimits } from './transaction-limits.ts';
 import { TrustBoundary } from './trust-boundary.ts';
 
 /** Who may send to the pod, and how much. */
-export interface AdmissionLayer {
+export interface AdmissionLayer extends ReplacementLayer {
   readonly callLimits: CallLimits;
   readonly floodGuard: FloodGuard;
   readonly limitedCalls: LimitedCalls;
@@ -23,27 +19,19 @@ export interface AdmissionLayer {
   readonly trustBoundary: TrustBoundary;
 }
 
-interface Below {
-  readonly base: BaseLayer;
-  readonly transport: TransportLayer;
-  readonly cluster: ClusterLayer;
-  readonly transactions: TransactionsLayer;
-  readonly calls: CallsLayer;
-}
-
-export function newAdmissionLayer({ base, transport, cluster, transactions, calls }: Below): AdmissionLayer {
-  const { config, limitReports, live, memory, runtime, sites } = base;
-  const { connections, targetHosts } = transport;
-  const { addresses, inbox, mesh, peers } = cluster;
-  const sources = new CallSources(transport.named, targetHosts);
-  const limitedCalls = new LimitedCalls(runtime, { calls: calls.table, mesh, peers, sites });
+export function newAdmissionLayer(below: ReplacementLayer): AdmissionLayer {
+  const { calls, config, inbox, live, memory, monotonicMs, named, runtime, targetHosts, transactions } =
+    below;
+  const sources = new CallSources(named, targetHosts);
+  const limitedCalls = new LimitedCalls(runtime, below);
+  const parts = { ...below, limitedCalls, sources };
   live.follow(['routes', 'targets'], (routing) => {
     limitedCalls.replace(routing);
   });
   inbox.on('limitedCalls', (from, { counts }) => {
     limitedCalls.learn(from, counts);
   });
-  const floodGuard = new FloodGuard({ addresses, config, limitReports, sources }, runtime.monotonicMs);
+  const floodGuard = new FloodGuard(parts, monotonicMs);
   live.onChange(['bans'], ({ bans }) => {
     floodGuard.setScanners(bans.userAgents);
   });
@@ -52,13 +40,12 @@ export function newAdmissionLayer({ base, transport, cluster, transactions, call
     trustBoundary.replace(changed);
   });
   return {
-    callLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
+    ...parts,
+    callLimits: new CallLimits(parts, monotonicMs),
     floodGuard,
-    limitedCalls,
-    room: new CallRoom(config, calls.table, memory),
-    sources,
-    subscriptionLimits: new CallLimits({ config, connections, limitedCalls, sources }, runtime.monotonicMs),
-    transactionLimits: new TransactionLimits(config, transactions.table, memory),
+    room: new CallRoom(config, calls, memory),
+    subscriptionLimits: new CallLimits(parts, monotonicMs),
+    transactionLimits: new TransactionLimits(config, transactions, memory),
     trustBoundary,
   };
 }

@@ -1,11 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
+import type { ReplacementLayer } from '../replacement/layer.ts';
 import { routeKey } from '../routes/routes.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
@@ -15,17 +12,9 @@ const REPEAT = 10;
 /** How long the counts of a pod are valid after it last sent them, in ms. */
 const TTL_MS = 3_000;
 
-/** Dependencies of `LimitedCalls`. */
-export interface LimitedCallParts {
-  readonly calls: CallTable;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly sites: Sites;
-}
-
 /** The calls of routes and targets with `maxCalls`, on all pods of this site. Each pod sends the others its own counts. */
 export class LimitedCalls {
-  readonly #parts: LimitedCallParts;
+  readonly #parts: ReplacementLayer;
   readonly #announcements: RepeatedTask;
   readonly #nowMs: () => number;
   readonly #others = new Map<string, { counts: readonly CallCount[]; untilMs: number }>();
@@ -33,7 +22,7 @@ export class LimitedCalls {
   #lastSent = '';
   #unchanged = 0;
 
-  constructor({ monotonicMs, wheel }: Runtime, parts: LimitedCallParts) {
+  constructor({ monotonicMs, wheel }: Runtime, parts: ReplacementLayer) {
     this.#parts = parts;
     this.#nowMs = monotonicMs;
     this.#announcements = new RepeatedTask(wheel, ANNOUNCE_MS, () => this.#announce());

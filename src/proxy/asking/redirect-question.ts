@@ -4,26 +4,17 @@ import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { AdmissionLayer } from '../admission/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Credentials } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
-import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
+import type { ClientRequest } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import {
-  readRedirectAnswer,
-  verstatRules,
-  type AskedCall,
-  type RedirectAnswerParts,
-} from './redirect-answer.ts';
+import { readRedirectAnswer, verstatRules, type AskedCall } from './redirect-answer.ts';
 import { failure, type ServiceReply } from './service-gate.ts';
 
 const MAX_PROVISIONAL_RESPONSES = 32;
@@ -33,16 +24,6 @@ const PRIVATE: Rewrite = {
   removeHeaders: ['Authorization', 'Proxy-Authorization', 'Replaces'],
   setHeaders: [],
 };
-
-/** Dependencies of `RedirectQuestion`. */
-export interface RedirectQuestionParts extends RedirectAnswerParts {
-  readonly config: Pick<ProxyConfig, 'topologyHiding'>;
-  readonly credentials: Credentials;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly requests: OwnRequests;
-  readonly transactions: Transactions;
-}
 
 /** The call, the time for the answer, and who gets it. */
 export interface QuestionStart extends AskedCall {
@@ -60,7 +41,7 @@ interface Attempt {
 /** Asks the redirect server of a route about one call, at one address after the other. The caller sees none of its responses. */
 export class RedirectQuestion {
   readonly #runtime: Runtime;
-  readonly #parts: RedirectQuestionParts;
+  readonly #parts: AdmissionLayer;
   readonly #start: QuestionStart;
   readonly #invite: SipMessage;
   readonly #destination: Destination | undefined;
@@ -69,7 +50,7 @@ export class RedirectQuestion {
   #current: OutgoingInvite | undefined;
   #silence: SilenceTimer | undefined;
 
-  constructor(runtime: Runtime, parts: RedirectQuestionParts, start: QuestionStart) {
+  constructor(runtime: Runtime, parts: AdmissionLayer, start: QuestionStart) {
     const { route } = start;
     const service = parts.routes.withTargets(route, [route.origin.config.ask?.target ?? '']);
     this.#runtime = runtime;

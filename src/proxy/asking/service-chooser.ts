@@ -6,6 +6,7 @@ import {
   type HookSettings,
 } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { AdmissionLayer } from '../admission/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
@@ -15,14 +16,14 @@ import { readHookAnswer } from './hook-answer.ts';
 import type { HookClient } from './hook-client.ts';
 import { hookRequest } from './hook-request.ts';
 import { verstatRules } from './redirect-answer.ts';
-import { RedirectQuestion, type RedirectQuestionParts } from './redirect-question.ts';
+import { RedirectQuestion } from './redirect-question.ts';
 import { ServiceGate, type Question, type ServiceReply } from './service-gate.ts';
 
 type Kind = 'hook' | 'ask';
 type Use = (choice: TargetChoice) => void;
 
 /** Dependencies of `ServiceChooser`. */
-export interface ServiceChooserParts extends RedirectQuestionParts {
+export interface ServiceChooserParts extends AdmissionLayer {
   readonly hooks: HookClient;
 }
 

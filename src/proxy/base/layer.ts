@@ -1,4 +1,5 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
+import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { TokenKeys } from './keys.ts';
 import { LimitReports } from './limit-reports.ts';
@@ -25,7 +26,9 @@ export interface BaseLayer extends PodBasics {
   readonly limitReports: LimitReports;
   readonly live: LiveConfig;
   readonly memory: MemoryBudget;
+  readonly monotonicMs: () => number;
   readonly sites: Sites;
+  readonly wheel: TimingWheel;
 }
 
 export function newBaseLayer(basics: PodBasics): BaseLayer {
@@ -39,9 +42,11 @@ export function newBaseLayer(basics: PodBasics): BaseLayer {
     limitReports: new LimitReports(runtime),
     live,
     memory,
+    monotonicMs: runtime.monotonicMs,
     runtime,
     sites: new Sites(live),
     tokens,
     touchReport,
+    wheel: runtime.wheel,
   };
 }

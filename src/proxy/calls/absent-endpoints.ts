@@ -1,24 +1,14 @@
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
+import { keyOf } from '../cluster/reconnections.ts';
 import { RECONNECT_CHECK_MS, ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { NextHops } from '../routes/next-hop.ts';
+import type { MediaLayer } from '../media/layer.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import type { SipConnections } from '../transport/sockets.ts';
 import type { Call } from './call.ts';
 
 /** Maximum memory for requests that wait, in bytes. */
 const MAX_UNSENT_BYTES = 16 * 1024 * 1024;
-
-/** Dependencies of `AbsentEndpoints`. */
-export interface AbsentEndpointParts {
-  readonly connections: SipConnections;
-  readonly mesh: MeshView;
-  readonly nextHops: NextHops;
-  readonly reconnections: Reconnections;
-}
 
 /** A request that could not be sent to an endpoint. */
 export interface UnsentRequest {
@@ -48,7 +38,7 @@ interface LostEndpoint {
 /** Endpoints whose connection has ended, and that only they can open again: browsers, and phones behind NAT. */
 export class AbsentEndpoints {
   readonly #runtime: Runtime;
-  readonly #parts: AbsentEndpointParts;
+  readonly #parts: MediaLayer;
   readonly #lost = new Map<Call, Map<LegIndex, LostEndpoint>>();
   /** Ended connections to other pods that have been opened again since the last check. */
   readonly #reopened = new Set<string>();
@@ -56,7 +46,7 @@ export class AbsentEndpoints {
   #unsentBytes = 0;
   readonly #checks: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: AbsentEndpointParts) {
+  constructor(runtime: Runtime, parts: MediaLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#checks = new RepeatedTask(runtime.wheel, RECONNECT_CHECK_MS, () => {

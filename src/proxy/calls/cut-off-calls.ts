@@ -1,20 +1,12 @@
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { SiteOutages } from '../cluster/site-outages.ts';
-
-/** Dependencies of `CutOffCalls`. */
-export interface CutOffCallParts {
-  readonly mesh: MeshView;
-  readonly outages: SiteOutages;
-  readonly sites: Sites;
-}
+import { NO_SITE } from '../base/sites.ts';
+import type { MediaLayer } from '../media/layer.ts';
 
 /** What a pod may do for its calls while its site is cut off from the others, so that it has no lease (protocol §11). */
 export class CutOffCalls {
-  readonly #parts: CutOffCallParts;
+  readonly #parts: MediaLayer;
 
-  constructor(parts: CutOffCallParts) {
+  constructor(parts: MediaLayer) {
     this.#parts = parts;
   }
 

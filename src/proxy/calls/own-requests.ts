@@ -3,15 +3,11 @@ import { viaOver, type Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { recordBytes } from '../../dialog/record-bytes.ts';
-import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import type { NextHops } from '../routes/next-hop.ts';
+import type { MediaLayer } from '../media/layer.ts';
 import type { ClientUser } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { Flow, Send } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import type { Flow } from '../transport/flow.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import type { CutOffCalls } from './cut-off-calls.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
@@ -55,16 +51,9 @@ export interface ByeOptions {
 }
 
 /** Dependencies of `OwnRequests`. */
-export interface OwnRequestParts {
+export interface OwnRequestParts extends MediaLayer {
   readonly absent: AbsentEndpoints;
-  readonly credentials: Credentials;
   readonly cutOff: CutOffCalls;
-  readonly listeners: Listeners;
-  readonly monotonicMs: () => number;
-  readonly nextHops: NextHops;
-  readonly send: Send;
-  readonly transactions: Transactions;
-  readonly wheel: TimingWheel;
 }
 
 /** Sends requests of the pod's own inside dialogs, as their far endpoint would. */

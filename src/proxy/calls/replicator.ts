@@ -3,21 +3,16 @@ import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { RemoteCopies } from '../../mesh/protocol/index.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
 import { DeliveryQueue, type CallGate } from '../media/delivery-queue.ts';
+import type { MediaLayer } from '../media/layer.ts';
 import type { Call, CopiedCSeqs } from './call.ts';
 import type { FormerCalls } from './former-calls.ts';
 
 /** Dependencies of `Replicator`. */
-export interface ReplicatorParts {
-  readonly config: Pick<ProxyConfig, 'replication'>;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
+export interface ReplicatorParts extends MediaLayer {
   readonly formerCalls: FormerCalls;
 }
 

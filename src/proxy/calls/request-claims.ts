@@ -1,12 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import { MAX_KEY_LENGTH, type RemoteTransactions } from '../cluster/remote-transactions.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Transactions } from '../transactions/transactions.ts';
+import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
+import type { MediaLayer } from '../media/layer.ts';
 
 /** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
 export const LATE_INVITE_MS = 250;
@@ -40,29 +36,19 @@ interface OpenClaim extends RequestClaim {
   leftMs: number;
 }
 
-/** Dependencies of `RequestClaims`. */
-export interface RequestClaimParts {
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly remote: RemoteTransactions;
-  readonly sites: Sites;
-  readonly stalled: StalledPods;
-  readonly transactions: Transactions;
-}
-
 /**
  * Settles which pod goes on with a request that two may have: its sender has repeated it to another pod, or the next owner has taken its
  * ringing call over. The pod in doubt asks all others. One that has the request keeps it; the rest send its repeats to the asker.
  */
 export class RequestClaims {
   readonly #runtime: Runtime;
-  readonly #parts: RequestClaimParts;
+  readonly #parts: MediaLayer;
   readonly #open = new Map<string, OpenClaim>();
   /** INVITEs whose final response another pod was about to pass on when it claimed them. */
   readonly #finishing = new RecentIds(MAX_CLAIMS);
   readonly #rounds: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: RequestClaimParts) {
+  constructor(runtime: Runtime, parts: MediaLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => {

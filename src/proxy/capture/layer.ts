@@ -1,7 +1,4 @@
-import type { BaseLayer } from '../base/layer.ts';
 import type { CallsLayer } from '../calls/layer.ts';
-import type { ClusterLayer } from '../cluster/layer.ts';
-import type { TransportLayer } from '../transport/layer.ts';
 import { CapturedEvents } from './captured-events.ts';
 import { EventBuffer } from './event-buffer.ts';
 import { RecentEvents } from './recent-events.ts';
@@ -13,21 +10,13 @@ const DEFAULT_BYTES = 16 * 1024 * 1024;
 const DEFAULT_PART = 1 / 4;
 
 /** The messages and decisions of this pod, for traces. */
-export interface CaptureLayer {
+export interface CaptureLayer extends CallsLayer {
   readonly events: CapturedEvents;
-  readonly reports: TraceReports;
+  readonly traces: TraceReports;
 }
 
-interface Below {
-  readonly base: BaseLayer;
-  readonly transport: TransportLayer;
-  readonly cluster: ClusterLayer;
-  readonly calls: CallsLayer;
-}
-
-export function newCaptureLayer({ base, transport, cluster, calls: { table: calls } }: Below): CaptureLayer {
-  const { live, memory, runtime } = base;
-  const { listeners, wire } = transport;
+export function newCaptureLayer(below: CallsLayer): CaptureLayer {
+  const { calls, listeners, live, memory, mesh, runtime, wire } = below;
   const buffer = new EventBuffer();
   const recent = new RecentEvents({ buffer, calls }, runtime.wallMs);
   const events = new CapturedEvents(runtime, { calls, listeners, recent });
@@ -39,6 +28,6 @@ export function newCaptureLayer({ base, transport, cluster, calls: { table: call
   });
   wire.tap(events);
   runtime.decisions.tap = events;
-  const reports = new TraceReports(runtime, { buffer, calls, listeners, pod: cluster.mesh.pod, recent });
-  return { events, reports };
+  const traces = new TraceReports(runtime, { buffer, calls, listeners, pod: mesh.pod, recent });
+  return { ...below, events, traces };
 }

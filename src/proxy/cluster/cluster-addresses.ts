@@ -3,11 +3,8 @@ import { scopeOf } from '../../common/ip-address.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
-import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { KnownTargets } from '../transport/known-targets.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import type { TransportLayer } from '../transport/layer.ts';
 import type { Peers } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
 
@@ -21,12 +18,8 @@ const NAMED_MS = 3_600_000;
 type Announcement = PodMessage & { kind: 'addresses' };
 
 /** Dependencies of `ClusterAddresses`. */
-export interface ClusterAddressParts {
-  readonly knownTargets: KnownTargets;
-  readonly listeners: Listeners;
+export interface ClusterAddressParts extends TransportLayer {
   readonly peers: Peers;
-  readonly sites: Sites;
-  readonly tokens: TokenKeys;
 }
 
 /**

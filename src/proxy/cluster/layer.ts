@@ -1,6 +1,4 @@
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { BaseLayer } from '../base/layer.ts';
-import type { Sites } from '../base/sites.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import { ClusterAddresses } from './cluster-addresses.ts';
 import { Gateways } from './gateways.ts';
@@ -22,7 +20,7 @@ import { StalledPods } from './stalled-pods.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
-export interface ClusterLayer {
+export interface ClusterLayer extends TransportLayer {
   readonly addresses: ClusterAddresses;
   readonly ends: RecordEnds;
   readonly gateways: Gateways;
@@ -44,20 +42,14 @@ export interface ClusterLayer {
   readonly unwritable: UnwritablePods;
 }
 
-interface Below {
-  readonly base: BaseLayer;
-  readonly transport: TransportLayer;
-}
-
-export function newClusterLayer({ base, transport }: Below, mesh: MeshView): ClusterLayer {
-  const { config, live, runtime, sites, tokens } = base;
-  const { connections, knownTargets, listeners, wire } = transport;
+export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterLayer {
+  const { config, live, monotonicMs, runtime, sites } = below;
   const peers = new Peers(mesh, runtime.wheel);
   const shards = new ShardTable(groupedShards(config));
   live.onChange(['shards', 'shardGroups'], (changed) => {
     shards.replace(groupedShards(changed));
   });
-  const leaving = new LeavingPods(runtime.monotonicMs);
+  const leaving = new LeavingPods(monotonicMs);
   const missingTables = new MissingTables(runtime, peers);
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
@@ -65,8 +57,9 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
   const otherSites = new OtherSites(runtime, { config, mesh, sites });
   const outages = new SiteOutages(runtime, { mesh, otherSites, sites });
   const layer: ClusterLayer = {
-    addresses: new ClusterAddresses(runtime, { knownTargets, listeners, peers, sites, tokens }),
-    ends: new RecordEnds({ mesh, monotonicMs: runtime.monotonicMs, outages }),
+    ...below,
+    addresses: new ClusterAddresses(runtime, { ...below, peers }),
+    ends: new RecordEnds({ mesh, monotonicMs, outages }),
     gateways: new Gateways({ leaving, mesh, sites }),
     inbox: new PodInbox(runtime),
     leaving,
@@ -75,17 +68,17 @@ export function newClusterLayer({ base, transport }: Below, mesh: MeshView): Clu
     otherSites,
     outages,
     peers,
-    placement: new NewCallPlacement({ mesh, missingTables, shards, sites }, runtime.monotonicMs),
-    reconnections: new Reconnections({ mesh, peers, sites }, runtime.monotonicMs),
+    placement: new NewCallPlacement({ mesh, missingTables, shards, sites }, monotonicMs),
+    reconnections: new Reconnections({ mesh, peers, sites }, monotonicMs),
     records: new RecordKinds(),
-    registered: new RegisteredServers({ mesh, monotonicMs: runtime.monotonicMs, peers }),
-    remote: new RemoteTransactions(runtime.monotonicMs),
+    registered: new RegisteredServers({ mesh, monotonicMs, peers }),
+    remote: new RemoteTransactions(monotonicMs),
     shards,
-    sharedConnections: new SharedConnections({ connections, peers, wire }, runtime),
+    sharedConnections: new SharedConnections({ ...below, peers }, runtime),
     stalled: new StalledPods(runtime, { mesh, peers }),
-    unwritable: new UnwritablePods(runtime.monotonicMs),
+    unwritable: new UnwritablePods(monotonicMs),
   };
-  handlePodMessages(layer, sites);
+  handlePodMessages(layer);
   return layer;
 }
 
@@ -96,8 +89,8 @@ function groupedShards({
   return shards.map((shard) => ({ shard, group: shardGroups[shard] ?? NO_GROUP }));
 }
 
-function handlePodMessages(layer: ClusterLayer, sites: Sites): void {
-  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable } = layer;
+function handlePodMessages(layer: ClusterLayer): void {
+  const { addresses, inbox, leaving, peers, reconnections, registered, sites, stalled, unwritable } = layer;
   inbox.on('accept', (from, { offerId, replaces }) => {
     peers.accepted(from, offerId, replaces);
   });

@@ -5,10 +5,7 @@ import type { PodStatus } from '../../schema/reports/pod-report.ts';
 import { UNDERSTOOD_FIELDS } from '../../schema/reports/understanding.ts';
 import type { CallCounts } from '../admin/call-reports.ts';
 import type { PodKeys } from '../base/keys.ts';
-import type { Credentials } from '../routes/credentials.ts';
-import type { Handovers } from '../takeover/handovers.ts';
-import type { RequestedMoves } from '../takeover/requested-moves.ts';
-import type { TakeoverHistory } from '../takeover/takeover-progress.ts';
+import type { SteeringLayer } from '../steering/layer.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Transports } from '../transport/transports.ts';
 import type { DesiredState } from './desired-state.ts';
@@ -19,14 +16,10 @@ const COUNTS_MAX_AGE_MS = 1_000;
 const COALESCE_MS = 20;
 
 /** The parts of a pod that its reports read. */
-export interface ControlReportParts {
-  readonly credentials: Credentials;
+export interface ControlReportParts extends SteeringLayer {
   readonly desired: DesiredState;
-  readonly handovers: Handovers;
-  readonly history: TakeoverHistory;
   readonly keys: PodKeys;
   readonly node: { report(): MeshReport };
-  readonly requestedMoves: RequestedMoves;
   readonly reports: {
     counts(maxAgeMs: number): CallCounts;
     status(maxAgeMs: number): PodStatus;

@@ -4,22 +4,15 @@ import { isSkipped, skipAgain } from '../../dialog/skipped-cseqs.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { RequestClaims } from '../calls/request-claims.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { InDialogRequests } from '../proxying/in-dialog.ts';
+import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { RequestLimits } from './request-limits.ts';
 import type { RequestMarks } from './request-marks.ts';
 
 /** Dependencies of `CallRequests`. */
-export interface CallRequestParts {
-  readonly claims: RequestClaims;
-  readonly inDialog: InDialogRequests;
+export interface CallRequestParts extends ProxyingLayer {
   readonly limits: RequestLimits;
   readonly marks: RequestMarks;
-  readonly mesh: MeshView;
-  readonly replicator: Replicator;
 }
 
 /** How a request gets another turn. */

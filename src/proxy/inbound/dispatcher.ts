@@ -1,26 +1,12 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { H, identifyingPart, parseMessage, SipMessage, clientKey, serverKey } from '../../sip/index.ts';
-import type { FloodGuard } from '../admission/flood-guard.ts';
-import type { TrustBoundary } from '../admission/trust-boundary.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { ReplacedCalls } from '../calls/replaced-calls.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
-import type { SharedConnections } from '../cluster/shared-connections.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { FlowProbes } from '../phones/flow-probes.ts';
-import type { Phones } from '../phones/phones.ts';
-import type { Refreshes } from '../phones/refreshes.ts';
-import type { NewRequests, NewRequest } from '../proxying/new-requests.ts';
-import { acknowledgesStateless, type Responder } from '../proxying/responder.ts';
+import type { NewRequest } from '../proxying/new-requests.ts';
+import { acknowledgesStateless } from '../proxying/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { Backlog } from '../transport/backlog.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import type { Answers } from './answers.ts';
 import { type CallRequestParts, CallRequests } from './call-requests.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
@@ -35,29 +21,13 @@ import type { StunKeepAlives } from './stun-keep-alives.ts';
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts extends CallRequestParts {
   readonly answers: Answers;
-  readonly backlog: Backlog;
-  readonly floodGuard: FloodGuard;
   readonly forwarded: ForwardedRequests;
   readonly forwarder: Forwarder;
   readonly held: HeldRequests;
-  readonly flowProbes: FlowProbes;
-  readonly sharedConnections: SharedConnections;
-  readonly limitReports: LimitReports;
-  readonly listeners: Listeners;
   readonly locator: RequestLocator;
   readonly misrouted: MisroutedResponses;
-  readonly newRequests: NewRequests;
   readonly notes: LocationNotes;
-  readonly peers: Peers;
-  readonly phones: Phones;
-  readonly refreshes: Refreshes;
-  readonly remote: RemoteTransactions;
-  readonly replaced: ReplacedCalls;
-  readonly responder: Responder;
-  readonly stalled: StalledPods;
   readonly stun: StunKeepAlives;
-  readonly transactions: Transactions;
-  readonly trustBoundary: TrustBoundary;
 }
 
 /** What a pod sends along with a request that it forwards. */

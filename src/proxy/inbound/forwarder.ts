@@ -1,13 +1,10 @@
 import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { copyOf } from '../calls/replicator.ts';
-import type { RequestClaims } from '../calls/request-claims.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { encodeBinding } from '../phones/binding.ts';
+import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Wire } from '../transport/wire.ts';
 import type { Answers } from './answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { PendingRequest } from './pending-request.ts';
@@ -22,13 +19,9 @@ const LAST_INTERVAL_MS = 16_000;
 type Handle = PodMessage & { kind: 'handle' };
 
 /** Dependencies of `Forwarder`. */
-export interface ForwarderParts {
-  readonly addresses: ClusterAddresses;
+export interface ForwarderParts extends ProxyingLayer {
   readonly answers: Answers;
-  readonly claims: RequestClaims;
   readonly forwarded: ForwardedRequests;
-  readonly peers: Peers;
-  readonly wire: Wire;
 }
 
 /** Forwards requests to the pods that handle them. */

@@ -1,33 +1,18 @@
 import { type SipMessage, cancelKey, serverKey } from '../../sip/index.ts';
-import type { CallRoom } from '../admission/call-room.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import { NO_GROUP, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
-import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
-import type { SiteOutages } from '../cluster/site-outages.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
+import { NO_GROUP } from '../cluster/placement.ts';
+import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { HeldRequests } from './held-requests.ts';
 import { beyond, UNAVAILABLE, UNTIL_TABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PodLocator`. */
-export interface PodLocatorParts {
+export interface PodLocatorParts extends ProxyingLayer {
   readonly forwarded: ForwardedRequests;
   readonly held: HeldRequests;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly outages: SiteOutages;
-  readonly placement: NewCallPlacement;
-  readonly remote: RemoteTransactions;
-  readonly room: CallRoom;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
-  readonly stalled: StalledPods;
 }
 
 /** How long a new call waits for a shard that is being taken over, in ms; then its caller may try elsewhere. */

@@ -3,19 +3,13 @@ import { ALLOW } from '../../dialog/allow.ts';
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, validateRequest, type RequestRules, type SipMessage } from '../../sip/index.ts';
-import type { CallSources } from '../admission/call-sources.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { LateByes } from '../calls/late-byes.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
-import type { Transfers } from '../calls/transfers.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { phoneToken } from '../phones/phones.ts';
 import { dialsAnother } from '../routes/called-endpoint.ts';
 import type { Addressee } from '../routes/destinations.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import type { Flow } from '../transport/flow.ts';
 import { PhoneLocator, type PhoneLocatorParts } from './locate-phone.ts';
 import { type PodLocatorParts, PodLocator } from './locate-pod.ts';
@@ -31,14 +25,7 @@ import {
 import { unlessUnrewritable } from './unrewritable.ts';
 
 /** Dependencies of `RequestLocator`. */
-export interface LocatorParts extends PhoneLocatorParts, PodLocatorParts, TransferLocatorParts {
-  readonly config: Pick<ProxyConfig, 'limits'>;
-  readonly addresses: ClusterAddresses;
-  readonly lateByes: LateByes;
-  readonly sources: CallSources;
-  readonly transactions: Transactions;
-  readonly transfers: Transfers;
-}
+export interface LocatorParts extends PhoneLocatorParts, PodLocatorParts, TransferLocatorParts {}
 
 /** Whom a request is for, or the answer of its route; undefined without a route. */
 type Routed = Addressee | RouteAnswered | undefined;

@@ -1,21 +1,15 @@
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
-import type { TransactionLimits } from '../admission/transaction-limits.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
 import type { Call } from '../calls/call.ts';
+import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Answers } from './answers.ts';
 import { overloaded } from './request-location.ts';
 
 /** Dependencies of `RequestLimits`. */
-export interface RequestLimitParts {
+export interface RequestLimitParts extends ProxyingLayer {
   readonly answers: Answers;
-  readonly callLimits: CallLimits;
-  readonly limitReports: LimitReports;
-  readonly subscriptionLimits: CallLimits;
-  readonly transactionLimits: TransactionLimits;
 }
 
 /** A call that is within its limits. */

@@ -1,9 +1,8 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Peers } from '../cluster/peers.ts';
+import { NO_SITE } from '../base/sites.ts';
 import type { RelayCommand, RelayReply } from '../cluster/relay-messages.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
 import type { RelayAddress } from './relay-address.ts';
 
@@ -20,12 +19,9 @@ const VERBATIM: RelayProtocol<Pick<RelayCommand, 'ping' | 'text'>, string> = {
 };
 
 /** Dependencies of `GatewayChannel`. */
-export interface GatewayChannelParts {
+export interface GatewayChannelParts extends RoutesLayer {
   /** The channel to the relays that this pod reaches. */
   readonly direct: RelayChannel;
-  readonly otherSites: OtherSites;
-  readonly peers: Peers;
-  readonly sites: Sites;
 }
 
 interface Question {

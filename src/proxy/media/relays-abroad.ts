@@ -1,25 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { RelayNote } from '../cluster/relay-messages.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayAddress } from './relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */
 const REPEAT_ROUNDS = 4;
 
-/** Dependencies of `RelaysAbroad`. */
-export interface RelaysAbroadParts {
-  readonly mesh: Pick<MeshView, 'alivePods' | 'isAlive'>;
-  readonly otherSites: OtherSites;
-  readonly peers: Peers;
-  readonly sites: Sites;
-}
-
 /** Which media relays of other sites work. Only the pods there can tell that from a fault of the WAN, so each site tells the others. */
 export class RelaysAbroad {
-  readonly #parts: RelaysAbroadParts;
+  readonly #parts: RoutesLayer;
   /** By pod. */
   readonly #heard = new Map<string, readonly RelayNote[]>();
   #sent: readonly RelayNote[] = [];
@@ -28,7 +17,7 @@ export class RelaysAbroad {
   /** Which sites were gone or drained in the last round. */
   #states = '';
 
-  constructor(parts: RelaysAbroadParts) {
+  constructor(parts: RoutesLayer) {
     this.#parts = parts;
   }
 

@@ -3,9 +3,9 @@ import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/recor
 import type { RelayReport } from '../../schema/reports/pod-report.ts';
 import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
+import { NO_SITE } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/relay-messages.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
 import { ABROAD, distanceOf, nearestFirst } from '../routes/server-order.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';
@@ -35,12 +35,9 @@ interface Relay {
 }
 
 /** Dependencies of `MediaRelays`. */
-export interface MediaRelayParts {
+export interface MediaRelayParts extends RoutesLayer {
   readonly abroad: RelaysAbroad;
   readonly client: RelayChannel;
-  readonly otherSites: OtherSites;
-  readonly sites: Sites;
-  readonly touchReport: () => void;
 }
 
 /** The media relays of the targets that this pod reaches, and which of them work. About those of other sites, it asks `abroad`. */

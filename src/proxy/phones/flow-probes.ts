@@ -1,8 +1,5 @@
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
 import { flowOf, type Binding } from './binding.ts';
 import type { PhonePings } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
@@ -14,13 +11,9 @@ export const PHONE_WAIT_MS = 10_000;
 const PAUSE_MS = 4_000;
 
 /** Dependencies of `FlowProbes`. */
-export interface FlowProbeParts {
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
+export interface FlowProbeParts extends TransactionsLayer {
   readonly pings: PhonePings;
-  readonly reconnections: Reconnections;
   readonly registrations: Registrations;
-  readonly sites: Sites;
 }
 
 /**

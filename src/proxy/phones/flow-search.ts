@@ -1,7 +1,5 @@
 import { isSameDestination } from '../../sip/index.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
 import type { FlowProbes } from './flow-probes.ts';
@@ -16,11 +14,8 @@ export interface SoughtPhone {
 }
 
 /** Dependencies of `FlowSearch`. */
-export interface FlowSearchParts {
+export interface FlowSearchParts extends TransactionsLayer {
   readonly flowProbes: FlowProbes;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly reconnections: Reconnections;
   readonly registrations: Registrations;
 }
 

@@ -1,7 +1,4 @@
-import type { BaseLayer } from '../base/layer.ts';
-import type { ClusterLayer } from '../cluster/layer.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
-import type { TransportLayer } from '../transport/layer.ts';
 import { FlowProbes } from './flow-probes.ts';
 import { FlowSearch } from './flow-search.ts';
 import { NatKeepAlive } from './nat-keep-alive.ts';
@@ -12,39 +9,23 @@ import { RegistrationRoom } from './registration-room.ts';
 import { Registrations } from './registrations.ts';
 
 /** Registered phones: their bindings, and the way to each. */
-export interface PhonesLayer {
-  readonly finder: Phones;
+export interface PhonesLayer extends TransactionsLayer {
+  readonly phones: Phones;
   readonly flowProbes: FlowProbes;
   readonly flowSearch: FlowSearch;
   readonly refreshes: Refreshes;
   readonly registrations: Registrations;
-  readonly room: RegistrationRoom;
+  readonly registrationRoom: RegistrationRoom;
 }
 
-interface Below {
-  readonly base: BaseLayer;
-  readonly transport: TransportLayer;
-  readonly cluster: ClusterLayer;
-  readonly transactions: TransactionsLayer;
-}
-
-export function newPhonesLayer({ base, transport, cluster, transactions }: Below): PhonesLayer {
-  const { config, live, memory, runtime, sites } = base;
-  const { connections, listeners } = transport;
-  const { inbox, mesh, peers, reconnections, records, shards } = cluster;
-  const registrations = new Registrations(runtime, { mesh, peers, records }, config.replication.factor);
-  const pings = new PhonePings(runtime, { listeners, transactions: transactions.table });
-  const flowProbes = new FlowProbes(runtime, { listeners, mesh, pings, reconnections, registrations, sites });
-  const flowSearch = new FlowSearch({ flowProbes, mesh, peers, reconnections, registrations });
-  const keepAlive = new NatKeepAlive(runtime, {
-    config,
-    flowProbes,
-    mesh,
-    peers,
-    pings,
-    registrations,
-    sites,
-  });
+export function newPhonesLayer(below: TransactionsLayer): PhonesLayer {
+  const { config, inbox, live, memory, runtime } = below;
+  const registrations = new Registrations(runtime, below, config.replication.factor);
+  const pings = new PhonePings(runtime, below);
+  const flowProbes = new FlowProbes(runtime, { ...below, pings, registrations });
+  const parts = { ...below, flowProbes, registrations };
+  const flowSearch = new FlowSearch(parts);
+  const keepAlive = new NatKeepAlive(runtime, { ...parts, pings });
   live.onChange(['replication'], ({ replication }) => {
     registrations.copies = replication.factor;
   });
@@ -58,11 +39,10 @@ export function newPhonesLayer({ base, transport, cluster, transactions }: Below
     pings.openNat(contact, flow);
   });
   return {
-    finder: new Phones(runtime, { connections, keepAlive, mesh, registrations, shards }),
-    flowProbes,
+    ...parts,
     flowSearch,
-    refreshes: new Refreshes(runtime, { mesh, registrations }),
-    registrations,
-    room: new RegistrationRoom(config, registrations, memory),
+    phones: new Phones(runtime, { ...parts, keepAlive }),
+    refreshes: new Refreshes(runtime, parts),
+    registrationRoom: new RegistrationRoom(config, registrations, memory),
   };
 }

@@ -1,10 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
 import type { FlowProbes } from './flow-probes.ts';
 import type { PhonePings } from './phone-pings.ts';
@@ -24,14 +21,10 @@ const ADJUSTED_PER_STEP = 1_000;
 const MAX_MISSES = 2;
 
 /** Dependencies of `NatKeepAlive`. */
-export interface NatKeepAliveParts {
-  readonly config: Pick<ProxyConfig, 'registrations'>;
+export interface NatKeepAliveParts extends TransactionsLayer {
   readonly flowProbes: FlowProbes;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
   readonly pings: PhonePings;
   readonly registrations: Registrations;
-  readonly sites: Sites;
 }
 
 /** A phone behind NAT. */

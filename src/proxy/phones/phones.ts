@@ -1,9 +1,7 @@
 import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
-import type { SipConnections } from '../transport/sockets.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
 import { decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
 import type { Registrations } from './registrations.ts';
@@ -23,12 +21,9 @@ export type PhoneLocation =
   | { kind: 'unregistered' };
 
 /** Dependencies of `Phones`. */
-export interface PhoneParts {
-  readonly connections: SipConnections;
+export interface PhoneParts extends TransactionsLayer {
   readonly keepAlive: NatKeepAlive;
-  readonly mesh: MeshView;
   readonly registrations: Registrations;
-  readonly shards: ShardTable;
 }
 
 /** Finds the flow over which a registered phone is reached: the pod that has it sends the requests (RFC 5626 §5.3). */

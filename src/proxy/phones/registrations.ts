@@ -3,7 +3,8 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
-import type { RecordKind, RecordKinds } from '../cluster/record-kinds.ts';
+import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { TransactionsLayer } from '../transactions/layer.ts';
 import { decodeBinding, encodeBinding, withShiftedTimes, type Binding, type NewBinding } from './binding.ts';
 import { bindingBytes } from './binding-bytes.ts';
 import { BindingIndex } from './binding-index.ts';
@@ -15,13 +16,6 @@ const KEY_PREFIX = 'phone:';
 const EXPIRY_MS = 5_000;
 /** More at once would delay calls. */
 const COPIES_PER_SWEEP = 2_000;
-
-/** Dependencies of `Registrations`. */
-export interface RegistrationParts {
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly records: RecordKinds;
-}
 
 /** Told of each binding that is stored; `binding` is undefined if it has ended, or left with its shard. */
 type BindingListener = (id: string, binding: Binding | undefined) => void;
@@ -43,7 +37,7 @@ export class Registrations implements RecordKind {
   #bytes = 0;
   #bytesWithCopy = 0;
 
-  constructor(runtime: Runtime, { mesh, peers, records }: RegistrationParts, copies: number) {
+  constructor(runtime: Runtime, { mesh, peers, records }: TransactionsLayer, copies: number) {
     this.copies = copies;
     this.#runtime = runtime;
     this.#mesh = mesh;

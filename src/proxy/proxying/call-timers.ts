@@ -2,22 +2,12 @@ import { isBusy } from '../../dialog/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../dialog/session-timer.ts';
 import { isExpired } from '../../dialog/subscription.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { formatReason } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
-import type { CallCloser, EndCause } from '../calls/call-closer.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { CutOffCalls } from '../calls/cut-off-calls.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
+import type { EndCause } from '../calls/call-closer.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Replacements } from '../replacement/replacements.ts';
-import type { NextHops } from '../routes/next-hop.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { PhoneLegs } from './phone-legs.ts';
@@ -45,20 +35,8 @@ const KEEP_ALIVE: Ending = {
 };
 
 /** Dependencies of `CallTimers`. */
-export interface CallTimerParts {
-  readonly config: Pick<ProxyConfig, 'calls'>;
-  readonly calls: CallTable;
-  readonly closer: CallCloser;
-  readonly cutOff: CutOffCalls;
-  readonly gateways: Gateways;
-  readonly mesh: MeshView;
-  readonly nextHops: NextHops;
+export interface CallTimerParts extends AskingLayer {
   readonly phoneLegs: PhoneLegs;
-  readonly reconnections: Reconnections;
-  readonly rehoming: Rehoming;
-  readonly replacements: Replacements;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
 }
 
 /**

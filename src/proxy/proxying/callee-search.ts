@@ -5,21 +5,17 @@ import { MAX_PHRASE } from '../../dialog/final-response.ts';
 import { forwardInvite } from '../../dialog/forward-request.ts';
 import type { Hop } from '../../dialog/hop.ts';
 import { flat, H, type SipMessage } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
-import type { RingingCopies } from '../calls/ringing-copies.ts';
-import type { Credentials } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
-import type { BalanceTurns } from '../servers/balance-turns.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientRequest } from '../transactions/transactions.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { SipConnections } from '../transport/sockets.ts';
 import {
   CANCELLED,
   CREDENTIALS_REJECTED,
@@ -29,21 +25,9 @@ import {
 } from './call-failures.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import type { Forks } from '../calls/forks.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import { InviteAttempt, type AttemptParts } from './invite-attempt.ts';
+import { InviteAttempt } from './invite-attempt.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { SearchNotes } from './search-notes.ts';
-
-/** Dependencies of `CalleeSearch`. */
-export interface CalleeSearchParts extends AttemptParts {
-  readonly calls: CallTable;
-  readonly connections: SipConnections;
-  readonly credentials: Credentials;
-  readonly gateways: Gateways;
-  readonly listeners: Listeners;
-  readonly ringing: RingingCopies;
-  readonly turns: BalanceTurns;
-}
 
 /** The caller's side of a new call, which is told how the search goes. */
 export interface SearchUser {
@@ -71,14 +55,14 @@ export interface SearchStart {
 /** Sends the INVITE of a new call to one address after the other, and answers their challenges, until one takes or refuses it. */
 export class CalleeSearch {
   readonly #runtime: Runtime;
-  readonly #parts: CalleeSearchParts;
+  readonly #parts: AskingLayer;
   readonly #start: SearchStart;
   readonly #notes: SearchNotes;
   #current: InviteAttempt | undefined;
   #invitesSent = 0;
   #lastFailure = '';
 
-  constructor(runtime: Runtime, parts: CalleeSearchParts, start: SearchStart) {
+  constructor(runtime: Runtime, parts: AskingLayer, start: SearchStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;

@@ -1,26 +1,10 @@
 import { clientKey, type SipMessage } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { CutOffCalls } from '../calls/cut-off-calls.ts';
-import type { RequestClaims, RequestClaim } from '../calls/request-claims.ts';
-import type { RingingCopies } from '../calls/ringing-copies.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
+import type { RequestClaim } from '../calls/request-claims.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Wire } from '../transport/wire.ts';
 import { InviteContest } from './invite-contest.ts';
-
-/** Dependencies of `ExclusiveInvite`. */
-export interface ExclusiveInviteParts {
-  readonly claims: RequestClaims;
-  readonly cutOff: CutOffCalls;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly ringing: RingingCopies;
-  readonly sites: Sites;
-  readonly wire: Wire;
-}
 
 /** The INVITE, its call, and what ends that call without a trace because another pod goes on with it. */
 export interface ExclusiveStart {
@@ -32,13 +16,13 @@ export interface ExclusiveStart {
 /** Keeps one INVITE from becoming two calls: after a stall, each step that an endpoint would notice waits until no other pod has it. */
 export class ExclusiveInvite {
   readonly #runtime: Runtime;
-  readonly #parts: ExclusiveInviteParts;
+  readonly #parts: AskingLayer;
   readonly #start: ExclusiveStart;
   #contest: InviteContest | undefined;
   /** The pod that goes on with the INVITE instead of this one. */
   #winner: string | undefined;
 
-  constructor(runtime: Runtime, parts: ExclusiveInviteParts, start: ExclusiveStart) {
+  constructor(runtime: Runtime, parts: AskingLayer, start: ExclusiveStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;

@@ -8,44 +8,24 @@ import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import { connectionOf } from '../calls/absent-endpoints.ts';
 import type { Call, WaitingRequest } from '../calls/call.ts';
 import type { EndCause } from '../calls/call-closer.ts';
 import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
-import { withHeader, type ReplacedCalls } from '../calls/replaced-calls.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import { withHeader } from '../calls/replaced-calls.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import { statusOfWait } from '../replacement/former-legs.ts';
-import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import type { SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
-import type { NextHops } from '../routes/next-hop.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { acceptsInvite } from '../transactions/responses.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
 import { repeatAnswer } from './repeated-answer.ts';
 import { saveChanges, mustNotRepeat } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
-import { judgeUnknown, type UnknownDialogParts } from './unknown-dialog.ts';
-
-/** Dependencies of `InDialogExchange`. */
-export interface ExchangeParts extends UndeliveredByeParts, UnknownDialogParts {
-  readonly credentials: Credentials;
-  readonly gateways: Gateways;
-  readonly listeners: Listeners;
-  readonly media: MediaSessions;
-  readonly nextHops: NextHops;
-  readonly replaced: ReplacedCalls;
-  readonly replicator: Replicator;
-  readonly sites: Sites;
-  readonly transactions: Transactions;
-}
+import { judgeUnknown } from './unknown-dialog.ts';
 
 /** A request inside a dialog that may pass. */
 export interface ExchangeStart {
@@ -69,7 +49,7 @@ const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an
 /** One request inside a dialog and its responses: a server transaction on one leg, and a client transaction on the other. */
 export class InDialogExchange implements WaitingRequest {
   readonly #runtime: Runtime;
-  readonly #parts: ExchangeParts;
+  readonly #parts: UndeliveredByeParts;
   readonly #start: ExchangeStart;
   readonly #logIn: LogIn;
   /** The Refer-To for the other endpoint, if it differs. */
@@ -81,7 +61,7 @@ export class InDialogExchange implements WaitingRequest {
   #wasHeld = false;
   #isInterrupted = false;
 
-  constructor(runtime: Runtime, parts: ExchangeParts, start: ExchangeStart) {
+  constructor(runtime: Runtime, parts: UndeliveredByeParts, start: ExchangeStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;

@@ -7,21 +7,17 @@ import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { Consents } from '../replacement/consents.ts';
-import type { FormerLegs } from '../replacement/former-legs.ts';
 import { requestHash } from '../transactions/request-hash.ts';
-import { sourceOf, type Flow, type Send } from '../transport/flow.ts';
-import { type ExchangeParts, type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
+import { sourceOf, type Flow } from '../transport/flow.ts';
+import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import { saveChanges } from './save-changes.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
+import type { UndeliveredByeParts } from './undelivered-bye.ts';
 
 /** Dependencies of `InDialogRequests`. */
-export interface InDialogParts extends ExchangeParts {
-  readonly consents: Consents;
-  readonly formerLegs: FormerLegs;
+export interface InDialogParts extends UndeliveredByeParts {
   readonly reconnected: ReconnectedCallers;
-  readonly send: Send;
 }
 
 /** Takes the requests inside dialogs: refuses those that may not pass, passes on each ACK, and starts an exchange for any other. */

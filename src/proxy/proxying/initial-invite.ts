@@ -6,45 +6,28 @@ import type { LegHop } from '../../dialog/hop.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { H, sdpOf, type SipMessage } from '../../sip/index.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
-import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Consents } from '../replacement/consents.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
-import {
-  CalleeSearch,
-  countWithTarget,
-  isHungUp,
-  type CalleeSearchParts,
-  type SearchUser,
-} from './callee-search.ts';
-import { type ExclusiveInviteParts, ExclusiveInvite } from './exclusive-invite.ts';
+import { CalleeSearch, countWithTarget, isHungUp, type SearchUser } from './callee-search.ts';
+import { ExclusiveInvite } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
 import { LateAnswers } from './late-answers.ts';
-import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
+import { newRecord, type NewCall } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 import { repeatAnswer } from './repeated-answer.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { RETRY_AFTER, type Responder } from './responder.ts';
 
 /** Dependencies of `InitialInvite`. */
-export interface InitialInviteParts extends CalleeSearchParts, ExclusiveInviteParts, NewRecordParts {
-  readonly cdrs: CdrWriter;
-  readonly consents: Consents;
-  readonly limitReports: LimitReports;
-  readonly media: MediaSessions;
+export interface InitialInviteParts extends AskingLayer {
   readonly reconnected: ReconnectedCallers;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
   readonly responder: Responder;
 }
 

@@ -6,28 +6,18 @@ import { forwardResponse } from '../../dialog/forward-response.ts';
 import { confirmSubscription, newSubscription } from '../../dialog/subscription.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import type { SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import { newRecord, type NewCall, type NewRecordParts } from './new-call.ts';
+import { newRecord, type NewCall } from './new-call.ts';
 import type { Responder } from './responder.ts';
 
 /** Dependencies of `InitialSubscribe`. */
-export interface InitialSubscribeParts extends NewRecordParts {
-  readonly calls: CallTable;
-  readonly closer: CallCloser;
-  readonly credentials: Credentials;
-  readonly listeners: Listeners;
-  readonly replicator: Replicator;
+export interface InitialSubscribeParts extends AskingLayer {
   readonly responder: Responder;
-  readonly transactions: Transactions;
 }
 
 /**

@@ -2,13 +2,11 @@ import { startCall } from '../../dialog/call-start.ts';
 import type { LegHop } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { SECRET_DIGITS } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { RandomSource, Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { legAt } from '../transport/flow.ts';
-import type { KnownTargets } from '../transport/known-targets.ts';
 import type { RequestTargets } from './request-targets.ts';
 
 /** How a call or subscription starts, besides its request. */
@@ -34,14 +32,6 @@ type RecordStart = Pick<NewCall, 'epoch' | 'id' | 'isResumed' | 'shard'> & {
   targets: Pick<RequestTargets, 'current'>;
 };
 
-/** Dependencies of `newRecord`. */
-export interface NewRecordParts {
-  readonly config: Pick<ProxyConfig, 'topologyHiding'>;
-  readonly gateways: Gateways;
-  readonly knownTargets: KnownTargets;
-  readonly mesh: MeshView;
-}
-
 /** A Call-ID and a From tag for a target that must not see those of the sender. */
 export function newMask(random: RandomSource): { callId: string; tag: string } {
   return { callId: random.hex(32), tag: random.hex(16) };
@@ -50,7 +40,7 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, gateways, knownTargets, mesh }: NewRecordParts,
+  { config, gateways, knownTargets, mesh }: AskingLayer,
   { flow, request }: ServerHandle,
   { epoch, id, shard, targets, isResumed }: RecordStart,
 ): DialogRecord {

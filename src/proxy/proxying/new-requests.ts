@@ -1,6 +1,7 @@
 import type { LegHop } from '../../dialog/hop.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
 import type { CallRoom } from '../admission/call-room.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { WaitingCopy } from '../calls/waiting-copies.ts';
@@ -14,8 +15,8 @@ import { ContactTranslation } from './contact-translation.ts';
 import { InitialInvite, type InitialInviteParts } from './initial-invite.ts';
 import { InitialSubscribe, type InitialSubscribeParts } from './initial-subscribe.ts';
 import { epochOf, newMask, newRecord, type NewCall } from './new-call.ts';
-import { RegisterTranslation, type RegisterParts } from './register-translation.ts';
-import { RequestTargets, type RequestTargetParts } from './request-targets.ts';
+import { RegisterTranslation } from './register-translation.ts';
+import { RequestTargets } from './request-targets.ts';
 import { StandaloneRequest } from './standalone-request.ts';
 import type { TargetChoices } from './target-choices.ts';
 
@@ -41,8 +42,8 @@ type Entry = Pick<NewCall, 'isLate' | 'isResumed' | 'left'>;
 /** Dependencies of `NewRequests`. */
 export type NewRequestParts = InitialInviteParts &
   InitialSubscribeParts &
-  RegisterParts &
-  RequestTargetParts & {
+  AskingLayer &
+  AskingLayer & {
     readonly choices: TargetChoices;
     readonly destinations: Destinations;
     readonly placement: NewCallPlacement;

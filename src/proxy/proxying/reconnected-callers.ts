@@ -1,31 +1,19 @@
 import { findOpen } from '../../dialog/open-request.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import { keyOf, type Reconnections } from '../cluster/reconnections.ts';
-import type { RouteTable } from '../routes/routes.ts';
+import { keyOf } from '../cluster/reconnections.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, legAt } from '../transport/flow.ts';
 
 const CHECK_INTERVAL_MS = 250;
 
-/** Dependencies of `ReconnectedCallers`. */
-export interface ReconnectedCallerParts {
-  readonly mesh: Pick<MeshView, 'pod'>;
-  readonly reconnections: Reconnections;
-  readonly routes: RouteTable;
-  readonly transactions: Transactions;
-  readonly wheel: TimingWheel;
-}
-
 /** Gives a phone the responses to its INVITE after it has registered again over another flow. */
 export class ReconnectedCallers {
-  readonly #parts: ReconnectedCallerParts;
+  readonly #parts: AskingLayer;
 
-  constructor(parts: ReconnectedCallerParts) {
+  constructor(parts: AskingLayer) {
     this.#parts = parts;
   }
 

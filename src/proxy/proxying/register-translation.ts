@@ -1,7 +1,6 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter, type Hop } from '../../dialog/hop.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   flat,
   H,
@@ -14,11 +13,10 @@ import {
   type MessageEdit,
   type SipMessage,
 } from '../../sip/index.ts';
-import type { TokenKeys } from '../base/keys.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
 import { localFlow } from '../cluster/peers.ts';
-import { applyAccepted, type AcceptedContactParts } from '../phones/accepted-contacts.ts';
+import { applyAccepted } from '../phones/accepted-contacts.ts';
 import { isBehindNat } from '../phones/behind-nat.ts';
 import { accountOf, GRACE_MS, loginOf, type AcceptedRegister, type NewBinding } from '../phones/binding.ts';
 import { isFirstHop, namesFlow, setFlowTimer } from '../phones/outbound.ts';
@@ -32,19 +30,10 @@ import {
 import { grantOf, shownContacts, type Grant } from '../phones/shown-contacts.ts';
 import { tokenContact } from '../phones/token-contact.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import type { Translation } from './standalone-request.ts';
 
 /** Longest response that is kept to answer refreshes. */
 const MAX_RESPONSE = 2_000;
-
-/** Dependencies of `RegisterTranslation`. */
-export interface RegisterParts extends AcceptedContactParts {
-  readonly config: Pick<ProxyConfig, 'registrations'>;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly tokens: TokenKeys;
-}
 
 /** A Contact of the REGISTER, and the token of its binding; '' if it removes one that has none. */
 type NamedContact = RegisteredContact & { readonly id: string };
@@ -56,7 +45,7 @@ type NamedContact = RegisteredContact & { readonly id: string };
 export class RegisterTranslation implements Translation {
   isRefused = false;
   readonly #runtime: Runtime;
-  readonly #parts: RegisterParts;
+  readonly #parts: AskingLayer;
   readonly #server: ServerHandle;
   readonly #shard: string;
   readonly #media: string;
@@ -69,7 +58,7 @@ export class RegisterTranslation implements Translation {
   /** `newId` makes the token of a phone that has none. */
   constructor(
     runtime: Runtime,
-    parts: RegisterParts,
+    parts: AskingLayer,
     server: ServerHandle,
     { media, newId, shard }: { media: string; newId: () => string; shard: string },
   ) {

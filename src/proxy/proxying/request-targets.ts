@@ -3,24 +3,15 @@ import type { PeerAddress } from '../../dialog/record.ts';
 import { relayedStatus } from '../../dialog/unavailable.ts';
 import { listsStatus } from '../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
-import type { Challenges } from '../routes/challenges.ts';
 import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
-import { mayFollow, Redirects, type RedirectParts } from './redirects.ts';
+import { mayFollow, Redirects } from './redirects.ts';
 import { afterChallenge, serverOf } from './resumed-search.ts';
-
-/** Dependencies of `RequestTargets`. */
-export interface RequestTargetParts extends RedirectParts {
-  readonly callLimits: CallLimits;
-  readonly challenges: Challenges;
-  readonly limitReports: LimitReports;
-}
 
 /** A destination, and the route to its target; a phone or the endpoint of a call has none. */
 interface Stop {
@@ -37,7 +28,7 @@ type TurnCause = 'failed' | 'full';
  * that answers a challenge goes on where the one without credentials has stopped.
  */
 export class RequestTargets {
-  readonly #parts: RequestTargetParts;
+  readonly #parts: AskingLayer;
   readonly #request: SipMessage;
   readonly #flow: Flow;
   readonly #down: Stop[] = [];
@@ -57,7 +48,7 @@ export class RequestTargets {
   #hasRung = false;
 
   constructor(
-    parts: RequestTargetParts,
+    parts: AskingLayer,
     { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
     { addressee, destination }: { addressee: Addressee; destination: Destination },
     nowMs: () => number,

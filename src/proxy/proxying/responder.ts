@@ -1,13 +1,12 @@
 import { ALLOW } from '../../dialog/allow.ts';
 import { buildResponse, H, reasonPhrase, type HeaderLine, type SipMessage } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Decisions } from '../base/decisions.ts';
 import { REFUSAL_RULES, type RefusalRule } from '../base/refusal-rules.ts';
 import type { RandomSource } from '../base/runtime.ts';
-import type { RefusedCalls } from '../calls/cdr/refused-calls.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { Flow, Send } from '../transport/flow.ts';
+import type { Flow } from '../transport/flow.ts';
 
 /** Tells a caller after how many seconds it may try again, if there is no room for its call now. */
 export const RETRY_AFTER: HeaderLine = [H.RetryAfter, '5'];
@@ -27,12 +26,9 @@ export interface Answer {
 }
 
 /** Dependencies of `Responder`. */
-export interface ResponderParts {
+export interface ResponderParts extends AskingLayer {
   readonly decisions: Decisions;
   readonly random: RandomSource;
-  readonly refusedCalls: RefusedCalls;
-  readonly send: Send;
-  readonly transactions: Transactions;
 }
 
 /** Answers requests with responses of the pod's own. */

@@ -1,24 +1,18 @@
 import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
-import type { CallLimits } from '../admission/call-limits.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { RequestClaims } from '../calls/request-claims.ts';
 import type { WaitingCopy } from '../calls/waiting-copies.ts';
 import type { Route } from '../routes/routes.ts';
-import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
+import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import type { Responder, Answer } from './responder.ts';
 
 /** How long a choice may take, in ms: more than a hook and a redirect server together, and less than the transaction of the sender. */
 export const CHOICE_LIMIT_MS: number = 2.5 * MAX_SERVICE_TIMEOUT_MS;
 
 /** Dependencies of `TargetChoices`. */
-export interface TargetChoiceParts {
-  readonly callLimits: CallLimits;
-  readonly chooser: TargetChooser;
-  readonly claims: RequestClaims;
+export interface TargetChoiceParts extends AskingLayer {
   readonly responder: Responder;
-  readonly transactions: Transactions;
 }
 
 /** A request whose targets are to be chosen. */

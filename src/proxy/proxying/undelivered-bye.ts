@@ -1,24 +1,13 @@
 import { endsCall } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { flat, H } from '../../sip/index.ts';
-import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
-import type { CutOffCalls } from '../calls/cut-off-calls.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Responder } from './responder.ts';
 
 /** Dependencies of `beginHangUp` and `finishUndelivered`. */
-export interface UndeliveredByeParts {
-  readonly absent: AbsentEndpoints;
-  readonly closer: CallCloser;
-  readonly cutOff: CutOffCalls;
-  readonly otherSites: OtherSites;
-  readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
+export interface UndeliveredByeParts extends AskingLayer {
   readonly responder: Responder;
 }
 

@@ -1,20 +1,11 @@
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
-import type { LateByes } from '../calls/late-byes.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Replacements } from '../replacement/replacements.ts';
 import { makesOffer } from './refused-request.ts';
 
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */
 const NEED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'INFO', 'MESSAGE', 'REFER']);
-
-/** Dependencies of `judgeUnknown`. */
-export interface UnknownDialogParts {
-  readonly lateByes: LateByes;
-  readonly mesh: MeshView;
-  readonly replacements: Replacements;
-}
 
 /** A 481 to a relayed request of leg `from`. */
 export interface UnknownDialog {
@@ -28,7 +19,7 @@ export interface UnknownDialog {
  * at another server. The BYE that explains the 481 may still be on its way.
  */
 export function judgeUnknown(
-  parts: UnknownDialogParts,
+  parts: AskingLayer,
   { call, from, response }: UnknownDialog,
   done: (isPassedOn: boolean) => void,
 ): void {
@@ -45,11 +36,7 @@ export function judgeUnknown(
 }
 
 /** Another pod that acts for the call may have replaced the server already. */
-function goesOnElsewhere(
-  { mesh, replacements }: UnknownDialogParts,
-  call: Call,
-  { callId }: SipMessage,
-): boolean {
+function goesOnElsewhere({ mesh, replacements }: AskingLayer, call: Call, { callId }: SipMessage): boolean {
   const { phase, record } = call;
   if (phase.name === 'ended' || record.hangUp) return false;
   if (callId !== record.legs[1].callId || !mesh.mayAct(record.shard)) return true;

@@ -4,27 +4,16 @@ import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { asOffer } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import type { CaptureLayer } from '../capture/layer.ts';
 import { relayOf, type RelayAddress } from '../media/relay-address.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
-import type { MediaRelays } from '../media/relays.ts';
 import { LostSessions } from './lost-sessions.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
 import type { Rehoming } from './rehoming.ts';
 
 /** Dependencies of `MediaMoves`. */
-export interface MediaMoveParts {
-  readonly calls: CallTable;
-  readonly media: MediaSessions;
-  readonly mesh: MeshView;
-  readonly otherSites: OtherSites;
+export interface MediaMoveParts extends CaptureLayer {
   readonly rehoming: Rehoming;
-  readonly relays: MediaRelays;
-  readonly replicator: Replicator;
 }
 
 /**

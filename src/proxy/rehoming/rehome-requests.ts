@@ -3,26 +3,11 @@ import type { LegIndex } from '../../dialog/record.ts';
 import { bringsOffer, type RehomeEffect, type RehomeEvent, type RehomeJob } from '../../rehoming/index.ts';
 import { H, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
-import type { LateByes } from '../calls/late-byes.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
+import type { CaptureLayer } from '../capture/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import { ReachedPeers } from './reached-peers.ts';
 import type { SiteHolds } from './site-holds.ts';
-
-/** Dependencies of `RehomeRequests`. */
-export interface RehomeRequestParts {
-  readonly absent: AbsentEndpoints;
-  readonly gateways: Gateways;
-  readonly lateByes: LateByes;
-  readonly media: MediaSessions;
-  readonly mesh: MeshView;
-  readonly requests: OwnRequests;
-}
 
 /** A callee does not respond, or no longer knows its call. Returns whether the call gets another one. */
 export type Rescue = (call: Call, cause: 'silent' | 'restarted') => boolean;
@@ -40,11 +25,11 @@ export interface RehomeJobs {
 /** Sends the requests that re-home calls, and tells their jobs of each response or silence. */
 export class RehomeRequests {
   readonly #runtime: Runtime;
-  readonly #parts: RehomeRequestParts;
+  readonly #parts: CaptureLayer;
   readonly #jobs: RehomeJobs;
   readonly #peers = new ReachedPeers();
 
-  constructor(runtime: Runtime, parts: RehomeRequestParts, jobs: RehomeJobs) {
+  constructor(runtime: Runtime, parts: CaptureLayer, jobs: RehomeJobs) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#jobs = jobs;

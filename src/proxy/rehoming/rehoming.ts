@@ -16,40 +16,15 @@ import {
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { type SipMessage, formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
-import type { CutOffCalls } from '../calls/cut-off-calls.ts';
-import type { LateByes } from '../calls/late-byes.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Backlog } from '../transport/backlog.ts';
-import { flowTo, type Send } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
+import type { CaptureLayer } from '../capture/layer.ts';
+import { flowTo } from '../transport/flow.ts';
 import { JobAlarms, RETRY_MS } from './job-alarms.ts';
 import { noteLeg } from './leg-notes.ts';
 import { PaceTimer } from './pace-timer.ts';
 import type { RehomeObserver } from './rehome-observer.ts';
 import { RehomeRequests, type Rescue } from './rehome-requests.ts';
-import { SiteHolds, type SiteHoldParts } from './site-holds.ts';
-
-/** Dependencies of `Rehoming`. */
-export interface RehomingParts extends SiteHoldParts {
-  readonly absent: AbsentEndpoints;
-  readonly backlog: Backlog;
-  readonly config: Pick<ProxyConfig, 'rehoming' | 'sip'>;
-  readonly closer: CallCloser;
-  readonly cutOff: CutOffCalls;
-  readonly gateways: Gateways;
-  readonly lateByes: LateByes;
-  readonly listeners: Listeners;
-  readonly media: MediaSessions;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-  readonly send: Send;
-}
+import { SiteHolds } from './site-holds.ts';
 
 /** The re-homing of one call. */
 interface Work {
@@ -69,7 +44,7 @@ export class Rehoming {
   readonly holds: SiteHolds;
   readonly #alarms: JobAlarms;
   readonly #runtime: Runtime;
-  readonly #parts: RehomingParts;
+  readonly #parts: CaptureLayer;
   readonly #pacing: Pacing;
   readonly #paceTimer: PaceTimer;
   readonly #work = new Map<Call, Work>();
@@ -78,7 +53,7 @@ export class Rehoming {
   #pace: PacingPolicy;
   #rescue: Rescue = () => false;
 
-  constructor(runtime: Runtime, parts: RehomingParts) {
+  constructor(runtime: Runtime, parts: CaptureLayer) {
     const { rehoming, sip } = parts.config;
     this.#runtime = runtime;
     this.#parts = parts;

@@ -1,28 +1,17 @@
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 import type { RehomeJob } from '../../rehoming/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import type { Call } from '../calls/call.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { SiteOutages } from '../cluster/site-outages.ts';
-
-/** Dependencies of `SiteHolds`. */
-export interface SiteHoldParts {
-  readonly calls: CallTable;
-  readonly mesh: MeshView;
-  readonly outages: SiteOutages;
-  readonly sites: Sites;
-}
+import type { CaptureLayer } from '../capture/layer.ts';
 
 /** Decides which endpoints are left alone, because a site that is only cut off may still carry their call (protocol §11). */
 export class SiteHolds {
   readonly #runtime: Runtime;
-  readonly #parts: SiteHoldParts;
+  readonly #parts: CaptureLayer;
   /** The calls of which neither endpoint gets anything. */
   readonly #calls = new Set<Call>();
 
-  constructor(runtime: Runtime, parts: SiteHoldParts) {
+  constructor(runtime: Runtime, parts: CaptureLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

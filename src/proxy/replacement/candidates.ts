@@ -3,29 +3,16 @@ import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { ReplacementCause } from '../../dialog/record.ts';
 import { uriAtNewServer } from '../../replacement/request-uri.ts';
 import type { Call } from '../calls/call.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
 import { isShared } from '../routes/balance-key.ts';
-import type { Balancer } from '../routes/balancer.ts';
-import type { RouteTable } from '../routes/routes.ts';
 import type { Server } from '../routes/server.ts';
-import type { RoutedServer, Targets } from '../routes/targets.ts';
-import type { PausedServers } from '../transactions/paused-servers.ts';
-
-/** Dependencies of `Candidates`. */
-export interface CandidateParts {
-  readonly balancer: Balancer;
-  readonly monotonicMs: () => number;
-  readonly otherSites: OtherSites;
-  readonly paused: PausedServers;
-  readonly routes: RouteTable;
-  readonly targets: Targets;
-}
+import type { RoutedServer } from '../routes/targets.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 
 /** The servers that a call may go on at. */
 export class Candidates {
-  readonly #parts: CandidateParts;
+  readonly #parts: ServersLayer;
 
-  constructor(parts: CandidateParts) {
+  constructor(parts: ServersLayer) {
     this.#parts = parts;
   }
 

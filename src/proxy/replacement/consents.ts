@@ -8,19 +8,14 @@ import {
 } from '../../replacement/consent.ts';
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 
 /** Dependencies of `Consents`. */
-export interface ConsentParts {
-  readonly mesh: MeshView;
+export interface ConsentParts extends ServersLayer {
   readonly notes: ReplacementNotes;
-  readonly replicator: Replicator;
-  readonly sites: Sites;
 }
 
 /** Stores what servers say in `X-Rehome-State`, and what else a later replacement needs of the start of a call. */

@@ -1,12 +1,9 @@
 import { obstacleTo } from '../../replacement/policy.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { ServerCalls } from '../calls/server-calls.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
 import type { Server } from '../routes/server.ts';
-import type { Servers } from '../routes/servers.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 import type { Candidates } from './candidates.ts';
 import { policyOf } from './policy-of.ts';
 import type { ReplacementResult, Replacements } from './replacements.ts';
@@ -17,13 +14,9 @@ const ROUND_MS = 250;
 const PAUSE_MS = 30_000;
 
 /** Dependencies of `DrainingCalls`. */
-export interface DrainingCallParts {
+export interface DrainingCallParts extends ServersLayer {
   readonly candidates: Candidates;
-  readonly otherSites: OtherSites;
   readonly replacements: Replacements;
-  readonly serverCalls: ServerCalls;
-  readonly servers: Servers;
-  readonly sites: Sites;
 }
 
 /** Has the calls of draining servers replaced, and of those in a drained site, if `whenServerDrains` says so. */

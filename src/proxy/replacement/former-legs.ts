@@ -1,29 +1,19 @@
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import { forgetLeg, formerLegOf, formerLegsOf } from '../../replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { ByeOptions, OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
+import type { ByeOptions } from '../calls/own-requests.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 
 /** Tells a server that the caller has not hung up (RFC 3326). */
 const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continues at another server' });
 
-/** Dependencies of `FormerLegs`. */
-export interface FormerLegParts {
-  readonly otherSites: OtherSites;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-  readonly sites: Sites;
-}
-
 /** The dialogs with servers that calls no longer use. Each stays in its record until its BYE is over, so that a new owner repeats that. */
 export class FormerLegs {
-  readonly #parts: FormerLegParts;
+  readonly #parts: ServersLayer;
   readonly #ending = new WeakSet<Leg>();
 
-  constructor(parts: FormerLegParts) {
+  constructor(parts: ServersLayer) {
     this.#parts = parts;
   }
 

@@ -4,14 +4,11 @@ import { FAILURES, obstacleTo, type Failure } from '../../replacement/policy.ts'
 import { isUndisturbed, newSearch, noteLoss } from '../../replacement/search.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Peers } from '../cluster/peers.ts';
 import { REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
-import type { Loss, LostCalls } from '../servers/lost-calls.ts';
+import type { Loss } from '../servers/lost-calls.ts';
 import { flowTo } from '../transport/flow.ts';
 import { policyOf, replacesServers, siteOfCallee } from './policy-of.ts';
 import { ServerSearch, type ServerSearchParts } from './server-search.ts';
@@ -23,10 +20,6 @@ const STEP_MS = 50;
 
 /** Dependencies of `Replacements`. */
 export interface ReplacementParts extends ServerSearchParts, ServerSwitchParts {
-  readonly lostCalls: LostCalls;
-  readonly config: Pick<ProxyConfig, 'targets'>;
-  readonly otherSites: OtherSites;
-  readonly peers: Peers;
   readonly standIn: StandIn;
 }
 

@@ -8,27 +8,13 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
 import { Forks } from '../calls/forks.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Credentials, SentRequest } from '../routes/credentials.ts';
+import type { SentRequest } from '../routes/credentials.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 
 /** Challenges answered for one INVITE: one of a proxy, one of the server, and one for an expired nonce. */
 const MAX_CHALLENGES = 3;
-
-/** Dependencies of `ServerInvite`. */
-export interface ServerInviteParts {
-  readonly credentials: Credentials;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-  readonly transactions: Transactions;
-}
 
 /** Who is called for which call, and who is told how it goes. */
 export interface InviteStart {
@@ -53,7 +39,7 @@ export class ServerInvite {
   /** The server has sent nothing for a while, or no final response. */
   isSilent = false;
   readonly #runtime: Runtime;
-  readonly #parts: ServerInviteParts;
+  readonly #parts: ServersLayer;
   readonly #forks: Forks;
   #outgoing: OutgoingInvite | undefined;
   #silence: SilenceTimer | undefined;
@@ -61,7 +47,7 @@ export class ServerInvite {
   #isAbandoned = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(runtime: Runtime, parts: ServerInviteParts, start: InviteStart) {
+  constructor(runtime: Runtime, parts: ServersLayer, start: InviteStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.start = start;

@@ -15,28 +15,20 @@ import {
 import { noteCalling, type NewServer } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { NewServers, NextRelay, ServerDescriptions } from '../media/new-servers.ts';
+import type { NextRelay, ServerDescriptions } from '../media/new-servers.ts';
 import { relayOf } from '../media/relay-address.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
 import { dependsOnCalls } from '../routes/balance-key.ts';
-import type { BalanceTurns } from '../servers/balance-turns.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 import type { Candidates } from './candidates.ts';
 import type { InvitePacing } from './invite-pacing.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
-import { ServerInvite, type ServerInviteParts } from './server-invite.ts';
+import { ServerInvite } from './server-invite.ts';
 
 /** Dependencies of `ServerSearch`. */
-export interface ServerSearchParts extends ServerInviteParts {
+export interface ServerSearchParts extends ServersLayer {
   readonly candidates: Candidates;
-  readonly media: MediaSessions;
-  readonly mediaMoves: MediaMoves;
-  readonly newServers: NewServers;
   readonly notes: ReplacementNotes;
   readonly pacing: InvitePacing;
-  readonly rehoming: Rehoming;
-  readonly turns: BalanceTurns;
 }
 
 /** The call that needs a server, and who is told the result. */

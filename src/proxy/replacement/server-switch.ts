@@ -10,29 +10,14 @@ import {
 } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { ServerCalls } from '../calls/server-calls.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
 import { relayOf } from '../media/relay-address.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 import type { FormerLegs } from './former-legs.ts';
 
 /** Dependencies of `ServerSwitch`. */
-export interface ServerSwitchParts {
-  readonly calls: CallTable;
+export interface ServerSwitchParts extends ServersLayer {
   readonly formerLegs: FormerLegs;
-  readonly media: MediaSessions;
-  readonly mediaMoves: MediaMoves;
-  readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-  readonly serverCalls: ServerCalls;
 }
 
 /** The call that changes its server, and who is told the result. */

@@ -1,32 +1,20 @@
 import { takeOwedAcks, type OwedAck } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import { flowTo, type Send } from '../transport/flow.ts';
+import type { ServersLayer } from '../servers/layer.ts';
+import { flowTo } from '../transport/flow.ts';
 
 /** How often an ACK is sent over UDP. The caller may repeat its 2xx to a pod that no longer has the call. */
 const ACKS = 4;
 
-/** Dependencies of `StandIn`. */
-export interface StandInParts {
-  readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
-  readonly send: Send;
-  readonly transactions: Transactions;
-}
-
 /** Finishes the exchanges that lost servers have left open, so that their callers can take another offer. */
 export class StandIn {
   readonly #runtime: Runtime;
-  readonly #parts: StandInParts;
+  readonly #parts: ServersLayer;
   /** When the 2xx of each call was last repeated. */
   readonly #repeatedMs = new WeakMap<Call, number>();
 
-  constructor(runtime: Runtime, parts: StandInParts) {
+  constructor(runtime: Runtime, parts: ServersLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -1,11 +1,9 @@
 import { obstacleTo } from '../../replacement/policy.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { ServerCalls } from '../calls/server-calls.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
 import type { Server } from '../routes/server.ts';
+import type { ServersLayer } from '../servers/layer.ts';
 import type { Candidates } from './candidates.ts';
 import { policyOf, siteOfCallee } from './policy-of.ts';
 import type { ReplacementResult, Replacements } from './replacements.ts';
@@ -18,12 +16,9 @@ const RETRY_ROUNDS = 5;
 const PAUSE_MS = 30_000;
 
 /** Dependencies of `StrandedCalls`. */
-export interface StrandedCallParts {
+export interface StrandedCallParts extends ServersLayer {
   readonly candidates: Candidates;
-  readonly otherSites: OtherSites;
   readonly replacements: Replacements;
-  readonly serverCalls: ServerCalls;
-  readonly sites: Sites;
 }
 
 /**

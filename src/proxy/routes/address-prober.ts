@@ -2,24 +2,15 @@ import type { Hop } from '../../dialog/hop.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { TargetProbe } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import { writeProbe, type CallTraits } from './probe-request.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;
 /** The address asks not to be used (RFC 3261 §21.5.4), or a proxy in front of it got no answer (§21.4.9). */
 const UNAVAILABLE: ReadonlySet<number> = new Set([408, 503]);
-
-/** Dependencies of `AddressProber`. */
-export interface ProberParts {
-  readonly listeners: Listeners;
-  readonly mesh: Pick<MeshView, 'hearsMajority'>;
-  readonly transactions: Transactions;
-}
 
 /** `doubtful`: there was no answer, but the pod itself may have been stalled or cut off. */
 export type ProbeResult = 'answered' | 'silent' | 'doubtful';
@@ -43,7 +34,7 @@ export interface ProbedAddress {
 /** Probes one address with OPTIONS (RFC 3261 §11), one request at a time. */
 export class AddressProber {
   readonly #runtime: Runtime;
-  readonly #parts: ProberParts;
+  readonly #parts: PhonesLayer;
   readonly #user: ProbeUser;
   #probed: ProbedAddress;
   #isUp = true;
@@ -57,7 +48,7 @@ export class AddressProber {
   #count = 0;
   #sentMs = -Infinity;
 
-  constructor(runtime: Runtime, parts: ProberParts, probed: ProbedAddress, user: ProbeUser) {
+  constructor(runtime: Runtime, parts: PhonesLayer, probed: ProbedAddress, user: ProbeUser) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#probed = probed;

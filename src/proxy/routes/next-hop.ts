@@ -7,18 +7,9 @@ import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/reco
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri, uriParam, uriTransport } from '../../sip/index.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
-import type { EndpointNames } from '../transport/dns/endpoint-names.ts';
-import type { TargetHosts } from '../transport/dns/target-hosts.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
-import { usesTransport, type KnownTargets } from '../transport/known-targets.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { NamedSources } from '../transport/named-sources.ts';
-import type { SipConnections } from '../transport/sockets.ts';
+import { usesTransport } from '../transport/known-targets.ts';
 import type { RankReason } from './balancer.ts';
 
 /** Names that never resolve (RFC 2606 §2); phones that do not know their address use them. */
@@ -56,26 +47,11 @@ export interface Destination extends TargetStart {
   replaces?: string;
 }
 
-/** Dependencies of `NextHops`. */
-export interface NextHopParts {
-  readonly addresses: ClusterAddresses;
-  readonly connections: SipConnections;
-  readonly gateways: Gateways;
-  readonly knownTargets: KnownTargets;
-  readonly limitReports: LimitReports;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
-  readonly named: NamedSources;
-  readonly names: EndpointNames;
-  readonly reconnections: Reconnections;
-  readonly targetHosts: TargetHosts;
-}
-
 /** Finds where a request to a leg's endpoint is sent (design §5). */
 export class NextHops {
-  readonly #parts: NextHopParts;
+  readonly #parts: PhonesLayer;
 
-  constructor(parts: NextHopParts) {
+  constructor(parts: PhonesLayer) {
     this.#parts = parts;
   }
 

@@ -5,8 +5,8 @@ import type { ServerState } from '../../schema/reports/pod-report.ts';
 import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE, type Sites } from '../base/sites.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
-import type { ProberParts } from './address-prober.ts';
 import { DRAIN_CAUSES, Server, type DrainCause, type ServerPath } from './server.ts';
 import { ServerProbes } from './server-probes.ts';
 
@@ -23,7 +23,7 @@ export interface ListedServer extends PeerAddress {
 export type ServerListener = (server: Server, former: ServerState) => void;
 
 /** Dependencies of `Servers`. */
-export interface ServerParts extends ProberParts {
+export interface ServerParts extends PhonesLayer {
   readonly sites: Sites;
 }
 

@@ -7,13 +7,12 @@ import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RegisteredServers, TargetAccount } from '../cluster/registered-servers.ts';
+import type { TargetAccount } from '../cluster/registered-servers.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import { expiresIn } from '../phones/registered-contact.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
+import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { SipConnections } from '../transport/sockets.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
@@ -25,12 +24,8 @@ import { serviceRouteIn } from './service-route.ts';
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
 
 /** Dependencies of `TargetRegistration`. */
-export interface RegistrationParts extends KnownAddresses {
-  readonly connections: SipConnections;
+export interface RegistrationParts extends PhonesLayer, KnownAddresses {
   readonly credentials: Credentials;
-  readonly registered: RegisteredServers;
-  readonly targetHosts: TargetHosts;
-  readonly transactions: Transactions;
 }
 
 /** Callbacks of a registration. */

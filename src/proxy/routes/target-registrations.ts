@@ -1,35 +1,24 @@
 import { shardHash } from '../../dialog/token.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TargetRegistrationStatus } from '../../schema/reports/pod-report.ts';
-import type { ProxyConfig, TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import { TargetRegistration, type RegisteringTarget, type RegistrationParts } from './target-registration.ts';
 
 /** How often a pod with sites looks at the owners of other pods' shards, in ms. */
 const CHECK_MS = 1_000;
 
-/** Dependencies of `TargetRegistrations`. */
-export interface TargetRegistrationParts extends RegistrationParts {
-  readonly config: Pick<ProxyConfig, 'targets'>;
-  readonly mesh: MeshView;
-  readonly shards: ShardTable;
-  /** The pod's report may have changed. */
-  readonly touchReport: () => void;
-}
-
 /** Registers at the targets that want it. In each site that owns shards, each target has one of them, whose owner registers there. */
 export class TargetRegistrations {
   readonly #runtime: Runtime;
-  readonly #parts: TargetRegistrationParts;
+  readonly #parts: RegistrationParts;
   /** By the config of their target, its shard, and the other sites that register. */
   readonly #active = new Map<string, { target: string; registration: TargetRegistration }>();
   readonly #checks: RepeatedTask;
   #targets: readonly RegisteringTarget[];
   #isStarted = false;
 
-  constructor(runtime: Runtime, parts: TargetRegistrationParts) {
+  constructor(runtime: Runtime, parts: RegistrationParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#targets = parts.config.targets.filter(wantsRegister);

@@ -12,9 +12,7 @@ import {
 } from '../../schema/config/proxy-config.ts';
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RegisteredServers } from '../cluster/registered-servers.ts';
-import type { PausedServers } from '../transactions/paused-servers.ts';
-import type { ServerChoice, TargetHosts, TargetServer } from '../transport/dns/target-hosts.ts';
+import type { ServerChoice, TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, type Server } from './server.ts';
 import { beginningWith, byHash, isHashed, nearestFirst } from './server-order.ts';
 import { Servers, type ListedServer, type ServerParts } from './servers.ts';
@@ -33,13 +31,6 @@ export interface ListenerTarget {
   hashKey?: string | undefined;
 }
 
-/** Dependencies of `Targets`. */
-export interface TargetParts extends ServerParts {
-  readonly paused: PausedServers;
-  readonly registered: RegisteredServers;
-  readonly targetHosts: TargetHosts;
-}
-
 /** A server that a request may be sent to. */
 export interface RoutedServer extends TargetServer {
   /** The Service-Route that the registrar of the target has named. */
@@ -52,7 +43,7 @@ export interface RoutedServer extends TargetServer {
 export class Targets {
   readonly servers: Servers;
   readonly #runtime: Runtime;
-  readonly #parts: TargetParts;
+  readonly #parts: ServerParts;
   /** Names of the targets that order their addresses by a hash. */
   #balanced: ReadonlySet<string> = new Set();
   /** The addresses of record that are registered, by target. */
@@ -60,7 +51,7 @@ export class Targets {
   #routed: Routed | undefined;
   #names: 'quiet' | 'changed' | 'changed again' = 'quiet';
 
-  constructor(runtime: Runtime, parts: TargetParts) {
+  constructor(runtime: Runtime, parts: ServerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.servers = new Servers(runtime, parts);

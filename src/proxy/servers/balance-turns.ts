@@ -1,14 +1,10 @@
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import { BALANCE_LEVEL } from '../cluster/pod-message.ts';
 import type { KeyPlace, TurnAnswer, TurnQuestion } from '../cluster/server-messages.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { isShared } from '../routes/balance-key.ts';
-import type { KeyPlaces } from '../routes/key-places.ts';
 import type { KeyNews } from './key-news.ts';
 import type { ServerNews } from './server-news.ts';
 
@@ -44,14 +40,9 @@ interface Turn {
 }
 
 /** Dependencies of `BalanceTurns`. */
-export interface BalanceTurnParts {
+export interface BalanceTurnParts extends RehomingLayer {
   readonly keyNews: KeyNews;
-  readonly keyPlaces: KeyPlaces;
-  readonly mesh: MeshView;
   readonly news: ServerNews;
-  readonly peers: Peers;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
 }
 
 /**

@@ -1,30 +1,20 @@
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
+import { NO_SITE } from '../base/sites.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
-import type { Servers } from '../routes/servers.ts';
 
 /** How long a server still drains after the last question about it, in ms: until its process has ended, or its hook has asked again. */
 const DRAIN_HOLD_MS = 10_000;
 
-/** Dependencies of `DrainQuestions`. */
-export interface DrainQuestionParts {
-  readonly mesh: MeshView;
-  readonly servers: Servers;
-  readonly sites: Sites;
-  readonly stalled: StalledPods;
-}
-
 /** Answers whether this pod has calls at the servers that drain requests wait for, or could still send them some. */
 export class DrainQuestions {
   readonly #runtime: Runtime;
-  readonly #parts: DrainQuestionParts;
+  readonly #parts: RehomingLayer;
   /** Until when each server drains on request, in ms of the monotonic clock. */
   readonly #untilMs = new Map<Server, number>();
 
-  constructor(runtime: Runtime, parts: DrainQuestionParts) {
+  constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

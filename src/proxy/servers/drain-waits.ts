@@ -1,11 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { DrainLog } from './drain-log.ts';
 import type { DrainQuestions } from './drain-questions.ts';
 
@@ -42,13 +38,8 @@ interface Question {
 }
 
 /** Dependencies of `DrainWaits`. */
-export interface DrainWaitParts {
-  readonly mesh: MeshView;
-  readonly otherSites: OtherSites;
-  readonly peers: Peers;
+export interface DrainWaitParts extends RehomingLayer {
   readonly questions: DrainQuestions;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
 }
 
 /** Waits until servers have no calls. It asks all pods again and again, and so never relies on a count from before the wait. */

@@ -1,11 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { KeyPlace } from '../cluster/server-messages.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { isShared } from '../routes/balance-key.ts';
-import type { KeyPlaces } from '../routes/key-places.ts';
 
 /** Delay before changes are sent, in ms. */
 const SEND_MS = 10;
@@ -17,25 +14,17 @@ const KEYS_PER_MESSAGE = 256;
 /** Beyond this number of keys from other sites, new ones are ignored. */
 const MAX_HEARD = 100_000;
 
-/** Dependencies of `KeyNews`. */
-export interface KeyNewsParts {
-  readonly keyPlaces: KeyPlaces;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly sites: Sites;
-}
-
 /** Tells the pods of other sites where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
 export class KeyNews {
   readonly #runtime: Runtime;
-  readonly #parts: KeyNewsParts;
+  readonly #parts: RehomingLayer;
   readonly #changed = new Set<string>();
   /** By key, and then by the pod that has told of it. */
   readonly #heard = new Map<string, Map<string, { places: readonly KeyPlace[]; atMs: number }>>();
   readonly #sends: RepeatedTask;
   readonly #repeats: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: KeyNewsParts) {
+  constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#sends = new RepeatedTask(runtime.wheel, SEND_MS, () => this.#send());

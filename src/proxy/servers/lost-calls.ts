@@ -2,16 +2,9 @@ import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { ServerCalls } from '../calls/server-calls.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
-import type { Servers } from '../routes/servers.ts';
 import { PacedCalls, type Turn } from './paced-calls.ts';
 
 /** A call without its server. */
@@ -28,27 +21,15 @@ const REASONS: Readonly<Record<Loss['cause'], Reason>> = {
   restarted: { protocol: 'SIP', cause: 481, text: 'Server lost the call' },
 };
 
-/** Dependencies of `LostCalls`. */
-export interface LostCallParts {
-  readonly closer: CallCloser;
-  readonly mesh: MeshView;
-  readonly otherSites: OtherSites;
-  readonly rehoming: Rehoming;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-  readonly serverCalls: ServerCalls;
-  readonly servers: Servers;
-}
-
 /** Does with the calls of a lost server what `whenServerLost` says. */
 export class LostCalls {
-  readonly #parts: LostCallParts;
+  readonly #parts: RehomingLayer;
   readonly #queue: PacedCalls;
   /** The legs whose servers have answered 481. */
   readonly #forgotten = new WeakSet<Leg>();
   #rescue: (call: Call, loss: Loss) => boolean = () => false;
 
-  constructor(runtime: Runtime, parts: LostCallParts) {
+  constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#parts = parts;
     this.#queue = new PacedCalls(runtime, parts.rehoming, this.#take.bind(this));
     const { serverCalls, servers } = parts;

@@ -3,14 +3,8 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { DEFAULT_PROBE } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { LateByes } from '../calls/late-byes.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { ServerCalls } from '../calls/server-calls.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
-import type { Servers } from '../routes/servers.ts';
 import { CheckMethod } from './check-method.ts';
 import type { LostCalls } from './lost-calls.ts';
 import { PacedCalls, type Turn } from './paced-calls.ts';
@@ -25,15 +19,8 @@ interface Checks {
 }
 
 /** Dependencies of `RestartChecks`. */
-export interface RestartCheckParts {
-  readonly lateByes: LateByes;
+export interface RestartCheckParts extends RehomingLayer {
   readonly lostCalls: LostCalls;
-  readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-  readonly serverCalls: ServerCalls;
-  readonly servers: Servers;
 }
 
 /**

@@ -1,14 +1,10 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
-import type { ServerCalls } from '../calls/server-calls.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { OtherSites } from '../cluster/other-sites.ts';
-import type { Peers } from '../cluster/peers.ts';
+import { NO_SITE } from '../base/sites.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { ServerNote } from '../cluster/server-messages.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../routes/server.ts';
-import type { Servers } from '../routes/servers.ts';
 
 /** Delay before a pod sends changes to the others, in ms. */
 const ROUND_MS = 100;
@@ -27,20 +23,10 @@ interface Heard {
   readonly notes: ReadonlyMap<Server, ServerNote>;
 }
 
-/** Dependencies of `ServerNews`. */
-export interface ServerNewsParts {
-  readonly mesh: MeshView;
-  readonly otherSites: OtherSites;
-  readonly peers: Peers;
-  readonly serverCalls: ServerCalls;
-  readonly servers: Servers;
-  readonly sites: Sites;
-}
-
 /** Tells the other pods how many calls this one has at each server and which servers do not answer it, and sums up what they tell. */
 export class ServerNews {
   readonly #runtime: Runtime;
-  readonly #parts: ServerNewsParts;
+  readonly #parts: RehomingLayer;
   readonly #rounds: RepeatedTask;
   readonly #heard = new Map<string, Heard>();
   /** The servers with calls on other pods. */
@@ -50,7 +36,7 @@ export class ServerNews {
   #hasChanged = false;
   #sent = { atMs: -Infinity, wasEmpty: true };
 
-  constructor(runtime: Runtime, parts: ServerNewsParts) {
+  constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());

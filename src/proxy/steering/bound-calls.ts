@@ -1,21 +1,15 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { bindingOf, boundSites } from '../../dialog/site-binding.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
+import { NO_SITE } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { CallMoves } from '../takeover/call-moves.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { SteadyPods } from './steady-pods.ts';
 
 /** Calls that begin to move in one round. */
 const MOVES_PER_ROUND = 250;
 
 /** Dependencies of `BoundCalls`. */
-export interface BoundCallParts {
-  readonly callMoves: CallMoves;
-  readonly calls: CallTable;
-  readonly mesh: MeshView;
-  readonly sites: Sites;
+export interface BoundCallParts extends TakeoverLayer {
   readonly steady: SteadyPods;
 }
 

@@ -3,28 +3,13 @@ import { didYouMean } from '../../schema/base/did-you-mean.ts';
 import { isPodName } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type OrderRequest } from '../../schema/reports/orders.ts';
 import { withSite } from '../../schema/config/proxy-config.ts';
-import type { Sites } from '../base/sites.ts';
-import type { LeavingPods } from '../cluster/leaving-pods.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { ShardTable } from '../cluster/placement.ts';
-import type { MediaRelays } from '../media/relays.ts';
-import type { Replacements } from '../replacement/replacements.ts';
-import type { Servers } from '../routes/servers.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { Orders } from './orders.ts';
 import type { SiteStandings } from './site-standings.ts';
 
 /** Dependencies of `OrderChecks`. */
-export interface OrderCheckParts {
-  readonly leaving: LeavingPods;
-  readonly mesh: MeshView;
+export interface OrderCheckParts extends TakeoverLayer {
   readonly orders: Orders;
-  readonly peers: Peers;
-  readonly relays: MediaRelays;
-  readonly replacements: Replacements;
-  readonly servers: Servers;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
   readonly siteStandings: SiteStandings;
 }
 

@@ -1,8 +1,5 @@
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import { nextMoves, type HeldShard } from './even-shares.ts';
 import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from './move-list.ts';
 import type { Orders } from './orders.ts';
@@ -10,13 +7,9 @@ import type { Standings } from './standings.ts';
 import type { Steadiness } from './steadiness.ts';
 
 /** Dependencies of `ShardMoves`. */
-export interface ShardMoveParts {
-  readonly config: Pick<ProxyConfig, 'placement' | 'rebalance'>;
+export interface ShardMoveParts extends TakeoverLayer {
   readonly list: MoveList;
-  readonly mesh: MeshView;
   readonly orders: Orders;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
   readonly standings: Standings;
   readonly steadiness: Steadiness;
 }

@@ -1,20 +1,13 @@
 import { parseSiteCordon, type SiteCordon } from '../../schema/reports/orders.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { Orders } from './orders.ts';
 import type { SiteStandings } from './site-standings.ts';
 import type { SteadyPods } from './steady-pods.ts';
 
 /** Dependencies of `SiteDrain`. */
-export interface SiteDrainParts {
-  readonly config: Pick<ProxyConfig, 'sites'>;
-  readonly mesh: MeshView;
+export interface SiteDrainParts extends TakeoverLayer {
   readonly orders: Orders;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
   readonly standings: SiteStandings;
   readonly steady: SteadyPods;
 }

@@ -1,8 +1,5 @@
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import { MOVE_LIMIT_MS, type MoveList, type MoveReason } from './move-list.ts';
 import type { Orders } from './orders.ts';
 import type { BoundCalls } from './bound-calls.ts';
@@ -18,15 +15,11 @@ const RETURN_ROUNDS = 12;
 const RETURN_HOME = 'ReturnHome';
 
 /** Dependencies of `SiteMoves`. */
-export interface SiteMoveParts {
+export interface SiteMoveParts extends TakeoverLayer {
   readonly bound: BoundCalls;
-  readonly config: Pick<ProxyConfig, 'placement'>;
   readonly drain: SiteDrain;
   readonly list: MoveList;
-  readonly mesh: MeshView;
   readonly orders: Orders;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
   readonly standings: SiteStandings;
   readonly steady: SteadyPods;
 }

@@ -1,21 +1,12 @@
-import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { SiteStanding } from '../cluster/site-standing.ts';
-
-/** Dependencies of `SiteStandings`. */
-export interface SiteStandingParts {
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly sites: Sites;
-}
+import type { TakeoverLayer } from '../takeover/layer.ts';
 
 /** What the living pods of a cluster with sites have last announced about themselves, this one included. */
 export class SiteStandings {
-  readonly #parts: SiteStandingParts;
+  readonly #parts: TakeoverLayer;
   readonly #heard = new Map<string, { standing: SiteStanding; deaths: number }>();
 
-  constructor(parts: SiteStandingParts) {
+  constructor(parts: TakeoverLayer) {
     this.#parts = parts;
   }
 

@@ -1,14 +1,10 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
-import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NewCallPlacement } from '../cluster/placement.ts';
 import type { SiteStanding } from '../cluster/site-standing.ts';
-import { SHUTDOWN, type Drain, type NewDrain } from '../takeover/drain.ts';
-import type { Handovers, PlannedMove } from '../takeover/handovers.ts';
+import { SHUTDOWN, type Drain } from '../takeover/drain.ts';
+import type { PlannedMove } from '../takeover/handovers.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import { hasOperator } from './has-operator.ts';
 import type { Orders } from './orders.ts';
 import type { SiteDrain } from './site-drain.ts';
@@ -24,20 +20,12 @@ const STILL_READY_MS = 5_000;
 const REPLACEMENT_MS = 15_000;
 
 /** Dependencies of `SiteSteering`. */
-export interface SiteSteeringParts {
-  readonly calls: CallTable;
+export interface SiteSteeringParts extends TakeoverLayer {
   readonly drain: SiteDrain;
-  readonly handovers: Handovers;
-  readonly live: LiveConfig;
-  readonly mesh: MeshView;
   readonly moves: SiteMoves;
-  readonly newDrain: NewDrain;
   readonly orders: Orders;
-  readonly placement: NewCallPlacement;
-  readonly sites: Sites;
   readonly standings: SiteStandings;
   readonly steady: SteadyPods;
-  readonly touchReport: () => void;
 }
 
 /** What the steering of sites needs of the process around the pod. */

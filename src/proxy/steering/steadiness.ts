@@ -1,7 +1,4 @@
-import type { Sites } from '../base/sites.ts';
-import type { LeavingPods } from '../cluster/leaving-pods.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { Orders } from './orders.ts';
 import type { SiteStandings } from './site-standings.ts';
 
@@ -17,12 +14,8 @@ const PAUSE_MS = 2_000;
 const ABROAD_MS = 60_000;
 
 /** Dependencies of `Steadiness`. */
-export interface SteadinessParts {
-  readonly leaving: LeavingPods;
-  readonly mesh: MeshView;
+export interface SteadinessParts extends TakeoverLayer {
   readonly orders: Orders;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
   readonly siteStandings: SiteStandings;
 }
 

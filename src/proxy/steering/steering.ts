@@ -2,11 +2,9 @@ import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { NewCallPlacement } from '../cluster/placement.ts';
 import { SHUTDOWN } from '../takeover/drain.ts';
-import type { Handovers, PlannedMove } from '../takeover/handovers.ts';
-import type { TakeoverHistory } from '../takeover/takeover-progress.ts';
+import type { PlannedMove } from '../takeover/handovers.ts';
+import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { CallMoveOrder } from './call-move-order.ts';
 import { OrderFile } from './order-file.ts';
 import type { Orders } from './orders.ts';
@@ -19,14 +17,10 @@ const ROUND_MS = 1_000;
 const REHOMING_LIMIT_MS = 60_000;
 
 /** Dependencies of `Steering`. */
-export interface SteeringParts {
+export interface SteeringParts extends TakeoverLayer {
   readonly callMove: CallMoveOrder;
-  readonly handovers: Handovers;
-  readonly history: TakeoverHistory;
-  readonly mesh: MeshView;
   readonly moves: ShardMoves;
   readonly orders: Orders;
-  readonly placement: NewCallPlacement;
   readonly standings: Standings;
   readonly steadiness: Steadiness;
 }

@@ -1,23 +1,12 @@
 import { changeShard } from '../../dialog/epoch-cseq.ts';
 import { bindingOf } from '../../dialog/site-binding.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** Dependencies of `CallMoves`. */
-export interface CallMoveParts {
-  readonly mediaMoves: MediaMoves;
-  readonly mesh: MeshView;
+export interface CallMoveParts extends InboundLayer {
   readonly moved: MovedCalls;
-  readonly rehoming: Rehoming;
-  readonly replicator: Replicator;
-  readonly shards: ShardTable;
-  readonly sites: Sites;
 }
 
 /** How a move ended. `interrupted`: it can be tried again, unless the call has ended or another pod acts for it. */

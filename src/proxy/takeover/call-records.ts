@@ -1,22 +1,18 @@
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { RecordKinds, RecordKind } from '../cluster/record-kinds.ts';
+import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { CarriedCalls } from './carried-calls.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** Dependencies of `CallRecords`. */
-export interface CallRecordParts {
+export interface CallRecordParts extends InboundLayer {
   readonly callRelease: CallRelease;
   readonly callTakeover: CallTakeover;
-  readonly calls: CallTable;
   readonly carried: CarriedCalls;
-  readonly mesh: MeshView;
   readonly moved: MovedCalls;
-  readonly records: RecordKinds;
 }
 
 /** Answered calls and subscriptions as a kind of record. Their keys are their tokens, which have no prefix. */

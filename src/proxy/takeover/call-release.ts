@@ -1,26 +1,15 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { FormerCalls } from '../calls/former-calls.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { RecordEnds } from '../cluster/record-ends.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** How often this pod checks whether it has kept the calls of a lost shard long enough, in ms. */
 const EXPIRY_MS = 100;
 
 /** Dependencies of `CallRelease`. */
-export interface CallReleaseParts {
-  readonly calls: CallTable;
-  readonly ends: RecordEnds;
-  readonly formerCalls: FormerCalls;
-  readonly mesh: MeshView;
+export interface CallReleaseParts extends InboundLayer {
   readonly moved: MovedCalls;
-  readonly rehoming: Rehoming;
-  readonly replicator: Replicator;
 }
 
 /** Gives up the calls of shards that this pod loses. It still finishes open exchanges, and forwards late messages (protocol §5). */

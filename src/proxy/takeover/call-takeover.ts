@@ -7,20 +7,10 @@ import { publicPartOf } from '../../dialog/token.ts';
 import { isNewer, type ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import { FORMER_OWNER_MS, type FormerCalls } from '../calls/former-calls.ts';
-import type { LateByes } from '../calls/late-byes.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
+import { FORMER_OWNER_MS } from '../calls/former-calls.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { FormerLegs } from '../replacement/former-legs.ts';
-import type { Replacements } from '../replacement/replacements.ts';
-import type { RouteTable } from '../routes/routes.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { MovedCalls } from './moved-calls.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 
@@ -28,21 +18,9 @@ import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 const EXPIRY_MS = 100;
 
 /** Dependencies of `CallTakeover`. */
-export interface CallTakeoverParts {
-  readonly addresses: ClusterAddresses;
-  readonly calls: CallTable;
-  readonly formerCalls: FormerCalls;
-  readonly formerLegs: FormerLegs;
-  readonly lateByes: LateByes;
-  readonly mediaMoves: MediaMoves;
-  readonly mesh: MeshView;
+export interface CallTakeoverParts extends InboundLayer {
   readonly moved: MovedCalls;
   readonly owned: OwnedShards;
-  readonly rehoming: Rehoming;
-  readonly replacements: Replacements;
-  readonly replicator: Replicator;
-  readonly routes: RouteTable;
-  readonly sites: Sites;
 }
 
 /** Turns copies into calls of this pod, and has them re-homed: at once, or when an exchange that is open in them has ended. */

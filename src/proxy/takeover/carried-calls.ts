@@ -2,15 +2,9 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { CutOffCalls } from '../calls/cut-off-calls.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { SiteOutages } from '../cluster/site-outages.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { CarriedReports } from './carried-reports.ts';
 
 const STEP_MS = 20;
@@ -29,14 +23,7 @@ interface Report {
 }
 
 /** Dependencies of `CarriedCalls`. */
-export interface CarriedCallParts {
-  readonly config: Pick<ProxyConfig, 'sites'>;
-  readonly cutOff: CutOffCalls;
-  readonly mesh: MeshView;
-  readonly outages: SiteOutages;
-  readonly peers: Peers;
-  readonly rehoming: Rehoming;
-  readonly sites: Sites;
+export interface CarriedCallParts extends InboundLayer {
   /** Takes a report for a shard that has come back to this pod. */
   readonly take: CarriedReports['take'];
 }

@@ -2,26 +2,16 @@ import { hasOwnExchange, mergeCarried } from '../../dialog/carried-record.ts';
 import { otherLeg, type DialogRecord, type HangUp } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
-import type { CallTable } from '../calls/call-table.ts';
+import { NO_SITE } from '../base/sites.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
 /** Dependencies of `CarriedReports`. */
-export interface CarriedReportParts {
-  readonly calls: CallTable;
+export interface CarriedReportParts extends InboundLayer {
   readonly callTakeover: CallTakeover;
-  readonly closer: CallCloser;
-  readonly mesh: MeshView;
   readonly owners: OwnerChanges;
-  readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
-  readonly sites: Sites;
 }
 
 /** Takes the records of calls that a former owner has carried while its site was cut off (protocol §11). */

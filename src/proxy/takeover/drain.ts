@@ -1,18 +1,8 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { LeavingPods } from '../cluster/leaving-pods.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MissingTables } from '../cluster/missing-tables.ts';
-import type { Peers } from '../cluster/peers.ts';
-import { CORDON_GRACE_MS, type NewCallPlacement, type ShardTable } from '../cluster/placement.ts';
-import type { ForwardedRequests } from '../inbound/forwarded-requests.ts';
-import type { HeldRequests } from '../inbound/held-requests.ts';
-import type { TargetChoices } from '../proxying/target-choices.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import type { Backlog } from '../transport/backlog.ts';
+import { CORDON_GRACE_MS } from '../cluster/placement.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { FinalByes } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
 import { RehomingWatch } from './rehoming-watch.ts';
@@ -41,22 +31,9 @@ export const SHUTDOWN = { cause: 'PodDeleted', reason: 'the pod is shutting down
 export type SiteRemainder = () => Pick<SiteDrainStatus, 'callsThroughPods' | 'shards'> | undefined;
 
 /** Dependencies of `Drain`. */
-export interface DrainParts {
-  readonly backlog: Backlog;
-  readonly config: Pick<ProxyConfig, 'drain'>;
-  readonly calls: CallTable;
-  readonly choices: TargetChoices;
+export interface DrainParts extends InboundLayer {
   readonly finalByes: FinalByes;
-  readonly forwarded: ForwardedRequests;
   readonly handovers: Handovers;
-  readonly held: HeldRequests;
-  readonly leaving: LeavingPods;
-  readonly mesh: MeshView;
-  readonly missingTables: MissingTables;
-  readonly peers: Peers;
-  readonly placement: NewCallPlacement;
-  readonly shards: ShardTable;
-  readonly transactions: Transactions;
 }
 
 /**

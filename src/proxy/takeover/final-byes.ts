@@ -3,12 +3,7 @@ import { Pacing } from '../../rehoming/index.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 
 /** How soon a BYE that may not leave yet is tried again, in ms. */
 const RETRY_MS = 100;
@@ -16,29 +11,19 @@ const RETRY_MS = 100;
 /** Why a call ends whose endpoints did nothing (RFC 3326). */
 const REASON = formatReason({ protocol: 'SIP', cause: 503, text: 'Service Unavailable' });
 
-/** Dependencies of `FinalByes`. */
-export interface FinalByeParts {
-  readonly calls: CallTable;
-  readonly closer: CallCloser;
-  readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
-}
-
 type Turn = Parameters<Pacing['queue']>[0];
 
 /** Sends BYE to both sides of calls that no pod can continue, at the pace of re-homing. */
 export class FinalByes {
   readonly #runtime: Runtime;
-  readonly #parts: FinalByeParts;
+  readonly #parts: InboundLayer;
   readonly #pacing: Pacing;
   /** Calls that are not over, with the number of sides that have not answered. */
   readonly #open = new Map<Call, number>();
   readonly #begun = new Set<Call>();
   #progressMs: number;
 
-  constructor(runtime: Runtime, parts: FinalByeParts) {
+  constructor(runtime: Runtime, parts: InboundLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#pacing = new Pacing(parts.rehoming.pace, runtime.monotonicMs());

@@ -1,13 +1,8 @@
 import { isBusy } from '../../dialog/open-request.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { LeavingPods } from '../cluster/leaving-pods.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MissingTables } from '../cluster/missing-tables.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
@@ -39,13 +34,7 @@ export interface RefusedMove {
 }
 
 /** Dependencies of `Handovers`. */
-export interface HandoversParts {
-  readonly calls: CallTable;
-  readonly leaving: LeavingPods;
-  readonly mesh: MeshView;
-  readonly missingTables: MissingTables;
-  readonly rehoming: Rehoming;
-  readonly sites: Sites;
+export interface HandoversParts extends InboundLayer {
   /** Called when a handover is refused, or no longer refused. */
   readonly changed: () => void;
 }

@@ -3,25 +3,8 @@ import { encodeRecord } from '../../dialog/snapshot.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallCloser } from '../calls/call-closer.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { FormerCalls } from '../calls/former-calls.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-
-/** Dependencies of `MovedCalls`. */
-export interface MovedCallsParts {
-  readonly calls: CallTable;
-  readonly closer: CallCloser;
-  readonly inbox: PodInbox;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
-  readonly rehoming: Rehoming;
-  readonly formerCalls: FormerCalls;
-}
+import type { InboundLayer } from '../inbound/layer.ts';
 
 /** How often the owners of two shards compare what they know of a call that has moved between them, in ms: an end may have got lost. */
 const REMIND_MS = 60_000;
@@ -46,7 +29,7 @@ export interface Departure {
  */
 export class MovedCalls {
   readonly #runtime: Runtime;
-  readonly #parts: MovedCallsParts;
+  readonly #parts: InboundLayer;
   /** By former shard and id. */
   readonly #departures = new Map<string, Map<string, Departure>>();
   /** Calls of this pod that were in other shards before, by id. */
@@ -56,7 +39,7 @@ export class MovedCalls {
   readonly #announcing: RepeatedTask;
   readonly #rounds: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: MovedCallsParts) {
+  constructor(runtime: Runtime, parts: InboundLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#remind());

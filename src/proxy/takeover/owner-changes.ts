@@ -1,12 +1,9 @@
 import type { Merged, TakenOver } from '../../mesh/protocol/index.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { AnsweredCdr, CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
+import type { AnsweredCdr } from '../calls/cdr/cdr-writer.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { RecordEnds } from '../cluster/record-ends.ts';
-import type { RecordKinds } from '../cluster/record-kinds.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
@@ -15,16 +12,11 @@ import { TakeoverProgress, type TakeoverHistory } from './takeover-progress.ts';
 import { UnmergedRecords } from './unmerged-records.ts';
 
 /** Dependencies of `OwnerChanges`. */
-export interface OwnerChangeParts {
+export interface OwnerChangeParts extends InboundLayer {
   readonly callRelease: CallRelease;
   readonly callTakeover: CallTakeover;
-  readonly calls: CallTable;
-  readonly cdrs: CdrWriter;
-  readonly ends: RecordEnds;
   readonly history: TakeoverHistory;
-  readonly mesh: MeshView;
   readonly owned: OwnedShards;
-  readonly records: RecordKinds;
   readonly restoredRinging: RestoredRinging;
 }
 

@@ -1,25 +1,12 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { ShardTable } from '../cluster/placement.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-
-/** Dependencies of `PendingLegs`. */
-export interface PendingLegsParts {
-  readonly calls: CallTable;
-  readonly gateways: Gateways;
-  readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
-  readonly shards: ShardTable;
-}
+import type { InboundLayer } from '../inbound/layer.ts';
 
 /** The legs that this pod has yet to re-home. Until it has, their endpoints send to a former owner, which has to relay. */
 export class PendingLegs {
-  readonly #parts: PendingLegsParts;
+  readonly #parts: InboundLayer;
 
-  constructor(parts: PendingLegsParts) {
+  constructor(parts: InboundLayer) {
     this.#parts = parts;
   }
 

@@ -10,27 +10,14 @@ import {
 } from '../../schema/reports/control.ts';
 import { isPodName, podNameOf } from '../../schema/base/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import { matches, readDialogFilter, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MediaRelays } from '../media/relays.ts';
-import type { MediaMoves } from '../rehoming/media-moves.ts';
-import type { Replacements } from '../replacement/replacements.ts';
-import type { Servers } from '../routes/servers.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallMoves, MoveResult } from './call-moves.ts';
 
 /** Dependencies of `RequestedMoves`. */
-export interface RequestedMoveParts {
-  readonly calls: CallTable;
+export interface RequestedMoveParts extends InboundLayer {
   readonly callMoves: CallMoves;
-  readonly mediaMoves: MediaMoves;
-  readonly mesh: MeshView;
-  readonly relays: MediaRelays;
-  readonly replacements: Replacements;
-  readonly servers: Servers;
-  readonly sites: Sites;
 }
 
 type Settled = (result: MoveResult, reason: string) => void;

@@ -1,22 +1,9 @@
 import type { TakenOver } from '../../mesh/protocol/index.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Responder } from '../proxying/responder.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Transactions } from '../transactions/transactions.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import { flowTo } from '../transport/flow.ts';
-
-/** Dependencies of `RestoredRinging`. */
-export interface RestoredRingingParts {
-  readonly cdrs: CdrWriter;
-  readonly media: MediaSessions;
-  readonly rehoming: Rehoming;
-  readonly responder: Responder;
-  readonly transactions: Transactions;
-}
 
 /**
  * Ends the calls that rang when all pods died (protocol §6). The disk may have missed their answer, so the callee is not called again.
@@ -24,11 +11,11 @@ export interface RestoredRingingParts {
  */
 export class RestoredRinging {
   readonly #runtime: Runtime;
-  readonly #parts: RestoredRingingParts;
+  readonly #parts: InboundLayer;
   /** When the last call that waits for its turn is due, in ms. */
   #lastDueMs = 0;
 
-  constructor(runtime: Runtime, parts: RestoredRingingParts) {
+  constructor(runtime: Runtime, parts: InboundLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

@@ -6,44 +6,10 @@ import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import type { Sites } from '../base/sites.ts';
-import type { CallTable } from '../calls/call-table.ts';
-import type { CdrWriter } from '../calls/cdr/cdr-writer.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { RequestClaims } from '../calls/request-claims.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
-import type { RingingCopies } from '../calls/ringing-copies.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { RecordKinds, RecordKind } from '../cluster/record-kinds.ts';
-import type { SiteOutages } from '../cluster/site-outages.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
-import type { Dispatcher } from '../inbound/dispatcher.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { KeyPlaces } from '../routes/key-places.ts';
-import type { Transactions } from '../transactions/transactions.ts';
+import type { RecordKind } from '../cluster/record-kinds.ts';
+import type { InboundLayer } from '../inbound/layer.ts';
 import { flowTo } from '../transport/flow.ts';
-
-/** Dependencies of `RingingTakeover`. */
-export interface RingingTakeoverParts {
-  readonly calls: CallTable;
-  readonly cdrs: CdrWriter;
-  readonly claims: RequestClaims;
-  readonly dispatcher: Dispatcher;
-  readonly gateways: Gateways;
-  readonly keyPlaces: KeyPlaces;
-  readonly media: MediaSessions;
-  readonly mesh: MeshView;
-  readonly outages: SiteOutages;
-  readonly records: RecordKinds;
-  readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
-  readonly ringing: RingingCopies;
-  readonly sites: Sites;
-  readonly stalled: StalledPods;
-  readonly transactions: Transactions;
-}
 
 /** How long a callee may take to answer the CANCEL, and then the BYE, before it is called again, in ms. Each is sent three times by then. */
 const RESPONSE_LIMIT_MS = 2_000;
@@ -67,13 +33,13 @@ interface Inherited {
 export class RingingTakeover implements RecordKind {
   readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
-  readonly #parts: RingingTakeoverParts;
+  readonly #parts: InboundLayer;
   /** Keys of the copies whose calls may go on here. */
   readonly #waiting = new Set<string>();
   /** When the last call that waits for its turn is due, in ms. */
   #lastStartMs = 0;
 
-  constructor(runtime: Runtime, parts: RingingTakeoverParts) {
+  constructor(runtime: Runtime, parts: InboundLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.records.register(this);

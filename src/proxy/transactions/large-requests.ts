@@ -2,11 +2,8 @@ import { viaOver } from '../../dialog/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/gateways.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Flow, Send } from '../transport/flow.ts';
-import type { KnownTargets } from '../transport/known-targets.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { SipConnections } from '../transport/sockets.ts';
 import type { ClientHandle } from './handles.ts';
 import { acceptsInvite } from './responses.ts';
 import { isWithoutResponse, type Running, type Transmitter } from './running.ts';
@@ -18,11 +15,7 @@ const MAX_DATAGRAM_BYTES = 1_300;
 const MAX_INVITES = 5_000;
 
 /** Dependencies of `LargeRequests`. */
-export interface LargeRequestParts {
-  readonly connections: SipConnections;
-  readonly gateways: Gateways;
-  readonly knownTargets: KnownTargets;
-  readonly listeners: Listeners;
+export interface LargeRequestParts extends ClusterLayer {
   readonly send: Send;
 }
 

@@ -1,9 +1,7 @@
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { TimerConfig } from '../../sip/index.ts';
-import type { BaseLayer } from '../base/layer.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Send } from '../transport/flow.ts';
-import type { TransportLayer } from '../transport/layer.ts';
 import { ConfirmedSources } from './confirmed-sources.ts';
 import { LargeRequests } from './large-requests.ts';
 import { PausedServers } from './paused-servers.ts';
@@ -11,64 +9,45 @@ import { newSend } from './send.ts';
 import { Transactions } from './transactions.ts';
 
 /** Sends messages, and repeats them until they are answered (RFC 3261 §17). */
-export interface TransactionsLayer {
+export interface TransactionsLayer extends ClusterLayer {
   readonly paused: PausedServers;
   /** For what has no transaction: a stateless response, or the ACK of a 2xx. */
   readonly send: Send;
-  readonly table: Transactions;
+  readonly transactions: Transactions;
 }
 
-interface Below {
-  readonly base: BaseLayer;
-  readonly transport: TransportLayer;
-  readonly cluster: ClusterLayer;
-}
-
-export function newTransactionsLayer({ base, transport, cluster }: Below): TransactionsLayer {
-  const send = newSend({
-    gateways: cluster.gateways,
-    listeners: transport.listeners,
-    mesh: cluster.mesh,
-    metrics: base.runtime.metrics,
-    peers: cluster.peers,
-    stalled: cluster.stalled,
-    wire: transport.wire,
-  });
-  const paused = new PausedServers(base.runtime, transport.targetHosts);
-  const { connections, knownTargets, listeners } = transport;
-  const largeRequests = new LargeRequests(base.runtime, {
-    connections,
-    gateways: cluster.gateways,
-    knownTargets,
-    listeners,
-    send,
-  });
-  const table = new Transactions(base.runtime, {
-    confirmed: new ConfirmedSources(transport.named, base.runtime.monotonicMs),
+export function newTransactionsLayer(below: ClusterLayer): TransactionsLayer {
+  const { backlog, config, inbox, live, named, names, runtime, targetHosts } = below;
+  const send = newSend({ ...below, metrics: runtime.metrics });
+  const paused = new PausedServers(runtime, targetHosts);
+  const largeRequests = new LargeRequests(runtime, { ...below, send });
+  const transactions = new Transactions(runtime, {
+    confirmed: new ConfirmedSources(named, runtime.monotonicMs),
     largeRequests,
     noteFailure: (flow, unavailable) => {
-      transport.names.noteFailure(flow);
+      names.noteFailure(flow);
       if (unavailable) paused.note(flow, unavailable);
     },
     send,
-    timers: timersOf(base.config),
+    timers: timersOf(config),
   });
-  base.live.onChange(['sip'], (config) => {
-    table.timers = timersOf(config);
+  live.onChange(['sip'], (changed) => {
+    transactions.timers = timersOf(changed);
   });
-  cluster.inbox.on('unsent', (_from, { key }) => {
+  inbox.on('unsent', (_from, { key }) => {
     // Messages of that pod may wait in the backlog, and this must not overtake them.
-    transport.backlog.append(() => {
-      table.unsent(key);
+    backlog.append(() => {
+      transactions.unsent(key);
     });
   });
   return {
+    ...below,
     paused,
     send: (flow, text, failed) => {
       if (flow.transport === 'UDP' && text.startsWith('ACK ')) largeRequests.acknowledge(flow, text);
       else send(flow, text, failed);
     },
-    table,
+    transactions,
   };
 }
 

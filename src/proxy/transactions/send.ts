@@ -1,22 +1,11 @@
 import type { Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/gateways.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
-import type { StalledPods } from '../cluster/stalled-pods.ts';
+import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Flow, Send } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { Wire } from '../transport/wire.ts';
 import { fallbackOf, hasFallback } from './fallback.ts';
 
 /** Dependencies of `newSend`. */
-export interface SendParts {
-  readonly gateways: Gateways;
-  readonly listeners: Listeners;
-  readonly mesh: MeshView;
+export interface SendParts extends ClusterLayer {
   readonly metrics: Runtime['metrics'];
-  readonly peers: Peers;
-  readonly stalled: StalledPods;
-  readonly wire: Wire;
 }
 
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */

@@ -12,7 +12,7 @@ import type { SipConnections, Sockets } from './sockets.ts';
 import { Wire } from './wire.ts';
 
 /** The sockets of this pod, and the addresses of names. */
-export interface TransportLayer {
+export interface TransportLayer extends BaseLayer {
   readonly backlog: Backlog;
   readonly connections: SipConnections;
   readonly knownTargets: KnownTargets;
@@ -23,16 +23,12 @@ export interface TransportLayer {
   readonly wire: Wire;
 }
 
-interface Below {
-  readonly base: BaseLayer;
-}
-
 export function newTransportLayer(
-  { base }: Below,
+  below: BaseLayer,
   sockets: Sockets,
   targetHosts: TargetHosts,
 ): TransportLayer {
-  const { config, live, runtime, sites } = base;
+  const { config, live, runtime, sites } = below;
   targetHosts.followSites(sites);
   const knownTargets = new KnownTargets(targetHosts, config);
   live.onChange(['routes', 'sites', 'targets'], (routing) => {
@@ -53,6 +49,7 @@ export function newTransportLayer(
     slices.add(named.replaceInSteps(changed.listeners));
   });
   return {
+    ...below,
     backlog: new Backlog(runtime),
     connections: sockets,
     knownTargets,

@@ -7,7 +7,7 @@ import { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { copyOf } from '../calls/replicator.ts';
 import { MeshView, type ViewedMesh } from '../cluster/mesh-view.ts';
-import { Pod } from '../pod.ts';
+import { newPod, type Pod } from '../pod.ts';
 import { TargetHosts } from '../transport/dns/target-hosts.ts';
 import type { Send } from '../transport/flow.ts';
 import type { Sockets } from '../transport/sockets.ts';
@@ -44,7 +44,7 @@ export class SimulatedPod {
       this.reply();
       return false;
     });
-    this.#pod = new Pod({
+    this.#pod = newPod({
       config,
       mesh,
       runtime,
@@ -61,7 +61,7 @@ export class SimulatedPod {
 
   /** Begins the next takeover, unless the last one is still under way. The first steps also add a call each. */
   step(): void {
-    if (this.#pod.rehoming.jobs.waiting > 0 || this.#sent.length > 0) return;
+    if (this.#pod.rehoming.waiting > 0 || this.#sent.length > 0) return;
     this.#takeOver();
     if (this.#calls < SIMULATED_CALLS) this.#receive(inviteFor(this.#calls++), ADDRESSES.caller);
   }
@@ -76,13 +76,13 @@ export class SimulatedPod {
 
   #receive(text: string, address: string): void {
     const flow = { listener: NAME, transport: 'UDP', address, port: SIP_PORT } as const;
-    this.#pod.inbound.dispatcher.receive(flat(text), flow);
+    this.#pod.dispatcher.receive(flat(text), flow);
   }
 
   /** Turns the calls into copies, as a standby has them, and takes them over in the next epoch. */
   #takeOver(): void {
-    const { events } = this.#pod.takeover;
-    const records = [...this.#pod.calls.table.values()].map((call): ReplicatedRecord => {
+    const { meshEvents: events } = this.#pod;
+    const records = [...this.#pod.calls.values()].map((call): ReplicatedRecord => {
       const { id: key, epoch, version, bytes } = copyOf(call);
       return { key, epoch, version, bytes, doubtful: false };
     });

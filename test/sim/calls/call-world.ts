@@ -93,7 +93,7 @@ export class CallWorld {
     this.#settings = { ...this.#settings, ...settings };
     for (const [name, { loop, pod }] of this.#proxies)
       loop.timer(() => {
-        pod.base.live.replace(this.#configOf(name));
+        pod.live.replace(this.#configOf(name));
       });
   }
 
@@ -101,7 +101,7 @@ export class CallWorld {
   configureOne(name: string, settings: Record<string, unknown>): void {
     const { loop, pod } = this.proxy(name);
     loop.timer(() => {
-      pod.base.live.replace(this.#configOf(name, settings));
+      pod.live.replace(this.#configOf(name, settings));
     });
   }
 
@@ -138,7 +138,7 @@ export class CallWorld {
     const [from] = this.actors(ends);
     if (from === undefined || from === to) return undefined;
     const call = this.#callsAt(from).find(({ record }) => record.legs[0].callId === ends.name);
-    const moves = this.proxy(from).pod.takeover.callMoves;
+    const moves = this.proxy(from).pod.callMoves;
     if (!call || !moves.mayMove(call, to)) return undefined;
     this.proxy(from).loop.timer(moves.move.bind(moves, call, to, settled));
     return from;
@@ -156,7 +156,7 @@ export class CallWorld {
   }
 
   #havePodsLetGo(): boolean {
-    const calls = this.pods.flatMap((pod) => [...this.proxy(pod).pod.calls.table.values()]);
+    const calls = this.pods.flatMap((pod) => [...this.proxy(pod).pod.calls.values()]);
     return (
       calls.every(({ phase }) => phase.name === 'relayed') &&
       this.world.shards.every((shard) => this.world.actor(shard))
@@ -166,7 +166,7 @@ export class CallWorld {
   /** The answered calls that a pod acts for. */
   #callsAt(pod: string): Call[] {
     const node = this.world.node(pod);
-    return [...(node.running ? this.proxy(pod).pod.calls.table.values() : [])].filter(
+    return [...(node.running ? this.proxy(pod).pod.calls.values() : [])].filter(
       ({ phase, record }) => (phase.name === 'up' || phase.name === 'ending') && node.mayAct(record.shard),
     );
   }

@@ -8,7 +8,7 @@ it('running pods begin to rebalance when the setting is turned on', async () => 
   await run.run(STEADY_MS + 5_000);
   expect(run.shares).toEqual([0, 3, 3]);
   for (const pod of run.calls.pods) {
-    const { config, live } = run.calls.proxy(pod).pod.base;
+    const { config, live } = run.calls.proxy(pod).pod;
     live.replace({ ...config, rebalance: { ...config.rebalance, enabled: true } });
   }
   await run.run(15_000);

@@ -5,7 +5,7 @@ import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
 import type { RelayChannel } from '../../../src/proxy/media/engines/relay-channel.ts';
-import { Pod } from '../../../src/proxy/pod.ts';
+import { newPod, type Pod } from '../../../src/proxy/pod.ts';
 import { TargetHosts } from '../../../src/proxy/transport/dns/target-hosts.ts';
 import type { Flow } from '../../../src/proxy/transport/flow.ts';
 import type { Receive, Sockets } from '../../../src/proxy/transport/sockets.ts';
@@ -46,7 +46,7 @@ export class SimProxy implements Program {
     this.#network = parts.network;
     this.loop = new EventLoop(parts.network);
     const runtime = this.#newRuntime(parts);
-    this.pod = new Pod({
+    this.pod = newPod({
       config: parts.config,
       hookClient: parts.hookClient,
       runtime,
@@ -76,18 +76,18 @@ export class SimProxy implements Program {
   }
 
   read(shard: string, key: string): Uint8Array | undefined {
-    return this.pod.cluster.records.read(shard, key);
+    return this.pod.records.read(shard, key);
   }
 
   effect(effect: MeshEffect): void {
     if (effect.kind === 'member' && !effect.alive) this.#giveUpStream(effect.pod);
-    this.pod.takeover.events.dispatch(effect as ProgramEffect);
+    this.pod.meshEvents.dispatch(effect as ProgramEffect);
   }
 
   /** As in a `MeshNode`, the stream to a pod that stays silent is closed, and what waits in it is lost. Some break at once. */
   #giveUpStream(pod: string): void {
     const close = (): void => {
-      if (this.pod.cluster.mesh.isAlive(pod)) return;
+      if (this.pod.mesh.isAlive(pod)) return;
       this.#network.closeFrom(this.#node.name, pod);
       this.#node.mesh?.streamClosed(pod, 'error', this.#node.clockMs);
       this.#node.performAll();

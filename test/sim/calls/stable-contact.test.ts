@@ -107,7 +107,7 @@ describe.each(['callee', 'caller'] as const)(
         let isDrained = false;
         void run
           .proxy('A')
-          .pod.takeover.newDrain(() => [])
+          .pod.newDrain(() => [])
           .run()
           .then(() => (isDrained = true));
         await run.run(DRAIN_MS);

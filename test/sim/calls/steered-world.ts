@@ -56,7 +56,7 @@ export class SteeredWorld {
 
   /** Starts the loops of a new process. */
   async steer(pod: string): Promise<void> {
-    const { base, steering } = this.calls.proxy(pod).pod;
+    const { config, siteLoop, steering } = this.calls.proxy(pod).pod;
     const readiness = { cordon: undefined, siteDrain: undefined };
     this.readiness.set(pod, readiness);
     const reports = { unreadyReason: () => (this.unready.has(pod) ? 'no certificate' : '') };
@@ -64,8 +64,8 @@ export class SteeredWorld {
       read: () => Promise.resolve(this.files.get(pod)),
       write: (bytes: Uint8Array) => Promise.resolve(void this.files.set(pod, bytes)),
     };
-    if (!hasOperator(base.config)) await steering.loop.start({ readiness, reports, store });
-    steering.siteLoop.start({ readiness, reports, isPaused: () => this.paused.has(pod) });
+    if (!hasOperator(config)) await steering.start({ readiness, reports, store });
+    siteLoop.start({ readiness, reports, isPaused: () => this.paused.has(pod) });
   }
 
   /** Kills a pod, and starts it again when the others have its shards. */
@@ -78,8 +78,8 @@ export class SteeredWorld {
 
   /** Resolves when a pod that has got SIGTERM may exit. */
   async drain(pod: string): Promise<void> {
-    const { base, steering } = this.calls.proxy(pod).pod;
-    await steering.siteLoop.leave(hasOperator(base.config) ? () => [] : steering.loop.leave()).run();
+    const { config, siteLoop, steering } = this.calls.proxy(pod).pod;
+    await siteLoop.leave(hasOperator(config) ? () => [] : steering.leave()).run();
   }
 
   /** Stops a pod as SIGTERM does. */
@@ -92,7 +92,7 @@ export class SteeredWorld {
 
   /** Gives an order to a pod. */
   order(pod: string, request: Partial<OrderRequest>): Promise<object> {
-    return this.calls.proxy(pod).pod.steering.desk.take(JSON.stringify(request), '127.0.0.1');
+    return this.calls.proxy(pod).pod.desk.take(JSON.stringify(request), '127.0.0.1');
   }
 
   async run(forMs: number): Promise<void> {

@@ -20,7 +20,7 @@ describe('Trace 28: a call changes its shard', () => {
     expect([run.actors(call), run.podOf(call.caller), run.podOf(call.callee)]).toEqual([[pod], pod, pod]);
     call.caller?.hangUp();
     expect(await run.finish()).toEqual([]);
-    for (const name of run.pods) expect(run.proxy(name).pod.calls.table.size).toBe(0);
+    for (const name of run.pods) expect(run.proxy(name).pod.calls.size).toBe(0);
   }
 
   it('and goes on at the owner of the new one, and from there to a third pod', async () => {

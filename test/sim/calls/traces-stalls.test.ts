@@ -166,7 +166,7 @@ describe('Trace 38: a BYE waits in the socket of a stalled owner', () => {
 describe('Trace 39: an owner stalls while another pod is about to leave', () => {
   it('and its shards go to the pod that stays; digits that have waited arrive', async () => {
     const call = await talk('B');
-    run.proxy('A').pod.cluster.placement.isCordoned = true;
+    run.proxy('A').pod.placement.isCordoned = true;
     run.proxy('B').loop.stop(3_000);
     call.callee?.send('INFO');
     await run.run(2_000);
@@ -180,7 +180,7 @@ describe('Trace 40: the former owner answers a call', () => {
   it('and a request that reaches the new owner first waits for the record', async () => {
     const call = run.call('A', { ringMs: 1_500 });
     await run.run(100);
-    const [{ record }] = run.proxy('A').pod.calls.table.values();
+    const [{ record }] = run.proxy('A').pod.calls.values();
     run.world.node('A').call((mesh, nowMs) => mesh.handOver(record.shard, 'B', nowMs));
     await run.run(1_300);
     run.world.network.cut('A', 'B');

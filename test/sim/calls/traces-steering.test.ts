@@ -168,7 +168,7 @@ describe('Trace 42: without an operator, orders', () => {
     });
     await run.restart('A');
     await run.run(3_000);
-    const inForce = run.calls.pods.flatMap((pod) => run.calls.proxy(pod).pod.steering.orders.inForce);
+    const inForce = run.calls.pods.flatMap((pod) => run.calls.proxy(pod).pod.orders.inForce);
     expect([inForce, run.readiness.get('A')]).toEqual([[], { cordon: undefined }]);
   });
 

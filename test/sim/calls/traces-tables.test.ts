@@ -11,17 +11,17 @@ let run: CallWorld;
 
 function giveTable(name: string): void {
   const { loop, pod } = run.proxy(name);
-  const routes = pod.base.config.routes.map((route) => ({
+  const routes = pod.config.routes.map((route) => ({
     ...route,
     numbers: { ...route.numbers, table: TABLE },
   }));
-  loop.timer(() => pod.base.live.replace({ ...pod.base.live.current, routes }));
+  loop.timer(() => pod.live.replace({ ...pod.live.current, routes }));
 }
 
 const drain = (name: string) =>
   void run
     .proxy(name)
-    .pod.takeover.newDrain(() => [])
+    .pod.newDrain(() => [])
     .run();
 const owners = () => [...new Set(run.world.shards.map((shard) => run.world.actor(shard)))].sort();
 
@@ -62,7 +62,7 @@ describe('a new pod without its number table, while all others shut down,', () =
   });
 
   it('gets their calls all the same when they cannot wait any longer', async () => {
-    await run.run(run.proxy('A').pod.base.config.drain.deletionWaitMs);
+    await run.run(run.proxy('A').pod.config.drain.deletionWaitMs);
     expect(owners()).toEqual(['C']);
     expect(await causesAtTheEnd()).toEqual(['bye', 'bye']);
   });
@@ -70,7 +70,7 @@ describe('a new pod without its number table, while all others shut down,', () =
 
 it('a pod that has shards but no table passes new calls on, and gets none from a cordoned pod', async () => {
   for (const name of ['A', 'B']) giveTable(name);
-  run.proxy('A').pod.cluster.placement.isCordoned = true;
+  run.proxy('A').pod.placement.isCordoned = true;
   await run.run(4_000);
   const calls = [...'AAAAAACC'].map((name) => run.call(name));
   await run.run(1_000);

@@ -51,7 +51,7 @@ function begin(pod: TestPod, method: string, privacy: string, from = FROM): SipM
 }
 
 function recordOf(pod: TestPod): DialogRecord {
-  const [call] = pod.pod.calls.table.values();
+  const [call] = pod.pod.calls.values();
   if (!call) throw new Error('there is no call');
   return call.record;
 }

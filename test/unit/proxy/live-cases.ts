@@ -73,7 +73,7 @@ function listenerCases(): LiveCase[] {
     {
       setting: 'listeners.formerNames',
       change: listener({ formerNames: ['old'] }),
-      observe: ({ pod }) => pod.transport.listeners.nameOf('old'),
+      observe: ({ pod }) => pod.listeners.nameOf('old'),
     },
     {
       setting: 'listeners.endpoints',
@@ -116,7 +116,7 @@ function limitCases(): LiveCase[] {
     limit('messageBytes', 1_000, calling(1, large)),
     limit('callsPerSource', 1, calling(2)),
     limit('callsPerSecondPerSource', 1, calling(2)),
-    limit('heldMessages', 7, ({ pod }) => [pod.inbound.held.limit, pod.inbound.forwarded.limit]),
+    limit('heldMessages', 7, ({ pod }) => [pod.held.limit, pod.forwarded.limit]),
     limit('registrations', 1, (pod) => {
       pod.registered();
       pod.register({ ...PHONE, port: 40_001 }, { account: 'bob@example.com', callId: 'y' });
@@ -141,7 +141,7 @@ function limitCases(): LiveCase[] {
 }
 
 function timerCases(): LiveCase[] {
-  const timers: LiveCase['observe'] = ({ pod }) => [pod.transactions.table.timers, pod.rehoming.jobs.policy];
+  const timers: LiveCase['observe'] = ({ pod }) => [pod.transactions.timers, pod.rehoming.policy];
   return [
     {
       setting: 'sip.t1',
@@ -163,7 +163,7 @@ function timerCases(): LiveCase[] {
     {
       setting: 'rehoming',
       change: { rehoming: { method: 'Update', legsPerSecond: 7, perPeer: { maxInFlight: 3 } } },
-      observe: ({ pod }) => [pod.rehoming.jobs.policy, pod.rehoming.jobs.pace],
+      observe: ({ pod }) => [pod.rehoming.policy, pod.rehoming.pace],
     },
     {
       setting: 'drain',
@@ -171,7 +171,7 @@ function timerCases(): LiveCase[] {
       observe: async (pod) => {
         let isDrained = false;
         pod.addCall();
-        void pod.pod.takeover
+        void pod.pod
           .newDrain(() => [])
           .run()
           .then(() => (isDrained = true));
@@ -246,7 +246,7 @@ function otherCases(): LiveCase[] {
       change: { replication: { factor: 1 } },
       observe: (pod) => {
         pod.registered();
-        return pod.pod.phones.registrations.bytes;
+        return pod.pod.registrations.bytes;
       },
     },
   ];

@@ -51,7 +51,7 @@ async function started(settings: object): Promise<PhonePod> {
 }
 
 function change(pod: PhonePod, settings: object): void {
-  pod.pod.base.live.replace(proxyConfig({ ...COMMON, ...settings }));
+  pod.pod.live.replace(proxyConfig({ ...COMMON, ...settings }));
 }
 
 test('each setting is marked as needing a restart, or a test shows that a running pod takes it', () => {

@@ -3,7 +3,7 @@ import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';
 import type { NgCommand, NgReply } from '../../../src/proxy/media/engines/ng-protocol.ts';
-import { Pod } from '../../../src/proxy/pod.ts';
+import { newPod, type Pod } from '../../../src/proxy/pod.ts';
 import type { HookClient } from '../../../src/proxy/asking/hook-client.ts';
 import type { MeshEvents } from '../../../src/proxy/takeover/mesh-events.ts';
 import {
@@ -66,7 +66,7 @@ export class TestPod {
     hookClient?: HookClient,
   ) {
     this.config = config;
-    this.pod = new Pod({
+    this.pod = newPod({
       config,
       runtime: this.runtime,
       mesh: this.mesh.view,
@@ -120,11 +120,11 @@ export class TestPod {
   }
 
   get events(): MeshEvents {
-    return this.pod.takeover.events;
+    return this.pod.meshEvents;
   }
 
   receive(text: string, flow: Flow = CALLER): void {
-    this.pod.inbound.dispatcher.receive(text, flow);
+    this.pod.dispatcher.receive(text, flow);
   }
 
   /** A message arrives at a socket of the pod, which must have started. */
@@ -136,7 +136,7 @@ export class TestPod {
   grantClaims(isTaken = false): void {
     for (const { message, pod } of [...this.mesh.sent])
       if (message.kind === 'claim')
-        this.pod.cluster.inbox.deliver(pod, { kind: 'claimed', key: message.key, isTaken });
+        this.pod.inbox.deliver(pod, { kind: 'claimed', key: message.key, isTaken });
   }
 
   /** The CDRs that the pod has written. */
@@ -170,7 +170,7 @@ export class TestPod {
 
   /** An answered call between phones at {@link ALICE} and {@link BOB} over UDP, in this pod's shard. */
   addCall(changes: Partial<DialogRecord> = {}): Call {
-    return this.pod.calls.table.add(this.newRecord(changes), { name: 'up' });
+    return this.pod.calls.add(this.newRecord(changes), { name: 'up' });
   }
 
   newRecord(changes: Partial<DialogRecord> = {}): DialogRecord {

@@ -58,7 +58,7 @@ export class TwoPhones extends TestPod {
     this.calleeAnswers(invite, 200, { sdp: 'answer' });
     const answer = this.atCaller('SIP/2.0 200');
     this.callerSends('ACK', 1, answer);
-    const [call] = this.pod.calls.table.values();
+    const [call] = this.pod.calls.values();
     if (!call) throw new Error('there is no call');
     return { invite, answer, call };
   }

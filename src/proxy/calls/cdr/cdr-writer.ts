@@ -1,12 +1,9 @@
 import type { DialogRecord } from '../../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS, type Owner } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
-import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { RecentIds } from '../../base/recent-ids.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Peers } from '../../cluster/peers.ts';
-import type { StalledPods } from '../../cluster/stalled-pods.ts';
+import type { MediaLayer } from '../../media/layer.ts';
 import { endText } from './end-text.ts';
 import { cdrLine, cdrOfCall, type CallEnd } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
@@ -37,13 +34,9 @@ interface WaitingCdr {
 }
 
 /** Dependencies of `CdrWriter`. */
-export interface CdrWriterParts {
-  readonly config: Pick<ProxyConfig, 'cluster'>;
+export interface CdrWriterParts extends MediaLayer {
   readonly cutOff: { mayBeTakenOver(record: DialogRecord): boolean };
-  readonly mesh: MeshView;
-  readonly peers: Peers;
   readonly recentCdrs: RecentCdrs;
-  readonly stalled: StalledPods;
 }
 
 /**

@@ -1,9 +1,7 @@
-import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
-import type { LimitReports } from '../../base/limit-reports.ts';
 import { RecentIds } from '../../base/recent-ids.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { MediaLayer } from '../../media/layer.ts';
 import { requestHash } from '../../transactions/request-hash.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
@@ -15,10 +13,7 @@ const MAX_PER_SECOND = 10;
 const REMEMBERED = 32 * MAX_PER_SECOND;
 
 /** Dependencies of `RefusedCalls`. */
-export interface RefusedCallParts {
-  readonly config: Pick<ProxyConfig, 'cluster'>;
-  readonly limitReports: LimitReports;
-  readonly mesh: MeshView;
+export interface RefusedCallParts extends MediaLayer {
   readonly recentCdrs: RecentCdrs;
 }
 

@@ -24,7 +24,7 @@ export function leftovers({ run }: Stage): Remark[] {
 }
 
 function callsAt(run: CallWorld, pod: string): Remark[] {
-  const calls = [...run.proxy(pod).pod.calls.table.values()];
+  const calls = [...run.proxy(pod).pod.calls.values()];
   return calls.map(({ phase, record }) => ({
     call: record.legs[0].callId,
     text: `is still ${phase.name} at ${pod}`,
@@ -44,11 +44,11 @@ function copiesAt(run: CallWorld, pod: string): Remark[] {
 }
 
 function countsAt(run: CallWorld, pod: string): Remark[] {
-  const { calls, inbound, routes } = run.proxy(pod).pod;
+  const { calls, held, targets } = run.proxy(pod).pod;
   const counts = {
-    'held requests': inbound.held.size,
-    'bytes of calls': calls.table.bytes,
-    'calls at servers': routes.targets.reports.reduce((sum, server) => sum + server.calls, 0),
+    'held requests': held.size,
+    'bytes of calls': calls.bytes,
+    'calls at servers': targets.reports.reduce((sum, server) => sum + server.calls, 0),
   };
   return Object.entries(counts)
     .filter(([, count]) => count !== 0)

@@ -81,12 +81,10 @@ export class Stage {
   async stop(name: string): Promise<void> {
     const { loop, pod } = this.run.proxy(name);
     this.draining.add(name);
-    await (this.scenario.traits.has('steering')
-      ? this.steered.drain(name)
-      : pod.takeover.newDrain(() => []).run());
+    await (this.scenario.traits.has('steering') ? this.steered.drain(name) : pod.newDrain(() => []).run());
     await new Promise<void>((resolve) => {
       loop.timer(() => {
-        pod.calls.cdrs.flush();
+        pod.cdrs.flush();
         loop.afterOutput(resolve);
       });
     });
@@ -98,7 +96,7 @@ export class Stage {
   /** Notes a fault that begins now, and calls `end` when it is over. */
   note(kind: Fault['kind'], pod: string, forMs = 0, end?: () => void): Fault {
     const { nowMs } = this.network;
-    const table = this.run.pods.includes(pod) ? [...this.run.proxy(pod).pod.calls.table.values()] : [];
+    const table = this.run.pods.includes(pod) ? [...this.run.proxy(pod).pod.calls.values()] : [];
     const calls = table
       .filter(({ phase }) => phase.name !== 'relayed')
       .map(({ record }) => record.legs[0].callId);

@@ -84,10 +84,10 @@ function reload(stage: Stage, name: string): void {
   const maxCalls = 1_000 + stage.faults.length;
   stage.note('reload', name);
   loop.timer(() => {
-    const { current } = pod.base.live;
+    const { current } = pod.live;
     const routes = current.routes.map((route) => ({ ...route, maxCalls }));
     const targets = current.targets.map((target) => (target.mediaRelays ? target : { ...target, maxCalls }));
-    pod.base.live.replace({ ...current, routes, targets });
+    pod.live.replace({ ...current, routes, targets });
   });
 }
 

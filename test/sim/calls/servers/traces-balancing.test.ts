@@ -110,7 +110,7 @@ describe('balance: Hash', () => {
   it('sends the first calls of a key to one server, even if their pods disagree on the addresses', async () => {
     await start({ ...BY_ROOM, ...STAYING });
     const [first] = servers.agents;
-    servers.run.proxy('A').pod.routes.targets.servers.setCordoned([first.address]);
+    servers.run.proxy('A').pod.targets.servers.setCordoned([first.address]);
     const rooms = Array.from({ length: 12 }, (_, room) =>
       PODS.map((pod) => servers.call(pod, inRoom(String(room)))),
     );

@@ -144,12 +144,12 @@ it('a dead site that is removed from the cluster has no outage any more, and its
   call.caller?.hangUp();
   await run.run(9_000);
   const survivors = ['C', 'D', 'E'].map((name) => run.calls.proxy(name).pod);
-  const outages = (): boolean[] => survivors.map(({ cluster }) => cluster.outages.exist);
+  const outages = (): boolean[] => survivors.map((pod) => pod.outages.exist);
   expect(outages()).toEqual([true, true, true]);
   // What is left of the lists of the sites when a roster has no voter of fra.
   const pods = { C: 'ams', D: 'ams', E: 'par' };
   const shards = { C1: 'ams', C2: 'ams', D1: 'ams', D2: 'ams', E1: 'par', E2: 'par' };
-  for (const { base } of survivors) base.live.replace({ ...base.live.current, siteMap: { pods, shards } });
+  for (const { live } of survivors) live.replace({ ...live.current, siteMap: { pods, shards } });
   await run.run(30_000);
   expect(outages()).toEqual([false, false, false]);
   expect([run.calls.actors(call), run.calls.cdrs.length, run.calls.sip.strays]).toEqual([[], 1, []]);

@@ -39,7 +39,7 @@ function moveCalls(run: SteeredWorld, move: object): Promise<object> {
 }
 
 function drainOf(run: SteeredWorld, pod: string): SiteDrainStatus | undefined {
-  return run.calls.proxy(pod).pod.steering.siteDrain.status;
+  return run.calls.proxy(pod).pod.siteDrain.status;
 }
 
 function drainedPods({ readiness }: SteeredWorld): string[] {
@@ -213,7 +213,7 @@ describe('Trace 63: a site is drained and filled', () => {
     const { run } = await start(OPERATOR);
     // A config file with this would be refused; an operator does not know all sites.
     for (const pod of 'AB') {
-      const { live } = run.calls.proxy(pod).pod.base;
+      const { live } = run.calls.proxy(pod).pod;
       live.replace({ ...live.current, sites: { drainTo: 'x' } });
     }
     await run.run(3_000);
@@ -350,7 +350,7 @@ describe('Trace 65: calls move to a site', () => {
     await run.run(2 * STEADY_MS);
     expect(new Set(more.flatMap((call) => run.calls.actors(call)))).toEqual(new Set(['C', 'D']));
     expect([sitesOf(run, calls), run.changes]).toEqual(['bbbbbbbb', []]);
-    expect(run.calls.proxy('A').pod.steering.callMove.underWay).toBeUndefined();
+    expect(run.calls.proxy('A').pod.callMove.underWay).toBeUndefined();
     await expectIntact(run, [...calls, ...more]);
   });
 
@@ -363,7 +363,7 @@ describe('Trace 65: calls move to a site', () => {
     await moveCalls(run, { to: 'a', site: true });
     await run.run(6_000);
     expect(sitesOf(run, calls)).toBe('aaaaaaaaaa');
-    expect(run.calls.proxy('A').pod.steering.callMove.underWay).toBeUndefined();
+    expect(run.calls.proxy('A').pod.callMove.underWay).toBeUndefined();
     await expectIntact(run, calls);
   });
 
@@ -372,7 +372,7 @@ describe('Trace 65: calls move to a site', () => {
     await moveCalls(run, { to: 'b', site: true });
     await run.run(3_000);
     const reason = 'its callee has a private address in a, which b cannot reach';
-    expect(run.calls.proxy('A').pod.steering.callMove.report).toMatchObject({
+    expect(run.calls.proxy('A').pod.callMove.report).toMatchObject({
       failed: 2,
       failures: [{ reason }, { reason }],
     });

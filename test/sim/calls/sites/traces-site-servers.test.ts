@@ -26,7 +26,7 @@ function withdraw(world: TwinWorld, { name }: CallEnds, done: (status: number) =
 /** Begins to wait until the server at the twins' address has no calls; the list gets the outcome. */
 function waitAt(world: TwinWorld, pod: string): string[] {
   const outcomes: string[] = [];
-  const { drainWaits } = world.steered.calls.proxy(pod).pod.servers;
+  const { drainWaits } = world.steered.calls.proxy(pod).pod;
   drainWaits.wait({ target: '', host: '10.0.9.1', port: 0, drains: true }, (outcome) =>
     outcomes.push(outcome),
   );

@@ -324,8 +324,8 @@ describe('Trace 62: a site is cut off, and the cut heals', () => {
     async (pbx, isRefreshed) => {
       const run = await SiteWorld.start({ pbx });
       const call = await run.call('A');
-      const [{ record } = { record: undefined }] = run.calls.proxy('A').pod.calls.table.values();
-      const refreshedAtMs = run.calls.proxy('A').pod.base.runtime.wallMs();
+      const [{ record } = { record: undefined }] = run.calls.proxy('A').pod.calls.values();
+      const refreshedAtMs = run.calls.proxy('A').pod.runtime.wallMs();
       for (const leg of record?.legs ?? [])
         leg.session = { intervalSeconds: 90, refresher: 'pod', refreshedAtMs };
       const sinceMs = run.nowMs;

@@ -167,7 +167,7 @@ export class TwinWorld {
 
   /** What a pod says of each server: its site, state and calls. */
   reportsOf(pod: string): string[] {
-    const { reports } = this.steered.calls.proxy(pod).pod.routes.targets;
+    const { reports } = this.steered.calls.proxy(pod).pod.targets;
     return reports.map(({ calls, site = '-', state }) => `${site} ${state} ${String(calls)}`).sort();
   }
 

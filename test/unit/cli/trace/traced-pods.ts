@@ -13,7 +13,7 @@ import { TestCluster, type Ran } from '../cluster.ts';
 export class TracedPhones extends TwoPhones {
   constructor(settings: Record<string, unknown> = {}) {
     super(proxyConfig(settings));
-    void this.pod.transport.wire.start(this.pod.inbound.dispatcher.receive);
+    void this.pod.wire.start(this.pod.dispatcher.receive);
     this.clock.advance(1_000);
   }
 
@@ -44,9 +44,9 @@ export async function trace(
   const servers: AdminServer[] = [];
   const urls: string[] = [];
   try {
-    for (const { base, capture } of pods) {
-      const source = { traces: capture.reports, limitReached: () => undefined } as unknown as AdminSource;
-      const server = new AdminServer(source, base.runtime.log);
+    for (const { runtime, traces } of pods) {
+      const source = { traces, limitReached: () => undefined } as unknown as AdminSource;
+      const server = new AdminServer(source, runtime.log);
       const port = await freePort('127.0.0.1');
       await server.start({ address: '127.0.0.1', port });
       servers.push(server);

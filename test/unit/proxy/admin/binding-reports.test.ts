@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 
 async function report(query: string): Promise<BindingsReport> {
-  const { all } = pod.pod.phones.registrations;
+  const { all } = pod.pod.registrations;
   const found = await reportBindings('edge-0', all, new URLSearchParams(query), pod.runtime.wallMs());
   if (typeof found === 'string') throw new Error(found);
   return found;

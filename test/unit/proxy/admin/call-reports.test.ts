@@ -34,19 +34,15 @@ function add(id: string, changes: Partial<DialogRecord> = {}, calleeHome = POD):
     legs: [leg(`${id}-a`, POD), leg(`${id}-b`, calleeHome)],
     ...changes,
   };
-  pod.pod.calls.table.add(record, { name: 'up' });
+  pod.pod.calls.add(record, { name: 'up' });
 }
 
 function report(query: string): DialogsReport {
   const filter = readDialogFilter(new URLSearchParams(query));
   if (typeof filter === 'string') throw new Error(filter);
-  const { table } = pod.pod.calls;
-  const rehoming = pod.pod.rehoming.jobs;
-  return reportDialogs(
-    { calls: table, mesh: pod.mesh.view, rehoming, sites: pod.pod.base.sites },
-    filter,
-    NOW_MS,
-  );
+  const { calls: table } = pod.pod;
+  const rehoming = pod.pod.rehoming;
+  return reportDialogs({ calls: table, mesh: pod.mesh.view, rehoming, sites: pod.pod.sites }, filter, NOW_MS);
 }
 
 beforeEach(() => {
@@ -65,7 +61,7 @@ describe('the list of dialogs', () => {
     add('two', { state: 'early', answeredMs: 0 });
     add('three', { shard: 't1' }, 'b');
     add('four', { state: 'ended' });
-    const [caller, callee] = pod.pod.calls.table.get('two')?.record.legs ?? [];
+    const [caller, callee] = pod.pod.calls.get('two')?.record.legs ?? [];
     Object.assign(caller ?? {}, {
       remote: '<sip:anonymous@anonymous.invalid>',
       assertedIdentity: '<tel:+4989123456>',
@@ -77,7 +73,7 @@ describe('the list of dialogs', () => {
       peer: { address: '198.51.100.8', port: 5060 },
     });
     const relay = { address: '2001:db8::7', port: 2223 };
-    Object.assign(pod.pod.calls.table.get('three')?.record ?? {}, { media: { target: 'relays', relay } });
+    Object.assign(pod.pod.calls.get('three')?.record ?? {}, { media: { target: 'relays', relay } });
   });
 
   test('describes a dialog and both legs', () => {
@@ -155,7 +151,7 @@ describe('the list of dialogs', () => {
 test('the numbers of calls have an entry for each own shard, and are counted again when they are too old', () => {
   pod.mesh.own('empty');
   add('one');
-  const counted = { calls: pod.pod.calls.table, mesh: pod.mesh.view, tokens: pod.tokens };
+  const counted = { calls: pod.pod.calls, mesh: pod.mesh.view, tokens: pod.tokens };
   const counter = new CallCounter(counted, pod.runtime.monotonicMs);
   expect(counter.count(1000).byShard).toEqual({ [SHARD]: 1, empty: 0 });
   pod.mesh.own('late');

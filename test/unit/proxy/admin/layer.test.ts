@@ -8,6 +8,6 @@ test('the HTTP server of a pod follows http.token', () => {
   const { pod } = new TestPod(proxyConfig({ http: { token: first } }));
   const { server } = newAdminLayer(pod, { network: {}, numbers: {} });
   expect(server.token).toBe(first);
-  pod.base.live.replace(proxyConfig({ http: { token: second } }));
+  pod.live.replace(proxyConfig({ http: { token: second } }));
   expect(server.token).toBe(second);
 });

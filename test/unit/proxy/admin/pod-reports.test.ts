@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { MeshReport, ShardReport } from '../../../../src/mesh/protocol/index.ts';
 import { PodReports, Readiness } from '../../../../src/proxy/admin/pod-reports.ts';
 import { UnwritablePods } from '../../../../src/proxy/cluster/unwritable-pods.ts';
-import { meshReport, POD, proxyConfig, SHARD, shardReport } from '../fakes.ts';
+import { meshReport, POD, SHARD, shardReport } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 
 const NO_MISSING = {
@@ -23,26 +23,15 @@ describe('PodReports', () => {
   beforeEach(() => {
     pod = new TestPod();
     readiness = new Readiness('proxy', NO_MISSING);
-    const { calls, inbound, media, rehoming, routes, transactions } = pod.pod;
     reports = new PodReports(pod.runtime, {
+      ...pod.pod,
       assignment: { advertised: [] },
-      calls: calls.table,
-      config: proxyConfig(),
-      held: inbound.held,
-      mesh: pod.mesh.view,
       node: { report: () => report },
       readiness,
-      rehoming: rehoming.jobs,
-      sites: pod.pod.base.sites,
-      siteDrain: pod.pod.steering.siteDrain,
       tables: { statuses: [] },
-      tokens: pod.tokens,
-      relays: media.relays,
       targetTls: { failures: { reports: [], failureAt: () => undefined } },
-      targetRegistrations: routes.targetRegistrations,
-      transactions: transactions.table,
     });
-    const { table } = calls;
+    const table = pod.pod.calls;
     const home = { pod: POD, epoch: 9 };
     for (const { record } of [pod.addCall(), pod.addCall(), pod.addCall({ shard: 'theirs' })])
       for (const leg of record.legs) leg.home = home;

@@ -236,7 +236,7 @@ test('calls keep counting when the operator sends new addresses of their target'
     proxyConfig({ targets: [{ ...TARGET, addresses: [address], maxCalls: 1 }] });
   pod = new TestPod(limited('10.0.0.9'));
   expect(call()).toBe('100');
-  pod.pod.routes.table.replace(limited('10.0.0.10'));
+  pod.pod.routes.replace(limited('10.0.0.10'));
   expect(call()).toBe('503');
   expect(message(pod.sent[0]?.text ?? '').status).toBe(503);
 });

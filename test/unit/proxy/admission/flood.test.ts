@@ -31,8 +31,8 @@ test('a flood from a thousand addresses stays within the limits of memory, and c
   for (let index = 0; index < MESSAGES; index++) {
     const address = `198.18.${String((index % SOURCES) >> 8)}.${String((index % SOURCES) & 255)}`;
     pod.receive(floodMessage(index), { ...CALLER, address });
-    expect(transactions.table.bytes).toBeLessThan(ALL_BYTES);
-    expect(calls.table.bytes).toBeLessThan(ALL_BYTES);
+    expect(transactions.bytes).toBeLessThan(ALL_BYTES);
+    expect(calls.bytes).toBeLessThan(ALL_BYTES);
     if (index % 100 !== 0) continue;
     pod.clock.advance(100);
     pod.sent.length = 0;
@@ -44,13 +44,13 @@ test('a flood from a thousand addresses stays within the limits of memory, and c
   expect(relayed).toBe(MESSAGES / 100);
   // Ringing calls end after four minutes at most, and nothing of the flood is left.
   pod.clock.advance(300_000);
-  expect([transactions.table.count, calls.table.size]).toEqual([0, 1]);
+  expect([transactions.count, calls.size]).toEqual([0, 1]);
 });
 
 test('the endpoints of one call cannot take the room of all others, and each can still hang up', () => {
   const pod = new TestPod(proxyConfig({ limits: { transactionBytes: MOST_BYTES } }));
   const [flooded, other] = [pod.addCall(), pod.addCall({ id: pod.newToken() })];
-  const transactions = pod.pod.transactions.table;
+  const transactions = pod.pod.transactions;
   for (let cseq = 200; cseq < 1_000; cseq++) pod.receive(withBody(callersRequest(flooded, 'INFO', cseq)));
   expect(transactions.bytes).toBeLessThan(MOST_BYTES / 50 + 3 * BODY.length);
   pod.sent.length = 0;

@@ -6,7 +6,7 @@ import { AGENTS, AskingPod, HOOK, SIGNER } from './asking-pod.ts';
 function waitingDuringChange(services: object, changes: object): AskingPod {
   const pod = new AskingPod(services);
   pod.call();
-  const { live } = pod.pod.base;
+  const { live } = pod.pod;
   const { routes, targets } = live.current;
   live.replace({
     ...live.current,

@@ -100,7 +100,7 @@ describe('the answer of a hook', () => {
       'b',
     ]);
     pod.answer(invite, 200);
-    const [call] = pod.pod.calls.table.values();
+    const [call] = pod.pod.calls.values();
     // As the next owner has it.
     call.record = decodeRecord(encodeRecord(call.record));
     pod.receive(callersRequest(call, 'BYE', 2));
@@ -246,7 +246,7 @@ test('long prefix lists of a route and a target come back around the rewrite of 
   });
   const pod = asked({}, { rewrite: long('20') }, { pbx: { rewrite: long('+1') } });
   pod.posted[0].answer({ rewrite: { from: { user: 'hook' } } });
-  const [{ record }] = pod.pod.calls.table.values();
-  const copy = pod.pod.calls.table.add({ ...decodeRecord(encodeRecord(record)), id: 'copy' }, { name: 'up' });
+  const [{ record }] = pod.pod.calls.values();
+  const copy = pod.pod.calls.add({ ...decodeRecord(encodeRecord(record)), id: 'copy' }, { name: 'up' });
   expect(rewriteUri('sip:10555@a', copy.record.rewrites, 'assertedIdentity')).toBe('sip:+1555@a');
 });

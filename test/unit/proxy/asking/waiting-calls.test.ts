@@ -16,7 +16,7 @@ beforeEach(() => {
 
 function takeOver(changes = {}, doubtful = false): void {
   const [id] = first.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []);
-  const call = decodeRingingCall(first.pod.cluster.records.read(SHARD, id));
+  const call = decodeRingingCall(first.pod.records.read(SHARD, id));
   // Both pods of the test have one name.
   call.record.legs[0].home.pod = 'b';
   const event = takenOver([{ shard: SHARD, id, epoch: 1, version: 1, bytes: encodeRingingCall(call) }], {
@@ -67,11 +67,11 @@ test.each([
   (isTaken, statuses) => {
     first.mesh.setAlive('b');
     first.receive(INVITE);
-    first.pod.calls.ringing.lost(SHARD);
+    first.pod.ringing.lost(SHARD);
     first.posted[0].answer({ reject: { status: 403 } });
     expect(first.statuses).toEqual([100]);
     first.grantClaims(isTaken);
-    expect([first.statuses, first.pod.proxying.choices.waiting]).toEqual([statuses, 0]);
+    expect([first.statuses, first.pod.choices.waiting]).toEqual([statuses, 0]);
   },
 );
 

@@ -23,7 +23,7 @@ class Node {
     const steadyMs = (): number => NOON_MS + errorMs + clock.nowMs();
     const systemMs = (): number => NOON_MS + this.errorMs + clock.nowMs();
     Object.assign(runtime, { wallMs: steadyMs, clock: new PodClock(id, { steadyMs, systemMs }) });
-    this.pod.pod.proxying.timers.start();
+    this.pod.pod.timers.start();
   }
 
   /** A call that is answered now, with a session timer of 90 s that its caller refreshes. */
@@ -42,9 +42,8 @@ class Node {
 
   hear(other: Node): void {
     other.pod.mesh.setAlive('b');
-    other.pod.pod.cluster.addresses.announce();
-    for (const { message } of other.pod.mesh.sent)
-      this.pod.pod.cluster.inbox.receive('b', encodePodMessage(message));
+    other.pod.pod.addresses.announce();
+    for (const { message } of other.pod.mesh.sent) this.pod.pod.inbox.receive('b', encodePodMessage(message));
   }
 
   takeOver(record: DialogRecord): void {
@@ -53,7 +52,7 @@ class Node {
 
   /** Ends the call, and returns the CDRs of the pod. */
   end({ id }: DialogRecord): unknown[] {
-    const { closer, table } = this.pod.pod.calls;
+    const { closer, calls: table } = this.pod.pod;
     const call = table.get(id);
     if (call) closer.close(call, 'bye');
     return this.pod.cdrs;

@@ -30,7 +30,7 @@ beforeEach(() => {
   record.legs[0].remoteTarget = 'sip:alice@192.168.1.5:5062;transport=tcp';
   pod.events.dispatch(takenOver([copyOfRecord(record)], { reason: 'dead', previous: undefined }));
   pod.clock.advance(2_000);
-  const taken = pod.pod.calls.table.get(record.id);
+  const taken = pod.pod.calls.get(record.id);
   if (!taken) throw new Error('the call was not taken over');
   call = taken;
   pod.answer(pod.sentTo(BOB, 'INVITE')[0], 200);
@@ -50,18 +50,18 @@ function toCaller(): string[] {
 describe('a call whose caller has lost its connection with a pod', () => {
   test('waits for it, and goes on with the callee', async () => {
     expect(await pod.metric(WAITING)).toBe(1);
-    expect(pod.pod.rehoming.jobs.isRehoming(call, 1)).toBe(false);
+    expect(pod.pod.rehoming.isRehoming(call, 1)).toBe(false);
     pod.clock.advance(4 * MINUTES_MS);
     expect(call.phase.name).toBe('up');
   });
 
   test('is shown as waiting, and for how long', () => {
     pod.clock.advance(30_000);
-    const { table } = pod.pod.calls;
-    const rehoming = pod.pod.rehoming.jobs;
+    const { calls: table } = pod.pod;
+    const rehoming = pod.pod.rehoming;
     const filter = readDialogFilter(new URLSearchParams());
     if (typeof filter === 'string') throw new Error(filter);
-    const listed = { calls: table, mesh: pod.mesh.view, rehoming, sites: pod.pod.base.sites };
+    const listed = { calls: table, mesh: pod.mesh.view, rehoming, sites: pod.pod.sites };
     const text = callsText([reportDialogs(listed, filter, pod.clock.nowMs())]);
     expect(text).toMatch(/waiting for the caller to reconnect \(3\d s\)/);
     expect(text).not.toContain('waiting for the callee');

@@ -9,7 +9,7 @@ beforeEach(() => {
 
 describe('CallCloser', () => {
   test('ends the copies of an answered call, and counts it once by its cause', async () => {
-    const { closer, table } = pod.pod.calls;
+    const { closer, calls: table } = pod.pod;
     const call = pod.addCall();
     closer.close(call, 'bye');
     closer.close(call, 'lost');
@@ -21,17 +21,17 @@ describe('CallCloser', () => {
   });
 
   test('does not count the wait for a media relay as talk time', () => {
-    const end = jest.spyOn(pod.pod.media.sessions, 'end').mockImplementation(() => undefined);
+    const end = jest.spyOn(pod.pod.media, 'end').mockImplementation(() => undefined);
     const call = pod.addCall({ answeredMs: 1_000 });
     pod.clock.advance(5_000 - pod.clock.nowMs());
-    pod.pod.calls.closer.close(call, 'lost');
+    pod.pod.closer.close(call, 'lost');
     pod.clock.advance(1_000);
     end.mock.calls[0][1](undefined);
     expect(pod.cdrs).toMatchObject([{ durationMs: 4_000 }]);
   });
 
   test('does not count a call that was never answered', async () => {
-    pod.pod.calls.closer.close(pod.addCall({ answeredMs: 0 }), 'bye');
+    pod.pod.closer.close(pod.addCall({ answeredMs: 0 }), 'bye');
     expect(await pod.metric('rehome_calls_ended_total{cause="bye"}')).toBe(0);
     expect(pod.cdrs).toMatchObject([{ cause: 'cancelled', status: 487 }]);
   });

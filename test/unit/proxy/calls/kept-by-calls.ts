@@ -45,9 +45,9 @@ function memoryWith(header: string): CallMemory {
   }
   waitForRepeats(pod);
   const taken = heapBytes() - before;
-  const { bytes, size } = pod.pod.calls.table;
+  const { bytes, size } = pod.pod.calls;
   if (size !== CALLS) throw new Error(`${String(size)} calls with ${header}`);
-  for (const call of pod.pod.calls.table.values()) pod.pod.calls.closer.close(call, 'bye');
+  for (const call of pod.pod.calls.values()) pod.pod.closer.close(call, 'bye');
   waitForRepeats(pod);
   const left = heapBytes() - before;
   return { header: header.slice(0, 30), taken: taken / CALLS, estimated: bytes / CALLS, left: left / CALLS };
@@ -60,7 +60,7 @@ function memoryAfterBye(header: string): number {
     const invite = requestText('INVITE', 'sip:c@203.0.113.1', { branch: String(index) });
     pod.receive(invite.replace('Max-Forwards', `${header}\r\nMax-Forwards`), CALLER);
     pod.answer(pod.sentTo(TARGET, 'INVITE')[0], 200);
-    for (const call of pod.pod.calls.table.values())
+    for (const call of pod.pod.calls.values())
       pod.receive(callersRequest(call, 'BYE', 2).replace('BYE2', `BYE${String(index)}`));
     pod.answer(pod.sentTo(TARGET, 'BYE')[0], 200);
     pod.sent.length = 0;

@@ -29,7 +29,7 @@ it.each(['routes', 'targets'] as const)(
     const config = { ...plain, [list]: plain[list].map((each) => ({ ...each, rewrite: REWRITE })) };
     const copy = encodeRecord(new TwoPhones(config).talk().call.record);
     expect(copy.length).toBeLessThan(2000);
-    const { record } = new TwoPhones(config).pod.calls.table.add(decodeRecord(copy) ?? sampleRecord(), {
+    const { record } = new TwoPhones(config).pod.calls.add(decodeRecord(copy) ?? sampleRecord(), {
       name: 'up',
     });
     expect(rewriteUri('sip:14999123@a', record.rewrites, 'assertedIdentity')).toBe('sip:+49990123@a');

@@ -26,7 +26,7 @@ function addSecondCall(at: TestPod): Call {
   Object.assign(caller, { callId: 'second@a', localTag: 'pod-1', remoteTag: 'alice-2' });
   Object.assign(callee, { callId: 'masked@x', localTag: 'pod-2', remoteTag: 'carol-2' });
   callee.remoteTarget = `sip:carol@${CAROL}:5070`;
-  return at.pod.calls.table.add(record, { name: 'up' });
+  return at.pod.calls.add(record, { name: 'up' });
 }
 
 /** Lets another pod, which has the second call, answer the question that the pod under test has asked. */
@@ -89,7 +89,7 @@ describe('an INVITE that replaces a call', () => {
   /** One of three pods. It owns one shard, and pod b the other. */
   function twoShards(): TestPod {
     const created = new TestPod();
-    created.pod.cluster.shards.replace([SHARD, 'other'].map((shard) => ({ shard, group: '' })));
+    created.pod.shards.replace([SHARD, 'other'].map((shard) => ({ shard, group: '' })));
     for (const name of ['b', 'c']) created.mesh.setAlive(name);
     created.mesh.lose('other', 'b');
     return created;
@@ -137,7 +137,7 @@ describe('an INVITE that replaces a call', () => {
   test('stays at a cordoned pod that has that call, although other new calls leave it', () => {
     pod = twoShards();
     addSecondCall(pod);
-    pod.pod.cluster.placement.isCordoned = true;
+    pod.pod.placement.isCordoned = true;
     pod.clock.advance(CORDON_GRACE_MS);
     invite();
     expect(pod.sentTo(CAROL, 'INVITE')).toHaveLength(1);

@@ -26,7 +26,7 @@ function keys(): string[] {
 
 /** What a standby has under the last key. */
 function copy(): RingingCall | undefined {
-  const bytes = pod.pod.cluster.records.read(SHARD, keys().at(-1) ?? '');
+  const bytes = pod.pod.records.read(SHARD, keys().at(-1) ?? '');
   return bytes && decodeRingingCall(bytes);
 }
 
@@ -37,7 +37,7 @@ test('the rounds of copies forget a call that no longer rings', () => {
   expect(keys()).toHaveLength(1);
   answer(486);
   pod.clock.advance(COPIED_MS);
-  const get = jest.spyOn(pod.pod.calls.table, 'get');
+  const get = jest.spyOn(pod.pod.calls, 'get');
   pod.clock.advance(COPIED_MS);
   expect(get).not.toHaveBeenCalled();
 });
@@ -92,7 +92,7 @@ describe('the copy of a ringing call', () => {
   test('ends within half a second if the call ends in any other way', () => {
     pod.receive(INVITE);
     pod.clock.advance(COPIED_MS);
-    for (const call of pod.pod.calls.table.values()) pod.pod.calls.closer.close(call, 'bye');
+    for (const call of pod.pod.calls.values()) pod.pod.closer.close(call, 'bye');
     pod.clock.advance(COPIED_MS);
     expect(pod.mesh.records.at(-1)).toBe(`end ${String(keys()[0])}`);
   });
@@ -108,7 +108,7 @@ describe('the copy of a ringing call', () => {
 
   test('is announced once to the pod that forwarded the INVITE, which would start the call again', () => {
     pod.mesh.setAlive('b');
-    pod.pod.inbound.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
+    pod.pod.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
     pod.clock.advance(COPIED_MS);
     answer(180);
     pod.clock.advance(COPIED_MS);
@@ -120,7 +120,7 @@ describe('the copy of a ringing call', () => {
   test('ends when another pod gets the shard, and has a new key when the shard comes back', () => {
     pod.receive(INVITE);
     pod.clock.advance(COPIED_MS);
-    pod.pod.takeover.owners.paused(SHARD);
+    pod.pod.owners.paused(SHARD);
     pod.mesh.lose(SHARD, 'b');
     pod.clock.advance(COPIED_MS);
     expect(pod.mesh.records.at(-1)).toBe(`end ${String(keys()[0])}`);

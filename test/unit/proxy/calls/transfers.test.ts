@@ -34,14 +34,14 @@ describe('after the endpoint that has transferred a call has hung up', () => {
 
   test('it still gets the NOTIFYs about the transfer (RFC 5589 §6.1)', () => {
     phones.mesh.lose('t', 'b');
-    phones.pod.takeover.owners.lost('t');
+    phones.pod.owners.lost('t');
     phones.calleeSends('NOTIFY', 1, invite, report(2));
     const notify = phones.atCaller('NOTIFY');
     expect(notify.get(H.Event)).toBe('refer;id=2');
     phones.callerAnswers(notify, 200);
     expect(phones.atCallee('SIP/2.0 ').status).toBe(200);
     expect(phones.mesh.sent).toEqual([]);
-    expect(phones.pod.calls.table.size).toBe(0);
+    expect(phones.pod.calls.size).toBe(0);
   });
 
   test('any other request gets 481, and so does a report after the transfer has been given up', () => {

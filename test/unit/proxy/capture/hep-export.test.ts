@@ -15,7 +15,7 @@ let hep: HepExport;
 beforeEach(async () => {
   collector = await HepCollector.start('TCP');
   pod = new TestPod(proxyConfig({ topologyHiding: { callId: 'mask' } }));
-  hep = new HepExport(pod.runtime, { config: pod.config, events: pod.pod.capture.events });
+  hep = new HepExport(pod.runtime, { config: pod.config, events: pod.pod.events });
   await pod.pod.start();
 });
 

@@ -49,8 +49,8 @@ test.each([
   const [plain, masked] = [false, true].map((maskInput) => {
     const pod = new TestPod(proxyConfig({ capture: { maskInput } }));
     const texts: string[] = [];
-    pod.pod.capture.events.listen((event) => texts.push(event.text));
-    pod.pod.capture.events.received(text, {
+    pod.pod.events.listen((event) => texts.push(event.text));
+    pod.pod.events.received(text, {
       listener: 'public',
       transport: 'UDP',
       address: '192.0.2.1',

@@ -30,12 +30,12 @@ function padded(method: string, user: string, index: number): string {
 }
 
 function search({ pod }: TracedPhones, query: string): Promise<TraceSearchReport> {
-  return pod.capture.reports.search(new URLSearchParams(query)) as Promise<TraceSearchReport>;
+  return pod.traces.search(new URLSearchParams(query)) as Promise<TraceSearchReport>;
 }
 
 function eventsOf({ pod }: TracedPhones, callId: string): Promise<TraceEventsReport> {
   const query = new URLSearchParams({ keys: String(fnv1a(callId)) });
-  return pod.capture.reports.events(query) as Promise<TraceEventsReport>;
+  return pod.traces.events(query) as Promise<TraceEventsReport>;
 }
 
 describe('the buffer of recent events', () => {
@@ -85,8 +85,8 @@ describe('the buffer of recent events', () => {
   test('still finds a call whose first messages are gone, while it is up and after its end', async () => {
     const phones = newPod();
     const { answer } = phones.talk();
-    phones.pod.base.live.replace({ ...phones.pod.base.config, capture: { recent: 0 } });
-    phones.pod.base.live.replace({ ...phones.pod.base.config, capture: { recent: MIB } });
+    phones.pod.live.replace({ ...phones.pod.config, capture: { recent: 0 } });
+    phones.pod.live.replace({ ...phones.pod.config, capture: { recent: MIB } });
     phones.clock.advance(60_000);
     expect((await phones.trace('--from', 'caller@')).stdout).toMatch(
       /no pod has the first[^]*The call is up on a/,

@@ -27,7 +27,7 @@ describe('the address of another pod', () => {
   });
 
   test('may be that of another host a minute after that pod last sent it, but URIs name the pod for an hour', () => {
-    const { addresses } = pod.pod.cluster;
+    const { addresses } = pod.pod;
     const isKnown = (): boolean[] => [
       addresses.has(OTHER_POD, 5060),
       addresses.isNamedBy(parseUri(`sip:${OTHER_POD}`)),
@@ -41,7 +41,7 @@ describe('the address of another pod', () => {
   });
 
   test('is known to a pod that has started after that one died, and lives no longer by being passed on', () => {
-    const { addresses } = pod.pod.cluster;
+    const { addresses } = pod.pod;
     const [dead, forgotten] = ['203.0.113.7', '203.0.113.8'];
     learn([], [{ address: `${dead}:5060`, ageMs: 50_000 }]);
     learn([], [{ address: `${forgotten}:5060`, ageMs: 3_600_000 }]);
@@ -103,7 +103,7 @@ describe('a request to an endpoint', () => {
     const { record } = pod.addCall();
     const other = pod.newToken();
     record.legs[0].remoteTarget = `sip:alice@${OTHER_POD}:5070;transport=udp;rh=${other}b`;
-    pod.pod.cluster.addresses.redirect(record);
+    pod.pod.addresses.redirect(record);
     expect(record.legs[0].remoteTarget).toBe(`sip:alice@203.0.113.1:5060;transport=udp;rh=${other}b`);
     expect(record.legs[1].remoteTarget).toBe(`sip:bob@${BOB}:5070`);
     expect(pod.sentTo(ALICE)).toEqual([]);

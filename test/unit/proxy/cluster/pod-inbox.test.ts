@@ -8,9 +8,9 @@ test('a pod has a handler for every kind of pod message', () => {
     'utf8',
   );
   const declared = [...source.matchAll(/\bkind: '(\w+)'/g)].map(([, kind]) => kind);
-  expect(new TestPod().pod.cluster.inbox.kinds.sort()).toEqual(declared.sort());
+  expect(new TestPod().pod.inbox.kinds.sort()).toEqual(declared.sort());
 });
 
 test('a second handler for a kind is refused', () => {
-  expect(() => new TestPod().pod.cluster.inbox.on('emit', () => undefined)).toThrow('two handlers');
+  expect(() => new TestPod().pod.inbox.on('emit', () => undefined)).toThrow('two handlers');
 });

@@ -73,7 +73,7 @@ test('a phone that connects twice gets the requests of its call over its last co
 });
 
 test('the next owner of a call learns the connection of its phone from the record', () => {
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
   const { version } = call.record;
   pod.registered(NEXT);
   pod.clock.advance(2_000);
@@ -94,7 +94,7 @@ test('a phone over UDP whose NAT has given it another port gets the requests of 
   const byUdp = newPhonePod();
   byUdp.call(byUdp.registered(PHONE));
   byUdp.answer(byUdp.lastTo(PHONE.address, 'INVITE'), 200);
-  const [talking] = [...byUdp.pod.calls.table.values()];
+  const [talking] = [...byUdp.pod.calls.values()];
   if (!talking) throw new Error('no call');
   byUdp.registered({ ...PHONE, port: 40_001 });
   byUdp.receive(endpointsRequest(talking, 0, 'INFO', 200), FROM_REGISTRAR);

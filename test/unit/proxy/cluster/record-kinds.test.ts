@@ -22,7 +22,7 @@ function newKind(keyPrefix: string) {
 beforeEach(() => {
   pod = new TestPod();
   events = [];
-  pod.pod.cluster.records.register(newKind('note:'));
+  pod.pod.records.register(newKind('note:'));
 });
 
 test('a new kind of record gets its copies and the changes of their shard, just by registering', () => {
@@ -41,12 +41,12 @@ test('a new kind of record gets its copies and the changes of their shard, just 
 });
 
 test('the mesh reads each record from its own kind', () => {
-  const { records } = pod.pod.cluster;
+  const { records } = pod.pod;
   expect(records.read(SHARD, 'note:1')).toBe(BYTES);
   expect(records.read(SHARD, 'phone:1')).toBeUndefined();
   expect(records.read(SHARD, pod.addCall().record.id)?.length).toBeGreaterThan(BYTES.length);
 });
 
 test('a second kind with the same prefix is refused', () => {
-  expect(() => pod.pod.cluster.records.register(newKind('phone:'))).toThrow('two kinds of record');
+  expect(() => pod.pod.records.register(newKind('phone:'))).toThrow('two kinds of record');
 });

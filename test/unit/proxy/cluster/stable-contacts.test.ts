@@ -79,9 +79,9 @@ describe('a stable Contact counts as an address of the cluster', () => {
   });
 
   test('until no target has it any more', () => {
-    const { addresses } = pod.pod.cluster;
+    const { addresses } = pod.pod;
     expect(addresses.has('10.96.0.20', 5070)).toBe(true);
-    pod.pod.transport.knownTargets.replace(proxyConfig());
+    pod.pod.knownTargets.replace(proxyConfig());
     expect(addresses.has('10.96.0.20', 5070)).toBe(false);
   });
 });
@@ -92,7 +92,7 @@ test('an endpoint that leaves its re-INVITE unanswered is home when it sends to 
   const ignore = (): void => undefined;
   const observer = { requestSent: ignore, leg: ignore, ended: ignore, settled: ignore };
   const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false };
-  pod.pod.rehoming.jobs.begin(call, owner, observer);
+  pod.pod.rehoming.begin(call, owner, observer);
   pod.clock.advance(100);
   expect(contactAt(ALICE)).toBe(`sip:bob@${STABLE}`);
   pod.receive(callersRequest(call, 'INFO', 200).replace('203.0.113.1:5060', STABLE));

@@ -15,7 +15,7 @@ let status: ConfigFileStatus;
 
 beforeEach(() => {
   pod = new TestPod(proxyConfig(FIRST));
-  reload = new ConfigReload(pod.runtime, pod.pod.base.live, (given) => (status = given));
+  reload = new ConfigReload(pod.runtime, pod.pod.live, (given) => (status = given));
 });
 
 /** Returns the settings that wait for a restart. */
@@ -39,14 +39,14 @@ test.each([
 ])('of %j, the settings %j wait for a restart, and the rest applies', (changes, waiting) => {
   const limits = { maxDialogs: 5 };
   expect(take({ ...changes, limits })).toEqual(waiting);
-  expect(pod.pod.base.config).toEqual(proxyConfig({ ...FIRST, limits }));
+  expect(pod.pod.config).toEqual(proxyConfig({ ...FIRST, limits }));
   expect(take({})).toEqual([]);
 });
 
 test('a refused file changes nothing, and what waits for a restart is still reported', async () => {
   take({ cluster: 'other' });
   reload.apply({ ok: false, problems: ['is empty'] });
-  expect(pod.pod.base.config).toEqual(proxyConfig(FIRST));
+  expect(pod.pod.config).toEqual(proxyConfig(FIRST));
   expect(status).toMatchObject({ problems: ['is empty'], needsRestart: [{ path: 'cluster' }] });
   expect(await pod.metric('rehome_config_file_invalid')).toBe(1);
   expect(await pod.metric('rehome_config_restart_needed')).toBe(1);
@@ -54,10 +54,10 @@ test('a refused file changes nothing, and what waits for a restart is still repo
 
 test('a layer that fails to take a change does not keep it from the others', () => {
   const heard: number[] = [];
-  pod.pod.base.live.onChange(['limits'], () => {
+  pod.pod.live.onChange(['limits'], () => {
     throw new Error('a bug');
   });
-  pod.pod.base.live.onChange(['limits'], ({ limits }) => heard.push(limits.maxDialogs));
+  pod.pod.live.onChange(['limits'], ({ limits }) => heard.push(limits.maxDialogs));
   take({ limits: { maxDialogs: 5 } });
   expect(heard).toEqual([5]);
 });

@@ -20,7 +20,7 @@ function byeOf(token: string, branch = 'bye'): string {
 
 describe('OPTIONS to the pod', () => {
   test('gets 503 once the callers of a cordoned pod have noticed, unless there is no other pod', () => {
-    const { placement } = pod.pod.cluster;
+    const { placement } = pod.pod;
     const ask = (branch: string): void => {
       pod.receive(requestText('OPTIONS', OWN_URI, { branch }));
     };
@@ -59,14 +59,14 @@ describe('an INVITE', () => {
   test('starts a call, which ends if it is cancelled before any answer', () => {
     pod.receive(requestText('INVITE', OWN_URI));
     expect(pod.lines).toEqual(['SIP/2.0 100 Trying', 'INVITE sip:c@10.0.0.9:5060 SIP/2.0']);
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
     pod.receive(requestText('CANCEL', OWN_URI, { branch: 'INVITE' }));
     expect(pod.finalStatuses).toEqual(['200', '487']);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('is held until the pod with a shard can be reached, and gets 503 after 2 s', () => {
-    const { held } = pod.pod.inbound;
+    const { held } = pod.pod;
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
     pod.mesh.isLinked = false;
@@ -94,7 +94,7 @@ describe('a request that the pod rejects', () => {
     ['BYE', '481'],
     ['INVITE', '404'],
   ])('gets the same response each time, and leaves nothing behind: %s', (method, status) => {
-    const transactions = pod.pod.transactions.table;
+    const transactions = pod.pod.transactions;
     pod.receive(requestText(method, OWN_URI), fromTrunk);
     pod.receive(requestText(method, OWN_URI), fromTrunk);
     pod.clock.advance(1_000);
@@ -135,7 +135,7 @@ describe('a request that the pod rejects', () => {
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
     expect(new Set(pod.finalStatuses)).toEqual(new Set(['503']));
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 });
 
@@ -151,7 +151,7 @@ describe('a pod with as many transactions as it may have', () => {
     pod.receive(requestText('INVITE', OWN_URI));
     expect(pod.finalStatuses).toEqual(['503']);
     expect(pod.sent[0]?.text).toContain('Retry-After: 5');
-    expect(pod.pod.transactions.table.count).toBe(100);
+    expect(pod.pod.transactions.count).toBe(100);
     expect(await pod.metric('rehome_drops_total{reason="transaction_limit"}')).toBe(1);
   });
 
@@ -172,7 +172,7 @@ test('a request without a token from a stranger gets 481, and is counted', async
 
 describe('a held request', () => {
   test('is answered when this pod gets the shard', () => {
-    const { dispatcher, held } = pod.pod.inbound;
+    const { dispatcher, held } = pod.pod;
     pod.mesh.owners.clear();
     pod.receive(byeOf(pod.newToken()));
     dispatcher.retryHeld(SHARD);
@@ -183,11 +183,11 @@ describe('a held request', () => {
   });
 
   test('that causes an error does not stop the others', async () => {
-    const { dispatcher } = pod.pod.inbound;
+    const { dispatcher } = pod.pod;
     pod.mesh.owners.clear();
     for (const branch of ['1', '2']) pod.receive(byeOf(pod.newToken(), branch));
     pod.mesh.own();
-    jest.spyOn(pod.pod.transactions.table, 'openServer').mockImplementationOnce(() => {
+    jest.spyOn(pod.pod.transactions, 'openServer').mockImplementationOnce(() => {
       throw new Error('injected');
     });
     dispatcher.retryHeld(SHARD);
@@ -198,25 +198,25 @@ describe('a held request', () => {
   test('costs nothing while this pod takes its call over, and is located when that is done', () => {
     pod.mesh.view.update({ kind: 'paused', shard: SHARD, epoch: EPOCH, to: 'b' });
     pod.receive(byeOf(pod.newToken()));
-    const find = jest.spyOn(pod.pod.transactions.table, 'find');
+    const find = jest.spyOn(pod.pod.transactions, 'find');
     pod.clock.advance(1000);
-    expect([pod.pod.inbound.held.size, find.mock.calls]).toEqual([1, []]);
+    expect([pod.pod.held.size, find.mock.calls]).toEqual([1, []]);
     pod.events.dispatch(takenOver([]));
-    expect([pod.pod.inbound.held.size, pod.finalStatuses]).toEqual([0, ['481']]);
+    expect([pod.pod.held.size, pod.finalStatuses]).toEqual([0, ['481']]);
   });
 
   test('is located again every 100 ms, even after an error', async () => {
     pod.mesh.owners.clear();
     for (const branch of ['one', 'other']) pod.receive(byeOf(pod.newToken(), branch));
-    jest.spyOn(pod.pod.transactions.table, 'find').mockImplementationOnce(() => {
+    jest.spyOn(pod.pod.transactions, 'find').mockImplementationOnce(() => {
       throw new Error('injected');
     });
     pod.clock.advance(RETRIED_MS);
     expect(await pod.metric('rehome_drops_total{reason="internal_error"}')).toBe(1);
-    expect(pod.pod.inbound.held.size).toBe(1);
+    expect(pod.pod.held.size).toBe(1);
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
-    expect([pod.pod.inbound.held.size, pod.finalStatuses]).toEqual([0, ['481']]);
+    expect([pod.pod.held.size, pod.finalStatuses]).toEqual([0, ['481']]);
   });
 });
 
@@ -232,7 +232,7 @@ describe('a request for another pod', () => {
     ]);
     pod.mesh.setAlive('c');
     pod.mesh.lose(SHARD, 'c');
-    pod.pod.inbound.dispatcher.retryForwarded('b');
+    pod.pod.dispatcher.retryForwarded('b');
     expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'c']);
   });
 });
@@ -274,7 +274,7 @@ describe('a listener without sources', () => {
     async (method) => {
       pod.receive(requestText(method, OWN_URI), stranger);
       expect(pod.lines).toEqual(['SIP/2.0 403 Forbidden']);
-      expect(pod.pod.transactions.table.count).toBe(0);
+      expect(pod.pod.transactions.count).toBe(0);
       expect(await pod.metric('rehome_drops_total{reason="forbidden_source"}')).toBe(1);
     },
   );

@@ -40,7 +40,7 @@ describe('a BYE of the caller in the name of the callee', () => {
   ])('gets 481 with %s', (_, uri) => {
     for (const flow of [CALLER, ELSEWHERE]) byeOfCallee(uri(), flow);
     expect(pod.lines.map((line) => line.slice(0, 11))).toEqual(Array(2).fill('SIP/2.0 481'));
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
   });
 });
 

@@ -62,7 +62,7 @@ test('a CANCEL that no pod wants waits while its INVITE is on the way', () => {
   const offers = () => pod.mesh.sent.filter((sent) => sent.message.kind === 'offer');
   pod.receive(INVITE);
   pod.receive(requestText('CANCEL', 'sip:c@203.0.113.1', { branch: 'INVITE' }));
-  pod.pod.cluster.peers.declined('b', offers()[0].message.offerId);
+  pod.pod.peers.declined('b', offers()[0].message.offerId);
   pod.clock.advance(150);
   expect([pod.finalStatuses, offers().length]).toEqual([[], 2]);
 });
@@ -122,15 +122,15 @@ describe('an INVITE that comes back, because the other pod has handed over its s
 
   test('starts its call here', () => {
     sendBack();
-    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([1, 1]);
+    expect([pod.pod.calls.size, timesForwarded()]).toEqual([1, 1]);
   });
 
   test('starts no second call if a copy of it rings elsewhere, unless that pod has died', () => {
     respond(180);
     sendBack();
-    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([0, 1]);
+    expect([pod.pod.calls.size, timesForwarded()]).toEqual([0, 1]);
     sendBack(true);
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
   });
 
   test('starts no second call if a copy of it is on its way to a third pod', () => {
@@ -140,13 +140,13 @@ describe('an INVITE that comes back, because the other pod has handed over its s
     pod.receive(INVITE);
     pod.mesh.own();
     sendBack();
-    expect([pod.pod.calls.table.size, pod.mesh.sent.at(-1)?.pod]).toEqual([0, 'c']);
+    expect([pod.pod.calls.size, pod.mesh.sent.at(-1)?.pod]).toEqual([0, 'c']);
   });
 
   test('is dropped and counted if a copy of it was answered', async () => {
     respond(200);
     sendBack();
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
     expect(await pod.metric('rehome_drops_total{reason="returned_late"}')).toBe(1);
   });
 
@@ -157,7 +157,7 @@ describe('an INVITE that comes back, because the other pod has handed over its s
     pod.receive(INVITE);
     pod.mesh.own();
     sendBack();
-    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([1, 1]);
+    expect([pod.pod.calls.size, timesForwarded()]).toEqual([1, 1]);
   });
 
   test('counts only once towards a ban of its source', () => {
@@ -168,6 +168,6 @@ describe('an INVITE that comes back, because the other pod has handed over its s
 
   test('differs from a retransmission of the caller, which goes to the other pod again', () => {
     pod.receive(INVITE);
-    expect([pod.pod.calls.table.size, timesForwarded()]).toEqual([0, 2]);
+    expect([pod.pod.calls.size, timesForwarded()]).toEqual([0, 2]);
   });
 });

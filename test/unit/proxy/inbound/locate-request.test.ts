@@ -22,24 +22,7 @@ beforeEach(() => {
 });
 
 function newLocator(): RequestLocator {
-  const { admission, calls, cluster, inbound, phones, routes, transactions, transport } = pod.pod;
-  const parts = {
-    ...transport,
-    ...cluster,
-    ...phones,
-    ...calls,
-    ...inbound,
-    calls: calls.table,
-    config: pod.config,
-    phones: phones.finder,
-    room: admission.room,
-    routes: routes.table,
-    sites: pod.pod.base.sites,
-    sources: admission.sources,
-    tokens: pod.tokens,
-    transactions: transactions.table,
-  };
-  return new RequestLocator(parts, pod.runtime.monotonicMs);
+  return new RequestLocator({ ...pod.pod, config: pod.config }, pod.runtime.monotonicMs);
 }
 
 function locate(text: string, flow = CALLER): RequestLocation {
@@ -106,9 +89,7 @@ describe('a request outside any dialog', () => {
 
   test('follows a route that names its method, unless it is an OPTIONS for the pod itself', () => {
     const match = { methods: ['OPTIONS', 'PUBLISH'] };
-    pod.pod.routes.table.replace(
-      proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }),
-    );
+    pod.pod.routes.replace(proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }));
     expect(locate(requestText('PUBLISH', OWN_URI)).kind).toBe('standalone');
     expect(locate(requestText('OPTIONS', OWN_URI)).kind).toBe('standalone');
     expect(locate(requestText('OPTIONS', 'sip:example.com')).kind).toBe('standalone');
@@ -256,8 +237,8 @@ describe('a request with a token of an unknown call', () => {
   });
 
   test('is held by a pod that has just started, until it knows the shard and its owner', () => {
-    const { held } = pod.pod.inbound;
-    const { shards } = pod.pod.cluster;
+    const { held } = pod.pod;
+    const { shards } = pod.pod;
     const bye = byeOf(pod.newToken('later'));
     shards.replace([]);
     pod.receive(bye);
@@ -292,7 +273,7 @@ describe('a request with a token of an unknown call', () => {
     pod.mesh.lose(SHARD, owner);
     const request = message(byeOf(pod.newToken()));
     expect(locator.locate(request, FROM_B).kind).toBe('hold');
-    pod.pod.inbound.held.hold(SHARD, { request, flow: FROM_B }, 0);
+    pod.pod.held.hold(SHARD, { request, flow: FROM_B }, 0);
     expect(locator.locate(request, FROM_B)).toMatchObject({ kind: 'pod', pod: owner });
   });
 });
@@ -384,8 +365,8 @@ describe('a pod whose calls use all the memory that they may have', () => {
       503, 503,
     ]);
     expect(locate(callersRequest(call, 'BYE', 201)).kind).toBe('call');
-    pod.pod.calls.table.end(call);
+    pod.pod.calls.end(call);
     call.measure();
-    expect([pod.pod.calls.table.bytes, locate(requestText('INVITE', OWN_URI)).kind]).toEqual([0, 'newCall']);
+    expect([pod.pod.calls.bytes, locate(requestText('INVITE', OWN_URI)).kind]).toEqual([0, 'newCall']);
   });
 });

@@ -33,7 +33,7 @@ describe.each([
 
   test('leave room for a request with a token', () => {
     pod.receive(callersRequest({ record: pod.newRecord() }, 'BYE', 200));
-    expect(pod.pod.inbound.held.size).toBe(held + 1);
+    expect(pod.pod.held.size).toBe(held + 1);
   });
 
   test('get no 481, which might end a live call', () => {
@@ -43,7 +43,7 @@ describe.each([
 
   test('do not make the pod decline an offer', () => {
     const flow = { ...CALLER, via: 'b' };
-    expect(pod.pod.inbound.dispatcher.hasPlaceFor(unknownRequest('offered'), flow)).toBeUndefined();
+    expect(pod.pod.dispatcher.hasPlaceFor(unknownRequest('offered'), flow)).toBeUndefined();
   });
 });
 
@@ -51,5 +51,5 @@ test('requests that were offered to a silent pod take only half of the room, too
   pod.mesh.setAlive('b');
   flood(300, 60_000);
   pod.clock.advance(520);
-  expect(pod.pod.inbound.held.size).toBe(140);
+  expect(pod.pod.held.size).toBe(140);
 });

@@ -19,7 +19,7 @@ describe('a request that no pod knows', () => {
     const [offered] = pod.mesh.sent;
     if (offered?.message.kind !== 'offer') throw new Error('nothing was offered');
     expect(pod.finalStatuses).toEqual([]);
-    pod.pod.cluster.peers.declined('b', offered.message.offerId);
+    pod.pod.peers.declined('b', offered.message.offerId);
     expect(pod.finalStatuses).toEqual(['481']);
   });
 
@@ -51,7 +51,7 @@ describe('a request that no pod knows', () => {
   });
 
   test('is held and offered again if another pod says nothing for 500 ms', () => {
-    const { held } = pod.pod.inbound;
+    const { held } = pod.pod;
     pod.mesh.setAlive('b');
     pod.receive(requestText('INFO', OWN_URI, { toTag: '2' }));
     pod.clock.advance(510);

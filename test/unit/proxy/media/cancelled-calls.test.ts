@@ -55,7 +55,7 @@ test('a CANCEL while the relay has the offer of a re-INVITE keeps that from the 
   const [invite] = pod.sentTo(PBX, 'INVITE');
   pod.receive(withSdp(buildResponse(invite, 200, { toTag: 'far' })), { ...CALLER, listener: 'trunk' });
   relay.serve(pod.relayed);
-  const [call] = pod.pod.calls.table.values();
+  const [call] = pod.pod.calls.values();
   pod.receive(callersRequest(call, 'ACK', 1));
   const reinvite = callersRequest(call, 'INVITE', 2);
   pod.receive(withSdp(reinvite, SDP.replace('1000', '1002')));

@@ -91,7 +91,7 @@ test('while no relay changes, calls are only searched every five seconds', () =>
 test('a call that comes to this pod with an unusable relay does not wait for that search', () => {
   pass(500, () => undefined);
   call.record.media = { target: 'relays', relay: { address: '10.0.0.99', port: 2223 } };
-  expect(pod.pod.rehoming.mediaMoves.mayNeedRelay(call, '', true)).toBe(true);
+  expect(pod.pod.mediaMoves.mayNeedRelay(call, '', true)).toBe(true);
   pass(500, () => undefined);
   expect(offered).toHaveLength(1);
 });

@@ -72,7 +72,7 @@ export function pass(ms: number, silent = '', session = 'ok'): void {
 }
 
 export function onlyCall(): ReturnType<TestPod['addCall']> {
-  const [call] = pod.pod.calls.table.values();
+  const [call] = pod.pod.calls.values();
   if (!call) throw new Error('no call');
   return call;
 }
@@ -121,7 +121,7 @@ export function setUp(): { relay: string } {
 
 /** The pod dies, and another one takes its calls over. */
 export async function takeOver(startNext: () => Promise<void> = start): Promise<void> {
-  const copies = [...pod.pod.calls.table.values()].map(({ record }) => {
+  const copies = [...pod.pod.calls.values()].map(({ record }) => {
     for (const leg of record.legs) leg.home = { pod: 'b', epoch: EPOCH - 1 };
     return copyOfRecord(record);
   });

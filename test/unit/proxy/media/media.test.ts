@@ -52,7 +52,7 @@ describe('a call with a media relay', () => {
       addresses: target.addresses.map((each) => ({ ...each, external: '203.0.113.7' })),
     }));
     usePod(new TestPod({ ...config, listeners, targets }));
-    pod.pod.media.relays.replace(targets);
+    pod.pod.relays.replace(targets);
     pod.receive(withBody(INVITE, sdp(1000)));
     const offer = onlyCommand();
     expect(offer.command).not.toHaveProperty('media-address');
@@ -141,7 +141,7 @@ describe('a call with a media relay', () => {
 
   test('counts what the endpoints sent among the memory of the call', () => {
     setUp();
-    const [call] = pod.pod.calls.table.values();
+    const [call] = pod.pod.calls.values();
     const before = call?.bytes ?? 0;
     for (const leg of call?.record.legs ?? []) leg.sdpOriginal = '';
     call?.measure();

@@ -34,13 +34,13 @@ function talk(offer = ofCaller(1), answer = ofOld(10)): void {
   phones.calleeAnswers(invite, 200, { sdp: answer });
   success = phones.atCaller('SIP/2.0 200');
   phones.callerSends('ACK', cseq, success);
-  [call] = phones.pod.calls.table.values();
+  [call] = phones.pod.calls.values();
 }
 
 /** A new server answers, and the caller accepts. Returns what the caller has got; undefined if the answer is unusable. */
 function replace(answer: string): string | undefined {
   let forCaller: string | undefined;
-  phones.pod.media.newServers.connect(call, answer, (descriptions) => {
+  phones.pod.newServers.connect(call, answer, (descriptions) => {
     if (!descriptions) return;
     Object.assign(call.record.legs[1], descriptions);
     forCaller = call.record.legs[0].sdpSent = descriptions.sdpReceived;

@@ -42,7 +42,7 @@ function request(
   body = '',
   options: { branch?: string; cseq?: number; headers?: string } = {},
 ): SipMessage {
-  const [call] = pod.pod.calls.table.values();
+  const [call] = pod.pod.calls.values();
   const { legs, id } = call?.record ?? { legs: [], id: '' };
   const { callId, local, localTag, remote, remoteTag } = legs[leg] ?? {};
   const number = options.cseq ?? ++cseq;
@@ -136,7 +136,7 @@ async function startPod(rehoming = {}, media: object = { media: 'relays' }): Pro
 
 /** The pod dies, and another one takes its calls over. */
 async function takeOver(rehoming = {}): Promise<void> {
-  const copies = [...pod.pod.calls.table.values()].map(({ record }) => {
+  const copies = [...pod.pod.calls.values()].map(({ record }) => {
     for (const leg of record.legs) leg.home = { pod: 'b', epoch: EPOCH - 1 };
     return copyOfRecord(record);
   });

@@ -24,7 +24,7 @@ class TablePod extends TestPod {
     const nothing = (): void => undefined;
     const parts = { maxBytes, onSources: nothing, saved: { replace: nothing }, touchReport: nothing };
     this.tables = new NumberTables(this.config, this.runtime, parts);
-    this.tables.follow(this.pod.base.live);
+    this.tables.follow(this.pod.live);
   }
 
   async write(rows: string): Promise<this> {
@@ -37,7 +37,7 @@ class TablePod extends TestPod {
   configure(settings: object): void {
     const parsed = proxyConfig({ routes: [], ...settings });
     const sections = Object.entries(parsed).filter(([name]) => name in settings);
-    this.pod.base.live.replace({ ...this.pod.base.config, ...Object.fromEntries(sections) });
+    this.pod.live.replace({ ...this.pod.config, ...Object.fromEntries(sections) });
   }
 
   /** The target that gets a call, or else the status that the caller gets. */
@@ -141,7 +141,7 @@ describe('a change of a table', () => {
       expect.stringContaining('no target'),
     ]);
     await pod.write('1,c');
-    expect([pod.call('sip:1@x'), pod.pod.base.config.targets.length]).toEqual(['c', 2]);
+    expect([pod.call('sip:1@x'), pod.pod.config.targets.length]).toEqual(['c', 2]);
   });
 
   test('puts in force the routes that have waited for it, whatever has changed since', async () => {

@@ -25,7 +25,7 @@ function send(pod: TestPod, method: string, phone: number, isForwarded: boolean)
   const flow = { ...PHONE, address: '198.151.100.207' };
   if (!isForwarded) pod.receive(text, flow);
   else
-    pod.pod.cluster.inbox.receive(
+    pod.pod.inbox.receive(
       'b',
       encodePodMessage({ kind: 'handle', text, flow: { ...flow, via: 'edge-1.0a1b2c3d' } }),
     );
@@ -53,7 +53,7 @@ function memoryOf(method: string, isForwarded: boolean): KeptByPhone {
   pod.clock.advance(40_000);
   for (const list of [pod.sent, pod.mesh.sent, pod.mesh.records]) list.length = 0;
   const taken = (heapBytes() - before) / PHONES;
-  const { bytes, size } = method === 'REGISTER' ? pod.pod.phones.registrations : pod.pod.calls.table;
+  const { bytes, size } = method === 'REGISTER' ? pod.pod.registrations : pod.pod.calls;
   if (size !== PHONES) throw new Error(`${size} are left of ${method}`);
   return { method, isForwarded, taken, estimated: bytes / PHONES };
 }

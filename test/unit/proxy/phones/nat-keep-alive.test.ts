@@ -57,7 +57,7 @@ test('a phone whose Via alone shows its NAT gets them until it unregisters', () 
 test('phones that are due at once get them at a limited pace', () => {
   register();
   const [binding] = pod.bindings();
-  for (let at = 1; at < 400; at++) pod.pod.phones.registrations.save({ ...binding, id: String(at) });
+  for (let at = 1; at < 400; at++) pod.pod.registrations.save({ ...binding, id: String(at) });
   pod.clock.advance(2_200);
   expect(pings().length).toBeLessThanOrEqual(300);
   pod.clock.advance(1_000);

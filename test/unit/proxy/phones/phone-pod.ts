@@ -76,7 +76,7 @@ export class PhonePod extends TestPod {
     this.connections.add(`${flow.address}:${String(flow.port)}`);
     this.call(this.registered(flow));
     this.answer(this.lastTo(flow.address, 'INVITE'), 200);
-    const [call] = this.pod.calls.table.values();
+    const [call] = this.pod.calls.values();
     if (!call) throw new Error('no call');
     this.connections.clear();
     return call;
@@ -97,7 +97,7 @@ export class PhonePod extends TestPod {
   }
 
   bindings(): Binding[] {
-    return this.pod.phones.registrations.ofAor('alice@example.com');
+    return this.pod.registrations.ofAor('alice@example.com');
   }
 }
 

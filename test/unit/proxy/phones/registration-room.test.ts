@@ -66,7 +66,7 @@ test('an account whose 50 phones are all listed gets 503 for another one, and ma
   expect(all.map((phone) => register(phone, listed)).slice(-2)).toEqual([200, 503]);
   expect(await pod.metric('rehome_drops_total{reason="phone_limit"}')).toBe(1);
   expect(register({ callId: 'new', contact: '*', expires: 0 }, '')).toBe(200);
-  expect(pod.pod.phones.registrations.bytes).toBe(0);
+  expect(pod.pod.registrations.bytes).toBe(0);
 });
 
 describe('a pod whose registrations fill their memory', () => {
@@ -74,8 +74,8 @@ describe('a pod whose registrations fill their memory', () => {
 
   /** Lowers the share to what is taken now, and `bytes` more. */
   function leave(bytes: number): void {
-    const { memory } = pod.pod.base;
-    const shares = { ...memory.shares, registrations: pod.pod.phones.registrations.bytes + bytes };
+    const { memory } = pod.pod;
+    const shares = { ...memory.shares, registrations: pod.pod.registrations.bytes + bytes };
     Object.assign(memory, { shares });
   }
 
@@ -111,7 +111,7 @@ describe('a pod whose registrations fill their memory', () => {
     for (const request of pod.sentTo(REGISTRAR, 'REGISTER'))
       pod.receive(buildResponse(request, 200, { toTag: 'r' }), FROM_REGISTRAR);
     expect(pod.finalStatuses).toEqual(['200', '503', '503']);
-    expect(pod.pod.phones.registrations.size).toBe(1);
+    expect(pod.pod.registrations.size).toBe(1);
   });
 });
 

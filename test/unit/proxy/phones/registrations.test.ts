@@ -169,7 +169,7 @@ describe('a request for a registered phone', () => {
     pod.call(pod.registered(), 'SUBSCRIBE');
     pod.answer(pod.sentTo(PHONE.address, `SUBSCRIBE ${CONTACT}`)[0], 200);
     expect(pod.finals()).toEqual([200]);
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
   });
 
   test('gets 403 if nobody has made the token, and 480 if the phone is not registered', () => {
@@ -194,10 +194,10 @@ describe('a request for a registered phone', () => {
     const path = pod.registered({ ...PHONE });
     const [binding] = pod.bindings();
     if (!binding) throw new Error('not registered');
-    pod.pod.phones.registrations.save({ ...binding, pod: 'b' });
+    pod.pod.registrations.save({ ...binding, pod: 'b' });
     pod.mesh.setAlive('b');
     pod.mesh.lose('u', 'b');
-    pod.pod.cluster.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: NO_GROUP })));
+    pod.pod.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: NO_GROUP })));
     pod.call(path);
     const { message } = pod.mesh.sent.at(-1) ?? {};
     if (message?.kind !== 'handle') throw new Error('not forwarded');
@@ -216,13 +216,13 @@ describe('a request for a registered phone', () => {
 
   test('that another pod has sent with the binding is sent over the flow of this pod', () => {
     const path = pod.registered();
-    const payload = pod.pod.cluster.records.read(SHARD, `phone:${pod.bindings()[0]?.id ?? ''}`);
+    const payload = pod.pod.records.read(SHARD, `phone:${pod.bindings()[0]?.id ?? ''}`);
     pod.mesh.setAlive('b');
     pod.mesh.owners.set('u', 'a');
     pod.mesh.own('u');
     pod.mesh.lose(SHARD, 'b');
     const text = requestText('MESSAGE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
-    const { dispatcher } = pod.pod.inbound;
+    const { dispatcher } = pod.pod;
     dispatcher.receiveForwarded(
       'b',
       text,
@@ -234,11 +234,11 @@ describe('a request for a registered phone', () => {
 
   test('goes back to the owner if it is a call, and this pod has just lost its last shard', () => {
     const path = pod.registered();
-    const binding = pod.pod.cluster.records.read(SHARD, `phone:${pod.bindings()[0]?.id ?? ''}`);
+    const binding = pod.pod.records.read(SHARD, `phone:${pod.bindings()[0]?.id ?? ''}`);
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
     const text = requestText('INVITE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
-    pod.pod.inbound.dispatcher.receiveForwarded('b', text, { ...FROM_REGISTRAR, via: 'b' }, { binding });
+    pod.pod.dispatcher.receiveForwarded('b', text, { ...FROM_REGISTRAR, via: 'b' }, { binding });
     pod.clock.advance(150);
     expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle', text } });
   });
@@ -274,7 +274,7 @@ describe('a phone whose flow has ended', () => {
       const path = pod.registered();
       const [binding] = pod.bindings();
       if (!binding) throw new Error('not registered');
-      pod.pod.phones.registrations.save({ ...binding, pod: 'dead', flow: { ...binding.flow, listener } });
+      pod.pod.registrations.save({ ...binding, pod: 'dead', flow: { ...binding.flow, listener } });
       pod.call(path);
       expect(pod.sentTo(PHONE.address, 'INVITE ')).toEqual([]);
       const probe = pod.lastTo(PHONE.address, 'OPTIONS');
@@ -289,10 +289,10 @@ describe('a phone whose flow has ended', () => {
     const [binding] = pod.bindings();
     if (!binding) throw new Error('not registered');
     pod.mesh.setAlive('b');
-    pod.pod.phones.registrations.save({ ...binding, pod: 'b' });
-    const payload = pod.pod.cluster.records.read(SHARD, `phone:${binding.id}`);
+    pod.pod.registrations.save({ ...binding, pod: 'b' });
+    const payload = pod.pod.records.read(SHARD, `phone:${binding.id}`);
     const text = requestText('INVITE', CONTACT).replace('Max-Forwards', `Route: <${path}>\r\nMax-Forwards`);
-    const { dispatcher, held } = pod.pod.inbound;
+    const { dispatcher, held } = pod.pod;
     dispatcher.receiveForwarded(
       'b',
       text,
@@ -308,11 +308,11 @@ describe('the bindings of a shard', () => {
   test('come with it after the death of its owner, and go with it', () => {
     pod.registered();
     const [binding] = pod.bindings();
-    const bytes = pod.pod.cluster.records.read(SHARD, `phone:${binding?.id ?? ''}`) ?? new Uint8Array();
+    const bytes = pod.pod.records.read(SHARD, `phone:${binding?.id ?? ''}`) ?? new Uint8Array();
     const copy = { shard: SHARD, id: `phone:${binding?.id ?? ''}`, epoch: EPOCH, version: 1, bytes };
     const next = newPhonePod();
     next.events.dispatch(takenOver([copy], { reason: 'dead' }));
-    expect(next.pod.phones.registrations.ofAor('alice@example.com')).toEqual([binding]);
+    expect(next.pod.registrations.ofAor('alice@example.com')).toEqual([binding]);
     next.mesh.owners.set(SHARD, 'b');
     next.events.dispatch({
       kind: 'lost',
@@ -320,7 +320,7 @@ describe('the bindings of a shard', () => {
       epoch: EPOCH,
       owner: { pod: 'b', epoch: EPOCH, boot: 'x' },
     });
-    expect(next.pod.phones.registrations.size).toBe(0);
+    expect(next.pod.registrations.size).toBe(0);
   });
 });
 

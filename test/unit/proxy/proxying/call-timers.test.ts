@@ -18,7 +18,7 @@ let call: Call;
 function begin(config: Record<string, unknown> = {}): void {
   pod = new TestPod(proxyConfig(config));
   call = addCall();
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
 }
 
 /** A call that was answered now and whose endpoints send to this pod. */
@@ -53,7 +53,7 @@ function byes(): (string | undefined)[] {
 
 test('a pod without calls sets no timer for them, and checks its next call again', () => {
   begin({ calls: { maxDuration: '60s' } });
-  pod.pod.calls.table.end(call);
+  pod.pod.calls.end(call);
   pod.clock.advance(10 * ROUND_MS);
   expect(pod.runtime.wheel.size).toBe(0);
   addCall();
@@ -83,7 +83,7 @@ describe('a session that nobody refreshes', () => {
     pod.clock.advance(ROUND_MS);
     const reason = 'SIP;cause=408;text="Session expired"';
     expect(byes()).toEqual([reason, reason]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
     expect(await pod.metric('rehome_calls_ended_total{cause="session_expired"}')).toBe(1);
     expect(pod.sentTo(BOB, 'INVITE')).toEqual([]);
   });
@@ -91,7 +91,7 @@ describe('a session that nobody refreshes', () => {
   test('ends nothing while the pod may not act for the call', () => {
     pod.mesh.hasLease = false;
     pod.clock.advance(END_MS + ROUND_MS);
-    expect([byes(), pod.pod.calls.table.size]).toEqual([[], 1]);
+    expect([byes(), pod.pod.calls.size]).toEqual([[], 1]);
     pod.mesh.hasLease = true;
     pod.clock.advance(ROUND_MS);
     expect(byes()).toHaveLength(2);
@@ -108,7 +108,7 @@ test('a refresh of the caller that the callee accepts restarts the sessions of b
   expect(byes()).toEqual([]);
   expect(pod.sentTo(BOB, 'INVITE')).toEqual([]);
   pod.clock.advance(ROUND_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
 });
 
 test('a session that was due before this pod took the call over counts in full from the takeover', () => {
@@ -116,7 +116,7 @@ test('a session that was due before this pod took the call over counts in full f
   call = addCall();
   setTimers('endpoint', 'pod');
   pod.clock.advance(2 * END_MS);
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
   pod.clock.advance(END_MS - 100);
   expect(byes()).toEqual([]);
   pod.clock.advance(ROUND_MS);
@@ -162,7 +162,7 @@ describe('a session that only the pod can refresh', () => {
     pod.clock.advance(ROUND_MS);
     pod.answer(pod.sentTo(BOB, 'INVITE')[0], 481);
     pod.clock.advance(600);
-    expect([pod.sentTo(ALICE, 'BYE').length, pod.pod.calls.table.size]).toEqual([1, 0]);
+    expect([pod.sentTo(ALICE, 'BYE').length, pod.pod.calls.size]).toEqual([1, 0]);
   });
 });
 
@@ -194,7 +194,7 @@ describe('calls.maxDuration', () => {
     pod.mesh.setStandbys(1);
     call.record.epoch = EPOCH;
     for (const leg of call.record.legs) leg.localCSeqEpoch = EPOCH;
-    pod.pod.calls.replicator.reset(call);
+    pod.pod.replicator.reset(call);
     for (const leg of call.record.legs) leg.localCSeq += 999;
     pod.clock.advance(120_000 + ROUND_MS);
     expect(byes()).toEqual([]);
@@ -208,7 +208,7 @@ describe('calls.maxDuration', () => {
     begin({ calls: { maxDuration: '0s' } });
     call.record.answeredMs = -1e12;
     pod.clock.advance(2 * ROUND_MS);
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
   });
 });
 
@@ -224,7 +224,7 @@ test('calls that are over at the same time end at the pace of re-homing', () => 
 
 test('a call whose endpoints vanish right after the answer frees its place in limits.maxDialogs', () => {
   pod = new TestPod(proxyConfig({ limits: { maxDialogs: 1 } }));
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
   const [target, uri] = ['10.0.0.9', 'sip:c@203.0.113.1'];
   pod.receive(requestText('INVITE', uri));
   accept(pod.sentTo(target, 'INVITE')[0]);
@@ -252,7 +252,7 @@ describe('a call whose caller was connected to a pod that has died', () => {
 
   test('waits for the caller, and ends after five minutes', () => {
     pod.clock.advance(5_000);
-    expect(pod.pod.rehoming.jobs.isAwaiting(call, 0)).toBe(true);
+    expect(pod.pod.rehoming.isAwaiting(call, 0)).toBe(true);
     pod.clock.advance(290_000);
     expect(byes()).toEqual([]);
     pod.clock.advance(15_000);
@@ -262,7 +262,7 @@ describe('a call whose caller was connected to a pod that has died', () => {
   test('waits for nobody while that pod lives', () => {
     pod.mesh.setAlive('c');
     pod.clock.advance(5_000);
-    expect(pod.pod.rehoming.jobs.isActive(call)).toBe(false);
+    expect(pod.pod.rehoming.isActive(call)).toBe(false);
   });
 });
 
@@ -272,7 +272,7 @@ test('a session is refreshed in time while a round of keep-alive takes minutes',
   for (let other = 0; other < 100; other++) addCall();
   call = addCall();
   setTimers(undefined, 'pod');
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
   pod.clock.advance(HALF_MS + 2 * ROUND_MS);
   expect(pod.sentTo(BOB, 'OPTIONS').length).toBeLessThan(30);
   expect(pod.sentTo(BOB, 'INVITE').length + pod.sentTo(BOB, 'UPDATE').length).toBe(1);

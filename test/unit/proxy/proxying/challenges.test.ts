@@ -44,10 +44,7 @@ test('credentials that reach another pod go to their challenger', () => {
   const [first, second] = [chain(), chain()];
   first.mesh.setAlive('b');
   send(first, 'INVITE', 1, [503, 401]);
-  second.pod.cluster.inbox.deliver(
-    'b',
-    first.mesh.sent.find(({ message }) => message.kind === 'challenged').message,
-  );
+  second.pod.inbox.deliver('b', first.mesh.sent.find(({ message }) => message.kind === 'challenged').message);
   send(second, 'INVITE', 2, []);
   expect(addressesOf(second)).toEqual([ADDRESSES[1]]);
 });

@@ -22,7 +22,7 @@ test("the pod's Contact has the parameters of the other end: in the INVITE, the 
   pod.reply(200, [H.Contact, '<sip:b@10.0.0.9;line=2>;video']);
   expect(withoutToken(pod.finals[0]?.get(H.Contact))).toBe('<sip:b@203.0.113.1:5060;line=2>;video');
 
-  const [call] = pod.pod.calls.table.values();
+  const [call] = pod.pod.calls.values();
   if (!call) throw new Error('there is no call');
   const refreshed = `<sip:a@10.0.0.1:5060;line=3>${FEATURES}`;
   pod.receive(callersRequest(call, 'ACK', 1));

@@ -21,7 +21,7 @@ function rings(): number {
 
 /** Whether the pod keeps the INVITE when another one claims it. */
 function isKeptFrom(other: string): unknown {
-  pod.pod.cluster.inbox.deliver(other, { kind: 'claim', key: KEY, isRinging: false });
+  pod.pod.inbox.deliver(other, { kind: 'claim', key: KEY, isRinging: false });
   return pod.mesh.sent.findLast((sent) => sent.message.kind === 'claimed')?.message.isTaken;
 }
 
@@ -47,7 +47,7 @@ test('a pod that has left an INVITE to another sends its retransmission there', 
 
 test('a pod that loses a forwarded INVITE tells the pod that forwarded it not to start it again', () => {
   pod.mesh.isFreshlyAwake = true;
-  pod.pod.inbound.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
+  pod.pod.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
   pod.grantClaims(true);
   expect(pod.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'copied' } });
 });
@@ -67,7 +67,7 @@ describe('an INVITE that a pod reads after a stall', () => {
   test('leaves no call and no CDR if another pod has it, and its CANCEL goes there', async () => {
     pod.receive(requestText('CANCEL', URI, { branch: 'INVITE' }));
     pod.grantClaims(true);
-    expect([rings(), pod.pod.calls.table.size, pod.cdrs]).toEqual([0, 0, []]);
+    expect([rings(), pod.pod.calls.size, pod.cdrs]).toEqual([0, 0, []]);
     expect(pod.mesh.sent.at(-1)).toMatchObject({
       pod: 'b',
       message: { text: expect.stringMatching(/^CANCEL/) },
@@ -77,11 +77,11 @@ describe('an INVITE that a pod reads after a stall', () => {
 
   test('goes to the first pod by name if two claim it at once', () => {
     expect([isKeptFrom('b'), isKeptFrom('A')]).toEqual([true, false]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('does not wait for a pod of a release that answers no claims', () => {
-    pod.pod.cluster.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
+    pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
     pod.clock.advance(300);
     expect(rings()).toBe(1);
   });
@@ -118,13 +118,13 @@ describe('the answer of a call that has rung, which no standby acknowledges,', (
   test('never goes out if another pod has taken the call over', () => {
     pod.clock.advance(100);
     pod.grantClaims(true);
-    expect([pod.finalStatuses, pod.pod.calls.table.size, pod.cdrs]).toEqual([[], 0, []]);
+    expect([pod.finalStatuses, pod.pod.calls.size, pod.cdrs]).toEqual([[], 0, []]);
   });
 });
 
 test('a callee whose answer waits for the other pods does not count as silent', () => {
   pod.mesh.hasLease = false;
-  pod.pod.inbound.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
+  pod.pod.dispatcher.receiveForwarded('b', INVITE, { ...CALLER, via: 'b' });
   pod.answer(pod.sentTo(PBX, 'INVITE')[0], 200);
   pod.clock.advance(6_000);
   pod.grantClaims();

@@ -57,7 +57,7 @@ describe('requests right after a takeover with an outdated copy', () => {
     const record = pod.newRecord();
     pod.mesh.setStandbys(1);
     pod.events.dispatch(takenOver([copyOfRecord(record)], { reason: 'dead', inSync: false }));
-    const taken = pod.pod.calls.table.get(record.id);
+    const taken = pod.pod.calls.get(record.id);
     if (!taken) throw new Error('the call was not taken over');
     call = taken;
   });
@@ -80,7 +80,7 @@ describe('requests right after a takeover with an outdated copy', () => {
     pod.receive(callersRequest(call, 'INFO', 200));
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
-    pod.pod.takeover.owners.lost(SHARD);
+    pod.pod.owners.lost(SHARD);
     const forwarded = pod.mesh.sent.filter(({ message: { kind } }) => kind === 'handle');
     expect(forwarded).toMatchObject([{ pod: 'b', message: { text: expect.stringMatching(/^INFO/) } }]);
   });
@@ -127,7 +127,7 @@ describe('a re-INVITE that gets only provisional responses (Timer C)', () => {
     pod.clock.advance(33_000);
     expect(finals()).toEqual([408]);
     pod.clock.advance(70_000);
-    expect(pod.pod.transactions.table.count).toBe(0);
+    expect(pod.pod.transactions.count).toBe(0);
   });
 });
 
@@ -180,7 +180,7 @@ test('an endpoint behind NAT is sent requests where its own last one came from',
   const source = { ...CALLER, address: '198.51.100.7', port: 40_000 };
   const request = callersRequest(call, 'INFO', 200).replace(';branch', ';rport;branch');
   pod.receive(request, source);
-  pod.pod.calls.requests.hangUp(call.record, 0);
+  pod.pod.requests.hangUp(call.record, 0);
   expect(pod.sent.at(-1)).toMatchObject({ flow: source, text: expect.stringMatching(/^BYE sip:alice@192/) });
 });
 
@@ -285,7 +285,7 @@ describe('a 500 to a pod with the lease', () => {
 test('an exchange that ends after a handover gives the call to the new owner', () => {
   pod.receive(callersRequest(call, 'INVITE', 200));
   pod.mesh.lose(SHARD, 'b');
-  pod.pod.takeover.owners.lost(SHARD);
+  pod.pod.owners.lost(SHARD);
   expect(call.phase.name).toBe('finishing');
   pod.answer(pod.sentTo(BOB, 'INVITE')[0], 486);
   expect(call.phase.name).toBe('relayed');
@@ -298,7 +298,7 @@ test.each(['INFO', 'NOTIFY'])('%s waits until a standby has its CSeq, and is not
   call = pod.addCall();
   pod.receive(callersRequest(call, method, 200));
   expect(pod.sentTo(BOB, method)).toEqual([]);
-  expect(pod.pod.calls.replicator.prepareCSeq(call, 1)).toBe(false);
+  expect(pod.pod.replicator.prepareCSeq(call, 1)).toBe(false);
   pod.events.dispatch({ kind: 'acknowledged', shard: SHARD, sequence: pod.mesh.sequence, pod: 'b' });
   expect(pod.sentTo(BOB, method)).toHaveLength(1);
 });

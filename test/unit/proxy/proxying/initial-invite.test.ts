@@ -26,7 +26,7 @@ function finals(): number[] {
 }
 
 function onlyCall(): Call {
-  const [call] = pod.pod.calls.table.values();
+  const [call] = pod.pod.calls.values();
   if (!call) throw new Error('no call');
   return call;
 }
@@ -42,7 +42,7 @@ describe('a target that rings and sends nothing more (RFC 3261 §16.6, Timer C)'
     expect(pod.sentTo(SECOND, 'INVITE')).toEqual([]);
     answer(FIRST, 487);
     expect(finals()).toEqual([408]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('gets the full time again with each provisional response', () => {
@@ -72,7 +72,7 @@ describe('a target that refuses the call', () => {
     expect(finals()).toEqual([]);
     answer(SECOND, 486);
     expect(finals()).toEqual([486]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('leaves no trace of its early dialog in the INVITE to the next one', () => {
@@ -121,10 +121,10 @@ describe('a target that fails, with a further one in `overflow` of the route,', 
     expect(await pod.metric('rehome_target_failed_total{target="first"}')).toBe(1);
     expect(pod.sentTo(SMALL, 'INVITE')).toEqual([]);
     expect(pod.sentTo(SECOND, 'INVITE')[0]?.to).toBe('<sip:c@second>');
-    expect(['first', 'second'].map((name) => pod.pod.calls.table.countOf(name))).toEqual([0, 1]);
+    expect(['first', 'second'].map((name) => pod.pod.calls.countOf(name))).toEqual([0, 1]);
     answer(SECOND, status);
     expect(finals()).toEqual([Math.min(status, 500)]);
-    expect(pod.pod.calls.table.countOf('second')).toBe(0);
+    expect(pod.pod.calls.countOf('second')).toBe(0);
   });
 
   test('is followed by the next one that has room after 4 s of silence', () => {
@@ -134,7 +134,7 @@ describe('a target that fails, with a further one in `overflow` of the route,', 
   });
 
   test('is tried last while its probes fail', () => {
-    const { targets } = pod.pod.routes;
+    const { targets } = pod.pod;
     const isDown = jest.spyOn(targets, 'isDown').mockImplementation((target) => target === 'first');
     pod.receive(INVITE.replace('Call-ID: x', 'Call-ID: y').replace('branch=z9hG4bK', 'branch=z9hG4bKy'));
     isDown.mockRestore();
@@ -259,7 +259,7 @@ test('a malformed 200 is acknowledged and its dialog ended, and the next target 
 test('a 200 that the callee repeats after the end of the call gets an ACK', () => {
   pod.receive(INVITE);
   answer(FIRST, 200);
-  pod.pod.calls.closer.close(onlyCall(), 'bye');
+  pod.pod.closer.close(onlyCall(), 'bye');
   expect(pod.sentTo(FIRST, 'ACK')).toEqual([]);
   answer(FIRST, 200);
   expect(pod.sentTo(FIRST, 'ACK')).toHaveLength(1);
@@ -334,7 +334,7 @@ describe('an answered call that has ended', () => {
   });
 
   test('does not keep its INVITE for late messages', () => {
-    const { bytes, count } = pod.pod.transactions.table;
+    const { bytes, count } = pod.pod.transactions;
     expect(count).toBe(4);
     expect(bytes).toBeLessThan(count * 1000 + INVITE.length);
   });

@@ -24,7 +24,7 @@ beforeEach(() => {
     Object.assign(leg, { session: undefined, home: { pod: POD, epoch: EPOCH } });
   phones = new Map([ALICE, BOB].map((address) => [address, 200]));
   living = new Set([CALLER.address, ...phones.keys()]);
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
 });
 
 /** Lets time pass while the phones answer each request within a second. */
@@ -59,16 +59,16 @@ test('silent endpoints that answer OPTIONS keep their call', () => {
     expect(asked(address)).toBeGreaterThanOrEqual(8);
     expect(asked(address)).toBeLessThanOrEqual(10);
   }
-  expect(pod.pod.calls.table.size).toBe(1);
+  expect(pod.pod.calls.size).toBe(1);
 });
 
 test('an endpoint that does not answer two OPTIONS in a row ends the call', async () => {
   pass(EVERY_MS);
   die(BOB);
   pass(EVERY_MS + SILENCE_MS + ROUND_MS);
-  expect(pod.pod.calls.table.size).toBe(1);
+  expect(pod.pod.calls.size).toBe(1);
   pass(SILENCE_MS + ROUND_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
   const byes = [ALICE, BOB].flatMap((address) => pod.sentTo(address, 'BYE'));
   const reason = 'SIP;cause=408;text="Endpoint gone"';
   expect(byes.map((bye) => bye.get(H.Reason))).toEqual([reason, reason]);
@@ -78,7 +78,7 @@ test('an endpoint that does not answer two OPTIONS in a row ends the call', asyn
 test('an endpoint that answers 481 ends the call at once, and only the other one gets a BYE', () => {
   phones.set(BOB, 481);
   pass(EVERY_MS + ROUND_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
   expect([pod.sentTo(ALICE, 'BYE').length, pod.sentTo(BOB, 'BYE').length]).toEqual([1, 0]);
 });
 
@@ -101,7 +101,7 @@ test('an endpoint that ignores every OPTIONS but sends something else gets no mo
   pass(2 * SILENCE_MS);
   const before = asked(ALICE);
   pass(3 * SILENCE_MS);
-  expect([asked(ALICE), pod.pod.calls.table.size]).toEqual([before, 1]);
+  expect([asked(ALICE), pod.pod.calls.size]).toEqual([before, 1]);
 });
 
 test('an endpoint that ignores every OPTIONS gets re-INVITEs instead, and keeps its call until it is gone', () => {
@@ -109,17 +109,17 @@ test('an endpoint that ignores every OPTIONS gets re-INVITEs instead, and keeps 
   pass(EVERY_MS + 2 * SILENCE_MS + 2 * ROUND_MS);
   const options = asked(BOB);
   pass(4 * SILENCE_MS);
-  expect([asked(BOB), pod.pod.calls.table.size]).toEqual([options, 1]);
+  expect([asked(BOB), pod.pod.calls.size]).toEqual([options, 1]);
   expect(pod.sentTo(BOB, 'INVITE').length).toBeGreaterThan(2);
   die(BOB);
   pass(3 * SILENCE_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
 });
 
 test('an endpoint that answers neither OPTIONS nor a re-INVITE ends the call', () => {
   die(BOB);
   pass(10 * SILENCE_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
 });
 
 test('an endpoint that is gone ends the call though the other one refuses to be re-homed', () => {
@@ -127,7 +127,7 @@ test('an endpoint that is gone ends the call though the other one refuses to be 
   refuseToMove(pod, call);
   die(BOB);
   pass(EVERY_MS + 2 * SILENCE_MS + 2 * ROUND_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
 });
 
 test('an endpoint that has ignored every OPTIONS, and is gone before its ACK, ends the call', () => {
@@ -135,7 +135,7 @@ test('an endpoint that has ignored every OPTIONS, and is gone before its ACK, en
   pod.receive(callersRequest(call, 'INVITE', 200));
   pod.answer(pod.sentTo(BOB, 'INVITE')[0], 200);
   pass(10 * SILENCE_MS);
-  expect(pod.pod.calls.table.size).toBe(0);
+  expect(pod.pod.calls.size).toBe(0);
 });
 
 test('silence towards a pod that may not act for the call does not count', () => {
@@ -145,7 +145,7 @@ test('silence towards a pod that may not act for the call does not count', () =>
   pass(3 * SILENCE_MS);
   pod.mesh.hasLease = true;
   pass(SILENCE_MS);
-  expect(pod.pod.calls.table.size).toBe(1);
+  expect(pod.pod.calls.size).toBe(1);
 });
 
 test('a pod sends no OPTIONS while it may not act for the call', () => {

@@ -15,7 +15,7 @@ test.each<[string, Partial<Leg>]>([
 ])('a callee %s gets the same requests after the end of its call as with the whole record', (_name, leg) => {
   const pod = new TestPod();
   jest.spyOn(pod.runtime.random, 'hex').mockReturnValue('0');
-  const { requests } = pod.pod.calls;
+  const { requests } = pod.pod;
   const record = pod.newRecord();
   const { remoteTag } = Object.assign(record.legs[1], leg);
   const repeat = message(buildResponse(INVITE, 200, { toTag: remoteTag }));

@@ -10,7 +10,7 @@ beforeEach(() => {
 
 /** The descriptions that a new owner would repeat to the caller and the callee. */
 function descriptions(): string[] {
-  const [call] = phones.pod.calls.table.values();
+  const [call] = phones.pod.calls.values();
   return call?.record.legs.map(({ sdpSent }) => sdpSent) ?? [];
 }
 

@@ -29,11 +29,11 @@ beforeEach(() => {
   pod = newPhonePod();
   pod.mesh.setAlive('b');
   pod.mesh.setAlive('c');
-  pod.pod.proxying.timers.start();
+  pod.pod.timers.start();
 });
 
 function talk(phonesLeg: 0 | 1, from: Flow): void {
-  [call] = pod.pod.calls.table.values();
+  [call] = pod.pod.calls.values();
   leg = phonesLeg;
   for (const each of call.record.legs) each.sdpSent = SDP;
   pod.receive(endpointsRequest(call, 0, 'ACK', 1), from);
@@ -73,10 +73,8 @@ function answer(request: SipMessage | undefined): void {
 }
 
 function reported(): LegReport | undefined {
-  const { base, calls, rehoming } = pod.pod;
-  const listed = { calls: calls.table, mesh: pod.mesh.view, rehoming: rehoming.jobs, sites: base.sites };
   const filter = readDialogFilter(new URLSearchParams());
-  return reportDialogs(listed, filter, pod.runtime.wallMs()).dialogs[0]?.legs[leg];
+  return reportDialogs(pod.pod, filter, pod.runtime.wallMs()).dialogs[0]?.legs[leg];
 }
 
 function podDies(): void {
@@ -191,7 +189,7 @@ test('a re-INVITE that a phone has not answered is followed by another as soon a
   const owner = { pod: 'a', epoch: call.record.epoch, homeSince: 0, inSync: true, doubtful: false };
   const ignore = (): void => undefined;
   const observer = { requestSent: ignore, leg: ignore, ended: ignore, settled: ignore };
-  pod.pod.rehoming.jobs.begin(call, { ...owner, refresh: 0 }, observer);
+  pod.pod.rehoming.begin(call, { ...owner, refresh: 0 }, observer);
   pod.clock.advance(9_000);
   pod.registered(AT_C);
   pod.clock.advance(1_200);

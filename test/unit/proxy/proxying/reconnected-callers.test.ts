@@ -9,7 +9,7 @@ describe.each(['TCP', 'UDP'])('a phone over %s that loses its flow while it call
 
   const calleeSays = (status) => pod.answer(pod.lastTo(REGISTRAR, 'INVITE'), status);
   const phoneSends = (method, cseq) =>
-    pod.receive(endpointsRequest([...pod.pod.calls.table.values()][0], 0, method, cseq), former);
+    pod.receive(endpointsRequest([...pod.pod.calls.values()][0], 0, method, cseq), former);
 
   function registerAgain(flow = next, registration = {}) {
     pod.registered(flow, registration);

@@ -77,7 +77,7 @@ describe('a redirected call', () => {
     pod.reply(302, contact(`<sip:0100@${ONE}>`));
     expect(pod.last).toMatchObject({ requestUri: `sip:90100@${ONE}`, from: '<sip:office@gateways>;tag=1' });
     expect(pod.last.text).not.toContain('Subject');
-    expect(['carrier', 'gateways'].map((name) => pod.pod.calls.table.countOf(name))).toEqual([0, 1]);
+    expect(['carrier', 'gateways'].map((name) => pod.pod.calls.countOf(name))).toEqual([0, 1]);
     pod.reply(486);
     expect(pod.cdrs).toMatchObject([{ target: 'gateways', destination: `${ONE}:5060`, status: 486 }]);
   });

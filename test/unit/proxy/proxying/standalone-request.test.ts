@@ -31,7 +31,7 @@ describe('a MESSAGE outside any dialog', () => {
     const [answered] = pod.sentTo(CALLER.address, 'SIP/2.0 202');
     expect(answered?.text).toContain('z9hG4bKMESSAGE');
     expect(answered?.text).not.toContain('10.0.0.1');
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('goes to the next target after a 503, and the last answer counts', () => {
@@ -51,9 +51,7 @@ describe('a MESSAGE outside any dialog', () => {
 
   test('keeps its method, and its event state passes', () => {
     const match = { methods: ['PUBLISH'] };
-    pod.pod.routes.table.replace(
-      proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }),
-    );
+    pod.pod.routes.replace(proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }));
     const body = 'Event: presence\r\nSIP-If-Match: x1\r\nContent-Length';
     pod.receive(requestText('PUBLISH', 'sip:c@example.com').replace('Content-Length', body));
     const [relayed] = pod.sentTo(FIRST, 'PUBLISH sip:c@example.com');

@@ -83,7 +83,7 @@ class SubscriptionPod extends TestPod {
   }
 
   get records(): DialogRecord[] {
-    return [...this.pod.calls.table.values()].map(({ record }) => record);
+    return [...this.pod.calls.values()].map(({ record }) => record);
   }
 }
 
@@ -130,13 +130,13 @@ describe('a subscription', () => {
     pod.subscribe();
     pod.mesh.setAlive('c');
     pod.mesh.lose(SHARD, 'c');
-    pod.pod.takeover.owners.lost(SHARD);
+    pod.pod.owners.lost(SHARD);
     pod.notify(1);
     expect(pod.sentTo(PHONE, 'NOTIFY')).toHaveLength(1);
     pod.accept();
     expect(pod.lastTo(PHONE, 'SIP/2.0 200').toTag).toBe('pbx');
     expect(pod.mesh.sent).toContainEqual({ pod: 'c', message: expect.objectContaining({ kind: 'adopt' }) });
-    expect([...pod.pod.calls.table.values()].map(({ phase }) => phase.name)).toEqual(['relayed']);
+    expect([...pod.pod.calls.values()].map(({ phase }) => phase.name)).toEqual(['relayed']);
   });
 
   test('has its own Call-ID on each side if Call-IDs are masked', () => {
@@ -200,7 +200,7 @@ describe('a subscription', () => {
   test('is not a call: it has no CDR, and is counted separately', async () => {
     pod.subscribe();
     pod.accept();
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
     pod.notify(1, 'terminated;reason=deactivated');
     pod.acknowledge();
     expect(pod.cdrs).toEqual([]);
@@ -236,7 +236,7 @@ describe('a subscription ends', () => {
   beforeEach(() => {
     pod.subscribe();
     pod.accept(300);
-    pod.pod.proxying.timers.start();
+    pod.pod.timers.start();
   });
 
   test('when the notifier says so', () => {
@@ -294,10 +294,7 @@ describe('when its pod has died, a subscription', () => {
       Object.assign(leg, { home: { pod: 'b', epoch: EPOCH - 1 }, localCSeqEpoch: EPOCH - 1 });
     record.epoch = EPOCH - 1;
     next = new SubscriptionPod();
-    next.pod.takeover.owners.takenOver(
-      takenOver([copyOfRecord(record)], { reason: 'dead' }),
-      () => undefined,
-    );
+    next.pod.owners.takenOver(takenOver([copyOfRecord(record)], { reason: 'dead' }), () => undefined);
     next.clock.advance(100);
   });
 
@@ -313,7 +310,7 @@ describe('when its pod has died, a subscription', () => {
     next.accept(300);
     next.notify(2);
     expect(next.lastTo(PHONE, 'NOTIFY').contact?.uri).toContain(';rh=');
-    expect(next.pod.rehoming.jobs.waiting).toBe(0);
+    expect(next.pod.rehoming.waiting).toBe(0);
   });
 
   test('waits until all calls are re-homed', () => {
@@ -323,7 +320,7 @@ describe('when its pod has died, a subscription', () => {
     for (const leg of [...record.legs, ...call.legs]) leg.home = { pod: 'b', epoch: EPOCH - 1 };
     const copies = [record, call].map((each) => copyOfRecord({ ...each, epoch: EPOCH - 1 }));
     next = new SubscriptionPod({ rehoming: { legsPerSecond: 1 } });
-    next.pod.takeover.owners.takenOver(takenOver(copies, { reason: 'dead' }), () => undefined);
+    next.pod.owners.takenOver(takenOver(copies, { reason: 'dead' }), () => undefined);
     next.clock.advance(5_000);
     expect(
       next.lines.map((line) => line.split(' ')[0]).filter((method, at, all) => all.indexOf(method) === at),

@@ -37,7 +37,7 @@ function otherInvite(id: string): string {
 }
 
 function handOver(): void {
-  pod.pod.calls.ringing.withdraw(SHARD);
+  pod.pod.ringing.withdraw(SHARD);
   pod.mesh.lose(SHARD, 'b');
 }
 
@@ -93,14 +93,14 @@ describe('while the targets of a call are being chosen', () => {
     pod = podWith(changes);
     for (const id of ['a', 'b']) pod.receive(otherInvite(id));
     for (const use of asked) use({});
-    expect([asked.length, pod.pod.calls.table.size, pod.finalStatuses]).toEqual([2, 1, ['503']]);
+    expect([asked.length, pod.pod.calls.size, pod.finalStatuses]).toEqual([2, 1, ['503']]);
   });
 
   test('a pod that shuts down stays until the caller has a final response', async () => {
     pod = podWith({ drain: { relayWait: '1s' } });
     pod.receive(INVITE);
     let finals;
-    void pod.pod.takeover
+    void pod.pod
       .newDrain(() => [])
       .run()
       .then(() => (finals = pod.finalStatuses));
@@ -116,14 +116,14 @@ describe('while the targets of a call are being chosen', () => {
     handOver();
     pod.mesh.own('other');
     asked[0]({});
-    expect([...pod.pod.calls.table.values()].map(({ record }) => record.shard)).toEqual(['other']);
+    expect([...pod.pod.calls.values()].map(({ record }) => record.shard)).toEqual(['other']);
   });
 
   test('the pod may lose its last shard: it finishes the call in its former epoch, and gives it to the new owner', () => {
     pod.receive(INVITE);
     handOver();
     asked[0]({});
-    expect([...pod.pod.calls.table.values()].map(({ record }) => record.epoch)).toEqual([EPOCH]);
+    expect([...pod.pod.calls.values()].map(({ record }) => record.epoch)).toEqual([EPOCH]);
     pod.answer(pod.sentTo(PBX, 'INVITE')[0], 200);
     expect(pod.finalStatuses).toEqual(['200']);
     expect(pod.mesh.sent).toContainEqual(
@@ -140,7 +140,7 @@ describe('the choice', () => {
     pod.answer(pod.sentTo(SUPPORT, 'INVITE')[0], 503);
     pod.answer(pod.sentTo(SALES, 'INVITE')[0], 200);
     expect([called(), pod.finalStatuses]).toEqual([[SALES, SUPPORT], ['200']]);
-    expect(pod.pod.calls.table.countOf('sales')).toBe(1);
+    expect(pod.pod.calls.countOf('sales')).toBe(1);
   });
 
   test('passes over a target that is full', () => {

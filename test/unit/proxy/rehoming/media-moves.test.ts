@@ -113,14 +113,14 @@ describe('a call with a media relay', () => {
 
   test('leaves a relay that is being removed to the next owner if its pod is going, too, but not for long', () => {
     const { relay } = setUp();
-    const { cluster, media } = pod.pod;
+    const { placement, relays } = pod.pod;
     pod.mesh.setAlive('b');
     const targets = pod.config.targets.map((target) => ({
       ...target,
       addresses: target.addresses.filter(({ address }) => address !== relay),
     }));
-    cluster.placement.isCordoned = true;
-    media.relays.replace(targets);
+    placement.isCordoned = true;
+    relays.replace(targets);
     pass(6_000);
     expect(commands()).toEqual([]);
     pass(2_000);

@@ -10,7 +10,7 @@ export function refuseToMove(pod: TestPod, call: Call): void {
   const owner = { pod: POD, epoch: EPOCH, homeSince: EPOCH, inSync: true, doubtful: false };
   const observer = { requestSent: nothing, leg: nothing, ended: nothing, settled: nothing };
   const before = pod.sentTo(ALICE, 'INVITE').length;
-  pod.pod.rehoming.jobs.begin(call, owner, observer);
+  pod.pod.rehoming.begin(call, owner, observer);
   pod.clock.advance(50);
   pod.answer(pod.sentTo(ALICE, 'INVITE')[before], 403);
 }

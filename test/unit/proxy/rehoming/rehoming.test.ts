@@ -28,7 +28,7 @@ beforeEach(() => {
 
 function begin(epoch: number): void {
   const owner = { pod: POD, epoch, homeSince: epoch, inSync: true, doubtful: false };
-  expect(pod.pod.rehoming.jobs.begin(call, owner, observer)).toBe(true);
+  expect(pod.pod.rehoming.begin(call, owner, observer)).toBe(true);
   pod.clock.advance(100);
 }
 
@@ -39,8 +39,8 @@ function invites(): SipMessage[] {
 
 test('a call is re-homed when both ends have accepted a re-INVITE', () => {
   begin(EPOCH);
-  expect(pod.pod.rehoming.jobs.isAsking(call)).toBe(true);
-  const rehoming = pod.pod.rehoming.jobs;
+  expect(pod.pod.rehoming.isAsking(call)).toBe(true);
+  const rehoming = pod.pod.rehoming;
   const areRehoming = invites().map((invite) => {
     pod.answer(invite, 200);
     return ([0, 1] as const).map((leg) => rehoming.isRehoming(call, leg));
@@ -80,9 +80,9 @@ test('a leg is asked again after a 491, though a 2xx of an earlier re-home is re
 test('a re-INVITE that an endpoint never answers for good is forgotten when another pod has the call', () => {
   begin(EPOCH);
   for (const invite of invites()) pod.answer(invite, 100);
-  pod.pod.rehoming.jobs.stop(call);
+  pod.pod.rehoming.stop(call);
   pod.clock.advance(300_000);
-  expect(pod.pod.transactions.table.count).toBe(0);
+  expect(pod.pod.transactions.count).toBe(0);
 });
 
 test('a late request to this address, from before another pod had the call, does not prove where its endpoint sends now', () => {
@@ -125,8 +125,8 @@ test('a call whose endpoint hangs up while it is re-homed is not lost', () => {
 });
 
 test('sockets and timers are served while many requests are sent', () => {
-  const { requests } = pod.pod.calls;
-  const rehoming = pod.pod.rehoming.jobs;
+  const { requests } = pod.pod;
+  const rehoming = pod.pod.rehoming;
   const open = requests.open.bind(requests);
   jest.spyOn(requests, 'open').mockImplementation((...request) => {
     pod.clock.sleep(2);

@@ -5,7 +5,7 @@ const CALLS = 5;
 
 test('the time that a call waits for its turn does not count towards giveUpAfter', () => {
   const pod = new ReplacingPod({ replacement: { giveUpAfter: '1s' } });
-  const { config, live } = pod.pod.base;
+  const { config, live } = pod.pod;
   live.replace({ ...config, rehoming: { ...config.rehoming, legsPerSecond: 1 } });
   for (let placed = 0; placed < CALLS; placed++) pod.talk();
   const seen = new Set<string>();

@@ -240,17 +240,17 @@ describe('a call whose server is lost', () => {
   test('is ended while a pod of an earlier release could take it over, and the status says why', () => {
     pod.talk();
     pod.mesh.setAlive('b');
-    pod.pod.cluster.peers.noteLevel('b', undefined);
+    pod.pod.peers.noteLevel('b', undefined);
     pod.kill(ONE);
     expect([counts(), pod.reasons]).toEqual([[1, 0, 0], ['SIP;cause=503;text="Server lost"']]);
     const why = 'no server is replaced while b runs an earlier release';
-    expect(pod.pod.replacement.jobs.reports).toEqual([{ target: 'agents', why }]);
+    expect(pod.pod.replacements.reports).toEqual([{ target: 'agents', why }]);
   });
 });
 
 describe('the call of a draining server', () => {
   const ownCalls = (): number[] =>
-    [ONE, TWO].map((address) => pod.pod.routes.targets.servers.at(address)[0]?.calls ?? 0);
+    [ONE, TWO].map((address) => pod.pod.targets.servers.at(address)[0]?.calls ?? 0);
 
   test('counts at both servers until the caller has accepted, and the BYE of the old one no longer ends it', () => {
     pod.talk();
@@ -291,7 +291,7 @@ describe('the call of a draining server', () => {
     await setImmediate();
     pod.run(1_000);
     expect([pod.call.servers[1]?.state, pod.callsAt(TWO)]).toEqual(['draining', []]);
-    drain(pod.pod.routes.targets.servers);
+    drain(pod.pod.targets.servers);
     pod.run(1_000);
     expect(pod.call.servers[1]?.address).toBe(TWO);
   });
@@ -313,7 +313,7 @@ describe('the call of a draining server', () => {
     pod = new ReplacingPod({ addresses, probe: { intervalSeconds: 60 }, replacement: { maxPerCall: 1 } });
     pod.talk();
     pod.refusing.add(TWO);
-    pod.pod.routes.targets.servers.setCordoned([`${ONE}:5060`]);
+    pod.pod.targets.servers.setCordoned([`${ONE}:5060`]);
     pod.run(1_000);
     expect([counts(), pod.call.record.replacement?.serversUsed]).toEqual([[1, 0, 0], 1]);
   });
@@ -354,7 +354,7 @@ describe('the call of a draining server', () => {
   });
 
   test('moves by hand to the server that is named, or stays and says why', () => {
-    const { requestedMoves } = pod.pod.takeover;
+    const { requestedMoves } = pod.pod;
     pod.talk();
     pod.behaviours.set(ONE, PLAIN);
     const { callId } = pod.talk();

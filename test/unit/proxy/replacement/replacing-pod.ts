@@ -81,14 +81,14 @@ export class ReplacingPod extends TestPod {
     super(proxyConfig(routing(agents, hasRelay)), undefined, resolve);
     this.#agents = agents;
     this.#hasRelay = hasRelay;
-    this.pod.media.relays.start(this.config.targets);
-    this.pod.routes.targets.start(this.config);
-    this.pod.proxying.timers.start();
+    this.pod.relays.start(this.config.targets);
+    this.pod.targets.start(this.config);
+    this.pod.timers.start();
     this.run(1_100);
   }
 
   get call(): Call {
-    const [call] = this.pod.calls.table.values();
+    const [call] = this.pod.calls.values();
     if (!call) throw new Error('there is no call');
     return call;
   }
@@ -110,7 +110,7 @@ export class ReplacingPod extends TestPod {
   drain(...drained: string[]): void {
     const addresses = AGENTS.addresses.filter((address) => !drained.includes(address));
     const { targets } = proxyConfig(routing({ ...this.#agents, addresses }, this.#hasRelay));
-    this.pod.base.live.replace({ ...this.pod.base.config, targets });
+    this.pod.live.replace({ ...this.pod.config, targets });
   }
 
   kill(address: string): void {

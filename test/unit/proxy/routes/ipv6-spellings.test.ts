@@ -21,7 +21,7 @@ test.each(['2001:db8::1', '2001:0db8:0::0001'])(
   (host) => {
     pod.receive(requestText('INVITE', `sip:bob@[${host}]`), PHONE);
     expect(pod.sentTo(PBX).map(({ requestUri }) => requestUri)).toEqual([`sip:bob@[${PBX}]:5060`]);
-    expect(pod.pod.transport.listeners.isOwnUri(`sip:[${host}]`)).toBe(true);
+    expect(pod.pod.listeners.isOwnUri(`sip:[${host}]`)).toBe(true);
   },
 );
 

@@ -74,7 +74,7 @@ describe.each([
   const request = message(requestText('INVITE', uri).replace('sip:a@b', uri));
   const rewrite = { requestUri: { prefixes: [{ strip: '+49', add: '0' }] } };
   const routeOf = (route: object): Route =>
-    podWith({ ...TO_PBX, ...route }).pod.routes.table.find(request, CALLER) as Route;
+    podWith({ ...TO_PBX, ...route }).pod.routes.find(request, CALLER) as Route;
 
   test('for a hook, and for the prefixes of its route', () => {
     const route = routeOf({ hook: { url: 'http://hook.example/' }, rewrite });

@@ -110,7 +110,7 @@ describe('a trunk that challenges a new call', () => {
     pod.receive(INVITE);
     challenge(invites()[0]);
     pod.answer(invites()[1], 200);
-    const [call] = pod.pod.calls.table.values();
+    const [call] = pod.pod.calls.values();
     if (!call) throw new Error('no call');
     const copy = decodeRecord(encodeRecord(call.record));
     if (!copy) throw new Error('no copy');
@@ -142,7 +142,7 @@ describe('a trunk that challenges a new call', () => {
       expect(invites(address)).toHaveLength(2);
     }
     expect(finals()).toEqual([403]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
     const refused = 'rehome_target_challenges_total{target="pbx",result="refused"}';
     expect(await pod.metric(refused)).toBe(3);
   });
@@ -197,7 +197,7 @@ describe('a trunk that challenges a request outside calls', () => {
 
   /** Sends a request to the trunk, which challenges it; returns what the trunk has got. */
   function challenged(method: string): SipMessage[] {
-    pod.pod.routes.table.replace({
+    pod.pod.routes.replace({
       routes: proxyConfig({ routes: [{ from: 'public', match, to: 'pbx', via: 'trunk' }] }).routes,
       targets: pod.config.targets,
     });

@@ -14,8 +14,8 @@ async function firstOwn(method: string, target: object, route: object = {}): Pro
   });
   const pod = new TestPod(config, undefined, () => Promise.resolve([CARRIER]));
   await Promise.resolve();
-  pod.pod.routes.targets.start(config);
-  pod.pod.routes.targetRegistrations.start();
+  pod.pod.targets.start(config);
+  pod.pod.targetRegistrations.start();
   pod.clock.advance(1_000);
   return pod.sentTo(CARRIER, method)[0];
 }

@@ -27,7 +27,7 @@ function newPod(account = 'account@carrier.example'): TestPod {
   });
   const pod = new TestPod(config);
   pod.mesh.setAlive('b');
-  pod.pod.routes.targets.start(config);
+  pod.pod.targets.start(config);
   return pod;
 }
 
@@ -41,7 +41,7 @@ function answerRegister(address: string, status: number, headers: HeaderLine[] =
 /** Gives a pod what the owner has reported since the last time. */
 function hear(pod: TestPod): TestPod {
   for (const { message } of owner.mesh.sent.splice(0))
-    if (message.kind === 'registered') pod.pod.cluster.inbox.receive('b', encodePodMessage(message));
+    if (message.kind === 'registered') pod.pod.inbox.receive('b', encodePodMessage(message));
   return pod;
 }
 
@@ -65,7 +65,7 @@ function renew(status: number, headers: HeaderLine[] = []): void {
 
 beforeEach(() => {
   owner = newPod();
-  owner.pod.routes.targetRegistrations.start();
+  owner.pod.targetRegistrations.start();
   answerRegister(FIRST, 503);
   owner.clock.advance(1_000);
   answerRegister(SECOND, 200, SERVICE_ROUTE);
@@ -99,7 +99,7 @@ describe('the server at which a pod has registered', () => {
     const invite = owner.sentTo(SECOND, 'INVITE')[0] as SipMessage;
     const headers: HeaderLine[] = [[H.Contact, `<sip:${SECOND}>`]];
     owner.receive(buildResponse(invite, 200, { headers, toTag: 'far' }), { ...CALLER, listener: 'trunk' });
-    for (const call of owner.pod.calls.table.values()) owner.receive(callersRequest(call, 'ACK', 1));
+    for (const call of owner.pod.calls.values()) owner.receive(callersRequest(call, 'ACK', 1));
     expect(owner.sentTo(SECOND, 'ACK').map((ack) => ack.list(H.Route))).toEqual([[]]);
   });
 
@@ -133,7 +133,7 @@ describe('the server at which a pod has registered', () => {
 describe('another pod', () => {
   function announce(level?: number): void {
     const clock = owner.runtime.clock.read();
-    owner.pod.cluster.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, level });
+    owner.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, level });
   }
 
   test('keeps the server and the route until the registration expires, though it hears no more', () => {
@@ -147,7 +147,7 @@ describe('another pod', () => {
   test('that takes over the shard registers at the same server', () => {
     const other = hear(newPod());
     other.mesh.lose(SHARD, 'b');
-    other.pod.routes.targetRegistrations.start();
+    other.pod.targetRegistrations.start();
     other.mesh.owners.set(SHARD, 'a');
     other.events.dispatch(takenOver([]));
     expect([FIRST, SECOND].map((address) => other.sentTo(address, 'REGISTER').length)).toEqual([0, 1]);
@@ -167,7 +167,7 @@ describe('another pod', () => {
   });
 
   test('hears nothing more from a former owner, which itself goes on using the route', () => {
-    owner.pod.routes.targetRegistrations.stop();
+    owner.pod.targetRegistrations.stop();
     owner.mesh.sent.length = 0;
     announce(1);
     expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([

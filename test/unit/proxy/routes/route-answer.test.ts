@@ -77,11 +77,11 @@ describe('a route with reject', () => {
     const pod = podWith(route);
     pod.receive(requestText('INVITE', 'sip:0301@b'));
     pod.answer(pod.sentTo('10.0.0.9', 'INVITE')[0], 200);
-    const copies = [...pod.pod.calls.table.values()].map(({ record }) => copyOfRecord(record));
+    const copies = [...pod.pod.calls.values()].map(({ record }) => copyOfRecord(record));
     const next = new TestPod();
     next.events.dispatch(takenOver(copies, { reason: 'dead' }));
     next.clock.advance(100);
-    for (const call of next.pod.calls.table.values()) next.pod.calls.closer.close(call, 'bye');
+    for (const call of next.pod.calls.values()) next.pod.closer.close(call, 'bye');
     expect(next.cdrs).toMatchObject([{ target: 'pbx', chosenBy: 'routes[1] (from public)' }]);
   });
 });

@@ -33,7 +33,7 @@ function newPod(targets: object[]): TestPod {
 
 /** The record of the pod's only call, as the next owner gets it. */
 function copyOfCall({ pod }: TestPod): DialogRecord {
-  const [call] = pod.calls.table.values();
+  const [call] = pod.calls.values();
   const copy = call && decodeRecord(encodeRecord(call.record));
   if (!copy) throw new Error('there is no call');
   return copy;
@@ -52,7 +52,7 @@ function callTo(targets: object[], headers: [string, string][]): DialogRecord {
 /** Another pod hangs up, and is challenged. Returns where the BYE went, and the user that logged in. */
 function hangUp(targets: object[], record: DialogRecord, leg: LegIndex): { flow?: Flow; user?: string } {
   const next = newPod(targets);
-  next.pod.calls.requests.hangUp(record, leg);
+  next.pod.requests.hangUp(record, leg);
   const [bye] = next.sent;
   const headers: [string, string][] = [['WWW-Authenticate', 'Digest realm="r", nonce="n"']];
   if (bye) next.receive(buildResponse(message(bye.text), 401, { headers }), bye.flow);

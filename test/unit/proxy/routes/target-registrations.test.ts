@@ -36,7 +36,7 @@ beforeEach(() => {
 });
 
 function start(): void {
-  pod.pod.routes.targetRegistrations.start();
+  pod.pod.targetRegistrations.start();
 }
 
 /** The REGISTERs so far, without retransmissions. */
@@ -61,7 +61,7 @@ function accept(contacts = [`${OWN_CONTACT};expires=60`]): void {
   );
 }
 
-const report = (): unknown => pod.pod.routes.targetRegistrations.reports;
+const report = (): unknown => pod.pod.targetRegistrations.reports;
 const gauge = (): Promise<number> => pod.metric('rehome_target_registered{target="carrier"}');
 
 describe('the owner of the shard', () => {
@@ -141,7 +141,7 @@ describe('the owner of the shard', () => {
   });
 
   test('removes the Contacts of other pods, and only those', () => {
-    pod.pod.cluster.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+    pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
     accept([`${FORMER_POD};expires=500`, '<sip:account@192.0.2.99>;expires=9', `${OWN_CONTACT};expires=60`]);
     expect(last().list(H.Contact)).toEqual([`${OWN_CONTACT};expires=600`, `${FORMER_POD};expires=0`]);
     accept([`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=60`]);
@@ -177,7 +177,7 @@ describe('the owner of the shard', () => {
     'registers again, and removes nothing any more, if a removal leaves the Contacts %j',
     async (left) => {
       const both = [`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=60`];
-      pod.pod.cluster.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+      pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
       accept(both);
       accept(left);
       expect(await gauge()).toBe(0);

@@ -15,14 +15,14 @@ function configWith(target: object, reachable = ['10.1.0.0/16']): ReturnType<typ
 
 function start(target: object = {}, resolved: string[] = []): TestPod {
   const pod = new TestPod(configWith(target), undefined, () => Promise.resolve(resolved));
-  pod.pod.routes.targets.start(pod.config);
+  pod.pod.targets.start(pod.config);
   return pod;
 }
 
 function order({ pod }: TestPod, callId = 'x'): string[] {
-  const { addresses = [] } = pod.base.config.targets[0] ?? {};
+  const { addresses = [] } = pod.config.targets[0] ?? {};
   const request = { callId, method: 'INVITE', requestUri: 'sip:100@pbx' };
-  return pod.routes.targets
+  return pod.targets
     .inOrder({ target: 'pbx', via: 'trunk', addresses }, request)
     .map(({ address }) => address);
 }
@@ -43,7 +43,7 @@ describe('the addresses of a target in a cluster with sites', () => {
 
   test('get no probe and are no source if the pod does not reach them, until their network is routed', () => {
     const pod = start();
-    const { knownTargets, targetHosts } = pod.pod.transport;
+    const { knownTargets, targetHosts } = pod.pod;
     const known = (): boolean[] => [
       pod.sentTo(STRANGER, 'OPTIONS').length > 0,
       targetHosts.has(STRANGER),
@@ -52,15 +52,15 @@ describe('the addresses of a target in a cluster with sites', () => {
     ];
     pod.clock.advance(6_000);
     expect(known()).toEqual([false, false, false, false]);
-    expect(pod.pod.routes.targets.reports[0]).toMatchObject({
+    expect(pod.pod.targets.reports[0]).toMatchObject({
       site: 'par',
       unreachable: true,
       health: 'unprobed',
     });
-    pod.pod.base.live.replace(configWith({}, ['10.0.0.0/8']));
+    pod.pod.live.replace(configWith({}, ['10.0.0.0/8']));
     pod.clock.advance(6_000);
     expect(known()).toEqual([true, true, true, true]);
-    expect(pod.pod.routes.targets.reports).toHaveLength(ADDRESSES.length);
+    expect(pod.pod.targets.reports).toHaveLength(ADDRESSES.length);
   });
 
   test('count by what a name of another site resolves to', async () => {
@@ -68,7 +68,7 @@ describe('the addresses of a target in a cluster with sites', () => {
     expect(order(pod)).toEqual([]);
     await new Promise(setImmediate);
     expect(order(pod)).toEqual([ROUTED]);
-    expect([STRANGER, ROUTED].map((each) => pod.pod.transport.targetHosts.has(each))).toEqual([false, true]);
+    expect([STRANGER, ROUTED].map((each) => pod.pod.targetHosts.has(each))).toEqual([false, true]);
   });
 
   test('are shown by a preview as the pod would try them', () => {

@@ -35,7 +35,7 @@ class Caller extends TestPod {
 
   constructor(agents: object, route?: object, hosts: string[] = []) {
     super(configOf(agents, route), undefined, () => Promise.resolve(hosts));
-    this.pod.routes.targets.start(this.config);
+    this.pod.targets.start(this.config);
     const note = (_about: unknown, _code: string, text: string): void => void this.notes.push(text);
     this.runtime.decisions.tap = { aboutCall: note, aboutRequest: note };
   }

@@ -29,7 +29,7 @@ function start(answers: Answers): void {
 }
 
 function problems(): string[] {
-  return targetProblems({ targets: farm.pod.routes.targets.reports }).map(({ why }) => why);
+  return targetProblems({ targets: farm.pod.targets.reports }).map(({ why }) => why);
 }
 
 describe('a server that answers every OPTIONS with 200', () => {
@@ -63,7 +63,7 @@ describe('a server that answers every OPTIONS with 200', () => {
 
   test('gets no INFO if its Allow lacks that', () => {
     start(BLIND);
-    for (const { record } of farm.pod.calls.table.values()) record.legs[1].allow = 'INVITE, BYE';
+    for (const { record } of farm.pod.calls.values()) record.legs[1].allow = 'INVITE, BYE';
     farm.run(CHECKED_MS);
     expect([farm.sentTo(ONE, 'INFO'), problems().length]).toEqual([[], 1]);
   });

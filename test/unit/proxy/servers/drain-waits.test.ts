@@ -21,8 +21,7 @@ class AskedFarm extends ServerFarm {
   answerOfB: Partial<DrainAnswer> | undefined = {};
 
   ask(query: string, remoteAddress: string = ONE, { hasAccess = false } = {}): Asked {
-    const { routes, servers, transport } = this.pod;
-    const parts = { ...transport, servers: routes.targets.servers, waits: servers.drainWaits };
+    const parts = { ...this.pod, waits: this.pod.drainWaits };
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: remoteAddress });
     const asked: Asked = { socket };
     const client = { hasAccess, request: { socket } as IncomingMessage };
@@ -38,24 +37,24 @@ class AskedFarm extends ServerFarm {
       for (const { message } of this.mesh.sent.splice(0)) {
         if (message.kind !== 'drainQuestion' || !this.answerOfB) continue;
         const answer = { busy: [], shards: [], isInDoubt: false, ...this.answerOfB };
-        this.pod.cluster.inbox.deliver('b', { kind: 'drainAnswer', question: message.question, answer });
+        this.pod.inbox.deliver('b', { kind: 'drainAnswer', question: message.question, answer });
       }
       await Promise.resolve();
     }
   }
 
   removeTargets(): void {
-    this.pod.base.live.replace({ ...this.pod.base.config, routes: [], targets: [], servers: undefined });
+    this.pod.live.replace({ ...this.pod.config, routes: [], targets: [], servers: undefined });
   }
 
   /** Returns what gives the fields of the lines with a message that are logged from here on. */
   watchLog(): (message: string) => unknown[] {
-    const { mock } = jest.spyOn(this.pod.base.runtime.log, 'info');
+    const { mock } = jest.spyOn(this.pod.runtime.log, 'info');
     return (message) => mock.calls.filter(([text]) => text === message).map(([, fields]) => fields);
   }
 
   hangUp(): void {
-    for (const call of [...this.pod.calls.table.values()]) this.pod.calls.closer.close(call, 'bye');
+    for (const call of [...this.pod.calls.values()]) this.pod.closer.close(call, 'bye');
   }
 }
 
@@ -126,7 +125,7 @@ describe('a drain request', () => {
   test('gets 503 from a pod that stops', async () => {
     const farm = new AskedFarm();
     const before = farm.ask('');
-    farm.pod.servers.drainWaits.stop();
+    farm.pod.drainWaits.stop();
     const after = farm.ask('');
     await farm.pass();
     expect([before.status, after.status]).toEqual([503, 503]);

@@ -58,7 +58,7 @@ describe('the calls of a server', () => {
     const farm = started();
     farm.mesh.setAlive('b');
     farm.mesh.owners.set('other', 'b');
-    farm.pod.cluster.inbox.deliver('b', noteAbout(ONE, { calls: 4 }, ['other']));
+    farm.pod.inbox.deliver('b', noteAbout(ONE, { calls: 4 }, ['other']));
     farm.mesh.setAlive('b', false);
     farm.run(10_000);
     expect(farm.shown[ONE]).toBe('up 4');
@@ -78,7 +78,7 @@ describe('a server that has left its target', () => {
     farm.run(5_000);
     expect(farm.shown).toEqual({ [ONE]: 'draining 2', [TWO]: 'up 1' });
     expect(farm.sentTo(ONE, 'OPTIONS')).toHaveLength(2);
-    for (const call of [...farm.pod.calls.table.values()]) farm.pod.calls.closer.close(call, 'bye');
+    for (const call of [...farm.pod.calls.values()]) farm.pod.closer.close(call, 'bye');
     farm.run(1_500);
     farm.call(FROM_ONE);
     expect([farm.shown, farm.finalStatuses.at(-1)]).toEqual([{ [TWO]: 'up 0' }, '403']);
@@ -110,7 +110,7 @@ describe('a server that has left its target', () => {
 describe('a cordoned server', () => {
   test('gets no new calls until it is uncordoned, even if they are refused for it', () => {
     const farm = started();
-    const { orders } = farm.pod.steering;
+    const { orders } = farm.pod;
     const order = (address: string, version: number, value?: string): void => {
       orders.merge([{ kind: 'cordon', name: `${address}:5060`, version, ...(value && { value }) }]);
     };

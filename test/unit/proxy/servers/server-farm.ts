@@ -42,7 +42,7 @@ export class ServerFarm extends TestPod {
 
   constructor(agents: object = {}, resolve?: ResolveAll) {
     super(proxyConfig(routing(agents)), undefined, resolve);
-    this.pod.routes.targets.start(this.config);
+    this.pod.targets.start(this.config);
   }
 
   /** The target changes. With `endpoints`, it is a Service, and these are the states of its endpoints that are not ready for calls. */
@@ -55,14 +55,13 @@ export class ServerFarm extends TestPod {
       state,
     }));
     const servers = endpoints && { services: [{ target: 'agents', endpoints: marked }], cordoned: [] };
-    this.pod.base.live.replace({ ...this.pod.base.config, servers, targets });
+    this.pod.live.replace({ ...this.pod.config, servers, targets });
     this.run(STEP_MS);
   }
 
   run(forMs: number): void {
     for (let passedMs = 0; passedMs < forMs; passedMs += STEP_MS) {
-      if (passedMs % 1_000 === 0)
-        for (const [pod, said] of this.said) this.pod.cluster.inbox.deliver(pod, said);
+      if (passedMs % 1_000 === 0) for (const [pod, said] of this.said) this.pod.inbox.deliver(pod, said);
       this.#answer();
       this.clock.advance(STEP_MS);
     }
@@ -84,7 +83,7 @@ export class ServerFarm extends TestPod {
 
   /** The state and the calls of each server of `agents`, by its address. */
   get shown(): Record<string, string> {
-    const reports = this.pod.routes.targets.reports.filter(({ target }) => target === 'agents');
+    const reports = this.pod.targets.reports.filter(({ target }) => target === 'agents');
     return Object.fromEntries(
       reports.map(({ address, calls, state }) => [address.replace(':5060', ''), `${state} ${String(calls)}`]),
     );

@@ -68,11 +68,11 @@ describe('OrderFile', () => {
 describe('a pod takes no order', () => {
   it('from another pod if it has an operator', () => {
     const { pod } = new TestPod({ ...proxyConfig(), managed: true });
-    pod.cluster.inbox.deliver('b', {
+    pod.inbox.deliver('b', {
       kind: 'orders',
       orders: [{ kind: 'cordon', name: 'a', value: 'x', version: 1 }],
     });
-    expect(pod.steering.orders.all).toEqual([]);
+    expect(pod.orders.all).toEqual([]);
   });
 
   const CORDON = JSON.stringify({ kind: 'cordon', name: 'b', value: 'why' });
@@ -82,6 +82,6 @@ describe('a pod takes no order', () => {
     [{ role: 'witness' }, 503, 'this is a witness; ask a proxy'],
   ] as const)('with %j', async (settings, status, problem) => {
     const { pod } = new TestPod({ ...proxyConfig(), ...settings });
-    expect(await pod.steering.desk.take(CORDON, '127.0.0.1')).toEqual({ status, problem });
+    expect(await pod.desk.take(CORDON, '127.0.0.1')).toEqual({ status, problem });
   });
 });

@@ -49,11 +49,11 @@ beforeEach(() => {
   isRehoming = () => false;
   siteRemainder = () => undefined;
   answeredAtMs = 0;
-  const { table } = pod.pod.calls;
+  const { calls: table } = pod.pod;
   onByes = () => {
     for (const call of [...table.values()]) table.end(call);
   };
-  leaving = pod.pod.cluster.leaving;
+  leaving = pod.pod.leaving;
   const finalByes = {
     add: () => undefined,
     step: () => {
@@ -67,20 +67,20 @@ beforeEach(() => {
       return pod.clock.nowMs();
     },
   };
-  const { held } = pod.pod.inbound;
-  const { placement, shards } = pod.pod.cluster;
+  const { held } = pod.pod;
+  const { placement, shards } = pod.pod;
   config = { drain: { deletionWaitMs: DELETION_WAIT_MS, relayWaitMs: RELAY_WAIT_MS } };
   const parts = {
-    backlog: pod.pod.transport.backlog,
+    backlog: pod.pod.backlog,
     calls: table,
-    choices: pod.pod.proxying.choices,
+    choices: pod.pod.choices,
     config,
     finalByes,
     forwarded: { isAwaited: (nowMs: number) => nowMs < answeredAtMs },
     handovers: { plan },
     held,
     leaving,
-    missingTables: pod.pod.cluster.missingTables,
+    missingTables: pod.pod.missingTables,
     placement,
     shards,
     transactions: {
@@ -89,7 +89,7 @@ beforeEach(() => {
       },
     },
   };
-  const { peers } = pod.pod.cluster;
+  const { peers } = pod.pod;
   jest.spyOn(peers, 'askIfNeeded').mockImplementation((use) => {
     use(isRehoming());
   });
@@ -133,7 +133,7 @@ describe('a pod with calls that shuts down', () => {
   });
 
   test('does not wait for its callers if it has been cordoned before', async () => {
-    pod.pod.cluster.placement.isCordoned = true;
+    pod.pod.placement.isCordoned = true;
     pod.clock.advance(3_000);
     pod.addCall();
     expect(await run()).toBe(3 + 32);
@@ -152,7 +152,7 @@ describe('a pod with calls that shuts down', () => {
     ['until it is released', 40, 40],
     ['for a limited time', 100, 3 + 60],
   ])('waits for a held request %s', async (_name, releasedAfter, stoppedAfter) => {
-    const { held } = pod.pod.inbound;
+    const { held } = pod.pod;
     held.hold(SHARD, { request: message(requestText('INVITE', 'sip:c@d')), flow: CALLER }, 0);
     pod.clock.after(releasedAfter * 1000, () => held.take(SHARD, 0));
     pod.addCall();
@@ -160,9 +160,7 @@ describe('a pod with calls that shuts down', () => {
   });
 
   test('waits for its backlog, where released requests go', async () => {
-    jest
-      .spyOn(pod.pod.transport.backlog, 'isEmpty', 'get')
-      .mockImplementation(() => pod.clock.nowMs() >= 40_000);
+    jest.spyOn(pod.pod.backlog, 'isEmpty', 'get').mockImplementation(() => pod.clock.nowMs() >= 40_000);
     pod.addCall();
     expect(await run()).toBe(40);
   });
@@ -175,7 +173,7 @@ describe('a pod with calls that shuts down', () => {
 
   test('lets calls ring for 60 s, and then answers them with 503', async () => {
     const statuses: number[] = [];
-    const { table } = pod.pod.calls;
+    const { calls: table } = pod.pod;
     const call = table.add(pod.newRecord(), {
       name: 'ringing',
       setup: {
@@ -301,7 +299,7 @@ describe('a pod whose calls no other pod can take', () => {
     pod.mesh.setAlive('b', false);
     expect(await run()).toBe(30);
     expect(endedAfter).toBe(30);
-    expect(pod.pod.cluster.placement.nextShard('')).toBeUndefined();
+    expect(pod.pod.placement.nextShard('')).toBeUndefined();
   });
 
   test('ends none while a pod is silent, because that one may have taken them over', async () => {
@@ -309,7 +307,7 @@ describe('a pod whose calls no other pod can take', () => {
     pod.mesh.silent = ['b'];
     expect(await run()).toBe(30);
     expect(endedAfter).toBeUndefined();
-    expect(pod.pod.cluster.placement.nextShard('')).toBeUndefined();
+    expect(pod.pod.placement.nextShard('')).toBeUndefined();
   });
 
   test('stops ending them when a pod falls silent, and counts none as lost', async () => {

@@ -12,13 +12,7 @@ let byes: FinalByes;
 beforeEach(() => {
   pod = new TestPod();
   call = pod.addCall();
-  const { table, ...calls } = pod.pod.calls;
-  byes = new FinalByes(pod.runtime, {
-    ...calls,
-    calls: table,
-    mesh: pod.mesh.view,
-    rehoming: pod.pod.rehoming.jobs,
-  });
+  byes = new FinalByes(pod.runtime, pod.pod);
   byes.add(call);
 });
 
@@ -37,9 +31,9 @@ describe('FinalByes', () => {
   test('ends a call when both sides have answered', async () => {
     pass(STEP_MS);
     answer(ALICE);
-    expect([byes.left, pod.pod.calls.table.size]).toEqual([1, 1]);
+    expect([byes.left, pod.pod.calls.size]).toEqual([1, 1]);
     answer(BOB);
-    expect([byes.left, pod.pod.calls.table.size]).toEqual([0, 0]);
+    expect([byes.left, pod.pod.calls.size]).toEqual([0, 0]);
     expect(await pod.metric('rehome_calls_ended_total{cause="shutdown"}')).toBe(1);
     expect(pod.sentTo(ALICE, 'BYE')[0]?.text).toContain(
       'Reason: SIP;cause=503;text="Service Unavailable"\r\n',
@@ -50,7 +44,7 @@ describe('FinalByes', () => {
     call.record.legs[1].listener = 'of another pod';
     pass(60_000);
     expect([pod.sentTo(ALICE, 'BYE').length, pod.sentTo(BOB, 'BYE').length]).toEqual([1, 0]);
-    expect([byes.left, pod.pod.calls.table.size]).toEqual([0, 0]);
+    expect([byes.left, pod.pod.calls.size]).toEqual([0, 0]);
   });
 
   test('sends nothing without the lease, and continues when it is back', () => {

@@ -16,22 +16,10 @@ beforeEach(() => {
   pod.mesh.setAlive('b');
   call = pod.addCall();
   changes = 0;
-  const { table } = pod.pod.calls;
-  const rehoming = pod.pod.rehoming.jobs;
-  const { leaving } = pod.pod.cluster;
   const changed = (): void => {
     changes++;
   };
-  const mesh = pod.mesh.view;
-  handovers = new Handovers(pod.runtime, {
-    calls: table,
-    changed,
-    leaving,
-    missingTables: pod.pod.cluster.missingTables,
-    mesh,
-    rehoming,
-    sites: pod.pod.base.sites,
-  });
+  handovers = new Handovers(pod.runtime, { ...pod.pod, changed });
 });
 
 /** The handovers that the mesh was asked for. */

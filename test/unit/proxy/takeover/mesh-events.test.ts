@@ -16,7 +16,7 @@ function receive(from: string, podMessage: PodMessage): void {
 
 describe('an effect of the mesh', () => {
   test('that causes an error is counted, and the next one is handled', async () => {
-    jest.spyOn(pod.pod.takeover.owners, 'ownerChanged').mockImplementation(() => {
+    jest.spyOn(pod.pod.owners, 'ownerChanged').mockImplementation(() => {
       throw new Error('injected');
     });
     for (const epoch of [2, 3]) {
@@ -38,21 +38,19 @@ describe('an effect of the mesh', () => {
 
 test('the mesh reads the records of answered calls, and nothing for a call that does not ring', () => {
   const { record } = pod.addCall();
-  expect(decodeRecord(pod.pod.cluster.records.read(SHARD, record.id) ?? new Uint8Array())?.id).toBe(
-    record.id,
-  );
-  expect(pod.pod.cluster.records.read(SHARD, 'ringing:1')).toBeUndefined();
+  expect(decodeRecord(pod.pod.records.read(SHARD, record.id) ?? new Uint8Array())?.id).toBe(record.id);
+  expect(pod.pod.records.read(SHARD, 'ringing:1')).toBeUndefined();
 });
 
 describe('while the backlog waits for its next slice', () => {
   beforeEach(() => {
-    pod.pod.transport.backlog.append(() => {
+    pod.pod.backlog.append(() => {
       pod.clock.sleep(100);
     });
   });
 
   test('a request that another pod could not send fails only after the messages before that report', () => {
-    const unsent = jest.spyOn(pod.pod.transactions.table, 'unsent');
+    const unsent = jest.spyOn(pod.pod.transactions, 'unsent');
     receive('b', { kind: 'unsent', key: 'k' });
     expect(unsent).not.toHaveBeenCalled();
     pod.clock.advance(20);
@@ -119,8 +117,8 @@ describe('a message of another pod', () => {
     const { offerId } = offer.message;
     expect(pod.mesh.sent).toEqual([{ pod: 'b', message: { kind: 'accept', offerId } }]);
 
-    first.pod.cluster.peers.accepted('b', offerId);
-    first.pod.cluster.peers.accepted('c', offerId);
+    first.pod.peers.accepted('b', offerId);
+    first.pod.peers.accepted('c', offerId);
     const [, handed, ...more] = first.mesh.sent;
     if (handed?.message.kind !== 'handle') throw new Error('nothing was handed over');
     expect([handed.pod, more]).toEqual(['b', []]);
@@ -130,7 +128,7 @@ describe('a message of another pod', () => {
   });
 
   test('that answers a forwarded request is sent on, and the request is no longer awaited', () => {
-    const { forwarded } = pod.pod.inbound;
+    const { forwarded } = pod.pod;
     const request = message(requestText('INFO', 'sip:c@203.0.113.1', { toTag: '2' }));
     forwarded.add('b', { request, flow: CALLER }, 0);
     const text = request.text.replace(/^.*\r\n/, 'SIP/2.0 200 OK\r\n');

@@ -10,9 +10,9 @@ let calls: Call[];
 beforeEach(() => {
   pod = new TestPod();
   calls = Array.from({ length: 1200 }, () => pod.addCall({ formerShards: [FORMER] }));
-  for (const call of calls) pod.pod.takeover.moved.arrived(call);
+  for (const call of calls) pod.pod.moved.arrived(call);
   pod.mesh.owners.set(FORMER, 'b');
-  pod.pod.takeover.moved.ownerChanged(FORMER);
+  pod.pod.moved.ownerChanged(FORMER);
 });
 
 function told(): number {
@@ -26,7 +26,7 @@ test('the new owner of a shard is told of the calls that have left it in several
 });
 
 test('it is not told of a call that has gone before its turn', () => {
-  for (const call of calls.slice(-100)) pod.pod.calls.table.end(call);
+  for (const call of calls.slice(-100)) pod.pod.calls.end(call);
   pod.clock.advance(1000);
   expect(told()).toBe(1100);
 });

@@ -18,7 +18,7 @@ let owners: OwnerChanges;
 
 beforeEach(() => {
   pod = new TestPod();
-  owners = pod.pod.takeover.owners;
+  owners = pod.pod.owners;
   pod.mesh.setAlive('b');
 });
 
@@ -44,20 +44,20 @@ function regain(): void {
 
 /** The only call of the pod. */
 function theCall(): Call {
-  const call = pod.pod.calls.table.get(SAMPLE_ID);
+  const call = pod.pod.calls.get(SAMPLE_ID);
   if (call === undefined) throw new Error('the pod has no call');
   return call;
 }
 
 function isRehoming(): boolean {
-  return pod.pod.rehoming.jobs.isRehoming(theCall(), 0);
+  return pod.pod.rehoming.isRehoming(theCall(), 0);
 }
 
 describe('a call that its former owner gives to this pod', () => {
   test('waits in the mesh until this pod has taken over the shard', () => {
     owners.adopt('b', copy());
     expect(pod.mesh.records).toEqual([`merge ${SAMPLE_ID}`]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('gets its newest record, though the mesh had collected an older one', () => {
@@ -72,7 +72,7 @@ describe('a call that its former owner gives to this pod', () => {
     owners.ownerChanged(SHARD);
     owners.endedElsewhere('b', { shard: SHARD, id: SAMPLE_ID, line: '{}' });
     takeOver([copy({ version: 41 })]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   test('is re-homed at once if no exchange is open in it', () => {
@@ -91,7 +91,7 @@ describe('a call that its former owner gives to this pod', () => {
     owners.adopt('b', copy({ version: 40 }));
     expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
     expect(call.record.version).toBeGreaterThan(40);
-    expect(pod.pod.takeover.history.reports()).toMatchObject([{ claim: 'handover', from: 'b', dialogs: 1 }]);
+    expect(pod.pod.history.reports()).toMatchObject([{ claim: 'handover', from: 'b', dialogs: 1 }]);
   });
 
   test('is no longer left to the former owner when that dies', () => {
@@ -119,7 +119,7 @@ describe('a call that its former owner gives to this pod', () => {
   test('ends when the former owner says so', () => {
     takeOver([copy()]);
     owners.endedElsewhere('b', { shard: SHARD, id: SAMPLE_ID, line: '{}' });
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
     expect(pod.mesh.records).toContain(`end ${SAMPLE_ID}`);
   });
 });
@@ -176,7 +176,7 @@ describe('a shard that another pod gets', () => {
     lose();
     regain();
     takeOver([]);
-    expect(pod.pod.calls.table.size).toBe(0);
+    expect(pod.pod.calls.size).toBe(0);
   });
 
   describe('while this pod finishes an exchange', () => {
@@ -201,7 +201,7 @@ describe('a shard that another pod gets', () => {
 
     test('comes back with that call though only this pod knows how the exchange ended', () => {
       call.record.open = [];
-      pod.pod.calls.replicator.replicate(call, true);
+      pod.pod.replicator.replicate(call, true);
       takeOver([]);
       pod.clock.advance(EXPIRED_MS);
       expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
@@ -209,7 +209,7 @@ describe('a shard that another pod gets', () => {
 
     test('keeps that call if this pod needs a second epoch before it acts', () => {
       call.record.open = [];
-      pod.pod.calls.replicator.replicate(call, true);
+      pod.pod.replicator.replicate(call, true);
       const firstEpoch = pod.mesh.epoch++;
       owners.ownerChanged(SHARD);
       pod.events.dispatch(takenOver([], { epoch: pod.mesh.epoch, firstEpoch }));
@@ -234,7 +234,7 @@ describe('a takeover that takes long', () => {
   beforeEach(() => {
     ids = Array.from({ length: 9 }, () => pod.newToken());
     last = ids.at(-1) ?? '';
-    const { table } = pod.pod.calls;
+    const { calls: table } = pod.pod;
     const add = table.add.bind(table);
     jest.spyOn(table, 'add').mockImplementation((record, phase) => {
       pod.clock.sleep(4);
@@ -247,7 +247,7 @@ describe('a takeover that takes long', () => {
   });
 
   function taken(): string[] {
-    return [...pod.pod.calls.table.values()].map(({ record }) => record.id);
+    return [...pod.pod.calls.values()].map(({ record }) => record.id);
   }
 
   test('lets the pod do other things in between, and holds requests until it is over', () => {
@@ -258,7 +258,7 @@ describe('a takeover that takes long', () => {
     pod.clock.advance(100);
     expect(taken()).toEqual(ids);
     expect(pod.sentTo(BOB, 'BYE')).toHaveLength(2);
-    expect(pod.pod.takeover.history.reports()).toMatchObject([{ dialogs: ids.length }]);
+    expect(pod.pod.history.reports()).toMatchObject([{ dialogs: ids.length }]);
   });
 
   test('takes over a call at once that another pod has a newer record of, and none that ends meanwhile', () => {
@@ -277,11 +277,11 @@ describe('a takeover that takes long', () => {
     takeOver(ids.map((id) => copy({ id, version: 50 })));
     pod.clock.advance(100);
     expect(taken()).toEqual(ids);
-    expect([...pod.pod.calls.table.values()].map(({ phase }) => phase.name)).toEqual(ids.map(() => 'up'));
+    expect([...pod.pod.calls.values()].map(({ phase }) => phase.name)).toEqual(ids.map(() => 'up'));
   });
 
   test('goes on with the calls that it has when this pod has to claim the shard again', () => {
-    const record = pod.pod.calls.table.get(ids[0] ?? '')?.record;
+    const record = pod.pod.calls.get(ids[0] ?? '')?.record;
     pod.mesh.epoch++;
     takeOver(
       ids.map((id) => copy({ id })),
@@ -289,7 +289,7 @@ describe('a takeover that takes long', () => {
     );
     pod.clock.advance(100);
     expect(taken()).toEqual(ids);
-    expect(pod.pod.calls.table.get(ids[0] ?? '')?.record).toBe(record);
+    expect(pod.pod.calls.get(ids[0] ?? '')?.record).toBe(record);
     expect(record?.epoch).toBe(pod.mesh.epoch);
   });
 
@@ -297,7 +297,7 @@ describe('a takeover that takes long', () => {
     pod.clock.advance(100);
     lose();
     regain();
-    const { table } = pod.pod.calls;
+    const { calls: table } = pod.pod;
     const get = table.get.bind(table);
     jest.spyOn(table, 'get').mockImplementation((id) => {
       pod.clock.sleep(4);
@@ -310,7 +310,7 @@ describe('a takeover that takes long', () => {
     pod.clock.advance(1_000);
     const calls = [...table.values()];
     expect(calls.map(({ phase }) => phase.name)).toEqual(ids.map(() => 'up'));
-    expect(calls.filter((call) => !pod.pod.rehoming.jobs.isActive(call))).toEqual([]);
+    expect(calls.filter((call) => !pod.pod.rehoming.isActive(call))).toEqual([]);
   });
 });
 

@@ -69,7 +69,7 @@ describe('the new owner of a call', () => {
     answerReinvite(ALICE, 403);
     expect(needs('b')).toBe(true);
     pod.clock.advance(45_000);
-    expect(pod.pod.calls.table.size).toBe(1);
+    expect(pod.pod.calls.size).toBe(1);
     expect(needs('b')).toBe(false);
   });
 });
@@ -82,7 +82,7 @@ describe('a pod that asks whether it is needed', () => {
   ] as const)('%s', (_name, kinds, isNeeded) => {
     const results: boolean[] = [];
     pod.mesh.setAlive('c');
-    pod.pod.cluster.peers.askIfNeeded((result) => results.push(result));
+    pod.pod.peers.askIfNeeded((result) => results.push(result));
     for (const [index, kind] of kinds.entries()) receive(index === 0 ? 'b' : 'c', { kind, offerId: 1 });
     pod.clock.advance(600);
     expect(results).toEqual([isNeeded]);

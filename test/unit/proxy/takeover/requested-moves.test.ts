@@ -53,7 +53,7 @@ function pass(ms: number): void {
 }
 
 const relaysOf = (all: readonly Call[]): string[] => all.map(({ record }) => relayOf(record));
-const report = (): unknown => pod.pod.takeover.requestedMoves.report(true);
+const report = (): unknown => pod.pod.requestedMoves.report(true);
 
 beforeEach(async () => {
   [silent, ended, calls] = [[], [], 0];
@@ -66,7 +66,7 @@ beforeEach(async () => {
 
 test('selected calls move to the requested relay, and their former one ends its sessions', () => {
   const all = [addCall(), addCall(OTHER), addCall(FROM, STARTED_MS + 1)];
-  pod.pod.takeover.requestedMoves.replace({ ...REQUEST, calls: `relay=${FROM}` });
+  pod.pod.requestedMoves.replace({ ...REQUEST, calls: `relay=${FROM}` });
   expect(report()).toMatchObject({ waiting: 1, moved: 0 });
   pass(1_000);
   expect(relaysOf(all)).toEqual([TO, OTHER, FROM]);
@@ -78,7 +78,7 @@ test('selected calls move to the requested relay, and their former one ends its 
 test('a call whose callee refuses goes back to its relay, and the caller gets its address again', () => {
   const call = addCall();
   statuses[BOB] = 488;
-  pod.pod.takeover.requestedMoves.replace(REQUEST);
+  pod.pod.requestedMoves.replace(REQUEST);
   pass(1_500);
   expect(relaysOf([call])).toEqual([FROM]);
   expect(call.record.legs.map(({ sdpSent }) => sdpSent)).toEqual([`v=0 ${FROM}\r\n`, `v=0 ${FROM}\r\n`]);
@@ -92,7 +92,7 @@ test('a call whose callee refuses goes back to its relay, and the caller gets it
 test('calls move at the requested pace, and not while the move is paused', () => {
   const all = Array.from({ length: 6 }, () => addCall());
   const moved = (): number => relaysOf(all).filter((relay) => relay === TO).length;
-  const { requestedMoves } = pod.pod.takeover;
+  const { requestedMoves } = pod.pod;
   requestedMoves.replace({ ...REQUEST, rate: 2 });
   pass(1_000);
   expect(moved()).toBe(2);
@@ -109,7 +109,7 @@ test('calls wait as long as the requested relay does not answer, and stay when t
   silent = [TO];
   pass(2_000);
   const call = addCall();
-  const { requestedMoves } = pod.pod.takeover;
+  const { requestedMoves } = pod.pod;
   requestedMoves.replace(REQUEST);
   pass(3_000);
   expect(report()).toMatchObject({ waiting: 1, failed: 0 });
@@ -122,7 +122,7 @@ test('calls wait as long as the requested relay does not answer, and stay when t
 test('only the owner of a call moves it, and the next owner goes on', () => {
   const call = addCall();
   pod.mesh.owners.set(SHARD, 'b');
-  pod.pod.takeover.requestedMoves.replace(REQUEST);
+  pod.pod.requestedMoves.replace(REQUEST);
   pass(1_000);
   expect([relayOf(call.record), report()]).toMatchObject([FROM, { waiting: 0 }]);
   pod.mesh.own();
@@ -133,7 +133,7 @@ test('only the owner of a call moves it, and the next owner goes on', () => {
 
 test('a report says what is wrong with the filters', () => {
   addCall();
-  pod.pod.takeover.requestedMoves.replace({ ...REQUEST, calls: 'caller=x' });
+  pod.pod.requestedMoves.replace({ ...REQUEST, calls: 'caller=x' });
   expect(report()).toMatchObject({ waiting: 0, problem: expect.stringContaining('unknown filter: caller') });
 });
 
@@ -141,8 +141,8 @@ test('whole calls move to a shard of the requested pod, and wait until it has on
   const call = addCall();
   pod.mesh.setAlive('b');
   pod.mesh.setStandbys(1);
-  pod.pod.cluster.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: '' })));
-  pod.pod.takeover.requestedMoves.replace({ ...REQUEST, to: 'b' });
+  pod.pod.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: '' })));
+  pod.pod.requestedMoves.replace({ ...REQUEST, to: 'b' });
   pass(1_000);
   expect(report()).toMatchObject({ waiting: 1, moved: 0 });
   pod.mesh.owners.set('u', 'b');
@@ -160,8 +160,8 @@ test('a call stays if no standby acknowledges its move', () => {
   pod.mesh.setAlive('b');
   pod.mesh.setStandbys(1);
   pod.mesh.owners.set('u', 'b');
-  pod.pod.cluster.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: '' })));
-  pod.pod.takeover.requestedMoves.replace({ ...REQUEST, to: 'b' });
+  pod.pod.shards.replace([SHARD, 'u'].map((shard) => ({ shard, group: '' })));
+  pod.pod.requestedMoves.replace({ ...REQUEST, to: 'b' });
   const { version } = call.record;
   pass(900);
   expect([call.record.shard, call.phase.name]).toEqual([SHARD, 'up']);

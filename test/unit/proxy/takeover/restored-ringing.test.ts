@@ -14,7 +14,7 @@ function takeOver(restored: boolean): { dead: TestPod; next: TestPod } {
   const records = dead.mesh.records
     .flatMap((entry) => entry.split('put ')[1] ?? [])
     .map((key) => {
-      const bytes = dead.pod.cluster.records.read(SHARD, key) ?? new Uint8Array();
+      const bytes = dead.pod.records.read(SHARD, key) ?? new Uint8Array();
       return { key, epoch: 1, version: 1, bytes, doubtful: true };
     });
   next.events.dispatch(takenOver([], { reason: 'vacant', previous: undefined, records, restored }));

@@ -30,7 +30,7 @@ function ring(invite: string = INVITE, flow = CALLER): void {
 function takeOver(reason: TakenOver['reason'] = 'dead'): void {
   const keys = new Set(dead.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []));
   const records = [...keys].map((id) => {
-    const call = decodeRingingCall(dead.pod.cluster.records.read(SHARD, id) ?? new Uint8Array());
+    const call = decodeRingingCall(dead.pod.records.read(SHARD, id) ?? new Uint8Array());
     if (!call) throw new Error('no copy of a ringing call');
     // Both pods of the test have one name.
     call.record.legs[0].home.pod = 'b';
@@ -166,7 +166,7 @@ describe('a call that rang when its pod died', () => {
     expect([next.sent, next.mesh.records]).toEqual([[], []]);
     next.mesh.setAlive('b', !goesOn);
     next.clock.advance(100);
-    if (!goesOn) next.pod.cluster.inbox.deliver('b', { kind: 'caughtUp', question: 1_000 });
+    if (!goesOn) next.pod.inbox.deliver('b', { kind: 'caughtUp', question: 1_000 });
     next.clock.advance(1_000);
     expect(callee('CANCEL') !== undefined).toBe(goesOn);
     expect(next.mesh.records[0]).toMatch(/^end ringing:/);
@@ -216,7 +216,7 @@ describe('a call that rang when its pod died', () => {
 
   test('is left alone if the record of the answered call has arrived, too', () => {
     ring();
-    const [call] = dead.pod.calls.table.values();
+    const [call] = dead.pod.calls.values();
     next.addCall({ id: call?.record.id ?? '' });
     takeOver();
     expect(callee('CANCEL')).toBeUndefined();
@@ -228,7 +228,7 @@ describe('a call that rang when its pod died', () => {
         requestText('INVITE', OWN_URI, { branch: String(index) }).replace('Call-ID: ', `$&${String(index)}`),
       );
     const perPeer = { legsPerSecond: 100, maxInFlight: 200 };
-    next.pod.rehoming.jobs.adjust({ ...next.config.rehoming, perPeer });
+    next.pod.rehoming.adjust({ ...next.config.rehoming, perPeer });
     takeOver();
     next.clock.advance(490);
     const sent = next.sentTo(PBX, 'CANCEL').length;
@@ -243,7 +243,7 @@ test('an INVITE that went to a pod without a copy starts again with another Call
   next.receive(INVITE);
   expect(next.mesh.sent.at(-1)).toMatchObject({ pod: 'b', message: { kind: 'handle' } });
   next.mesh.own();
-  next.pod.inbound.dispatcher.retryForwarded('b', false);
+  next.pod.dispatcher.retryForwarded('b', false);
   expect(callee('INVITE')?.callId).toMatch(/^[0-9a-f]{32}$/);
 });
 
@@ -270,7 +270,7 @@ test('a ringing call is left to its pod if that comes back after its shard was c
   takeOver('vacant');
   next.mesh.setAlive('b', true);
   next.clock.advance(100);
-  next.pod.cluster.inbox.deliver('b', { kind: 'caughtUp', question: 1_000 });
+  next.pod.inbox.deliver('b', { kind: 'caughtUp', question: 1_000 });
   next.clock.advance(10_000);
   expect(next.sentTo(PBX, '')).toEqual([]);
   expect(next.mesh.records).toEqual([expect.stringMatching(/^end ringing:/)]);
@@ -279,7 +279,7 @@ test('a ringing call is left to its pod if that comes back after its shard was c
 test('a copy that arrives after the takeover is ignored, since its call is long over', () => {
   ring();
   const key = dead.mesh.records.find((entry) => entry.startsWith('put ringing:'))?.slice(4) ?? '';
-  const bytes = dead.pod.cluster.records.read(SHARD, key) ?? new Uint8Array();
+  const bytes = dead.pod.records.read(SHARD, key) ?? new Uint8Array();
   next.events.dispatch(takenOver([], { reason: 'dead' }));
   const record = { key, epoch: 1, version: 1, bytes, doubtful: false };
   next.events.dispatch({ kind: 'merged', shard: SHARD, key, ended: false, record });
@@ -307,20 +307,20 @@ describe('a pod that counted as dead while a call rang there', () => {
       'has learnt of the next owner',
       () => {
         dead.mesh.lose(SHARD, 'b');
-        dead.pod.takeover.owners.lost(SHARD);
+        dead.pod.owners.lost(SHARD);
       },
     ],
   ])('leaves the caller to the next owner, which has cancelled the INVITE, when it %s', (_when, arrange) => {
     arrange();
     cancelledByNextOwner();
     expect(dead.sentTo(CALLER.address, 'SIP/2.0 4')).toEqual([]);
-    expect([dead.pod.calls.table.size, dead.sentTo(PBX, 'ACK').length]).toEqual([0, 1]);
+    expect([dead.pod.calls.size, dead.sentTo(PBX, 'ACK').length]).toEqual([0, 1]);
   });
 
   test('relays a 487 if it has handed its shard over, because it finishes the call itself', () => {
-    dead.pod.takeover.owners.paused(SHARD);
+    dead.pod.owners.paused(SHARD);
     dead.mesh.lose(SHARD, 'b');
-    dead.pod.takeover.owners.lost(SHARD);
+    dead.pod.owners.lost(SHARD);
     cancelledByNextOwner();
     expect(dead.sentTo(CALLER.address, 'SIP/2.0 487')).toHaveLength(1);
   });

@@ -75,7 +75,7 @@ describe('a large request to a target with TCP', () => {
   test('is followed there by the ACK of its answer, but not by a small BYE', () => {
     const pod = calling();
     respond(pod, 200);
-    const [call] = pod.pod.calls.table.values();
+    const [call] = pod.pod.calls.values();
     pod.receive(callersRequest(call as Call, 'ACK', 1));
     pod.receive(callersRequest(call as Call, 'BYE', 2));
     expect(requests(pod)).toEqual(['INVITE TCP', 'ACK TCP', 'BYE UDP']);
@@ -86,7 +86,7 @@ describe('a large request to a target with TCP', () => {
     const flow = { ...CALLER, listener: 'trunk', address: PBX, target: 'pbx' };
     const pod = newPod();
     const ignore = (): undefined => undefined;
-    pod.pod.transactions.table.openClient(
+    pod.pod.transactions.openClient(
       { text, method: 'CANCEL', branch: 'z9hG4bKCANCEL', flow },
       { response: ignore, failed: ignore },
     );
@@ -170,7 +170,7 @@ describe("a large re-INVITE of the pod's own", () => {
     Object.assign(record.legs[0], { peer }, leg);
     const ignore = (): undefined => undefined;
     const request = { method: 'INVITE', branch: 'z9hG4bKone', text: large(invite()) };
-    pod.pod.calls.requests.open(record, 0, request, { response: ignore, failed: ignore });
+    pod.pod.requests.open(record, 0, request, { response: ignore, failed: ignore });
     return pod;
   }
 

@@ -20,7 +20,7 @@ beforeEach(() => {
   pod.mesh.setAlive('b');
   call = pod.addCall();
   handled = [];
-  const { inDialog } = pod.pod.proxying;
+  const { inDialog } = pod.pod;
   const receive = inDialog.receive.bind(inDialog);
   jest.spyOn(inDialog, 'receive').mockImplementation((...given) => {
     pod.clock.sleep(FORMER_OWNER_MS);
@@ -35,7 +35,7 @@ function info(number: number): string {
 
 function forward(...numbers: number[]): void {
   for (const number of numbers)
-    pod.pod.inbound.dispatcher.receiveForwarded('b', info(number), { ...CALLER, via: 'b' });
+    pod.pod.dispatcher.receiveForwarded('b', info(number), { ...CALLER, via: 'b' });
 }
 
 test('a burst of forwarded requests is handled in slices', () => {
@@ -74,12 +74,12 @@ test.each([
   ['a response over a connection', 'INFO', 200, 'TCP'],
 ] as const)('%s does not overtake the backlog', (_name, method, status, transport) => {
   forward(1, 2);
-  pod.pod.inbound.dispatcher.receiveForwarded('b', callersRequest(call, method, FIRST_CSEQ + 3), {
+  pod.pod.dispatcher.receiveForwarded('b', callersRequest(call, method, FIRST_CSEQ + 3), {
     ...CALLER,
     via: 'b',
   });
   const later = jest.fn(statusLines);
-  pod.pod.transport.backlog.append(later);
+  pod.pod.backlog.append(later);
   for (const request of pod.sentTo(BOB, method).slice(-1))
     pod.receive(buildResponse(request, status), { ...CALLER, listener: 'trunk', transport });
   pod.clock.advance(200);
@@ -88,7 +88,7 @@ test.each([
 });
 
 test('urgent tasks do not starve the others', () => {
-  const { backlog } = pod.pod.transport;
+  const { backlog } = pod.pod;
   const urgent = jest.fn();
   const ordinary = jest.fn(() => urgent.mock.calls.length);
   forward(1, 2, 3);
@@ -100,7 +100,7 @@ test('urgent tasks do not starve the others', () => {
 });
 
 test('a retransmission is dropped while its request waits, and answered afterwards', () => {
-  const find = jest.spyOn(pod.pod.transactions.table, 'find');
+  const find = jest.spyOn(pod.pod.transactions, 'find');
   forward(1, 2, 3, 4, 4, 4);
   pod.clock.advance(200);
   expect(find).toHaveBeenCalledTimes(4);
@@ -135,12 +135,12 @@ test('a full backlog handles its oldest messages at once, and loses none', () =>
   const numbers = Array.from({ length: fitting + 20 }, (_, index) => index + 1);
   for (const number of numbers) {
     const text = info(number).replace('Contact:', padding);
-    pod.pod.inbound.dispatcher.receiveForwarded('b', text, { ...CALLER, via: 'b' });
+    pod.pod.dispatcher.receiveForwarded('b', text, { ...CALLER, via: 'b' });
     call.transactions.bytes = 0;
   }
   expect(handled.length).toBeGreaterThanOrEqual(20);
   expect(handled.length).toBeLessThan(fitting);
-  jest.spyOn(pod.pod.proxying.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
+  jest.spyOn(pod.pod.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
     handled.push(cseq - FIRST_CSEQ);
   });
   pod.clock.advance(200);
@@ -150,7 +150,7 @@ test('a full backlog handles its oldest messages at once, and loses none', () =>
 test('held requests are not located again while a pod that was paused waits for its lease', () => {
   Object.assign(pod.mesh, { isFreshlyAwake: true, hasLease: false });
   pod.receive(info(1));
-  const find = jest.spyOn(pod.pod.transactions.table, 'find');
+  const find = jest.spyOn(pod.pod.transactions, 'find');
   pod.clock.advance(500);
   expect(find).not.toHaveBeenCalled();
   pod.mesh.hasLease = true;
@@ -160,7 +160,7 @@ test('held requests are not located again while a pod that was paused waits for 
 
 test('many held requests are released in slices, too', () => {
   const count = MAX_BACKLOG_BYTES / 500;
-  jest.spyOn(pod.pod.proxying.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
+  jest.spyOn(pod.pod.inDialog, 'receive').mockImplementation((_call, { cseq }) => {
     pod.clock.sleep(FORMER_OWNER_MS);
     handled.push(cseq);
   });
@@ -173,7 +173,7 @@ test('many held requests are released in slices, too', () => {
 test('held requests that are located again and again leave time for the backlog', () => {
   pod.mesh.lose(SHARD, 'dead');
   for (let number = 0; number < 50; number++) pod.receive(info(number));
-  const transactions = pod.pod.transactions.table;
+  const transactions = pod.pod.transactions;
   const find = transactions.find.bind(transactions);
   jest.spyOn(transactions, 'find').mockImplementation((request) => {
     pod.clock.sleep(FORMER_OWNER_MS);
@@ -181,7 +181,7 @@ test('held requests that are located again and again leave time for the backlog'
   });
   pod.clock.advance(150);
   const later = jest.fn();
-  pod.pod.transport.backlog.append(later);
+  pod.pod.backlog.append(later);
   pod.clock.advance(2_000);
   expect(later).toHaveBeenCalled();
 });
@@ -201,7 +201,7 @@ test('a CANCEL that another pod offers finds the re-INVITE that waits in the bac
 });
 
 test('the death of a pod does not overtake the messages that it has passed on', () => {
-  const podDied = jest.spyOn(pod.pod.transactions.table, 'podDied');
+  const podDied = jest.spyOn(pod.pod.transactions, 'podDied');
   forward(1, 2, 3, 4);
   pod.events.dispatch({ kind: 'member', pod: 'b', alive: false, reason: '' });
   expect(podDied).not.toHaveBeenCalled();

@@ -55,7 +55,7 @@ test('a name follows DNS, and keeps its last answer while DNS fails', async () =
 });
 
 test('a change of sources removes a name at once, and keeps the addresses of those that stay', () => {
-  pod.pod.base.live.replace(configWith(['pbx.example']));
+  pod.pod.live.replace(configWith(['pbx.example']));
   expect(admitted()).toEqual([THIRD]);
 });
 

@@ -15,8 +15,8 @@ function note(direction: string) {
 beforeEach(async () => {
   pod = new TestPod();
   seen = [];
-  await pod.pod.transport.wire.start(pod.pod.inbound.dispatcher.receive);
-  untap = pod.pod.transport.wire.tap({ received: note('from'), sent: note('to') });
+  await pod.pod.wire.start(pod.pod.dispatcher.receive);
+  untap = pod.pod.wire.tap({ received: note('from'), sent: note('to') });
 });
 
 test('a tap sees both legs of a call in order, with retransmissions and malformed messages', () => {
@@ -51,8 +51,8 @@ test('an error of a tap is counted, and neither the call nor other taps notice i
     throw new Error('injected');
   };
   untap();
-  pod.pod.transport.wire.tap({ received: fail, sent: fail });
-  pod.pod.transport.wire.tap({ received: note('from'), sent: note('to') });
+  pod.pod.wire.tap({ received: fail, sent: fail });
+  pod.pod.wire.tap({ received: note('from'), sent: note('to') });
   pod.arrive(INVITE);
   expect([seen.length, pod.sent.length]).toEqual([3, 2]);
   expect(await pod.metric('rehome_drops_total{reason="internal_error"}')).toBe(3);

@@ -92,11 +92,11 @@ describe('a CDR', () => {
     pod.clock.advance(100);
     respond('200 Connecting', ANSWER);
     const sentRequestUri = sentInvite().requestUri;
-    const copies = [...pod.pod.calls.table.values()].map(({ record }) => copyOfRecord(record));
+    const copies = [...pod.pod.calls.values()].map(({ record }) => copyOfRecord(record));
     const next = new TestPod();
     next.events.dispatch(takenOver(copies, { reason: 'dead' }));
     next.clock.advance(100);
-    for (const call of next.pod.calls.table.values()) next.pod.calls.closer.close(call, 'bye');
+    for (const call of next.pod.calls.values()) next.pod.closer.close(call, 'bye');
     expect(next.cdrs).toMatchObject([
       {
         statusLine: '200 Connecting',

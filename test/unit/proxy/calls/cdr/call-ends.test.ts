@@ -74,7 +74,7 @@ describe('the CDR of a call without an answer', () => {
 
   test('says that the pod was stopping', () => {
     pod.receive(INVITE);
-    const [call] = pod.pod.calls.table.values();
+    const [call] = pod.pod.calls.values();
     if (call?.phase.name === 'ringing') call.phase.setup.giveUp({ status: 503, cause: 'shutdown' });
     expect(ends()).toEqual([{ cause: 'shutdown', endedBy: 'pod', reason: '', status: 503 }]);
   });
@@ -127,7 +127,7 @@ describe('the CDR of an answered call', () => {
     pod.receive(callersRequest(call, 'BYE', 200));
     pod.answer(pod.sentTo(BOB, 'BYE')[0], 407);
     expect(pod.cdrs).toEqual([]);
-    pod.pod.calls.closer.close(call, 'lost', 'SIP;cause=481');
+    pod.pod.closer.close(call, 'lost', 'SIP;cause=481');
     expect(ends()).toEqual([{ cause: 'lost', endedBy: 'pod', reason: 'SIP;cause=481', status: 200 }]);
   });
 
@@ -145,13 +145,7 @@ describe('the CDR of an answered call', () => {
   });
 
   test('says that the last pod ended the call', () => {
-    const { table, ...calls } = pod.pod.calls;
-    const byes = new FinalByes(pod.runtime, {
-      ...calls,
-      calls: table,
-      mesh: pod.mesh.view,
-      rehoming: pod.pod.rehoming.jobs,
-    });
+    const byes = new FinalByes(pod.runtime, pod.pod);
     byes.add(call);
     byes.step();
     for (const address of [ALICE, BOB]) pod.answer(pod.sentTo(address, 'BYE')[0], 200);
@@ -179,8 +173,8 @@ describe('the CDR of a call whose owner died', () => {
 
   test('names both pods', () => {
     takeOver();
-    const [call] = pod.pod.calls.table.values();
-    if (call) pod.pod.calls.closer.close(call, 'bye');
+    const [call] = pod.pod.calls.values();
+    if (call) pod.pod.closer.close(call, 'bye');
     expect(pod.cdrs).toMatchObject([{ pods: ['b', 'a'] }]);
   });
 

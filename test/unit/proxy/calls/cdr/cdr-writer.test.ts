@@ -15,12 +15,12 @@ beforeEach(() => {
 });
 
 function close(): void {
-  pod.pod.calls.closer.close(call, 'bye');
+  pod.pod.closer.close(call, 'bye');
 }
 
 /** Another pod saw the end of the call. */
 function receive(): void {
-  pod.pod.takeover.owners.endedElsewhere('b', { shard: SHARD, id: call.record.id, line: LINE });
+  pod.pod.owners.endedElsewhere('b', { shard: SHARD, id: call.record.id, line: LINE });
 }
 
 describe('a pod that sees the end of a call', () => {
@@ -65,7 +65,7 @@ describe('a pod that sees the end of a call', () => {
     pod.mesh.lose(SHARD, 'b');
     close();
     pod.clock.advance(1_100);
-    pod.pod.cluster.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: false });
+    pod.pod.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: false });
     pod.clock.advance(100_000);
     expect([pod.mesh.sent.length, pod.cdrs]).toEqual([3, []]);
   });
@@ -76,13 +76,13 @@ describe('a pod that sees the end of a call', () => {
     close();
     pod.mesh.lose(SHARD, 'c');
     pod.clock.advance(600);
-    pod.pod.cluster.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: true });
+    pod.pod.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: true });
     pod.clock.advance(500);
     expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'b', 'c']);
   });
 
   test('sends it once to an owner of a release that confirms nothing', () => {
-    pod.pod.cluster.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
+    pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [] });
     pod.mesh.lose(SHARD, 'b');
     close();
     pod.clock.advance(100_000);

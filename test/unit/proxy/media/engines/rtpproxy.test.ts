@@ -122,7 +122,7 @@ test.each([
 
 test('a relay whose reply to a ping is not that of RTPProxy is unavailable', () => {
   pass(2_000, (_, relay) => (relay === RELAYS[0] ? 'd6:result5:errore' : undefined));
-  expect(pod.pod.media.relays.unavailable).toEqual([`${RELAYS[0] ?? ''}:2223`]);
+  expect(pod.pod.relays.unavailable).toEqual([`${RELAYS[0] ?? ''}:2223`]);
 });
 
 test.each([
