@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { MeshEffect, NoteCode } from '../protocol/index.ts';
 import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -34,9 +35,9 @@ export class MeshLog {
   readonly #metrics: MeshInstruments;
   readonly #nowMs: () => number;
   /** When each warning was last logged. */
-  readonly #warnedAtMs = new Map<string, number>();
+  readonly #warnedAtMs = new BoundedMap<string, number>({ count: MAX_REMEMBERED });
   /** Peers whose death has been logged. */
-  readonly #dead = new Set<string>();
+  readonly #dead = new BoundedMap<string, true>({ count: MAX_REMEMBERED });
   #adoptedAtMs = -Infinity;
   #leaseLines = { count: 0, sinceMs: -Infinity };
 
@@ -137,9 +138,8 @@ export class MeshLog {
   }
 
   #member({ pod, alive, reason }: Extract<MeshEffect, { kind: 'member' }>): void {
-    if (this.#dead.size >= MAX_REMEMBERED) this.#dead.clear();
     if (alive) this.#dead.delete(pod);
-    else this.#dead.add(pod);
+    else this.#dead.set(pod, true);
     this.#log.info(alive ? 'peer is alive' : 'peer is dead', { peer: pod, why: reason });
   }
 
@@ -166,7 +166,6 @@ export class MeshLog {
     const nowMs = this.#nowMs();
     const lastMs = this.#warnedAtMs.get(subject);
     if (lastMs !== undefined && nowMs - lastMs < REPEAT_AFTER_MS) return;
-    if (lastMs === undefined && this.#warnedAtMs.size >= MAX_REMEMBERED) this.#warnedAtMs.clear();
     this.#warnedAtMs.set(subject, nowMs);
     this.#log.warn(text, fields);
   }

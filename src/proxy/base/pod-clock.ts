@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { ClockReading } from '../../common/clock-reading.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { shiftTimes } from '../../dialog/shift-times.ts';
@@ -31,7 +32,7 @@ export interface ClockSources {
 export class PodClock {
   readonly #id: number;
   readonly #sources: ClockSources;
-  readonly #others = new Map<number, Comparison>();
+  readonly #others = new BoundedMap<number, Comparison>({ count: MAX_CLOCKS });
   #stamp: ClockReading;
 
   constructor(id: number, sources: ClockSources) {
@@ -72,12 +73,9 @@ export class PodClock {
     const nowMs = Math.floor(this.#sources.steadyMs());
     const aheadMs = nowMs - steadyMs;
     const known = this.#others.get(id);
-    this.#others.delete(id);
     if (known && nowMs - known.sinceMs < COMPARISON_MS)
       this.#others.set(id, { ...known, aheadMs: Math.min(known.aheadMs, aheadMs) });
     else this.#others.set(id, { aheadMs, formerMs: known?.aheadMs ?? aheadMs, sinceMs: nowMs });
-    const [oldest] = this.#others.keys();
-    if (oldest !== undefined && this.#others.size > MAX_CLOCKS) this.#others.delete(oldest);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from './call.ts';
@@ -12,8 +13,9 @@ const MAX_BYTES = 8 * 1024 * 1024;
  */
 export class Transfers {
   readonly #runtime: Runtime;
-  readonly #calls = new Map<string, { call: Call; bytes: number }>();
-  #bytes = 0;
+  readonly #calls = new BoundedMap<string, { call: Call; bytes: number }>({
+    bytes: { max: MAX_BYTES, of: ({ bytes }) => bytes },
+  });
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -24,23 +26,13 @@ export class Transfers {
     const { id, refers } = call.record;
     if (refers.every(({ isOver }) => isOver)) return;
     this.#calls.set(id, { call, bytes: call.bytes });
-    this.#bytes += call.bytes;
     this.#runtime.wheel.set(TIMER_C_MS, () => {
-      this.#forget(id);
+      this.#calls.delete(id);
     });
-    for (const oldest of this.#calls.keys()) {
-      if (this.#bytes <= MAX_BYTES) return;
-      this.#forget(oldest);
-    }
   }
 
   /** The call that a request with this token reports to. */
   find({ method }: SipMessage, id: string): Call | undefined {
     return method === 'NOTIFY' ? this.#calls.get(id)?.call : undefined;
-  }
-
-  #forget(id: string): void {
-    this.#bytes -= this.#calls.get(id)?.bytes ?? 0;
-    this.#calls.delete(id);
   }
 }

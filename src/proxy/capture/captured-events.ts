@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../sip/index.ts';
@@ -29,7 +30,7 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   readonly #runtime: Runtime;
   readonly #parts: CapturedEventParts;
   /** The caller's Call-ID, by the one that hides it. */
-  readonly #masks = new Map<string, string>();
+  readonly #masks = new BoundedMap<string, string>({ count: MAX_MASKS });
   #listeners: readonly ((event: CapturedEvent) => void)[] = [];
 
   constructor(runtime: Runtime, parts: CapturedEventParts) {
@@ -114,10 +115,6 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   }
 
   #remember(maskedId: string, callId: string): void {
-    if (callId.length > MAX_MASKED_LENGTH) return;
-    this.#masks.delete(maskedId);
-    this.#masks.set(maskedId, flat(callId));
-    const [oldest] = this.#masks.keys();
-    if (oldest !== undefined && this.#masks.size > MAX_MASKS) this.#masks.delete(oldest);
+    if (callId.length <= MAX_MASKED_LENGTH) this.#masks.set(maskedId, flat(callId));
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -11,8 +12,6 @@ import { keyOf } from './reconnections.ts';
 const ANSWERED_WITHIN_MS = 240_000;
 /** Maximum number of requests that wait for a response; the oldest are forgotten first. */
 const MAX_OPEN = 50_000;
-/** Requests are forgotten in batches, because a Map is slow to find its first entry after many deletions: by age, and to make room. */
-const FORGET = { everyMs: 1_000, count: 500 };
 /** Interval at which the pod checks whether an endpoint has connected again, in ms. */
 export const RECONNECT_CHECK_MS = 1_000;
 /** How long a call waits for an endpoint to connect again, in ms. */
@@ -31,16 +30,16 @@ export interface SharedConnectionParts {
 export class SharedConnections {
   readonly #parts: SharedConnectionParts;
   readonly #monotonicMs: () => number;
-  /** The pods that wait for responses, by the keys of their client transactions; the oldest come first. */
-  readonly #open = new Map<string, { pod: string; untilMs: number }>();
+  /** The pods that wait for responses, by the keys of their client transactions. */
+  readonly #open: BoundedMap<string, string>;
   /** Ended connections that another pod needed. */
   readonly #ended = new Map<string, { pod: string; flow: Flow; untilMs: number }>();
   readonly #checks: RepeatedTask;
-  #forgetAtMs = -Infinity;
 
   constructor(parts: SharedConnectionParts, { monotonicMs, wheel }: Runtime) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
+    this.#open = new BoundedMap({ count: MAX_OPEN, age: { ms: ANSWERED_WITHIN_MS, nowMs: monotonicMs } });
     this.#checks = new RepeatedTask(wheel, RECONNECT_CHECK_MS, () => {
       for (const [key, ended] of this.#ended) if (this.#isOver(ended)) this.#ended.delete(key);
       return this.#ended.size > 0;
@@ -59,14 +58,14 @@ export class SharedConnections {
       failed();
       return;
     }
-    if (key !== undefined) this.#add(key, pod);
+    if (key !== undefined) this.#open.set(key, pod);
     wire.send(flow, text, failed);
   }
 
   /** Passes a response on to the pod whose request it answers; false if there is none. */
   passBack(response: SipMessage, flow: Flow): boolean {
     if (this.#open.size === 0) return false;
-    const pod = this.#open.get(clientKey(response) ?? '')?.pod;
+    const pod = this.#open.get(clientKey(response) ?? '');
     return pod !== undefined && this.#parts.peers.send(pod, { kind: 'handle', flow, text: response.text });
   }
 
@@ -82,16 +81,5 @@ export class SharedConnections {
     const isBack = connections.hasConnection(flow);
     if (isBack) peers.send(pod, { kind: 'connected', flow });
     return isBack || this.#monotonicMs() >= untilMs;
-  }
-
-  #add(key: string, pod: string): void {
-    const nowMs = this.#monotonicMs();
-    this.#open.set(key, { pod, untilMs: nowMs + ANSWERED_WITHIN_MS });
-    if (nowMs < this.#forgetAtMs && this.#open.size <= MAX_OPEN) return;
-    this.#forgetAtMs = nowMs + FORGET.everyMs;
-    for (const [oldest, { untilMs }] of this.#open) {
-      if (untilMs > nowMs && this.#open.size <= MAX_OPEN - FORGET.count) return;
-      this.#open.delete(oldest);
-    }
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { fnv1a } from '../../common/fnv.ts';
 
 /** Each failure of a relay adds about one, so these last for longer than calls do. */
@@ -5,13 +6,10 @@ const MAX_SUSPECTS = 256;
 
 /** Session descriptions that may have crashed a relay, and would do the same to the next one. */
 export class SuspectDescriptions {
-  /** Oldest first. */
-  readonly #keys = new Set<string>();
+  readonly #keys = new BoundedMap<string, true>({ count: MAX_SUSPECTS });
 
   add(call: string, sdp: string): void {
-    this.#keys.add(keyOf(call, sdp));
-    const [oldest = ''] = this.#keys;
-    if (this.#keys.size > MAX_SUSPECTS) this.#keys.delete(oldest);
+    this.#keys.set(keyOf(call, sdp), true);
   }
 
   has(call: string, sdp: string): boolean {

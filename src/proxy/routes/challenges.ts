@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { H, type SipMessage } from '../../sip/index.ts';
 import type { Peers } from '../cluster/peers.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
@@ -16,13 +17,11 @@ const MAX_TRIED = 32;
  */
 export class Challenges {
   readonly #peers: Pick<Peers, 'broadcast'>;
-  readonly #nowMs: () => number;
-  /** The oldest first. */
-  readonly #open = new Map<string, { tried: readonly TriedServer[]; untilMs: number }>();
+  readonly #open: BoundedMap<string, readonly TriedServer[]>;
 
   constructor(peers: Pick<Peers, 'broadcast'>, nowMs: () => number) {
     this.#peers = peers;
-    this.#nowMs = nowMs;
+    this.#open = new BoundedMap({ count: MAX_CHALLENGES, age: { ms: TTL_MS, nowMs } });
   }
 
   /** The last of these servers has challenged a request. If it was the first, any pod would choose it again, and need not be told. */
@@ -34,13 +33,7 @@ export class Challenges {
   }
 
   learn(key: string, tried: readonly TriedServer[]): void {
-    const nowMs = this.#nowMs();
-    this.#open.delete(key);
-    for (const [oldest, { untilMs }] of this.#open) {
-      if (untilMs > nowMs && this.#open.size < MAX_CHALLENGES) break;
-      this.#open.delete(oldest);
-    }
-    this.#open.set(key, { tried, untilMs: nowMs + TTL_MS });
+    this.#open.set(key, tried);
   }
 
   /** The servers that a request with credentials has tried without them; undefined for any other request. */
@@ -50,7 +43,7 @@ export class Challenges {
     const key = keyOf(request);
     const found = this.#open.get(key);
     this.#open.delete(key);
-    return found && found.untilMs > this.#nowMs() ? found.tried : undefined;
+    return found;
   }
 }
 

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { BoundedMap } from '../../common/bounded-map.ts';
 import {
   answerDigest,
   type DigestChallenge,
@@ -30,8 +31,8 @@ interface UsedNonce {
 /** Computes the answers to digest challenges, and counts the uses of each nonce (RFC 7616 §3.4). */
 export class DigestClient {
   readonly #random: RandomSource;
-  /** By realm and nonce; the one that was used longest ago comes first. */
-  readonly #used = new Map<string, UsedNonce>();
+  /** By realm and nonce. */
+  readonly #used = new BoundedMap<string, UsedNonce>({ count: MAX_NONCES });
 
   constructor(random: RandomSource) {
     this.#random = random;
@@ -56,9 +57,6 @@ export class DigestClient {
     const former = this.#used.get(key);
     const cnonce = former?.cnonce ?? this.#random.hex(CNONCE_DIGITS);
     const used = { challenge, cnonce, nonceCount: (former?.nonceCount ?? 0) + 1 };
-    this.#used.delete(key);
-    const [oldest] = this.#used.keys();
-    if (oldest !== undefined && this.#used.size >= MAX_NONCES) this.#used.delete(oldest);
     this.#used.set(key, used);
     return used;
   }

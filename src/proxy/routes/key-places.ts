@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { KeyPlace } from '../cluster/server-messages.ts';
 import type { Server } from './server.ts';
@@ -11,17 +12,15 @@ const MAX_REMEMBERED = 10_000;
 /** The servers at which the calls with each key are (see balance-key.ts). */
 export class KeyPlaces {
   readonly #servers: Servers;
-  readonly #nowMs: () => number;
   /** The numbers of this pod's calls. */
   readonly #own = new Map<string, Map<Server, number>>();
-  /** The oldest first. */
-  readonly #remembered = new Map<string, { server: Server; untilMs: number }>();
+  readonly #remembered: BoundedMap<string, Server>;
   #changed: (key: string) => void = () => undefined;
   #ofOthers: readonly KeyPlace[] = [];
 
   constructor(servers: Servers, nowMs: () => number) {
     this.#servers = servers;
-    this.#nowMs = nowMs;
+    this.#remembered = new BoundedMap({ count: MAX_REMEMBERED, age: { ms: REMEMBERED_MS, nowMs } });
   }
 
   /** The keys of this pod's calls. */
@@ -49,21 +48,14 @@ export class KeyPlaces {
   remember({ balanceKey: key, legs: [, callee] }: DialogRecord): void {
     const server =
       key !== '' && callee.server && this.#servers.get(callee.target, callee.server, callee.site);
-    if (!server) return;
-    const nowMs = this.#nowMs();
-    this.#remembered.delete(key);
-    for (const [oldest, { untilMs }] of this.#remembered) {
-      if (untilMs > nowMs && this.#remembered.size < MAX_REMEMBERED) break;
-      this.#remembered.delete(oldest);
-    }
-    this.#remembered.set(key, { server, untilMs: nowMs + REMEMBERED_MS });
+    if (server) this.#remembered.set(key, server);
   }
 
   /** What this pod tells others about a key. */
   own(key: string): KeyPlace[] {
     const counts = [...(this.#own.get(key) ?? [])];
     const remembered = this.#remembered.get(key);
-    if (remembered && remembered.untilMs > this.#nowMs()) counts.push([remembered.server, 0]);
+    if (remembered) counts.push([remembered, 0]);
     return counts.map(([{ address, port, site, target }, calls]) => ({
       key,
       target,

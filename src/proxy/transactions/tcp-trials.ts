@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -23,8 +24,7 @@ interface Doubt {
 export class TcpTrials {
   readonly #runtime: Runtime;
   readonly #connections: SipConnections;
-  /** The oldest come first. */
-  readonly #doubts = new Map<string, Doubt>();
+  readonly #doubts = new BoundedMap<string, Doubt>({ count: MAX_PEERS });
 
   constructor(runtime: Runtime, connections: SipConnections) {
     this.#runtime = runtime;
@@ -65,8 +65,6 @@ export class TcpTrials {
 
   #doubt(flow: Flow, waiting: Use[] | undefined): Doubt {
     const doubt = { waiting, untilMs: this.#runtime.monotonicMs() + REMEMBERED_MS };
-    this.#doubts.delete(keyOf(flow));
-    if (this.#doubts.size >= MAX_PEERS) this.#doubts.delete(this.#doubts.keys().next().value ?? '');
     this.#doubts.set(keyOf(flow), doubt);
     return doubt;
   }

@@ -1,4 +1,5 @@
 import type { TLSSocket } from 'node:tls';
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { TlsFailure } from '../../schema/reports/pod-report.ts';
 import { ClientHandshake } from './client-handshake.ts';
@@ -14,8 +15,8 @@ type Server = Pick<FarEnd, 'address' | 'port' | 'target'>;
 /** Why the last TLS handshake with each server of a target has failed. */
 export class HandshakeFailures {
   readonly #nowMs: () => number;
-  /** By target and server, the oldest first. */
-  readonly #failures = new Map<string, TlsFailure & { atMs: number }>();
+  /** By target and server. */
+  readonly #failures = new BoundedMap<string, TlsFailure & { atMs: number }>({ count: MAX_FAILURES });
   readonly #open = new Map<string, ClientHandshake>();
 
   constructor(nowMs: () => number) {
@@ -38,8 +39,6 @@ export class HandshakeFailures {
       if (this.#open.get(key) === handshake) this.#open.delete(key);
       this.#failures.delete(key);
       if (why !== undefined) this.#failures.set(key, { target, address, why, atMs: this.#nowMs() });
-      const [oldest = ''] = this.#failures.keys();
-      if (this.#failures.size > MAX_FAILURES) this.#failures.delete(oldest);
     });
     this.#open.set(key, handshake);
   }

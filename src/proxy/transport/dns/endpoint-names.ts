@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/bounded-map.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
 import {
@@ -28,44 +29,20 @@ export interface HostLookup {
   transport: Transport;
 }
 
-/** Remembers values for `lastsMs`. A new one replaces the oldest if there are too many. */
-class Recent<T> {
-  readonly #lastsMs: number;
-  readonly #nowMs: () => number;
-  readonly #entries = new Map<string, { value: T; untilMs: number }>();
-
-  constructor(lastsMs: number, nowMs: () => number) {
-    this.#lastsMs = lastsMs;
-    this.#nowMs = nowMs;
-  }
-
-  get(key: string): T | undefined {
-    const entry = this.#entries.get(key);
-    return entry && entry.untilMs > this.#nowMs() ? entry.value : undefined;
-  }
-
-  set(key: string, value: T): void {
-    this.#entries.delete(key);
-    const [oldest] = this.#entries.keys();
-    if (oldest !== undefined && this.#entries.size >= MAX_KNOWN) this.#entries.delete(oldest);
-    this.#entries.set(key, { value, untilMs: this.#nowMs() + this.#lastsMs });
-  }
-}
-
 type Use<T> = (answer: T | undefined) => void;
 
 /** Queries to name servers, with their answers. Callers with the same question share one query. */
 class Questions<T> {
   readonly #nowMs: () => number;
   readonly #failed: () => void;
-  readonly #known: Recent<{ answer: T | undefined; askAgainMs: number }>;
+  readonly #known: BoundedMap<string, { answer: T | undefined; askAgainMs: number }>;
   /** Callbacks that wait for an answer. */
   readonly #open = new Map<string, Use<T>[]>();
 
   constructor(nowMs: () => number, failed: () => void) {
     this.#nowMs = nowMs;
     this.#failed = failed;
-    this.#known = new Recent(SERVES_MS, nowMs);
+    this.#known = new BoundedMap({ count: MAX_KNOWN, age: { ms: SERVES_MS, nowMs } });
   }
 
   /** Calls `use` with the answer, at once if there has been one; with undefined if there is none. */
@@ -111,14 +88,14 @@ export class EndpointNames {
   readonly #dns: Dns;
   readonly #addresses: Questions<readonly string[]>;
   readonly #servers: Questions<DomainServers>;
-  readonly #failed: Recent<true>;
+  readonly #failed: BoundedMap<string, true>;
 
   /** `failed` is called for each lookup without a result. */
   constructor(dns: Dns, nowMs: () => number, failed: () => void) {
     this.#dns = dns;
     this.#addresses = new Questions(nowMs, failed);
     this.#servers = new Questions(nowMs, failed);
-    this.#failed = new Recent(TTL_MS, nowMs);
+    this.#failed = new BoundedMap({ count: MAX_KNOWN, age: { ms: TTL_MS, nowMs } });
   }
 
   /**
@@ -160,7 +137,7 @@ export class EndpointNames {
 
   #inOrder(servers: readonly DomainServer[], lookup: HostLookup): readonly PeerAddress[] {
     const inOrder = addressesInOrder(servers, lookup);
-    const hasFailed = (server: PeerAddress): boolean => this.#failed.get(keyOf(server)) !== undefined;
+    const hasFailed = (server: PeerAddress): boolean => this.#failed.has(keyOf(server));
     return [...inOrder.filter((server) => !hasFailed(server)), ...inOrder.filter(hasFailed)].slice(
       0,
       MAX_ADDRESSES,
