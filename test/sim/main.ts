@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { countBranches } from './calls/all/branches.ts';
 import { findPlanted } from './calls/all/planted-search.ts';
+import { seedsWith } from './calls/all/scenario.ts';
 import { runChaos } from './chaos.ts';
 import { runSiteChaos } from './sites/site-chaos.ts';
 import { allOrders, playOrder } from './sites/site-orders.ts';
@@ -10,6 +11,8 @@ const { values } = parseArgs({
   options: {
     from: { type: 'string', default: '1' },
     seeds: { type: 'string' },
+    list: { type: 'string' },
+    with: { type: 'string' },
     sites: FLAG,
     all: FLAG,
     ladders: FLAG,
@@ -29,6 +32,10 @@ function print(line: string): void {
 }
 
 function seedsOf(byDefault: number): number[] {
+  if (values.list !== undefined) {
+    if (!/^\d+(?:,\d+)*$/.test(values.list)) throw new Error('--list takes seeds, such as 3,17,40');
+    return values.list.split(',').map(Number);
+  }
   const [from, length] = [Number(values.from), Number(values.seeds ?? byDefault)];
   if (!Number.isInteger(from + length) || length < 1)
     throw new Error('--from and --seeds take whole numbers');
@@ -62,10 +69,15 @@ function playMesh(seeds: readonly number[], play: (seed: number) => unknown): bo
 }
 
 async function playWholePods(seeds: readonly number[]): Promise<boolean> {
+  const chosen = seedsWith(values.with?.split(',') ?? [], seeds);
+  if (chosen.length === 0) throw new Error(`no seed has ${values.with}; scenario.ts names the traits`);
   const report = values.branches ? await countBranches() : undefined;
   // The proxy is loaded only when V8 counts.
   const { playSeeds } = await import('./calls/all/seeds.ts');
-  const isWell = await playSeeds(seeds, print, values.ladders);
+  const isWell = await playSeeds(chosen, print, {
+    withLadders: values.ladders,
+    areChosen: (values.list ?? values.with) !== undefined,
+  });
   if (report) print((await report()).join('\n'));
   return isWell;
 }

@@ -91,7 +91,7 @@ export class Network {
 
   /** Whether packets from one node reach another. */
   reaches(from: string, to: string): boolean {
-    return !this.#cut.has(`${from}>${to}`);
+    return this.#cut.size === 0 || !this.#cut.has(`${from}>${to}`);
   }
 
   /** Drops all packets from one node to another. Their stream breaks some time later. */

@@ -220,8 +220,12 @@ export class CallWorld {
   #check(): void {
     const [error] = this.#errors;
     if (error !== undefined) throw new Error(error);
-    const ids = this.pods.flatMap((pod) => this.#callsAt(pod).map(({ record }) => record.id));
-    if (new Set(ids).size < ids.length)
-      throw new Error(`at ${this.world.nowMs.toFixed(0)} ms two pods act for one call`);
+    const ids = new Set<string>();
+    for (const pod of this.pods)
+      for (const { record } of this.#callsAt(pod)) {
+        if (ids.has(record.id))
+          throw new Error(`at ${this.world.nowMs.toFixed(0)} ms two pods act for one call`);
+        ids.add(record.id);
+      }
   }
 }

@@ -27,6 +27,8 @@ export class EventLoop {
   readonly #timers: Task[] = [];
   readonly #sockets = new Map<string, Task[]>();
   readonly #immediates: Task[] = [];
+  /** How many tasks wait for the next turn. */
+  #queued = 0;
   #turn: Task[] = [];
   #output: (() => void)[] = [];
   #state: 'idle' | 'running' | 'waiting' | 'ended' = 'idle';
@@ -90,19 +92,24 @@ export class EventLoop {
   }
 
   #queueOf(socket: string): Task[] {
-    const queue = this.#sockets.get(socket) ?? [];
-    this.#sockets.set(socket, queue);
+    let queue = this.#sockets.get(socket);
+    if (!queue) this.#sockets.set(socket, (queue = []));
     return queue;
   }
 
   #add(queue: Task[], task: Task): void {
+    if (this.#state === 'idle') {
+      if (queue === this.#timers) this.#drawTimersFirst();
+      this.#run(task);
+      return;
+    }
     queue.push(task);
-    if (this.#state === 'idle') this.#run();
+    this.#queued++;
   }
 
-  #run(): void {
+  #run(first = this.#next()): void {
     this.#state = 'running';
-    for (let task = this.#next(); task; task = this.#next()) {
+    for (let task = first; task; task = this.#next()) {
       this.#perform(task);
       if (task.weight === 1) this.#notify();
       if (this.hasEnded) return;
@@ -159,12 +166,18 @@ export class EventLoop {
 
   #next(): Task | undefined {
     if (this.#turn.length > 0) return this.#turn.shift();
-    // After a pause, the sockets may come before the overdue timers, or after them.
-    const isTimersFirst = this.#timers.length > 0 && this.#network.random() < 0.5;
+    if (this.#queued === 0) return undefined;
+    const isTimersFirst = this.#timers.length > 0 && this.#drawTimersFirst();
     this.#turn = isTimersFirst ? this.#timers.splice(0) : [];
     for (const queue of this.#sockets.values())
       if (queue.length > 0) this.#turn.push(...queue.splice(0, READS_PER_TURN));
     this.#turn.push(...this.#immediates.splice(0), ...this.#timers.splice(0));
+    this.#queued -= this.#turn.length;
     return this.#turn.shift();
+  }
+
+  /** After a pause, the sockets may come before the overdue timers, or after them. Each turn with a timer draws, so seeds keep their runs. */
+  #drawTimersFirst(): boolean {
+    return this.#network.random() < 0.5;
   }
 }

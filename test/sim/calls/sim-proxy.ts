@@ -156,8 +156,11 @@ export class SimProxy implements Program {
       ...fakeRuntime(clock),
       log: Object.assign(newLogger('silent', {}), { error }),
       random: {
-        hex: (digits) =>
-          Array.from({ length: digits }, () => Math.floor(network.random() * 16).toString(16)).join(''),
+        hex: (digits) => {
+          let hex = '';
+          while (hex.length < digits) hex += '0123456789abcdef'[Math.floor(network.random() * 16)];
+          return hex;
+        },
         next: network.random,
       },
       writeLine: (line) => {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { PLANTED_FAULTS, type PlantedFault } from './planted-faults.ts';
-import { drawScenario } from './scenario.ts';
+import { seedsWith } from './scenario.ts';
 
 /** The changed source of each file of a planted fault, by URL. Throws Error if an edit does not fit exactly one place. */
 export function sourcesWith({ edits }: PlantedFault): Map<string, string> {
@@ -26,11 +26,7 @@ export async function findPlanted(
   const names = Object.keys(PLANTED_FAULTS).filter((name) => name.includes(only));
   let found = 0;
   for (const name of names) {
-    const needs = PLANTED_FAULTS[name].needs ?? [];
-    const proof = await find(
-      name,
-      seeds.filter((seed) => needs.every((trait) => drawScenario(seed).traits.has(trait))),
-    );
+    const proof = await find(name, seedsWith(PLANTED_FAULTS[name].needs ?? [], seeds));
     print(`${name}: ${proof ?? 'NOT FOUND'}`);
     if (proof !== undefined) found++;
   }

@@ -114,6 +114,14 @@ export function drawScenario(seed: number): Scenario {
   };
 }
 
+/** The seeds that draw all of these traits. One that begins with `no-` must be absent. */
+export function seedsWith(wanted: readonly string[], seeds: readonly number[]): number[] {
+  return seeds.filter((seed) => {
+    const traits: ReadonlySet<string> = drawScenario(seed).traits;
+    return wanted.every((name) => (name.startsWith('no-') ? !traits.has(name.slice(3)) : traits.has(name)));
+  });
+}
+
 export function describeScenario({ balance, network, pods, servers, traits }: Scenario): string {
   return `${pods} pods, ${servers} servers, ${balance}, network ${network}: ${[...traits].join(' ')}`;
 }

@@ -9,7 +9,7 @@ const SEEDS = Array.from({ length: 16 }, (_, index) => index + 1);
 describe('calls through real pods, with features, endpoints and faults drawn at random,', () => {
   it('meet nothing but stated limits and known faults', async () => {
     const lines: string[] = [];
-    const isWell = await playSeeds(SEEDS, (line) => lines.push(line), false);
+    const isWell = await playSeeds(SEEDS, (line) => lines.push(line));
     expect(isWell ? '' : lines.join('\n')).toBe('');
   }, 300_000);
 });

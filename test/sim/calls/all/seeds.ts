@@ -18,27 +18,26 @@ export async function playSeed(seed: number): Promise<Verdict & { run?: Recordin
   }
 }
 
-/** Prints each failure and the tally, and returns whether all is well. */
+/** Prints each failure and the tally, and returns whether all is well. Seeds that `areChosen` say nothing about rates. */
 export async function playSeeds(
   seeds: readonly number[],
   print: (line: string) => void,
-  withLadders: boolean,
+  { withLadders = false, areChosen = false } = {},
 ): Promise<boolean> {
   const tally = new Tally();
-  let failed = 0;
+  const failed: number[] = [];
   for (const seed of seeds) {
     const { run, ...verdict } = await playSeed(seed);
-    tally.add(verdict);
-    if (verdict.failures.length > 0) failed++;
+    tally.add(verdict, seed);
+    if (verdict.failures.length > 0) failed.push(seed);
     if (withLadders && run) print(laddersOf(run, verdict).join('\n'));
     for (const { text } of verdict.failures) print(`seed ${seed}: ${text}`);
   }
-  print(
-    [...tally.lines, ...tally.problems, `${seeds.length - failed} of ${seeds.length} seeds passed`].join(
-      '\n',
-    ),
-  );
-  return failed === 0 && tally.problems.length === 0;
+  const problems = areChosen ? [] : tally.problems;
+  print([...tally.lines, ...problems].join('\n'));
+  if (failed.length > 0) print(`Failed: --list ${failed.join()}`);
+  print(`${seeds.length - failed.length} of ${seeds.length} seeds passed`);
+  return failed.length === 0 && problems.length === 0;
 }
 
 /** Each call with a violation, whether that is explained or not. */

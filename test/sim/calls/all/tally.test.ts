@@ -6,7 +6,7 @@ import { Tally } from './tally.ts';
 function problemsAfter(runs: number, verdict: object = {}): string {
   const tally = new Tally();
   for (let run = 0; run < runs; run++)
-    tally.add({ calls: 15, refused: 0, excused: [], known: [], failures: [], ...verdict });
+    tally.add({ calls: 15, refused: 0, excused: [], known: [], failures: [], ...verdict }, run);
   return tally.problems.join('\n');
 }
 

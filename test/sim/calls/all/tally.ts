@@ -12,25 +12,33 @@ const CALL_RATES = {
 const CALLS_AT_ONCE = 5;
 /** A known fault counts as gone if so many runs should have had it, and none did. */
 const SURELY_SEEN = 10;
+/** So many seeds are named for each stated limit and known fault. */
+const EXAMPLES = 6;
 
 /** Counts what does not fail a single run, and compares it with the recorded rates. */
 export class Tally {
   #runs = 0;
   #calls = 0;
   readonly #counts = new Map<string, number>();
+  readonly #seeds = new Map<string, number[]>();
 
-  add({ calls, excused, known, refused }: Verdict): void {
+  add({ calls, excused, known, refused }: Verdict, seed: number): void {
     this.#runs++;
     this.#calls += calls;
     this.#count('calls met a stated limit', new Set(excused.map(({ call }) => call)).size);
     this.#count('calls met a known fault', new Set(known.map(({ call }) => call)).size);
     this.#count('calls got a 503', refused);
-    for (const name of new Set([...excused, ...known].map((each) => each.name))) this.#count(name, 1);
+    for (const name of new Set([...excused, ...known].map((each) => each.name))) {
+      this.#count(name, 1);
+      this.#seeds.set(name, [...(this.#seeds.get(name) ?? []), seed].slice(0, EXAMPLES));
+    }
   }
 
   get lines(): string[] {
     const linesOf = (table: object): string[] =>
-      Object.keys(table).map((name) => `${String(this.#countOf(name)).padStart(6)} ${name}`);
+      Object.keys(table).map(
+        (name) => `${String(this.#countOf(name)).padStart(6)} ${name}${this.#examplesOf(name)}`,
+      );
     return [
       `Of ${this.#calls} calls:`,
       ...linesOf(CALL_RATES),
@@ -62,6 +70,11 @@ export class Tally {
     return this.#countOf(name) > bound
       ? [`${this.#countOf(name)} times, but at most ${bound} are allowed: ${name}`]
       : [];
+  }
+
+  #examplesOf(name: string): string {
+    const seeds = this.#seeds.get(name);
+    return seeds ? ` (${seeds.join()})` : '';
   }
 
   #expected(rate: number): number {

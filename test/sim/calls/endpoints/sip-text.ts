@@ -16,21 +16,22 @@ export class SipText {
   readonly body: string;
   /** The name of the call. Both parties have it as their user, so it is the same on both legs, whatever the Call-IDs are. */
   readonly call: string;
-  readonly #lines: string[];
+  /** Each of its lines ends in CRLF. */
+  readonly #head: string;
 
   constructor(text: string) {
     const headEnd = text.indexOf('\r\n\r\n');
     this.text = text;
-    this.#lines = text.slice(0, headEnd).split('\r\n');
+    this.#head = text.slice(0, headEnd + 2);
     this.body = text.slice(headEnd + 4);
     this.status = text.startsWith('SIP/2.0 ') ? Number(text.slice(8, 11)) : 0;
     const [cseq, method = ''] = this.get('CSeq').split(' ');
     this.cseq = Number(cseq);
     this.method = method;
     this.callId = this.get('Call-ID');
-    this.branch = parameter(this.get('Via'), 'branch');
-    this.fromTag = parameter(this.get('From'), 'tag');
-    this.toTag = parameter(this.get('To'), 'tag');
+    this.branch = /;branch=([^;,]*)/.exec(this.get('Via'))?.[1] ?? '';
+    this.fromTag = tagIn(this.get('From'));
+    this.toTag = tagIn(this.get('To'));
     this.call = /sip:([^@]+)@/.exec(this.get('From'))?.[1] ?? '';
   }
 
@@ -48,7 +49,7 @@ export class SipText {
   }
 
   get requestUri(): string {
-    return this.#lines[0]?.split(' ')[1] ?? '';
+    return this.#head.split(' ', 2)[1] ?? '';
   }
 
   get isOverTcp(): boolean {
@@ -57,12 +58,15 @@ export class SipText {
 
   /** The first value of a header field; '' if there is none. */
   get(name: string): string {
-    return this.all(name)[0] ?? '';
+    const at = this.#head.indexOf(`\n${name}: `);
+    return at < 0 ? '' : this.#head.slice(at + name.length + 3, this.#head.indexOf('\r', at));
   }
 
   all(name: string): string[] {
-    const start = `${name}: `;
-    return this.#lines.filter((line) => line.startsWith(start)).map((line) => line.slice(start.length));
+    return this.#head
+      .split(`\n${name}: `)
+      .slice(1)
+      .map((rest) => rest.slice(0, rest.indexOf('\r')));
   }
 
   toString(): string {
@@ -122,7 +126,6 @@ export function addressIn(uri: string): string {
   return `${host}:${port}`;
 }
 
-function parameter(value: string, name: string): string {
-  const at = value.indexOf(`;${name}=`);
-  return at < 0 ? '' : (value.slice(at + name.length + 2).split(/[;,]/)[0] ?? '');
+function tagIn(value: string): string {
+  return /;tag=([^;,]*)/.exec(value)?.[1] ?? '';
 }
