@@ -18,10 +18,10 @@ export interface ProxyingLayer extends AskingLayer {
 
 export function newProxyingLayer(below: AskingLayer): ProxyingLayer {
   const { runtime } = below;
-  const { decisions, metrics, monotonicMs, random } = runtime;
+  const { decisions, monotonicMs, random } = runtime;
   const responder = new Responder({ ...below, decisions, random });
   const choices = new TargetChoices(runtime, { ...below, responder });
-  const parts = { ...below, choices, metrics, reconnected: new ReconnectedCallers(below), responder };
+  const parts = { ...below, choices, reconnected: new ReconnectedCallers(below), responder };
   return {
     ...below,
     choices,

@@ -13,7 +13,7 @@ const FOLLOWED: ReadonlySet<number> = new Set([300, 301, 302]);
 /** Dependencies of `Redirects`. */
 export interface RedirectParts {
   readonly destinations: Destinations;
-  readonly metrics: Runtime['metrics'];
+  readonly runtime: Runtime;
   readonly routes: RouteTable;
 }
 
@@ -52,7 +52,7 @@ export class Redirects {
   /** Takes the 3xx of the target of a route. Its Contacts come before those of earlier ones. */
   add(response: SipMessage, from: Route): RedirectResult {
     const result = this.#room === 0 ? 'loop' : this.#add(response, from);
-    this.#parts.metrics.redirects.inc({ target: from.target, result });
+    this.#parts.runtime.metrics.redirects.inc({ target: from.target, result });
     return result;
   }
 
