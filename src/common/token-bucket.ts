@@ -50,6 +50,11 @@ export class TokenBucket {
     this.#tokens -= 1;
   }
 
+  /** Returns a token that was taken and not used. */
+  giveBack(): void {
+    this.#tokens = Math.min(this.#capacity, this.#tokens + 1);
+  }
+
   /** When the next token is available. */
   nextMs(nowMs: number): number {
     return this.has(nowMs) ? nowMs : nowMs + Math.ceil((1 - this.#tokens) / this.#perMs);

@@ -59,7 +59,7 @@ export function applyRequest(
     openRequest(record, from, request, context);
   }
   const completesOfferAnswer = method === 'PRACK' && answersLateOffer(record, from, request);
-  return changed(record, { completesOfferAnswer });
+  return changed({ completesOfferAnswer });
 }
 
 /** Applies the ACK of a 2xx, which finishes the INVITE and may carry the answer. */
@@ -68,7 +68,7 @@ export function applyAck(record: DialogRecord, from: LegIndex, ack: SipMessage):
   if (open === undefined || open.acked || open.answer === '') return NOTHING;
   const completesOfferAnswer = answerLateOffer(record, open, sdpOf(ack));
   acknowledge(open);
-  return changed(record, { completesOfferAnswer });
+  return changed({ completesOfferAnswer });
 }
 
 /**
@@ -106,14 +106,14 @@ export function applyNoResponse(record: DialogRecord, from: LegIndex, request: S
   const open = request.method === method ? findOpen(record, from, method, request.cseq) : undefined;
   if (open?.answer !== '' || open.acked) return NOTHING;
   closeRequest(record, open);
-  return changed(record, {});
+  return changed({});
 }
 
 /** Marks the call as ended. */
 export function endCall(record: DialogRecord): Applied {
   record.state = 'ended';
   record.open = [];
-  return changed(record, { ends: true });
+  return changed({ ends: true });
 }
 
 /** RFC 3261 §15.1.1: any final response will do, except a challenge, after which the BYE is sent again. */
@@ -148,7 +148,7 @@ function applyInviteResponse(
   open.answer = flat(sent.text);
   refreshTargets(record, from, exchange);
   noteRelayedRefresh(record, open.from, exchange, sent.nowMs);
-  return changed(record, { completesOfferAnswer: true });
+  return changed({ completesOfferAnswer: true });
 }
 
 /** A reliable provisional response may carry the offer or answer (RFC 3262 §5) and refreshes the target (RFC 6141 §4). */
@@ -168,7 +168,7 @@ function applyProvisional(
   if (record.state === 'confirmed')
     record.legs[from].remoteTarget = contactUri(response, record.legs[from].remoteTarget);
   const completesOfferAnswer = open.settled && !before;
-  return completesOfferAnswer || open.offer !== offered ? changed(record, { completesOfferAnswer }) : NOTHING;
+  return completesOfferAnswer || open.offer !== offered ? changed({ completesOfferAnswer }) : NOTHING;
 }
 
 /** Some callees answer the offer in an unreliable provisional response only; a description in the 2xx replaces this one. */
@@ -205,7 +205,7 @@ function applyFailure(record: DialogRecord, open: OpenRequest, status: number): 
   closeRequest(record, open);
   // RFC 3261 §12.2.1.2: after a 481 the dialog is gone. A 408 may have been generated locally and proves nothing.
   if (record.state === 'early' || status === 481) return endCall(record);
-  return changed(record, {});
+  return changed({});
 }
 
 function applyUpdateResponse(
@@ -219,12 +219,12 @@ function applyUpdateResponse(
   if (open === undefined || response.status < 200) return NOTHING;
   closeRequest(record, open);
   if (response.status >= 300) {
-    return response.status === 481 && record.state === 'confirmed' ? endCall(record) : changed(record, {});
+    return response.status === 481 && record.state === 'confirmed' ? endCall(record) : changed({});
   }
   commitExchange(record, from, exchange);
   refreshTargets(record, from, exchange);
   noteRelayedRefresh(record, open.from, exchange, nowMs);
-  return changed(record, { completesOfferAnswer: true });
+  return changed({ completesOfferAnswer: true });
 }
 
 /** RFC 6665 §4.1.2, §4.2.2: a SUBSCRIBE and a NOTIFY also say how long the subscription lasts, and are target refreshes. */
@@ -239,14 +239,14 @@ function applySubscriptionResponse(
   if (status === 481) return endCall(record);
   if (status < 200 || status >= 300) return NOTHING;
   refreshTargets(record, exchange.from, exchange);
-  return noteInterval(subscription, exchange, nowMs) ? changed(record, {}) : endCall(record);
+  return noteInterval(subscription, exchange, nowMs) ? changed({}) : endCall(record);
 }
 
 /** RFC 3262 §5: a PRACK may carry a new offer, which its 2xx answers. */
 function applyPrackResponse(record: DialogRecord, from: LegIndex, exchange: Exchange): Applied {
   const { status } = exchange.response;
   if (status < 200 || status >= 300 || !commitExchange(record, from, exchange)) return NOTHING;
-  return changed(record, { completesOfferAnswer: true });
+  return changed({ completesOfferAnswer: true });
 }
 
 function commitExchange(record: DialogRecord, from: LegIndex, { response, request }: Exchange): boolean {
@@ -293,10 +293,6 @@ function noteFlow(
   if (home !== undefined) leg.home = { ...home };
 }
 
-function changed(
-  record: DialogRecord,
-  { completesOfferAnswer = false, ends = false }: Partial<Applied>,
-): Applied {
-  record.version++;
+function changed({ completesOfferAnswer = false, ends = false }: Partial<Applied>): Applied {
   return { changed: true, completesOfferAnswer, ends };
 }

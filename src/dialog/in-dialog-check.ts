@@ -53,3 +53,13 @@ export function refusalOf(leg: Leg, request: SipMessage): Refusal | undefined {
 function isFrom(leg: Leg, request: SipMessage): boolean {
   return request.callId === leg.callId && request.fromTag === leg.remoteTag;
 }
+
+/** Whether a request keeps to the order of offers (RFC 3264 §4). It is never carried out late; its sender tries again after a 491. */
+export function makesOffer({ method }: SipMessage): boolean {
+  return method === 'INVITE' || method === 'UPDATE';
+}
+
+/** The status that makes the sender of a request try again, and leaves its dialog as it is (RFC 5057 §5.1). */
+export function statusOfWait(request: SipMessage): number {
+  return makesOffer(request) ? 491 : 500;
+}

@@ -322,3 +322,8 @@ export interface DialogRecord {
   /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
   clock: ClockReading | undefined;
 }
+
+/** A record for those who only read it. */
+export interface RecordView extends Readonly<Omit<DialogRecord, 'legs'>> {
+  readonly legs: [Readonly<Leg>, Readonly<Leg>];
+}

@@ -1,6 +1,7 @@
 import { newAdmissionLayer } from './admission/layer.ts';
 import type { HookClient } from './asking/hook-client.ts';
 import { newAskingLayer } from './asking/layer.ts';
+import { newBalancingLayer } from './balancing/layer.ts';
 import { newBaseLayer, type PodBasics } from './base/layer.ts';
 import { newCallsLayer } from './calls/layer.ts';
 import { newCaptureLayer } from './capture/layer.ts';
@@ -12,15 +13,18 @@ import type { RelayChannel } from './media/engines/relay-channel.ts';
 import { newPhonesLayer } from './phones/layer.ts';
 import { newProxyingLayer } from './proxying/layer.ts';
 import { newRehomingLayer } from './rehoming/layer.ts';
+import { newRelayMovesLayer } from './relay-moves/layer.ts';
 import { newReplacementLayer } from './replacement/layer.ts';
 import { newRoutesLayer } from './routes/layer.ts';
 import { newServersLayer } from './servers/layer.ts';
 import { newSteeringLayer, type SteeringLayer } from './steering/layer.ts';
+import type { Features } from './takeover/features.ts';
 import { newTakeoverLayer } from './takeover/layer.ts';
 import { newTransactionsLayer } from './transactions/layer.ts';
 import type { TargetHosts } from './transport/dns/target-hosts.ts';
 import { newTransportLayer } from './transport/layer.ts';
 import type { Sockets } from './transport/sockets.ts';
+import { newUpkeepLayer } from './upkeep/layer.ts';
 
 /** What a pod has of the world around it. A simulation brings its own. */
 export interface PodEnvironment extends PodBasics {
@@ -45,10 +49,18 @@ export function newPod(environment: PodEnvironment): Pod {
   const transport = newTransportLayer(newBaseLayer(environment), sockets, targetHosts);
   const transactions = newTransactionsLayer(newClusterLayer(transport, mesh));
   const media = newMediaLayer(newRoutesLayer(newPhonesLayer(transactions)), relayChannel);
-  const core = newCaptureLayer(newCallsLayer(media));
-  const replacement = newReplacementLayer(newServersLayer(newRehomingLayer(core)));
-  const proxying = newProxyingLayer(newAskingLayer(newAdmissionLayer(replacement), hookClient));
-  const pod = newSteeringLayer(newTakeoverLayer(newInboundLayer(proxying)));
+  const core = newBalancingLayer(newCaptureLayer(newCallsLayer(media)));
+  const rehoming = newRehomingLayer(core);
+  const replacement = newReplacementLayer(rehoming);
+  const proxying = newProxyingLayer(newAskingLayer(newAdmissionLayer(core), hookClient), replacement);
+  const features: Features = {
+    ...newInboundLayer(proxying),
+    ...newRelayMovesLayer(rehoming),
+    ...newServersLayer(core),
+    ...newUpkeepLayer(rehoming),
+    ...replacement,
+  };
+  const pod = newSteeringLayer(newTakeoverLayer(features));
   return { ...pod, start: () => start(pod), stop: () => stop(pod) };
 }
 

@@ -7,7 +7,6 @@ import { refreshHeaders } from '../dialog/subscription.ts';
 import {
   asAnswer,
   formatRAck,
-  formatReason,
   formatSessionExpires,
   H,
   parseMessage,
@@ -144,7 +143,7 @@ export function cancelAttempt(job: RehomeJob, progress: LegProgress, nowMs: numb
 }
 
 /** Tells a subscriber to subscribe again at once (RFC 6665 §4.1.3). */
-function endSubscriber(job: RehomeJob, { event }: Subscription, random: () => number): RehomeEffect {
+export function endSubscriber(job: RehomeJob, { event }: Subscription, random: () => number): RehomeEffect {
   const { epoch, legs } = job.record;
   const hop = hopOf(job, 0, random);
   const cseq = takeCSeq(legs[0], epoch);
@@ -154,23 +153,4 @@ function endSubscriber(job: RehomeJob, { event }: Subscription, random: () => nu
   ];
   const text = buildLegRequest(job.record, 0, { method: 'NOTIFY', hop, cseq, extraHeaders });
   return { type: 'request', leg: 0, method: 'NOTIFY', text, branch: hop.branch, cseq };
-}
-
-/** Sends BYE to the other endpoint, and to this one unless it has already lost the dialog (481). */
-export function endBothLegs(
-  job: RehomeJob,
-  leg: LegIndex,
-  cause: { status: number; reason: string },
-  random: () => number,
-): RehomeEffect[] {
-  if (job.record.subscription) return [endSubscriber(job, job.record.subscription, random)];
-  const reason = formatReason({ protocol: 'SIP', cause: cause.status, text: cause.reason });
-  const ends: LegIndex[] = cause.status === 481 ? [leg === 0 ? 1 : 0] : [0, 1];
-  return ends.map((end): RehomeEffect => {
-    const hop = hopOf(job, end, random);
-    const cseq = takeCSeq(job.record.legs[end], job.record.epoch);
-    const extraHeaders: HeaderLine[] = [[H.Reason, reason]];
-    const text = buildLegRequest(job.record, end, { method: 'BYE', hop, cseq, extraHeaders });
-    return { type: 'request', leg: end, method: 'BYE', text, branch: hop.branch, cseq };
-  });
 }

@@ -18,10 +18,10 @@ export type RehomeEffect =
   | { type: 'home'; leg: LegIndex; by: 'INVITE' | 'UPDATE' | 'SUBSCRIBE' | 'endpoint' }
   /** An attempt to re-home the leg failed; it is tried again later. */
   | { type: 'kept'; leg: LegIndex; rehomeResult: RehomeResult; reason: string }
-  /** The call has ended. */
-  | { type: 'ended'; leg: LegIndex; status: number; reason: string }
+  /** The call is over, and the legs in `byes` have to be told. */
+  | { type: 'ended'; leg: LegIndex; status: number; reason: string; byes: readonly LegIndex[] }
   /** Both legs are home, and all inherited exchanges are finished. */
   | { type: 'done' };
 
 /** Methods of the requests that a job sends in transactions. */
-export type RehomeRequest = 'INVITE' | 'UPDATE' | 'SUBSCRIBE' | 'NOTIFY' | 'PRACK' | 'CANCEL' | 'BYE';
+export type RehomeRequest = 'INVITE' | 'UPDATE' | 'SUBSCRIBE' | 'NOTIFY' | 'PRACK' | 'CANCEL';

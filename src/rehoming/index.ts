@@ -13,4 +13,4 @@ export { next, refusesPeer } from './next.ts';
 export type { RehomeEffect, RehomeRequest } from './effect.ts';
 export type { RehomeEvent } from './event.ts';
 export type { RehomePolicy } from './policy.ts';
-export { Pacing, type PacedLeg, type PacingPolicy } from './pacing.ts';
+export { Pacing, type Paced } from './pacing.ts';

@@ -1,6 +1,6 @@
-import { endCall } from '../dialog/apply.ts';
+import { otherLeg } from '../dialog/record.ts';
 import { H, parseDeltaSeconds, type HeaderLine, type SipMessage } from '../sip/index.ts';
-import { endBothLegs, sendAttempt } from './attempt.ts';
+import { endSubscriber, sendAttempt } from './attempt.ts';
 import { glareWaitMs, isTemporary, refusedWaitMs, unreachedWaitMs } from './back-off.ts';
 import type { RehomeEffect } from './effect.ts';
 import { uncopiedInvites } from './inherited.ts';
@@ -204,7 +204,6 @@ function keep(
     sinceMs,
     attempts: leg.rehomeResult.attempts + 1,
   };
-  job.record.version++;
   return [
     { type: 'changed' },
     { type: 'kept', leg: progress.leg, rehomeResult: { ...leg.rehomeResult }, reason: why.reason },
@@ -218,8 +217,11 @@ export function loseDialog(
   cause: { status: number; reason: string },
   { random }: JobContext,
 ): RehomeEffect[] {
-  const byes = endBothLegs(job, progress.leg, cause, random);
-  endCall(job.record);
+  const { leg } = progress;
+  const { subscription } = job.record;
   job.state = 'over';
-  return [{ type: 'changed' }, ...byes, { type: 'ended', leg: progress.leg, ...cause }];
+  if (subscription)
+    return [endSubscriber(job, subscription, random), { type: 'ended', leg, ...cause, byes: [] }];
+  // After a 481, the endpoint has no dialog to end.
+  return [{ type: 'ended', leg, ...cause, byes: cause.status === 481 ? [otherLeg(leg)] : [0, 1] }];
 }

@@ -1,44 +1,42 @@
-import type { LegIndex, PeerAddress } from '../dialog/record.ts';
+import type { PeerAddress } from '../dialog/record.ts';
 import { Heap } from './heap.ts';
 import { TokenBucket } from '../common/token-bucket.ts';
 
-/** Limits on re-homing: for the whole pod, and for each peer address. */
+/** Limits on the pod's own requests: for the whole pod, and for each peer address. */
 export interface PacingPolicy {
   legsPerSecond: number;
   perPeer: { legsPerSecond: number; maxInFlight: number };
 }
 
-/** A leg in the queue. */
-export interface PacedLeg {
-  /** Id of the dialog. */
-  id: string;
-  leg: LegIndex;
-  peer: PeerAddress;
-  /** 0 for a leg that may go at once. */
-  notBeforeMs: number;
-  /** When the session of the leg needs a refresh; the earliest goes first. */
-  dueAtMs: number;
+/** Requests that wait for their turn, and leave together. */
+export interface Paced {
+  /** Where they go. One address is one peer, whatever its ports, because the limits protect a machine. */
+  readonly peers: readonly PeerAddress[];
+  /** The lowest goes first. */
+  readonly rank: number;
+  /** Whether each counts towards `maxInFlight` until `release`. The others pass a peer that does not respond. */
+  readonly isCounted: boolean;
 }
 
-interface Peer {
+interface Peer<T> {
   bucket: TokenBucket;
   inFlight: number;
-  /** Legs that wait for this peer's limits, most urgent first. */
-  held: Heap<PacedLeg>;
+  /** What waits for this peer's limits. */
+  readonly counted: Heap<T>;
+  readonly others: Heap<T>;
 }
 
 /** How often idle peers are forgotten while legs start, in ms. */
 const SWEEP_MS = 1_000;
 
-/** Decides which legs may send their request, so that neither the pod nor a peer is overloaded. */
-export class Pacing {
+/** Decides which requests may leave, so that neither the pod nor a peer is overloaded. */
+export class Pacing<T extends Paced> {
   #policy: PacingPolicy;
   #bucket: TokenBucket;
-  readonly #later = new Heap<PacedLeg>((leg) => leg.notBeforeMs);
-  readonly #ready = new Heap<PacedLeg>((leg) => leg.dueAtMs);
-  readonly #peers = new Map<string, Peer>();
-  /** Peers with waiting legs. */
-  readonly #holding = new Set<Peer>();
+  readonly #ready = new Heap<T>(rankOf);
+  readonly #peers = new Map<string, Peer<T>>();
+  /** Peers for which requests wait. */
+  readonly #holding = new Set<Peer<T>>();
   #nextSweepMs = -Infinity;
 
   constructor(policy: PacingPolicy, nowMs: number) {
@@ -46,7 +44,7 @@ export class Pacing {
     this.#bucket = new TokenBucket(policy.legsPerSecond, nowMs);
   }
 
-  /** Applies new limits; queued legs and legs in flight stay. */
+  /** Applies new limits; what is queued or in flight stays. */
   adjust(policy: PacingPolicy, nowMs: number): void {
     this.#policy = policy;
     this.#bucket = new TokenBucket(policy.legsPerSecond, nowMs);
@@ -54,109 +52,101 @@ export class Pacing {
       peer.bucket = new TokenBucket(policy.perPeer.legsPerSecond, nowMs);
   }
 
-  /** Number of queued legs. */
-  get waiting(): number {
-    let held = 0;
-    for (const peer of this.#holding) held += peer.held.size;
-    return this.#later.size + this.#ready.size + held;
+  queue(paced: T): void {
+    this.#ready.push(paced);
   }
 
-  /** Adds a leg to the queue. */
-  queue(leg: PacedLeg): void {
-    (leg.notBeforeMs === 0 ? this.#ready : this.#later).push(leg);
-  }
-
-  /**
-   * Removes and returns the legs that may send now, most urgent first and `most` of them. Each occupies a slot at its peer
-   * until `release`.
-   */
-  take(nowMs: number, most = Infinity): PacedLeg[] {
-    const taken: PacedLeg[] = [];
+  /** Removes and returns what may leave now, the lowest rank first and `most` of them. */
+  take(nowMs: number, most = Infinity): T[] {
+    const taken: T[] = [];
     if (nowMs >= this.#nextSweepMs) this.#forgetIdlePeers(nowMs);
-    this.#moveDueLegs(nowMs);
+    this.#moveHeld(nowMs);
     while (taken.length < most && this.#bucket.has(nowMs)) {
-      const leg = this.#ready.pop();
-      if (leg === undefined) break;
-      const peer = this.#peerOf(leg.peer, nowMs);
-      if (this.#mayGo(peer, nowMs)) {
+      const paced = this.#ready.pop();
+      if (paced === undefined) break;
+      const peers = paced.peers.map((each) => this.#peerOf(each, nowMs));
+      const full = peers.find(
+        (peer) => !peer.bucket.has(nowMs) || (paced.isCounted && this.#placesAt(peer) <= 0),
+      );
+      if (full) {
+        (paced.isCounted ? full.counted : full.others).push(paced);
+        this.#holding.add(full);
+        continue;
+      }
+      for (const peer of peers) {
         this.#bucket.take(nowMs);
         peer.bucket.take(nowMs);
-        peer.inFlight++;
-        taken.push(leg);
-      } else {
-        peer.held.push(leg);
-        this.#holding.add(peer);
+        if (paced.isCounted) peer.inFlight++;
       }
+      taken.push(paced);
     }
     return taken;
   }
 
-  /** Returns the slot of a leg at its peer. */
-  release(address: PeerAddress): void {
-    const peer = this.#peers.get(keyOf(address));
+  /** Nothing has left in this turn, so another one can have it. */
+  giveBack({ isCounted, peers }: T): void {
+    for (const peer of peers) {
+      this.#bucket.giveBack();
+      this.#peers.get(peer.address)?.bucket.giveBack();
+      if (isCounted) this.release(peer);
+    }
+  }
+
+  /** A counted request is no longer in flight. */
+  release({ address }: PeerAddress): void {
+    const peer = this.#peers.get(address);
     if (peer && peer.inFlight > 0) peer.inFlight--;
   }
 
-  /** When `take` may return legs again; Infinity when that first needs a `release` or `queue`. */
+  /** When `take` may return something again; Infinity when that first needs a `release` or `queue`. */
   nextTakeMs(nowMs: number): number {
-    let next = this.#later.peek()?.notBeforeMs ?? Infinity;
-    if (this.#ready.size > 0) next = Math.min(next, this.#bucket.nextMs(nowMs));
-    for (const peer of this.#holding) {
-      if (peer.inFlight >= this.#policy.perPeer.maxInFlight) continue;
-      next = Math.min(next, Math.max(peer.bucket.nextMs(nowMs), this.#bucket.nextMs(nowMs)));
-    }
-    return Math.max(next, nowMs);
+    let next = this.#ready.size > 0 ? nowMs : Infinity;
+    for (const peer of this.#holding)
+      if (peer.others.size > 0 || this.#placesAt(peer) > 0) next = Math.min(next, peer.bucket.nextMs(nowMs));
+    return Math.max(next, this.#bucket.nextMs(nowMs));
   }
 
-  /** Moves legs whose time has come to the ready heap, and as many of a peer's waiting legs as its limits allow. */
-  #moveDueLegs(nowMs: number): void {
-    for (
-      let leg = this.#later.peek();
-      leg !== undefined && leg.notBeforeMs <= nowMs;
-      leg = this.#later.peek()
-    ) {
-      this.#later.pop();
-      this.#ready.push(leg);
-    }
+  /** Makes as much of what waits for each peer ready as its limits allow. */
+  #moveHeld(nowMs: number): void {
     for (const peer of this.#holding) {
-      const places = this.#policy.perPeer.maxInFlight - peer.inFlight;
-      const allowed = Math.min(places, peer.bucket.available(nowMs));
-      for (let moved = 0; moved < allowed; moved++) {
-        const leg = peer.held.pop();
-        if (leg === undefined) break;
-        this.#ready.push(leg);
-      }
-      if (peer.held.size === 0) this.#holding.delete(peer);
+      const tokens = peer.bucket.available(nowMs);
+      this.#move(peer.counted, Math.min(tokens, this.#placesAt(peer)));
+      this.#move(peer.others, tokens);
+      if (peer.counted.size + peer.others.size === 0) this.#holding.delete(peer);
+    }
+  }
+
+  #move(held: Heap<T>, most: number): void {
+    for (let left = most; left > 0; left--) {
+      const paced = held.pop();
+      if (paced === undefined) return;
+      this.#ready.push(paced);
     }
   }
 
   /** A peer stays until its bucket is full. Otherwise, one that answers quickly would get a new burst each time. */
   #forgetIdlePeers(nowMs: number): void {
     this.#nextSweepMs = nowMs + SWEEP_MS;
-    for (const [key, { bucket, held, inFlight }] of this.#peers)
-      if (inFlight === 0 && held.size === 0 && bucket.isFull(nowMs)) this.#peers.delete(key);
+    for (const [key, peer] of this.#peers)
+      if (peer.inFlight === 0 && !this.#holding.has(peer) && peer.bucket.isFull(nowMs))
+        this.#peers.delete(key);
   }
 
-  #mayGo(peer: Peer, nowMs: number): boolean {
-    return peer.inFlight < this.#policy.perPeer.maxInFlight && peer.bucket.has(nowMs);
+  #placesAt({ inFlight }: Peer<T>): number {
+    return this.#policy.perPeer.maxInFlight - inFlight;
   }
 
-  #peerOf(address: PeerAddress, nowMs: number): Peer {
-    const key = keyOf(address);
-    let peer = this.#peers.get(key);
+  #peerOf({ address }: PeerAddress, nowMs: number): Peer<T> {
+    let peer = this.#peers.get(address);
     if (peer === undefined) {
-      peer = {
-        bucket: new TokenBucket(this.#policy.perPeer.legsPerSecond, nowMs),
-        inFlight: 0,
-        held: new Heap<PacedLeg>((leg) => leg.dueAtMs),
-      };
-      this.#peers.set(key, peer);
+      const bucket = new TokenBucket(this.#policy.perPeer.legsPerSecond, nowMs);
+      peer = { bucket, inFlight: 0, counted: new Heap<T>(rankOf), others: new Heap<T>(rankOf) };
+      this.#peers.set(address, peer);
     }
     return peer;
   }
 }
 
-/** One address is one peer, whatever its ports, because the limits protect a machine. */
-function keyOf(peer: PeerAddress): string {
-  return peer.address;
+function rankOf({ rank }: Paced): number {
+  return rank;
 }

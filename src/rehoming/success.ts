@@ -53,7 +53,6 @@ export function succeed(
     progress.phase = 'waiting';
     progress.dueMs = nowMs + PROOF_MS;
     progress.tookUpdate = true;
-    job.record.version++;
     return [...effects, { type: 'changed' }];
   }
   if (progress.method === 'SUBSCRIBE') markHome(job, otherLeg(progress.leg), nowMs);
@@ -75,7 +74,6 @@ export function markHome(job: RehomeJob, index: LegIndex, nowMs: number): void {
   const leg = job.record.legs[index];
   leg.home = { pod: job.owner.pod, epoch: job.owner.epoch };
   leg.rehomeResult = { state: 'settled', status: 0, sinceMs: nowMs, attempts: 0 };
-  job.record.version++;
   stopRetransmitting(job, index);
 }
 

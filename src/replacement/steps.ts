@@ -167,3 +167,8 @@ export function takeOwedAcks(record: DialogRecord): OwedAck[] {
     return { cseq: open.cseqOut, sdp };
   });
 }
+
+/** No new server is being called any more. */
+export function forgetCalling(record: DialogRecord): void {
+  replacementOf(record).calling = undefined;
+}

@@ -159,7 +159,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'calls for which a pod chooses servers in one [turn](../servers.md#how-exact-the-counts-are)',
-      constant: ['proxy/servers/balance-turns.ts', 'MAX_CALLS'],
+      constant: ['proxy/balancing/balance-turns.ts', 'MAX_CALLS'],
       beyond: 'The others wait for its next turn.',
     },
     {

@@ -39,10 +39,17 @@ const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
 const TARGETS: Readonly<Record<string, string>> = { schema: 'reports/pod-report' };
 
-/** The layers of the proxy, lowest first, as the table of ARCHITECTURE.md lists them from the top. */
-const LAYERS = [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|/gm)]
-  .map(([, layer]) => layer)
-  .reverse();
+/** The layers of the proxy, and those on which each stands, from the table of ARCHITECTURE.md. */
+const STANDS_ON = new Map(
+  [...readFile('ARCHITECTURE.md').matchAll(/^\| `src\/proxy\/([\w-]+)` \|([^|]*)\|/gm)].map(
+    ([, layer, lower]) => [layer, lower.match(/[\w-]+/g) ?? []],
+  ),
+);
+const LAYERS = [...STANDS_ON.keys()];
+
+function withLower(layer: string): string[] {
+  return [layer, ...STANDS_ON.get(layer).flatMap(withLower)];
+}
 
 interface Violation {
   from: string;
@@ -128,8 +135,15 @@ test('every folder of src/proxy is a layer in ARCHITECTURE.md', () => {
 
 test.each(LAYERS)('src/proxy/%s imports only the layers below it, even for types', (from) => {
   const allowed = [...LAYERS, 'unlisted'].filter((to) => !isRefused(`proxy/${from}/of-${to}`));
-  expect(allowed).toEqual(LAYERS.slice(0, LAYERS.indexOf(from) + 1));
+  expect(new Set(allowed)).toEqual(new Set(withLower(from)));
 });
+
+test.each(['rehoming', 'servers', 'upkeep', 'relay-moves', 'replacement'])(
+  'the way of a plain call does not import %s',
+  (feature) => {
+    expect(isRefused(`proxy/inbound/of-${feature}`)).toBe(true);
+  },
+);
 
 test('the proxy sees no custom resources', () => {
   expect(isRefused('proxy/of-crd')).toBe(true);

@@ -8,17 +8,18 @@ import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { boundSites } from '../../dialog/site-binding.ts';
 import type { Sites } from '../base/sites.ts';
+import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
 
 /** Dependencies of `reportDialogs`. */
 export interface ListedCalls {
   readonly calls: CallTable;
   readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
+  readonly absent: AbsentEndpoints;
   readonly sites: Sites;
 }
 
@@ -38,7 +39,7 @@ export function reportDialogs(listed: ListedCalls, filter: DialogFilter, nowMs: 
 }
 
 function reportDialog(
-  { mesh, rehoming, sites }: ListedCalls,
+  { absent, mesh, sites }: ListedCalls,
   call: Call,
   state: DialogReport['state'],
   nowMs: number,
@@ -57,11 +58,11 @@ function reportDialog(
     target: record.target,
     ...(call.servers[1] && { server: call.servers[1].name }),
     ...(boundTo.length > 0 && { boundTo }),
-    legs: [reportLeg(call, 0, rehoming, nowMs), reportLeg(call, 1, rehoming, nowMs)],
+    legs: [reportLeg(call, 0, absent, nowMs), reportLeg(call, 1, absent, nowMs)],
   };
 }
 
-function reportLeg(call: Call, leg: LegIndex, rehoming: Rehoming, nowMs: number): LegReport {
+function reportLeg(call: Call, leg: LegIndex, absent: AbsentEndpoints, nowMs: number): LegReport {
   const { callId, remote, remoteTarget, listener, transport, peer, home, rehomeResult } =
     call.record.legs[leg];
   return {
@@ -73,9 +74,9 @@ function reportLeg(call: Call, leg: LegIndex, rehoming: Rehoming, nowMs: number)
     listener,
     transport,
     home: { pod: home.pod, epoch: home.epoch },
-    rehoming: rehoming.isRehoming(call, leg),
-    ...(rehoming.isLeftAlone(call, leg) && { leftAlone: true }),
-    ...(rehoming.isAwaiting(call, leg) && {
+    rehoming: call.slot.offers?.isDue(leg) === true,
+    ...(offersOf(call)?.isLeftAlone(leg) && { leftAlone: true }),
+    ...(absent.has(call, leg) && {
       awaitedSeconds: Math.round((nowMs - rehomeResult.sinceMs) / 1000),
     }),
     rehomeResult: rehomeResult.state,

@@ -15,29 +15,14 @@ import {
   type ListsStatus,
 } from '../../schema/reports/pod-report.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { TokenKeys } from '../base/keys.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import type { DialogFilter } from '../calls/dialog-filter.ts';
-import type { RecentCdrs } from '../calls/cdr/recent-cdrs.ts';
 import type { TraceReports } from '../capture/trace-reports.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
-import type { HeldRequests } from '../inbound/held-requests.ts';
-import type { MediaRelays } from '../media/relays.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
-import type { Registrations } from '../phones/registrations.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { TargetRegistrations } from '../routes/target-registrations.ts';
-import type { Targets } from '../routes/targets.ts';
-import type { Replacements } from '../replacement/replacements.ts';
-import type { CallMoveOrder } from '../steering/call-move-order.ts';
+import type { SteeringLayer } from '../steering/layer.ts';
 import type { OrderDesk } from '../steering/order-desk.ts';
-import type { Orders } from '../steering/orders.ts';
-import type { SiteDrain } from '../steering/site-drain.ts';
-import type { Transactions } from '../transactions/transactions.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
 import type { Transports } from '../transport/transports.ts';
@@ -146,33 +131,13 @@ function aliveOf(members: MeshReport['members']): string {
 }
 
 /** The parts of a pod that its reports read. */
-export interface ReportedPod {
-  readonly config: Pick<ProxyConfig, 'cluster' | 'pod' | 'role'>;
+export interface ReportedPod extends SteeringLayer {
   readonly assignment: AddressAssignment;
-  readonly calls: CallTable;
   readonly drains: DrainRequests;
-  readonly held: HeldRequests;
-  readonly limitReports: LimitReports;
-  readonly mesh: MeshView;
   readonly node: { report(): MeshReport };
   readonly readiness: Readiness;
-  readonly recentCdrs: RecentCdrs;
-  readonly registrations: Registrations;
-  readonly rehoming: Rehoming;
-  readonly relays: MediaRelays;
-  readonly replacements: Replacements;
-  readonly siteDrain: SiteDrain;
-  readonly sites: Sites;
-  readonly callMove: CallMoveOrder;
-  readonly desk: OrderDesk;
-  readonly orders: Orders;
   readonly tables: Pick<NumberTables, 'statuses'>;
-  readonly targetRegistrations: TargetRegistrations;
-  readonly targets: Targets;
   readonly targetTls: TargetTls;
-  readonly tokens: TokenKeys;
-  readonly traces: TraceReports;
-  readonly transactions: Transactions;
 }
 
 /** Health, reports and gauges of a running pod. */

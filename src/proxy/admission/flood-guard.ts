@@ -1,7 +1,7 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
 import { isOutsideDialog } from '../../sip/index.ts';
+import type { BalancingLayer } from '../balancing/layer.ts';
 import { SourceTable } from '../base/source-table.ts';
-import type { ReplacementLayer } from '../replacement/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { CallSources } from './call-sources.ts';
 
@@ -9,7 +9,7 @@ import type { CallSources } from './call-sources.ts';
 const BURST_MS = 5_000;
 
 /** Dependencies of `FloodGuard`. */
-export interface FloodGuardParts extends ReplacementLayer {
+export interface FloodGuardParts extends BalancingLayer {
   readonly sources: CallSources;
 }
 

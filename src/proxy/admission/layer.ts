@@ -1,4 +1,4 @@
-import type { ReplacementLayer } from '../replacement/layer.ts';
+import type { BalancingLayer } from '../balancing/layer.ts';
 import { CallLimits } from './call-limits.ts';
 import { CallRoom } from './call-room.ts';
 import { CallSources } from './call-sources.ts';
@@ -8,7 +8,7 @@ import { TransactionLimits } from './transaction-limits.ts';
 import { TrustBoundary } from './trust-boundary.ts';
 
 /** Who may send to the pod, and how much. */
-export interface AdmissionLayer extends ReplacementLayer {
+export interface AdmissionLayer extends BalancingLayer {
   readonly callLimits: CallLimits;
   readonly floodGuard: FloodGuard;
   readonly limitedCalls: LimitedCalls;
@@ -19,7 +19,7 @@ export interface AdmissionLayer extends ReplacementLayer {
   readonly trustBoundary: TrustBoundary;
 }
 
-export function newAdmissionLayer(below: ReplacementLayer): AdmissionLayer {
+export function newAdmissionLayer(below: BalancingLayer): AdmissionLayer {
   const { calls, config, inbox, live, memory, monotonicMs, named, runtime, targetHosts, transactions } =
     below;
   const sources = new CallSources(named, targetHosts);

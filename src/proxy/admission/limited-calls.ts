@@ -1,8 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { BalancingLayer } from '../balancing/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
-import type { ReplacementLayer } from '../replacement/layer.ts';
 import { routeKey } from '../routes/routes.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
@@ -14,7 +14,7 @@ const TTL_MS = 3_000;
 
 /** The calls of routes and targets with `maxCalls`, on all pods of this site. Each pod sends the others its own counts. */
 export class LimitedCalls {
-  readonly #parts: ReplacementLayer;
+  readonly #parts: BalancingLayer;
   readonly #announcements: RepeatedTask;
   readonly #nowMs: () => number;
   readonly #others = new Map<string, { counts: readonly CallCount[]; untilMs: number }>();
@@ -22,7 +22,7 @@ export class LimitedCalls {
   #lastSent = '';
   #unchanged = 0;
 
-  constructor({ monotonicMs, wheel }: Runtime, parts: ReplacementLayer) {
+  constructor({ monotonicMs, wheel }: Runtime, parts: BalancingLayer) {
     this.#parts = parts;
     this.#nowMs = monotonicMs;
     this.#announcements = new RepeatedTask(wheel, ANNOUNCE_MS, () => this.#announce());

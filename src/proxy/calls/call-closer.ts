@@ -1,11 +1,12 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type HangUp, type LegIndex } from '../../dialog/record.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { RecordEnds } from '../cluster/record-ends.ts';
-import type { MediaSessions } from '../media/media-sessions.ts';
-import type { Call } from './call.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { CallWriter } from './call-writer.ts';
+import { BOTH_LEGS, type Call } from './call.ts';
 import type { CallTable } from './call-table.ts';
 import type { CdrWriter } from './cdr/cdr-writer.ts';
 import type { LateByes } from './late-byes.ts';
+import type { OwnRequests } from './own-requests.ts';
 import type { Transfers } from './transfers.ts';
 
 /** Why an answered call ended, in CDR and metrics. */
@@ -21,17 +22,26 @@ export type EndCause =
   | 'server_lost'
   | 'site_lost';
 
-/** Dependencies of `CallCloser`. */
-export interface CallCloserParts {
-  readonly calls: CallTable;
-  readonly cdrs: CdrWriter;
-  readonly ends: RecordEnds;
-  readonly lateByes: LateByes;
-  readonly media: MediaSessions;
-  readonly transfers: Transfers;
+/** Why the pod ends a call. */
+export interface Ending {
+  readonly cause: EndCause;
+  /** The Reason in its BYEs (RFC 3326); '' for none. */
+  readonly reason: string;
+  /** The legs that get a BYE; both if left out. */
+  readonly legs?: readonly LegIndex[];
 }
 
-/** Ends calls for all pods, and subscriptions, which have no CDR. */
+/** Dependencies of `CallCloser`. */
+export interface CallCloserParts extends MediaLayer {
+  readonly calls: CallTable;
+  readonly cdrs: CdrWriter;
+  readonly lateByes: LateByes;
+  readonly requests: OwnRequests;
+  readonly transfers: Transfers;
+  readonly writer: CallWriter;
+}
+
+/** The only one that ends calls, and subscriptions, which have no CDR. */
 export class CallCloser {
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
@@ -47,10 +57,54 @@ export class CallCloser {
     this.#listeners.push(listener);
   }
 
-  /** `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. */
+  /** The BYE of an endpoint is passed on. In any other phase, the end of the call is all that matters. */
+  beginEnd(call: Call): void {
+    if (call.phase.name === 'up') call.enter({ name: 'ending' });
+  }
+
+  /** That BYE was challenged or postponed, so the call goes on. */
+  cancelEnd(call: Call): void {
+    if (call.phase.name !== 'ending') return;
+    const record: DialogRecord = call.record;
+    call.enter({ name: 'up' });
+    record.hangUp = undefined;
+  }
+
+  /** Whether BYEs to these legs may leave now: the pod has the lease, and its standbys allow their CSeq numbers. */
+  mayHangUp(call: Call, { legs = BOTH_LEGS }: Ending): boolean {
+    const { mesh, writer } = this.#parts;
+    return mesh.mayAct(call.record.shard) && legs.every((leg) => writer.prepareCSeq(call, leg));
+  }
+
+  /** Ends a call with BYEs of the pod's own. `answered` is called for each when it is answered or given up. */
+  hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
+    const reasons = reason === '' ? [] : [reason];
+    for (const leg of legs)
+      this.#parts.requests.hangUp(call.record, leg, { reasons, done: () => answered?.(leg) });
+    this.close(call, cause, reason);
+  }
+
+  /** Passes on the BYE of an endpoint that could not leave when it came. */
+  finishHangUp(call: Call, hangUp: HangUp): void {
+    const record: DialogRecord = call.record;
+    record.hangUp = hangUp;
+    this.hangUp(call, { cause: 'bye', legs: [otherLeg(hangUp.by)], reason: hangUp.reason });
+  }
+
+  /** Ends a call on this pod only, without a CDR: it was never answered, or has ended at another pod. False if it is gone already. */
+  forget(call: Call): boolean {
+    return this.#parts.calls.end(call);
+  }
+
+  /** Lets go of a call that goes on at another pod. */
+  release(call: Call): void {
+    this.#parts.calls.remove(call);
+  }
+
+  /** Ends a call for all pods. `reason`: a value of Reason (RFC 3326) for a call that no endpoint ended. */
   close(call: Call, cause: EndCause, reason = ''): void {
     const { calls, cdrs, ends, lateByes, media, transfers } = this.#parts;
-    const { record } = call;
+    const record: DialogRecord = call.record;
     if (!calls.end(call)) return;
     if (record.subscription) {
       ends.end(record.shard, record);

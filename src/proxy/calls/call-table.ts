@@ -1,4 +1,5 @@
 import { Tally } from '../../common/tally.ts';
+import { endCall } from '../../dialog/apply.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { publicPartOf } from '../../dialog/token.ts';
@@ -17,8 +18,7 @@ export class CallTable {
 
   /** Numbers of calls by route and target. */
   readonly #counts = new Tally();
-  /** The calls among them that do not count towards limits, with their routes and targets. */
-  readonly #exempt = new Map<Call, readonly string[]>();
+  /** The same for those among them that do not count towards limits. */
   readonly #exemptCounts = new Tally();
   readonly #events: CallEvents;
   readonly #listeners: ((record: DialogRecord) => void)[] = [];
@@ -84,11 +84,9 @@ export class CallTable {
   /** Sets whether a call is left out of those numbers. */
   exempt(call: Call, isExempt: boolean): void {
     const { route, subscription, target } = call.record;
-    for (const key of this.#exempt.get(call) ?? []) this.#exemptCounts.add(key, -1);
-    this.#exempt.delete(call);
-    if (!isExempt || subscription) return;
-    this.#exempt.set(call, [route, target]);
-    for (const key of [route, target]) this.#exemptCounts.add(key, 1);
+    for (const key of call.exemptFrom ?? []) this.#exemptCounts.add(key, -1);
+    call.exemptFrom = isExempt && !subscription ? [route, target] : undefined;
+    for (const key of call.exemptFrom ?? []) this.#exemptCounts.add(key, 1);
   }
 
   values(): IterableIterator<Call> {
@@ -116,7 +114,9 @@ export class CallTable {
   }
 
   /** Counts an unanswered call with another target from now on. */
-  retarget({ phase, record }: Call, target: string): void {
+  retarget(call: Call, target: string): void {
+    const { phase } = call;
+    const record: DialogRecord = call.record;
     const change = Number(isCounted(phase.name));
     this.#count(record, -change);
     record.target = target;
@@ -124,10 +124,10 @@ export class CallTable {
     for (const listener of this.#listeners) listener(record);
   }
 
-  /** Runs `change`, which may give a call another callee. */
-  update(call: Call, change: () => void): void {
+  /** Edits a record, which may give its call another callee. */
+  update(call: Call, edit: (record: DialogRecord) => void): void {
     const [{ callId: callers }, { callId: before }] = call.record.legs;
-    change();
+    edit(call.record);
     const { id, legs } = call.record;
     if (legs[1].callId === before || this.#byId.get(id) !== call) return;
     if (before !== callers) this.#unindex(before, call);
@@ -148,7 +148,7 @@ export class CallTable {
 
   /** Removes a call that is over; false if it was not in the table. */
   end(call: Call): boolean {
-    call.record.state = 'ended';
+    endCall(call.record);
     call.enter({ name: 'ended' });
     return this.remove(call);
   }

@@ -1,10 +1,12 @@
-import type { DialogRecord, HangUp, LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, HangUp, LegIndex, RecordView } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
 import type { CallGate } from '../media/delivery-queue.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
 import type { Server } from '../routes/server.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
+import { ruleOf, type Activity, type Intent } from './operation-rules.ts';
+import { OperationSlot } from './operation-slot.ts';
 
 /** The caller's leg and the callee's. */
 export const BOTH_LEGS: readonly LegIndex[] = [0, 1];
@@ -12,7 +14,7 @@ export const BOTH_LEGS: readonly LegIndex[] = [0, 1];
 /** For each leg, its last CSeq in a copy of the record, and the epoch in which that was used (protocol §8). */
 export type CopiedCSeqs = Readonly<Record<LegIndex, { last: number; epoch: number }>>;
 
-/** How the copies of a call stand. The replicator writes it. */
+/** How the copies of a call stand. The writer writes it. */
 export interface ReplicationState {
   /** Set while a message waits for a standby: later messages of the dialog queue behind it. */
   gate: CallGate | undefined;
@@ -54,7 +56,9 @@ export interface CallEvents {
 
 /** A call on this pod: the record that other pods have copies of, and what only this pod knows. */
 export class Call implements MediaCall {
-  record: DialogRecord;
+  /** `CallWriter` changes it. */
+  record: RecordView;
+  readonly slot: OperationSlot = new OperationSlot();
   readonly replication: ReplicationState = { gate: undefined, acknowledged: undefined, sent: undefined };
   /**
    * The server of each leg, while this pod counts the call, and during a replacement the other one that has a dialog in it. Written by
@@ -70,6 +74,7 @@ export class Call implements MediaCall {
   /** What the keep-alive knows of the endpoints; undefined while it does not watch the call. */
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
   hasLostMedia = false;
+  relayedOffer: MediaCall['relayedOffer'];
   /**
    * An endpoint has rejected a CSeq of this pod, which had no lease: another pod may have taken the call over, so requests wait for the
    * lease. Set by `InDialogExchange`, and cleared by the next request.
@@ -77,8 +82,12 @@ export class Call implements MediaCall {
   needsLease = false;
   /** An endpoint has hung up while this pod was cut off, and the other one could not be told. Set by `finishUndelivered`. */
   owesBye = false;
-  /** The call is getting another server: no endpoint may make an offer, and the call stays at its pod and relay. Set by `Replacements`. */
-  isReplacing = false;
+  /** The routes and targets towards whose limits the call does not count. Written by `CallTable`. */
+  exemptFrom: readonly string[] | undefined;
+  /** When a network partition last explained why a session was not refreshed, by the wall clock. */
+  doubtedMs = 0;
+  /** The copy from which the call was taken over last. */
+  takenFrom: Pick<DialogRecord, 'epoch' | 'version'> | undefined;
   /** Undefined unless the server of the call may be replaced. Written by `InDialogExchange`. */
   waitingRequests: Set<WaitingRequest> | undefined;
   /** Called when the call leaves the table of this pod. */
@@ -135,6 +144,32 @@ export class Call implements MediaCall {
     }
     this.#phase = phase;
     this.#events.entered(this, from);
+    if (phase.name !== 'up' && phase.name !== 'ending') this.slot.clear();
     return true;
+  }
+
+  /** Whether nothing is under way that `intent` has to wait for. */
+  isFreeFor(intent: Intent): boolean {
+    return !ruleOf(intent).waitsFor.some((activity) => this.#has(activity));
+  }
+
+  #has(activity: Activity): boolean {
+    const { open, refers } = this.record;
+    switch (activity) {
+      case 'offer':
+        return this.#phase.name !== 'ringing' && open.some(({ acked, answer }) => !acked && answer === '');
+      case 'ack':
+        return open.some(({ acked, answer }) => !acked && answer !== '');
+      case 'transfer':
+        return refers.some(({ isOver }) => !isOver);
+      case 'queue':
+        return this.replication.gate !== undefined;
+      case 'askingCaller':
+        return this.slot.offers?.isAsking(0) === true;
+      case 'askingCallee':
+        return this.slot.offers?.isAsking(1) === true;
+      default:
+        return activity === this.#phase.name || activity === this.slot.current?.kind;
+    }
   }
 }

@@ -20,6 +20,13 @@ export class FormerCalls {
     this.#byShard.set(shard, { calls: relayed, untilMs: nowMs + FORMER_OWNER_MS });
   }
 
+  /** A call has moved to another shard. It is kept for as long as it lasts, because its token names this one. */
+  addMoved(call: Call): void {
+    call.left?.();
+    call.left = undefined;
+    call.enter({ name: 'relayed' });
+  }
+
   /** Calls of the shard with an exchange that this pod still finishes. */
   finishing(shard: string): Call[] {
     return [...(this.#byShard.get(shard)?.calls ?? [])].filter(({ phase }) => phase.name === 'finishing');

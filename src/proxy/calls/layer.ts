@@ -10,12 +10,15 @@ import { RefusedCalls } from './cdr/refused-calls.ts';
 import { CutOffCalls } from './cut-off-calls.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
+import { LostCalls } from './lost-calls.ts';
 import { OwnRequests } from './own-requests.ts';
+import { Pacer } from './pacer.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
-import { Replicator } from './replicator.ts';
+import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
+import { SiteHolds } from './site-holds.ts';
 import { Transfers } from './transfers.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
@@ -26,11 +29,14 @@ export interface CallsLayer extends MediaLayer {
   readonly closer: CallCloser;
   readonly cutOff: CutOffCalls;
   readonly formerCalls: FormerCalls;
+  readonly holds: SiteHolds;
   readonly lateByes: LateByes;
+  readonly lostCalls: LostCalls;
+  readonly pacer: Pacer;
   readonly recentCdrs: RecentCdrs;
   readonly refusedCalls: RefusedCalls;
   readonly replaced: ReplacedCalls;
-  readonly replicator: Replicator;
+  readonly writer: CallWriter;
   readonly requests: OwnRequests;
   readonly ringing: RingingCopies;
   readonly serverCalls: ServerCalls;
@@ -54,20 +60,26 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     cutOff: new CutOffCalls(below),
     formerCalls: new FormerCalls(),
     lateByes: new LateByes(runtime, below),
+    pacer: new Pacer(runtime, below),
     recentCdrs: new RecentCdrs(runtime, MEMORY_SHARES.recentCdrs),
     serverCalls,
     transfers: new Transfers(runtime),
   };
   const cdrs = new CdrWriter(runtime, parts);
+  const requests = new OwnRequests(parts);
+  const writer = new CallWriter(runtime, parts);
+  const closer = new CallCloser(runtime, { ...parts, cdrs, requests, writer });
   const layer: CallsLayer = {
     ...parts,
     cdrs,
-    closer: new CallCloser(runtime, { ...parts, cdrs }),
+    closer,
+    holds: new SiteHolds(runtime, parts),
+    lostCalls: new LostCalls({ ...parts, closer }),
     refusedCalls: new RefusedCalls(runtime, parts),
     replaced: new ReplacedCalls(parts),
-    replicator: new Replicator(runtime, parts),
-    requests: new OwnRequests(parts),
+    requests,
     ringing: new RingingCopies(runtime, parts),
+    writer,
   };
   handlePodMessages(layer);
   return layer;

@@ -54,7 +54,7 @@ export class ServerCalls {
   }
 
   #serverOf({ record, servers }: Call, index: LegIndex): Server | undefined {
-    const leg = record.legs[index];
+    const leg: Leg = record.legs[index];
     // Pods of 35dc2ae6 write the target of the callee only into the record itself.
     if (index === 1) leg.target ||= record.target;
     if (leg.target === '') return undefined;

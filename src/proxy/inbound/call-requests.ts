@@ -39,9 +39,9 @@ export class CallRequests {
 
   /** While a message of the dialog waits for a standby, or the request itself has to, it is located again after the wait. */
   receive(call: Call, request: SipMessage, flow: Flow): void {
-    const { limits, replicator } = this.#parts;
+    const { limits, writer } = this.#parts;
     if (!limits.admits(request, flow, call)) return;
-    const gate = replicator.gateFor(call, request);
+    const gate = writer.gateFor(call, request);
     if (!gate) this.#pass(call, request, flow);
     else if (gate.isFull) this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
     else gate.push(this.#later.retry.bind(undefined, request, flow));

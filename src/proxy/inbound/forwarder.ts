@@ -1,6 +1,6 @@
 import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { copyOf } from '../calls/replicator.ts';
+import { copyOf } from '../calls/call-writer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { encodeBinding } from '../phones/binding.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';

@@ -23,6 +23,8 @@ import { SessionCommands, type SessionCommandParts } from './session-commands.ts
 export interface MediaCall extends GatedCall {
   /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. */
   hasLostMedia: boolean;
+  /** The offer that the relay has, until it is answered. */
+  relayedOffer: Offer | undefined;
 }
 
 /** Dependencies of `MediaSessions`. */
@@ -53,7 +55,6 @@ export class MediaSessions {
   readonly #parts: MediaSessionParts;
   readonly #commands: SessionCommands;
   readonly #attempts: RelayAttempts;
-  readonly #offers = new WeakMap<MediaCall, Offer>();
   #losses = 0;
 
   constructor(runtime: Runtime, parts: MediaSessionParts) {
@@ -130,7 +131,7 @@ export class MediaSessions {
       return;
     }
     const leg = record.legs[from];
-    const open = this.#offers.get(call);
+    const open = call.relayedOffer;
     const role = descriptionRole(record, from, message, open?.from);
     if (role === undefined || (original === leg.sdpOriginal && !open)) {
       use(withDescription(message, leg.sdpReceived || original));
@@ -218,9 +219,9 @@ export class MediaSessions {
 
   /** A request was refused. If it had an offer, the relay goes back to the descriptions in force. */
   refused(call: MediaCall, request: SipMessage): void {
-    const offer = this.#offers.get(call);
+    const offer = call.relayedOffer;
     if (!offer || !isVoidWithout(offer, request)) return;
-    this.#offers.delete(call);
+    call.relayedOffer = undefined;
     this.restore(call);
   }
 
@@ -316,7 +317,7 @@ export class MediaSessions {
   /** The offer of the other endpoint that an answer belongs to, if the relay has not seen it: it is new, or the pod has repeated the offer. */
   #offerBefore(call: MediaCall, { from, role }: Description, isNew: boolean): Description[] {
     const far = otherLeg(from);
-    const open = this.#offers.get(call)?.original;
+    const open = call.relayedOffer?.original;
     const sdp = open ?? call.record.legs[far].sdpOriginal;
     const isMissing = role === 'answer' && sdp !== '' && (isNew || open === undefined);
     return isMissing ? [{ from: far, role: 'offer', sdp }] : [];
@@ -325,12 +326,12 @@ export class MediaSessions {
   /** Remembers what the endpoints sent: an offer only when it is answered. */
   #note(call: MediaCall, { from, role, sdp: original }: Description, message: SipMessage): void {
     if (role === 'offer') {
-      this.#offers.set(call, { from, request: message.isRequest ? nameOf(message) : undefined, original });
+      call.relayedOffer = { from, request: message.isRequest ? nameOf(message) : undefined, original };
       return;
     }
     const { legs } = call.record;
-    const offer = this.#offers.get(call);
-    this.#offers.delete(call);
+    const offer = call.relayedOffer;
+    call.relayedOffer = undefined;
     if (offer) legs[offer.from].sdpOriginal = flat(offer.original);
     legs[from].sdpOriginal = flat(original);
   }

@@ -186,9 +186,10 @@ export class CalleeSearch {
     const { call, invite, targets } = this.#start;
     const { record } = call;
     const { mayRepeat, replaces } = targets.current;
-    record.open = [];
-    retargetCall(record, targets.current, address);
-    call.measure();
+    this.#parts.writer.change(call, (changed) => {
+      changed.open = [];
+      retargetCall(changed, targets.current, address);
+    });
     hop.mayRepeat = mayRepeat;
     const forwarded = forwardInvite(record, invite, hop);
     applyRequest(record, 0, invite, { ...forwarded, vias: invite.vias, peer: record.legs[0].peer });

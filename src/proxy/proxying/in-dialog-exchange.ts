@@ -3,18 +3,16 @@ import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../di
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { viaOver, type LegHop } from '../../dialog/hop.ts';
-import { isReplacedCallee } from '../../dialog/in-dialog-check.ts';
+import { isReplacedCallee, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { connectionOf } from '../calls/absent-endpoints.ts';
 import type { Call, WaitingRequest } from '../calls/call.ts';
-import type { EndCause } from '../calls/call-closer.ts';
 import { OutgoingInvite, TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
-import { statusOfWait } from '../replacement/former-legs.ts';
 import type { SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -115,8 +113,8 @@ export class InDialogExchange implements WaitingRequest {
     const referTo = this.#referTo;
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
     const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
-    if (mustNotRepeat(call, server)) this.#parts.replicator.copyFirst(call, deliver);
-    else saveChanges(this.#parts.replicator, call, applied, deliver);
+    if (mustNotRepeat(call, server)) this.#parts.writer.save(call, 'request', deliver);
+    else saveChanges(this.#parts.writer, call, applied, deliver);
   }
 
   #open(sent: Written, flow: Flow): void {
@@ -212,12 +210,9 @@ export class InDialogExchange implements WaitingRequest {
       this.#deliver(asRelayed(translated));
     });
     if (call.phase.name === 'ended') this.#acceptLate(response);
-    if (response.method === 'BYE' && call.phase.name === 'ending') {
-      call.enter({ name: 'up' });
-      call.record.hangUp = undefined;
-    }
+    if (response.method === 'BYE') this.#parts.closer.cancelEnd(call);
     // A 2xx to an UPDATE proves nothing: some endpoints keep the old target.
-    if (acceptsInvite(response)) this.#parts.rehoming.answered(call, otherLeg(from));
+    if (acceptsInvite(response)) call.slot.offers?.answered(otherLeg(from));
   }
 
   /** Sends a request again with credentials and the next CSeq number (RFC 3261 §22.2), unless nobody waits for it any more. */
@@ -252,18 +247,18 @@ export class InDialogExchange implements WaitingRequest {
     if (response.status >= 300) this.#noteRefusal();
     const { text, applied } = this.#translate(response);
     if (applied.completesOfferAnswer && this.#parts.sites.exist)
-      call.record.negotiatedMs = this.#runtime.wallMs();
+      this.#parts.writer.change(call, (record) => (record.negotiatedMs = this.#runtime.wallMs()), 'local');
     const deliver = (): void => {
       this.#parts.transactions.respond(server, response.status, text);
     };
     if (applied.ends) {
       deliver();
-      if (server.request.method === 'BYE') this.#end('bye');
+      if (server.request.method === 'BYE') this.#parts.closer.close(call, 'bye');
       else this.#endUnknown();
     } else if (call.phase.name === 'ringing') {
       deliver();
     } else {
-      saveChanges(this.#parts.replicator, call, applied, deliver);
+      saveChanges(this.#parts.writer, call, applied, deliver);
       const { cutOff, transactions } = this.#parts;
       if (acceptsInvite(response) && applied.completesOfferAnswer)
         repeatAnswer({ cutOff, transactions, wheel: this.#runtime.wheel }, call, this.#start.from, server);
@@ -299,12 +294,12 @@ export class InDialogExchange implements WaitingRequest {
       responder.respond(server, 491);
     } else if (remedy === 'confirm') {
       responder.respond(server, 200);
-      if (call.phase.name !== 'ended') this.#end('bye');
+      if (call.phase.name !== 'ended') this.#parts.closer.close(call, 'bye');
     } else if (remedy === 'repeat') {
       this.#sendAgain();
     } else {
       transactions.abandon(server);
-      if (server.request.method === 'BYE' && call.phase.name === 'ending') call.enter({ name: 'up' });
+      if (server.request.method === 'BYE') this.#parts.closer.cancelEnd(call);
       call.needsLease = true;
       postpone();
     }
@@ -345,20 +340,12 @@ export class InDialogExchange implements WaitingRequest {
     const { requests, responder } = this.#parts;
     requests.acknowledge(call.record, otherLeg(from), { cseq });
     responder.respond(server, 502);
-    if (call.phase.name === 'ended') return;
-    for (const leg of [0, 1] as const) requests.hangUp(call.record, leg, { reasons: [UNUSABLE] });
-    this.#end('lost', UNUSABLE);
+    if (call.phase.name !== 'ended') this.#parts.closer.hangUp(call, { cause: 'lost', reason: UNUSABLE });
   }
 
   #endUnknown(): void {
     this.#parts.lateByes.note(this.#start.call, otherLeg(this.#start.from));
-    this.#end('left', UNKNOWN);
-  }
-
-  #end(cause: EndCause, reason?: string): void {
-    const { call } = this.#start;
-    this.#parts.rehoming.stop(call);
-    this.#parts.closer.close(call, cause, reason);
+    this.#parts.closer.close(this.#start.call, 'left', UNKNOWN);
   }
 
   /** The other endpoint will not answer this request. */
@@ -367,6 +354,6 @@ export class InDialogExchange implements WaitingRequest {
     const { changed } = applyNoResponse(call.record, from, server.request);
     call.waitingRequests?.delete(this);
     this.#parts.media.refused(call, server.request);
-    if (changed && call.phase.name !== 'ringing') this.#parts.replicator.replicate(call, false);
+    if (changed) this.#parts.writer.save(call);
   }
 }

@@ -9,6 +9,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { requestHash } from '../transactions/request-hash.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
+import type { CalleeChanges } from './callee-changes.ts';
 import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import { saveChanges } from './save-changes.ts';
@@ -16,7 +17,7 @@ import type { ReconnectedCallers } from './reconnected-callers.ts';
 import type { UndeliveredByeParts } from './undelivered-bye.ts';
 
 /** Dependencies of `InDialogRequests`. */
-export interface InDialogParts extends UndeliveredByeParts {
+export interface InDialogParts extends UndeliveredByeParts, CalleeChanges {
   readonly reconnected: ReconnectedCallers;
 }
 
@@ -49,18 +50,18 @@ export class InDialogRequests {
   }
 
   #begin({ call, from, server, postpone }: Omit<ExchangeStart, 'back' | 'request'>): void {
-    const { consents, listeners, rehoming, responder } = this.#parts;
+    const { consents, listeners, responder } = this.#parts;
     const { request } = server;
     if (request.method === 'INVITE') {
       responder.respond(server, 100);
       this.#parts.reconnected.watch(call, from, server);
     }
-    const refusal = statusOfRefusal(call, from, request) ?? rehoming.refusal(call, from, request);
+    const refusal = statusOfRefusal(call, from, request) ?? call.slot.refusal(from, request);
     if (refusal !== undefined) {
       responder.respond(server, refusal);
       return;
     }
-    rehoming.reached(call, from, request);
+    call.slot.offers?.reached(from, request);
     const leg = call.record.legs[from];
     if (from === 1 && consents.isConsent(request)) {
       noteRemoteCSeq(leg, request.cseq);
@@ -81,7 +82,7 @@ export class InDialogRequests {
   }
 
   #acknowledge(call: Call, from: LegIndex, given: SipMessage, flow: Flow): void {
-    const { listeners, media, mesh, nextHops, rehoming, replicator, send } = this.#parts;
+    const { listeners, media, mesh, nextHops, writer, send } = this.#parts;
     media.translate(call, from, given, (ack) => {
       nextHops.ofLeg(call.record, otherLeg(from), (onward) => {
         const hop = listeners.hop(onward.listener, onward.transport);
@@ -93,8 +94,8 @@ export class InDialogRequests {
         const { connectedTo, peer, transport } = sourceOf(flow, call.record.legs[from], mesh);
         const context = { ...forwarded, vias: [], connectedTo, peer, transport };
         const applied = applyRequest(call.record, from, ack, context);
-        rehoming.reached(call, from, ack);
-        saveChanges(replicator, call, applied, () => {
+        call.slot.offers?.reached(from, ack);
+        saveChanges(writer, call, applied, () => {
           send(onward, forwarded.text);
         });
       });

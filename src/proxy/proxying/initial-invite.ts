@@ -15,6 +15,7 @@ import { relayOf } from '../calls/dialog-filter.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
+import type { CalleeChanges } from './callee-changes.ts';
 import { CalleeSearch, countWithTarget, isHungUp, type SearchUser } from './callee-search.ts';
 import { ExclusiveInvite } from './exclusive-invite.ts';
 import { Forks } from '../calls/forks.ts';
@@ -26,7 +27,7 @@ import type { RequestTargets } from './request-targets.ts';
 import { RETRY_AFTER, type Responder } from './responder.ts';
 
 /** Dependencies of `InitialInvite`. */
-export interface InitialInviteParts extends AskingLayer {
+export interface InitialInviteParts extends CalleeChanges, AskingLayer {
   readonly reconnected: ReconnectedCallers;
   readonly responder: Responder;
 }
@@ -149,8 +150,8 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** Another pod goes on with the INVITE, answers the caller and writes the CDR. */
   withdraw(): void {
-    const { calls, media, ringing, transactions } = this.#parts;
-    calls.end(this.#call);
+    const { closer, media, ringing, transactions } = this.#parts;
+    closer.forget(this.#call);
     media.end(this.#call.record);
     ringing.end(this.#call);
     transactions.abandon(this.#server);
@@ -159,10 +160,10 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** The call ends without an answer. */
   #end(end: CallEnd): void {
-    const { calls, cdrs, claims, media, ringing } = this.#parts;
+    const { cdrs, claims, closer, media, ringing } = this.#parts;
     const offer = sdpOf(this.#server.request);
     const calleeStatusLine = this.#search?.lastFailure ?? '';
-    if (calls.end(this.#call)) cdrs.unanswered(this.#call.record, { ...end, calleeStatusLine, offer });
+    if (closer.forget(this.#call)) cdrs.unanswered(this.#call.record, { ...end, calleeStatusLine, offer });
     media.end(this.#call.record);
     ringing.end(this.#call);
     // The transaction ends soon after the ACK, and a pod that has stalled may still have the INVITE.
@@ -222,17 +223,17 @@ export class InitialInvite implements SearchUser, Setup {
       this.#exclusive.beforeAnswering(false, deliver);
       return;
     }
-    call.enter({ name: 'up' });
+
     this.#parts.consents.answered(call, this.#server.request, response);
     this.#runtime.metrics.callsAnswered.inc();
     // A call may last for hours. Its INVITE is needed only as long as the answer may be repeated.
     this.#needed = this.#runtime.wheel.set(64 * this.#parts.transactions.timers.t1, () => {
       call.left = this.#left;
     });
-    const { cutOff, replicator, ringing, transactions } = this.#parts;
+    const { cutOff, writer, ringing, transactions } = this.#parts;
     const wasCopied = ringing.wasCopied(call);
-    replicator.protect(call, (isUnprotected) => {
-      this.#exclusive.beforeAnswering(isUnprotected && wasCopied, () => {
+    writer.answered(call, (isSafe) => {
+      this.#exclusive.beforeAnswering(!isSafe && wasCopied, () => {
         deliver();
         repeatAnswer({ cutOff, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
       });

@@ -125,13 +125,13 @@ export class InitialSubscribe {
 
   /** Nobody has a copy before a NOTIFY has come. */
   #end(): void {
-    const { calls, closer } = this.#parts;
-    if (this.#call.record.state === 'early') calls.end(this.#call);
+    const { closer } = this.#parts;
+    if (this.#call.record.state === 'early') closer.forget(this.#call);
     else closer.close(this.#call, 'lost');
   }
 
   #answer(response: SipMessage): void {
-    const { replicator, transactions } = this.#parts;
+    const { writer, transactions } = this.#parts;
     const call = this.#call;
     const { record } = call;
     const { request } = this.#server;
@@ -145,7 +145,7 @@ export class InitialSubscribe {
       this.#end();
     } else if (call.phase.name !== 'ended') {
       applyResponse(record, 1, exchange, { text, nowMs: this.#runtime.wallMs() });
-      replicator.replicate(call, false);
+      writer.save(call);
     }
     transactions.respond(this.#server, response.status, text);
   }

@@ -1,8 +1,8 @@
 import { nextCSeq } from '../../dialog/epoch-cseq.ts';
+import { makesOffer } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import { makesOffer } from './refused-request.ts';
 
 /** A request is passed on this often at most. */
 const MAX_SENDINGS = 4;

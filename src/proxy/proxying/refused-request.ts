@@ -1,4 +1,4 @@
-import { refusalOf } from '../../dialog/in-dialog-check.ts';
+import { makesOffer, refusalOf } from '../../dialog/in-dialog-check.ts';
 import { hasRoomFor } from '../../dialog/open-request.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { isSkipped } from '../../dialog/skipped-cseqs.ts';
@@ -14,11 +14,6 @@ export function statusOfRefusal(call: Call, from: LegIndex, request: SipMessage)
   if (!entersDialog(call, from, request)) return 481;
   // RFC 3261 §14.1: no second INVITE before the first one has its final response.
   if (request.method === 'INVITE' && call.phase.name === 'ringing') return 491;
-  if (call.isReplacing && makesOffer(request)) return 491;
-  return hasRoomFor(call.record, request) ? undefined : 491;
-}
 
-/** Whether a request keeps to the order of offers (RFC 3264 §4). It is never carried out late; its sender tries again after a 491. */
-export function makesOffer({ method }: SipMessage): boolean {
-  return method === 'INVITE' || method === 'UPDATE';
+  return hasRoomFor(call.record, request) ? undefined : 491;
 }

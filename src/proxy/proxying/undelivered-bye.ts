@@ -19,15 +19,17 @@ interface Bye {
 }
 
 /** A BYE is about to be passed on. Its sender must not wait for a site that is probably dead. */
-export function beginHangUp({ rehoming, responder }: UndeliveredByeParts, { call, from, server }: Bye): void {
-  // In any other phase the end of the call is all that matters.
-  if (call.phase.name === 'up') call.enter({ name: 'ending' });
-  if (rehoming.holds.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
+export function beginHangUp(
+  { closer, holds, responder }: UndeliveredByeParts,
+  { call, from, server }: Bye,
+): void {
+  closer.beginEnd(call);
+  if (holds.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
 }
 
 /** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
 export function finishUndelivered(
-  { absent, closer, cutOff, otherSites, rehoming, requests, responder }: UndeliveredByeParts,
+  { absent, closer, cutOff, otherSites, requests, responder }: UndeliveredByeParts,
   { call, from, server }: Bye,
   cause: 'timeout' | 'transport',
 ): void {
@@ -35,7 +37,7 @@ export function finishUndelivered(
   const to = otherLeg(from);
   responder.respond(server, 200);
   if (!endsCall(record, server.request)) return;
-  rehoming.stop(call);
+  call.slot.clear();
   // An end would win over the call that the caller may have with a new server by now (protocol §11).
   call.owesBye = call.phase.name === 'ending' && cutOff.mayBeTakenOver(record);
   if (call.owesBye) return;

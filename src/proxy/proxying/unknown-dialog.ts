@@ -1,8 +1,8 @@
+import { makesOffer } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
-import { makesOffer } from './refused-request.ts';
 
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */
 const NEED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'INFO', 'MESSAGE', 'REFER']);
@@ -23,11 +23,11 @@ export function judgeUnknown(
   { call, from, response }: UnknownDialog,
   done: (isPassedOn: boolean) => void,
 ): void {
-  const { lateByes, replacements } = parts;
+  const { lateByes, lostCalls } = parts;
   const to = otherLeg(from);
   const isOfServer = to === 1 && call.record.replacement !== undefined && NEED_DIALOG.has(response.method);
   const isOwnDialog = response.toTag === call.record.legs[to].remoteTag;
-  const mayEnd = makesOffer(response) || (isOfServer && replacements.mayRescue(call));
+  const mayEnd = makesOffer(response) || (isOfServer && lostCalls.mayRescue(call));
   const judge = (): void => {
     done(!(isOfServer && goesOnElsewhere(parts, call, response)));
   };
@@ -36,9 +36,9 @@ export function judgeUnknown(
 }
 
 /** Another pod that acts for the call may have replaced the server already. */
-function goesOnElsewhere({ mesh, replacements }: AskingLayer, call: Call, { callId }: SipMessage): boolean {
+function goesOnElsewhere({ mesh, lostCalls }: AskingLayer, call: Call, { callId }: SipMessage): boolean {
   const { phase, record } = call;
   if (phase.name === 'ended' || record.hangUp) return false;
   if (callId !== record.legs[1].callId || !mesh.mayAct(record.shard)) return true;
-  return replacements.calleeGone(call, 'restarted');
+  return lostCalls.calleeGone(call, 'restarted');
 }

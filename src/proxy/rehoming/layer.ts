@@ -1,22 +1,11 @@
-import type { CaptureLayer } from '../capture/layer.ts';
-import { MediaMoves } from './media-moves.ts';
+import type { BalancingLayer } from '../balancing/layer.ts';
 import { Rehoming } from './rehoming.ts';
 
-/** Directs the endpoints of a call to this pod, or to another media relay. */
-export interface RehomingLayer extends CaptureLayer {
+/** The offers of the pod itself, which direct endpoints to this pod and tell them of any other change. */
+export interface RehomingLayer extends BalancingLayer {
   readonly rehoming: Rehoming;
-  readonly mediaMoves: MediaMoves;
 }
 
-export function newRehomingLayer(below: CaptureLayer): RehomingLayer {
-  const { live, placement, relays, runtime } = below;
-  const rehoming = new Rehoming(runtime, below);
-  live.onChange(['rehoming', 'sip'], (config) => {
-    rehoming.adjust(config.rehoming);
-  });
-  const mediaMoves = new MediaMoves(runtime, { ...below, rehoming });
-  relays.onChecked(() => {
-    mediaMoves.check(placement.isHandingOver());
-  });
-  return { ...below, mediaMoves, rehoming };
+export function newRehomingLayer(below: BalancingLayer): RehomingLayer {
+  return { ...below, rehoming: new Rehoming(below) };
 }

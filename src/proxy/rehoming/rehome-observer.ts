@@ -4,13 +4,13 @@ import type { Call } from '../calls/call.ts';
 /** Observes how the calls of one shard are re-homed. */
 export interface RehomeObserver {
   /** A request leaves. */
-  requestSent(): void;
+  requestSent?(): void;
   /** A leg has a new home, or keeps the old one. */
-  leg(call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void;
+  leg?(call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void;
   /** Neither endpoint gets anything for now, because a silent site may still carry the call. */
   leftAlone?(call: Call): void;
   /** The call turned out to be over. */
-  ended(call: Call, effect: RehomeEffect & { type: 'ended' }): void;
+  ended?(call: Call, effect: RehomeEffect & { type: 'ended' }): void;
   /** The call needs nothing more. */
-  settled(call: Call, result: 'rehomed' | 'stopped'): void;
+  settled?(call: Call, result: 'rehomed' | 'stopped'): void;
 }

@@ -3,16 +3,16 @@ import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { ReplacementCause } from '../../dialog/record.ts';
 import { uriAtNewServer } from '../../replacement/request-uri.ts';
 import type { Call } from '../calls/call.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { isShared } from '../routes/balance-key.ts';
 import type { Server } from '../routes/server.ts';
 import type { RoutedServer } from '../routes/targets.ts';
-import type { ServersLayer } from '../servers/layer.ts';
 
 /** The servers that a call may go on at. */
 export class Candidates {
-  readonly #parts: ServersLayer;
+  readonly #parts: RehomingLayer;
 
-  constructor(parts: ServersLayer) {
+  constructor(parts: RehomingLayer) {
     this.#parts = parts;
   }
 

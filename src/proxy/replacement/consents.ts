@@ -1,3 +1,4 @@
+import type { DialogRecord } from '../../dialog/record.ts';
 import {
   consentIn,
   hasLongKey,
@@ -9,12 +10,12 @@ import {
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import type { ServersLayer } from '../servers/layer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 
 /** Dependencies of `Consents`. */
-export interface ConsentParts extends ServersLayer {
+export interface ConsentParts extends RehomingLayer {
   readonly notes: ReplacementNotes;
 }
 
@@ -50,10 +51,11 @@ export class Consents {
       respond(500);
       return;
     }
-    noteConsent(record, info);
-    record.version++;
-    this.#parts.notes.consent(record);
-    this.#parts.replicator.confirmAbroad(call, (isSafe) => {
+    const note = (changed: DialogRecord): void => {
+      noteConsent(changed, info);
+      this.#parts.notes.consent(changed);
+    };
+    this.#parts.writer.change(call, note, 'remote', (isSafe) => {
       if (hasLongKey(info)) respond(400);
       else respond(isSafe && !this.#isCutOff(call) ? 200 : 500);
     });

@@ -1,19 +1,20 @@
+import { statusOfWait } from '../../dialog/in-dialog-check.ts';
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import { forgetLeg, formerLegOf, formerLegsOf } from '../../replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { ByeOptions } from '../calls/own-requests.ts';
-import type { ServersLayer } from '../servers/layer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 
 /** Tells a server that the caller has not hung up (RFC 3326). */
 const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continues at another server' });
 
 /** The dialogs with servers that calls no longer use. Each stays in its record until its BYE is over, so that a new owner repeats that. */
 export class FormerLegs {
-  readonly #parts: ServersLayer;
+  readonly #parts: RehomingLayer;
   readonly #ending = new WeakSet<Leg>();
 
-  constructor(parts: ServersLayer) {
+  constructor(parts: RehomingLayer) {
     this.#parts = parts;
   }
 
@@ -67,13 +68,8 @@ export class FormerLegs {
 
   #forget(call: Call, leg: Leg): void {
     if (call.phase.name !== 'up') return;
-    forgetLeg(call.record, leg);
-    call.record.version++;
-    this.#parts.replicator.replicate(call, false);
+    this.#parts.writer.change(call, (record) => {
+      forgetLeg(record, leg);
+    });
   }
-}
-
-/** The status that makes the sender of a request try again, and leaves its dialog as it is (RFC 5057 §5.1). */
-export function statusOfWait({ method }: SipMessage): number {
-  return method === 'INVITE' || method === 'UPDATE' ? 491 : 500;
 }

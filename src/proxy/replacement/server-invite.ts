@@ -8,8 +8,8 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
 import { Forks } from '../calls/forks.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { SentRequest } from '../routes/credentials.ts';
-import type { ServersLayer } from '../servers/layer.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import { flowTo } from '../transport/flow.ts';
 
@@ -39,7 +39,7 @@ export class ServerInvite {
   /** The server has sent nothing for a while, or no final response. */
   isSilent = false;
   readonly #runtime: Runtime;
-  readonly #parts: ServersLayer;
+  readonly #parts: RehomingLayer;
   readonly #forks: Forks;
   #outgoing: OutgoingInvite | undefined;
   #silence: SilenceTimer | undefined;
@@ -47,7 +47,7 @@ export class ServerInvite {
   #isAbandoned = false;
   #acknowledge: (() => void) | undefined;
 
-  constructor(runtime: Runtime, parts: ServersLayer, start: InviteStart) {
+  constructor(runtime: Runtime, parts: RehomingLayer, start: InviteStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.start = start;
@@ -63,9 +63,10 @@ export class ServerInvite {
       this.start.failed('unusable');
       return;
     }
-    calling.cancel = buildCancel(invite, []);
-    call.record.version++;
-    this.#parts.replicator.copyFirst(call, () => {
+    const noteCancel = (): void => {
+      calling.cancel = buildCancel(invite, []);
+    };
+    this.#parts.writer.change(call, noteCancel, 'request', () => {
       if (!this.#isAbandoned) this.#open(invite.text, hop.branch);
     });
   }

@@ -1,7 +1,6 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
-import type { DialogRecord, ReplacementCause } from '../../dialog/record.ts';
+import type { DialogRecord, PeerAddress, ReplacementCause } from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
-import type { PacedLeg } from '../../rehoming/index.ts';
 import { consentIn } from '../../replacement/consent.ts';
 import { answeredDraft, newInvitation, writeAck } from '../../replacement/invite.ts';
 import type { Failure } from '../../replacement/policy.ts';
@@ -12,23 +11,23 @@ import {
   type Search,
   type SearchStep,
 } from '../../replacement/search.ts';
-import { noteCalling, type NewServer } from '../../replacement/steps.ts';
+import { forgetCalling, noteCalling, type NewServer } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { Turn } from '../calls/pacer.ts';
+import { leaveRelay } from '../media/former-relays.ts';
 import type { NextRelay, ServerDescriptions } from '../media/new-servers.ts';
 import { relayOf } from '../media/relay-address.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { dependsOnCalls } from '../routes/balance-key.ts';
-import type { ServersLayer } from '../servers/layer.ts';
 import type { Candidates } from './candidates.ts';
-import type { InvitePacing } from './invite-pacing.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 import { ServerInvite } from './server-invite.ts';
 
 /** Dependencies of `ServerSearch`. */
-export interface ServerSearchParts extends ServersLayer {
+export interface ServerSearchParts extends RehomingLayer {
   readonly candidates: Candidates;
   readonly notes: ReplacementNotes;
-  readonly pacing: InvitePacing;
 }
 
 /** The call that needs a server, and who is told the result. */
@@ -53,7 +52,7 @@ export class ServerSearch {
   readonly #record: DialogRecord;
   #invite: ServerInvite | undefined;
   /** The turn that the call waits for, or whose slot it has. */
-  #turn: PacedLeg | undefined;
+  #turn: { peer: PeerAddress; hasCome: boolean } | undefined;
   /** The relay that the call gets with the server that is being called. */
   #nextRelay: NextRelay | undefined;
   /** The media relay is being given the offer or the answer. */
@@ -96,12 +95,7 @@ export class ServerSearch {
     this.search.phase = 'waiting';
     this.search.invitation = undefined;
     if (!replacement?.calling || !this.#hasCall()) return;
-    replacement.calling = undefined;
-    call.isReplacing = this.cause === 'lost';
-    call.measure();
-    if (!wasStored) return;
-    this.#record.version++;
-    this.#parts.replicator.replicate(call, false);
+    this.#parts.writer.change(call, forgetCalling, wasStored ? 'soon' : 'local');
   }
 
   #hasCall(): boolean {
@@ -116,14 +110,11 @@ export class ServerSearch {
 
   #nextStep(): SearchStep {
     const { call, isStranded, wanted } = this.#start;
-    const { candidates, mediaMoves, rehoming } = this.#parts;
+    const { candidates } = this.#parts;
     const invite = this.search.phase === 'calling' ? this.#invite : undefined;
     return nextStep(this.search, call.record, {
       nowMs: this.#runtime.monotonicMs(),
-      isQuiet:
-        !call.replication.gate &&
-        !rehoming.isAsking(call, isStranded ? 0 : undefined) &&
-        !mediaMoves.isMoving(call),
+      isQuiet: !call.replication.gate && !call.slot.offers?.isAsking(isStranded ? 0 : undefined),
       isStranded,
       isSilent: invite !== undefined && (invite.isSilent || candidates.isLost(invite.start.server)),
       servers: () => candidates.of(call, this.cause, wanted),
@@ -173,19 +164,35 @@ export class ServerSearch {
   /** The call counts at the server from now on, so that the next one sees its room and its load as they will be. */
   #queue(server: CalleeStart): void {
     const { call } = this.#start;
-    const { candidates, pacing } = this.#parts;
+    const { candidates, monotonicMs, pacer, writer } = this.#parts;
     if (!candidates.enter(call)) return;
     this.search.phase = 'queued';
-    call.isReplacing = true;
-    noteCalling(call.record, server, this.cause);
-    call.measure();
-    const queuedAtMs = this.#runtime.monotonicMs();
-    this.#turn = pacing.queue(call.record, server.peer, () => {
+    writer.change(
+      call,
+      (record) => {
+        noteCalling(record, server, this.cause);
+      },
+      'local',
+    );
+    const queuedAtMs = monotonicMs();
+    const turn = { peer: server.peer, hasCome: false };
+    this.#turn = turn;
+    const run = (): Turn => {
+      if (this.#turn !== turn) return 'needless';
+      turn.hasCome = true;
       // The last calls of a large server need as much time as the first ones.
-      this.search.deadlineMs += this.#runtime.monotonicMs() - queuedAtMs;
+      this.search.deadlineMs += monotonicMs() - queuedAtMs;
       if (this.#mayAct() && this.#nextStep().type === 'wait' && !candidates.isLost(server))
         this.#prepare(server);
       else this.stop();
+      return 'sent';
+    };
+    pacer.add({
+      priority: 'call',
+      dueAtMs: call.record.answeredMs,
+      peers: [server.peer],
+      isCounted: true,
+      run,
     });
   }
 
@@ -295,12 +302,12 @@ export class ServerSearch {
   }
 
   #endRelay(): void {
-    if (this.#nextRelay) this.#parts.mediaMoves.endAt(relayOf(this.#nextRelay.media), this.#start.call);
+    if (this.#nextRelay) leaveRelay(this.#parts, this.#start.call, relayOf(this.#nextRelay.media));
     this.#nextRelay = undefined;
   }
 
   #endTurn(): void {
-    if (this.#turn) this.#parts.pacing.end(this.#turn);
+    if (this.#turn?.hasCome) this.#parts.pacer.release(this.#turn.peer);
     this.#turn = undefined;
   }
 }

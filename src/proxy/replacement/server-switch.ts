@@ -1,4 +1,4 @@
-import type { MediaSession, ReplacementCause, Switched } from '../../dialog/record.ts';
+import type { DialogRecord, MediaSession, ReplacementCause, Switched } from '../../dialog/record.ts';
 import { isTemporary, type RehomeEffect } from '../../rehoming/index.ts';
 import type { Failure } from '../../replacement/policy.ts';
 import {
@@ -10,13 +10,14 @@ import {
 } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import { leaveRelayLater } from '../media/former-relays.ts';
 import { relayOf } from '../media/relay-address.ts';
-import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
-import type { ServersLayer } from '../servers/layer.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { FormerLegs } from './former-legs.ts';
 
 /** Dependencies of `ServerSwitch`. */
-export interface ServerSwitchParts extends ServersLayer {
+export interface ServerSwitchParts extends RehomingLayer {
   readonly formerLegs: FormerLegs;
 }
 
@@ -53,21 +54,21 @@ export class ServerSwitch {
 
   /** The ACK waits for a standby: a server that gets none ends its dialog by itself, if the next owner does not know it. */
   commit(server: NewServer, accept: (acknowledge: () => void) => void): void {
-    const { calls, rehoming, requests } = this.#parts;
+    const { requests, writer } = this.#parts;
     const { call } = this.#start;
     const { record } = call;
-    rehoming.forgetCallee(call);
+    offersOf(call)?.notify({ type: 'calleeGone' });
     if (server.media) {
       this.#relays = [record.media, server.media];
       call.hasLostMedia = false;
     }
-    calls.update(call, () => {
-      switchServer(record, server, this.cause);
-    });
+    const edit = (changed: DialogRecord): void => {
+      switchServer(changed, server, this.cause);
+    };
+    writer.change(call, edit, 'local');
     this.#parts.serverCalls.answered(call);
     call.unknownSince = undefined;
     call.keepAlive = undefined;
-    record.version++;
     const answered = { ...record, legs: [...record.legs] } satisfies typeof record;
     this.#acknowledge = accept.bind(undefined, () => {
       requests.acknowledge(answered, 1, server.ack);
@@ -100,13 +101,13 @@ export class ServerSwitch {
   stop(): void {
     this.#state = 'over';
     for (const media of this.#relays)
-      if (media) this.#parts.mediaMoves.endLater(this.#start.call, relayOf(media));
+      if (media) leaveRelayLater(this.#parts, this.#start.call, relayOf(media));
     this.#relays = [];
   }
 
   #copy(): void {
     this.#state = 'copying';
-    this.#parts.replicator.confirm(this.#start.call, (isSafe) => {
+    this.#parts.writer.save(this.#start.call, 'confirmed', (isSafe) => {
       if (isSafe) this.#acknowledge();
       if (this.#state !== 'copying') return;
       this.#state = isSafe ? 'copied' : 'uncopied';
@@ -119,11 +120,11 @@ export class ServerSwitch {
     this.#parts.formerLegs.end(call);
     this.#state = needsReoffer(call.record) ? 'offered' : 'accepted';
     if (this.#state === 'offered')
-      this.#parts.rehoming.reoffer(call, [0], observerOf(this.#responded.bind(this)));
+      this.#parts.rehoming.reoffer(call, [0], { leg: this.#responded.bind(this) });
   }
 
   /** A caller that does not respond is left to re-homing, which waits for it or ends the call. */
-  #responded(effect: RehomeEffect & { type: 'home' | 'kept' }): void {
+  #responded(_call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void {
     if (this.#state !== 'offered' || effect.leg !== 0) return;
     if (effect.type === 'home') {
       if (effect.by === 'INVITE') this.#state = 'accepted';
@@ -136,20 +137,19 @@ export class ServerSwitch {
   }
 
   #confirm(): void {
-    confirmSwitch(this.#start.call.record);
-    this.#finish();
+    this.#finish(confirmSwitch);
     this.#start.done();
   }
 
   #refused(patientUntilMs: number): void {
     const { call, done } = this.#start;
-    const { rehoming } = this.#parts;
+
     const { former } = call.record.replacement?.switched ?? {};
     // The return to a server in a silent site is no better than having none.
     if ((!former || this.cause === 'lost') && this.#runtime.monotonicMs() < patientUntilMs) return;
     if (!former) {
       done('caller_refused', true);
-    } else if (!rehoming.isAsking(call) && !call.replication.gate) {
+    } else if (!call.slot.offers?.isAsking() && !call.replication.gate) {
       this.#return();
       done('caller_refused');
     }
@@ -157,39 +157,20 @@ export class ServerSwitch {
 
   /** The old server has missed a failover that came after the commit. */
   #return(): void {
-    const { calls, media, mesh, rehoming } = this.#parts;
+    const { media, mesh, rehoming } = this.#parts;
     const { call } = this.#start;
-    rehoming.forgetCallee(call);
-    calls.update(call, () => {
-      switchBack(call.record);
-    });
-    this.#finish();
+    offersOf(call)?.notify({ type: 'calleeGone' });
+    this.#finish(switchBack);
     media.restore(call);
     const isHome = call.record.legs[1].home.pod === mesh.pod;
-    rehoming.reoffer(
-      call,
-      isHome ? [] : [1],
-      observerOf(() => undefined),
-    );
+    rehoming.reoffer(call, isHome ? [] : [1]);
   }
 
-  #finish(): void {
+  #finish(edit: (record: DialogRecord) => void): void {
     const { call } = this.#start;
     this.#state = 'over';
-    call.record.version++;
-    this.#parts.replicator.copyFirst(call, () => {
+    this.#parts.writer.change(call, edit, 'request', () => {
       this.#parts.formerLegs.end(call);
     });
   }
-}
-
-function observerOf(responded: (effect: RehomeEffect & { type: 'home' | 'kept' }) => void): RehomeObserver {
-  return {
-    requestSent: () => undefined,
-    leg: (_call, effect) => {
-      responded(effect);
-    },
-    ended: () => undefined,
-    settled: () => undefined,
-  };
 }

@@ -1,20 +1,21 @@
 import { takeOwedAcks, type OwedAck } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { ServersLayer } from '../servers/layer.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { flowTo } from '../transport/flow.ts';
 
 /** How often an ACK is sent over UDP. The caller may repeat its 2xx to a pod that no longer has the call. */
 const ACKS = 4;
 
-/** Finishes the exchanges that lost servers have left open, so that their callers can take another offer. */
+/** Finishes the exchanges that the lost server of a call has left open, so that its caller can take another offer. */
 export class StandIn {
   readonly #runtime: Runtime;
-  readonly #parts: ServersLayer;
-  /** When the 2xx of each call was last repeated. */
-  readonly #repeatedMs = new WeakMap<Call, number>();
+  readonly #parts: RehomingLayer;
+  /** When the 2xx was last repeated. */
+  #repeatedMs = -Infinity;
 
-  constructor(runtime: Runtime, parts: ServersLayer) {
+  constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
@@ -26,7 +27,7 @@ export class StandIn {
     const times = call.record.legs[0].transport === 'UDP' ? ACKS : 1;
     for (const ack of takeOwedAcks(call.record)) this.#acknowledge(call, ack, times);
     this.#repeatAnswers(call);
-    this.#parts.rehoming.forgetCallee(call);
+    offersOf(call)?.notify({ type: 'calleeGone' });
     for (const request of [...(call.waitingRequests ?? [])]) request.interrupt();
   }
 
@@ -43,8 +44,8 @@ export class StandIn {
     const { send, transactions } = this.#parts;
     const { legs, open } = call.record;
     const nowMs = this.#runtime.monotonicMs();
-    if (nowMs - (this.#repeatedMs.get(call) ?? -Infinity) < transactions.timers.t1) return;
-    this.#repeatedMs.set(call, nowMs);
+    if (nowMs - this.#repeatedMs < transactions.timers.t1) return;
+    this.#repeatedMs = nowMs;
     for (const { answer, from, peer } of open)
       if (from === 0 && answer !== '') send({ ...flowTo(legs[0]), ...peer }, answer);
   }

@@ -1,23 +1,18 @@
-import { obstacleTo } from '../../replacement/policy.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
-import type { ServersLayer } from '../servers/layer.ts';
-import type { Candidates } from './candidates.ts';
-import { policyOf, siteOfCallee } from './policy-of.ts';
-import type { ReplacementResult, Replacements } from './replacements.ts';
+import { siteOfCallee } from './policy-of.ts';
+import type { Replacements } from './replacements.ts';
 
 /** How often the servers are looked at, in ms. */
 const ROUND_MS = 100;
 /** The calls that are still at such a server are looked at again after so many rounds. */
 const RETRY_ROUNDS = 5;
-/** How long a call stays as it is after no server has taken it, in ms. */
-const PAUSE_MS = 30_000;
 
 /** Dependencies of `StrandedCalls`. */
-export interface StrandedCallParts extends ServersLayer {
-  readonly candidates: Candidates;
+export interface StrandedCallParts extends RehomingLayer {
   readonly replacements: Replacements;
 }
 
@@ -26,14 +21,11 @@ export interface StrandedCallParts extends ServersLayer {
  * no new server stays as it is (protocol §11).
  */
 export class StrandedCalls {
-  readonly #runtime: Runtime;
   readonly #parts: StrandedCallParts;
   readonly #rounds: RepeatedTask;
-  readonly #pausedUntilMs = new WeakMap<Call, number>();
   #roundsToWait = 0;
 
   constructor(runtime: Runtime, parts: StrandedCallParts) {
-    this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
     if (!parts.sites.exist) return;
@@ -58,20 +50,11 @@ export class StrandedCalls {
   }
 
   #consider(call: Call): void {
-    const { candidates, otherSites, replacements, sites } = this.#parts;
+    const { otherSites, replacements, sites } = this.#parts;
     const [caller] = call.record.legs;
     if (!otherSites.isGone(siteOfCallee(call))) return;
     if (otherSites.isSilent(caller.site) && !sites.reaches(caller.site, caller.peer.address)) return;
-    if ((this.#pausedUntilMs.get(call) ?? 0) > this.#runtime.monotonicMs()) return;
-    if (!replacements.mayBegin(call, true) || obstacleTo(call.record, policyOf(call), 'lost')) return;
-    if (candidates.of(call, 'lost', undefined).length === 0) return;
-    replacements.begin(call, { cause: 'lost', isStranded: true, settled: this.#settled.bind(this, call) });
-  }
-
-  /** A caller that has refused one server would refuse the next. */
-  #settled(call: Call, result: ReplacementResult): void {
-    if (result === 'no_server') this.#pausedUntilMs.set(call, this.#runtime.monotonicMs() + PAUSE_MS);
-    if (result === 'caller_refused') this.#pausedUntilMs.set(call, Infinity);
+    replacements.attempt(call, { cause: 'lost', isStranded: true });
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE } from '../base/sites.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
 
 /** How long a server still drains after the last question about it, in ms: until its process has ended, or its hook has asked again. */
@@ -10,11 +10,11 @@ const DRAIN_HOLD_MS = 10_000;
 /** Answers whether this pod has calls at the servers that drain requests wait for, or could still send them some. */
 export class DrainQuestions {
   readonly #runtime: Runtime;
-  readonly #parts: RehomingLayer;
+  readonly #parts: CallsLayer;
   /** Until when each server drains on request, in ms of the monotonic clock. */
   readonly #untilMs = new Map<Server, number>();
 
-  constructor(runtime: Runtime, parts: RehomingLayer) {
+  constructor(runtime: Runtime, parts: CallsLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
   }

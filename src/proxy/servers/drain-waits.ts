@@ -1,7 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import { DrainLog } from './drain-log.ts';
 import type { DrainQuestions } from './drain-questions.ts';
 
@@ -38,7 +38,7 @@ interface Question {
 }
 
 /** Dependencies of `DrainWaits`. */
-export interface DrainWaitParts extends RehomingLayer {
+export interface DrainWaitParts extends CallsLayer {
   readonly questions: DrainQuestions;
 }
 

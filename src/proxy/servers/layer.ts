@@ -1,38 +1,16 @@
-import type { RehomingLayer } from '../rehoming/layer.ts';
-import { BalanceTurns } from './balance-turns.ts';
-import { CallKeys } from './call-keys.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import { DrainQuestions } from './drain-questions.ts';
 import { DrainWaits } from './drain-waits.ts';
-import { KeyNews } from './key-news.ts';
-import { LostCalls } from './lost-calls.ts';
 import { RestartChecks } from './restart-checks.ts';
 import { sampleServers } from './server-metrics.ts';
-import { ServerNews } from './server-news.ts';
 
-/** The servers behind the pods: their calls on all pods, their drains, and what happens when one is lost. */
-export interface ServersLayer extends RehomingLayer {
+/** The drains and restarts of the servers behind the pods. */
+export interface ServersLayer extends CallsLayer {
   readonly drainWaits: DrainWaits;
-  readonly lostCalls: LostCalls;
-  readonly turns: BalanceTurns;
 }
 
-export function newServersLayer(below: RehomingLayer): ServersLayer {
-  const { inbox, keyPlaces, peers, runtime, serverCalls, servers } = below;
-  const news = new ServerNews(runtime, below);
-  inbox.on('servers', (from, message) => {
-    news.learn(from, message);
-  });
-  const callKeys = new CallKeys(keyPlaces);
-  serverCalls.onChange((_server, call) => {
-    callKeys.update(call);
-  });
-  const keyNews = new KeyNews(runtime, below);
-  inbox.on('keyPlaces', (from, { keys, places }) => {
-    keyNews.learn(from, keys, places);
-  });
-  const turns = new BalanceTurns(runtime, { ...below, keyNews, news });
-  inbox.on('turnQuestion', turns.asked.bind(turns));
-  inbox.on('turnAnswer', turns.answered.bind(turns));
+export function newServersLayer(below: CallsLayer): ServersLayer {
+  const { inbox, peers, runtime, servers } = below;
   const questions = new DrainQuestions(runtime, below);
   const drainWaits = new DrainWaits(runtime, { ...below, questions });
   inbox.on('drainQuestion', (from, { question, selectors }) => {
@@ -44,7 +22,6 @@ export function newServersLayer(below: RehomingLayer): ServersLayer {
   runtime.metrics.onScrape(() => {
     sampleServers(runtime.metrics, servers);
   });
-  const lostCalls = new LostCalls(runtime, below);
-  new RestartChecks(runtime, { ...below, lostCalls });
-  return { ...below, drainWaits, lostCalls, turns };
+  new RestartChecks(runtime, below);
+  return { ...below, drainWaits };
 }

@@ -3,11 +3,10 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { DEFAULT_PROBE } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { Turn } from '../calls/pacer.ts';
 import type { Server } from '../routes/server.ts';
 import { CheckMethod } from './check-method.ts';
-import type { LostCalls } from './lost-calls.ts';
-import { PacedCalls, type Turn } from './paced-calls.ts';
 
 const ROUND_MS = 500;
 
@@ -15,12 +14,9 @@ const ROUND_MS = 500;
 interface Checks {
   /** When the next one is due, in ms of the monotonic clock. */
   dueMs: number;
+  /** How often all its calls were asked for. */
+  rounds: number;
   readonly method: CheckMethod;
-}
-
-/** Dependencies of `RestartChecks`. */
-export interface RestartCheckParts extends RehomingLayer {
-  readonly lostCalls: LostCalls;
 }
 
 /**
@@ -29,20 +25,16 @@ export interface RestartCheckParts extends RehomingLayer {
  */
 export class RestartChecks {
   readonly #runtime: Runtime;
-  readonly #parts: RestartCheckParts;
+  readonly #parts: CallsLayer;
   readonly #checks = new WeakMap<Server, Checks>();
   readonly #rounds: RepeatedTask;
-  readonly #queue: PacedCalls;
-  /** The calls that wait for their turn, with the server to ask. */
-  readonly #doubted = new WeakMap<Call, Server>();
   /** The legs that are being asked, or that their server has forgotten. */
   readonly #asked = new WeakSet<Leg>();
 
-  constructor(runtime: Runtime, parts: RestartCheckParts) {
+  constructor(runtime: Runtime, parts: CallsLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
-    this.#queue = new PacedCalls(runtime, parts.rehoming, this.#take.bind(this));
     parts.serverCalls.onChange(({ isWatched }) => {
       if (isWatched) this.#rounds.wake();
     });
@@ -68,6 +60,7 @@ export class RestartChecks {
   #checksOf(server: Server): Checks {
     const checks = this.#checks.get(server) ?? {
       dueMs: 0,
+      rounds: 0,
       method: new CheckMethod(this.#runtime, this.#parts.requests, server),
     };
     this.#checks.set(server, checks);
@@ -76,31 +69,32 @@ export class RestartChecks {
 
   /** Until the method is proven, the newest call is asked: the older ones may be from before a restart. */
   #askOne(server: Server): boolean {
-    const askOthers = (): void => {
-      for (const call of this.#parts.serverCalls.at(server)) {
-        this.#doubted.set(call, server);
-        this.#queue.add(call);
-      }
-    };
+    const askOthers = this.#askAll.bind(this, server);
     const calls = this.#parts.serverCalls.at(server);
     for (const call of this.#checksOf(server).method.isProven() ? calls : [...calls].reverse())
       if (this.#ask(call, server, askOthers) === 'sent') return true;
     return false;
   }
 
-  #take(call: Call): Turn {
-    const server = this.#doubted.get(call);
-    return server ? this.#ask(call, server) : 'needless';
+  /** A later round takes the place of one whose calls still wait for their turn. */
+  #askAll(server: Server): void {
+    const { pacer, serverCalls } = this.#parts;
+    const checks = this.#checksOf(server);
+    const round = ++checks.rounds;
+    for (const call of serverCalls.at(server)) {
+      const run = (): Turn => (round === checks.rounds ? this.#ask(call, server) : 'needless');
+      pacer.add({ priority: 'check', peers: [server], run });
+    }
   }
 
   /** A leg that is being re-homed gets other requests. */
   #ask(call: Call, server: Server, forgotten?: () => void): Turn {
-    const { mesh, rehoming, replicator, requests } = this.#parts;
+    const { mesh, writer, requests } = this.#parts;
     const leg = call.servers[1] === server ? 1 : 0;
     if (call.phase.name !== 'up' || call.servers[leg] !== server) return 'needless';
     const asked = call.record.legs[leg];
-    if (this.#asked.has(asked) || rehoming.isRehoming(call, leg)) return 'needless';
-    if (!mesh.mayAct(call.record.shard) || !replicator.prepareCSeq(call, leg)) return 'later';
+    if (this.#asked.has(asked) || call.slot.offers?.isDue(leg)) return 'needless';
+    if (!mesh.mayAct(call.record.shard) || !writer.prepareCSeq(call, leg)) return 'later';
     this.#asked.add(asked);
     const checks = this.#checksOf(server);
     const { name } = checks.method;

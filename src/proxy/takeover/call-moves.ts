@@ -1,11 +1,12 @@
 import { changeShard } from '../../dialog/epoch-cseq.ts';
 import { bindingOf } from '../../dialog/site-binding.ts';
 import type { Call } from '../calls/call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import type { Operation } from '../calls/operation-slot.ts';
+import type { Features } from './features.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** Dependencies of `CallMoves`. */
-export interface CallMoveParts extends InboundLayer {
+export interface CallMoveParts extends Features {
   readonly moved: MovedCalls;
 }
 
@@ -25,9 +26,10 @@ export class CallMoves {
    * pod that has just started has none.
    */
   mayMove(call: Call, pod: string): boolean {
-    const { mediaMoves, mesh } = this.#parts;
+    const { mesh } = this.#parts;
     const { shard } = call.record;
-    const isReady = mediaMoves.mayMove(call) && mesh.isUp(pod) && mesh.inSyncStandbys(shard) > 0;
+    const isReady =
+      call.isFreeFor('podMove') && mesh.mayAct(shard) && mesh.isUp(pod) && mesh.inSyncStandbys(shard) > 0;
     return isReady && this.#shardsAt(pod, shard).length > 0;
   }
 
@@ -52,7 +54,7 @@ export class CallMoves {
 
   /** Moves a call that may move. */
   move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
-    const { mesh, moved, replicator } = this.#parts;
+    const { mesh, moved, writer } = this.#parts;
     const { record } = call;
     const { id, shard, version } = record;
     const to = this.#shardFor(call, pod);
@@ -61,28 +63,27 @@ export class CallMoves {
       return;
     }
     const next = changeShard(record, to, mesh.ownerOf(to)?.epoch ?? 0);
+    const operation: Operation = { kind: 'podMove' };
+    call.slot.begin('podMove', operation);
     moved.offer(shard, next);
     const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
-    replicator.hold(call, sequence, (isAcknowledged) => {
+    writer.hold(call, sequence, (isAcknowledged) => {
       const isOffered = moved.withdraw(shard, id);
-      const isUnchanged = call.phase.name === 'up' && call.record === record && record.version === version;
+      const isUnchanged = call.slot.end(operation) && call.isFreeFor('podMove') && record.version === version;
       if (isAcknowledged && isOffered && isUnchanged && this.#mayLeave(call, pod, to)) {
         moved.leave(shard, next, next.version);
         settled('moved', '');
         return;
       }
-      if (isOffered && call.phase.name !== 'ended') {
-        record.version = Math.max(record.version, next.version) + 1;
-        replicator.replicate(call, true);
-      }
+      if (isOffered && call.phase.name !== 'ended') writer.supersede(call, next.version);
       settled('interrupted', '');
     });
   }
 
   /** Only the owner of its shard decides where a call goes, and only under the lease. */
   #mayLeave(call: Call, pod: string, to: string): boolean {
-    const { mesh, rehoming } = this.#parts;
-    return mesh.mayAct(call.record.shard) && !rehoming.isAsking(call) && mesh.ownerOf(to)?.pod === pod;
+    const { mesh } = this.#parts;
+    return mesh.mayAct(call.record.shard) && mesh.ownerOf(to)?.pod === pod;
   }
 
   /** None of its former shards gets a call back: they have copies that say that the call has left. */

@@ -1,14 +1,14 @@
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { CarriedCalls } from './carried-calls.ts';
+import type { Features } from './features.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** Dependencies of `CallRecords`. */
-export interface CallRecordParts extends InboundLayer {
+export interface CallRecordParts extends Features {
   readonly callRelease: CallRelease;
   readonly callTakeover: CallTakeover;
   readonly carried: CarriedCalls;

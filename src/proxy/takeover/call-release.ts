@@ -1,14 +1,14 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import type { Features } from './features.ts';
 import type { MovedCalls } from './moved-calls.ts';
 
 /** How often this pod checks whether it has kept the calls of a lost shard long enough, in ms. */
 const EXPIRY_MS = 100;
 
 /** Dependencies of `CallRelease`. */
-export interface CallReleaseParts extends InboundLayer {
+export interface CallReleaseParts extends Features {
   readonly moved: MovedCalls;
 }
 
@@ -32,26 +32,26 @@ export class CallRelease {
 
   /** Another pod owns the shard with these calls. */
   release(shard: string, calls: readonly Call[]): void {
-    const { formerCalls, moved, rehoming, replicator } = this.#parts;
-    for (const call of calls) rehoming.stop(call);
+    const { formerCalls, moved, writer } = this.#parts;
+
     formerCalls.add(shard, calls, this.#runtime.monotonicMs());
     moved.ownerChanged(shard);
     this.#expiry.wake();
-    replicator.releaseAll(shard);
+    writer.releaseAll(shard);
   }
 
   /** A new owner is known. If it is another pod, it gets the calls that this one finishes. */
   ownerChanged(shard: string): void {
-    const { formerCalls, mesh, moved, replicator } = this.#parts;
+    const { formerCalls, mesh, moved, writer } = this.#parts;
     moved.ownerChanged(shard);
-    if (!mesh.owns(shard)) for (const call of formerCalls.finishing(shard)) replicator.replicate(call, true);
+    if (!mesh.owns(shard)) for (const call of formerCalls.finishing(shard)) writer.save(call, 'now');
   }
 
   /** Forgets the calls whose time is over; returns whether others are left. */
   #expire(): boolean {
-    const { calls, formerCalls, moved } = this.#parts;
+    const { closer, formerCalls, moved } = this.#parts;
     for (const call of formerCalls.takeExpired(this.#runtime.monotonicMs()))
-      if (!moved.has(call.record.id)) calls.remove(call);
+      if (!moved.has(call.record.id)) closer.release(call);
     return !formerCalls.isEmpty;
   }
 }

@@ -10,7 +10,8 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { FORMER_OWNER_MS } from '../calls/former-calls.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import type { Features } from './features.ts';
 import type { MovedCalls } from './moved-calls.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 
@@ -18,7 +19,7 @@ import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 const EXPIRY_MS = 100;
 
 /** Dependencies of `CallTakeover`. */
-export interface CallTakeoverParts extends InboundLayer {
+export interface CallTakeoverParts extends Features {
   readonly moved: MovedCalls;
   readonly owned: OwnedShards;
 }
@@ -31,8 +32,6 @@ export class CallTakeover {
   readonly #awaited = new Set<Call>();
   /** Calls that came back while this pod was still finishing an exchange in them, and until when the exchange delays their re-homing. */
   readonly #unfinished = new Map<Call, number>();
-  /** The copy from which each call was taken over last. Only with sites. */
-  readonly #taken = new WeakMap<Call, Pick<DialogRecord, 'epoch' | 'version'>>();
   readonly #expiry: RepeatedTask;
 
   constructor(runtime: Runtime, parts: CallTakeoverParts) {
@@ -46,7 +45,7 @@ export class CallTakeover {
 
   /** Takes the copy of a call. Returns undefined if it is unreadable, or not that of an answered call. */
   takeOver(shard: string, copy: MeshCopy): Call | undefined {
-    const { calls, moved, rehoming } = this.#parts;
+    const { calls, moved } = this.#parts;
     const owned = this.#parts.owned.get(shard);
     const record = decodeRecord(copy.bytes);
     if (!record) this.#reportBroken(shard, publicPartOf(copy.key));
@@ -54,13 +53,13 @@ export class CallTakeover {
     const elsewhere = moved.follow(shard, { record, version: copy.version });
     if (elsewhere) return elsewhere;
     const known = calls.get(record.id);
-    if (known && !copy.doubtful && rehoming.hasSent(known)) {
+    if (known && !copy.doubtful && offersOf(known)?.hasSent) {
       this.#keep(known, record);
       return known;
     }
-    if (known) rehoming.stop(known);
+
     const call = this.#callWith(record, known);
-    if (this.#parts.sites.exist) this.#taken.set(call, { epoch: record.epoch, version: record.version });
+    call.takenFrom = { epoch: record.epoch, version: record.version };
     if (!owned) return call;
     owned.progress.add();
     this.#enter(call, owned, { doubtful: copy.doubtful, formerOwner: owned.formerOwner });
@@ -106,23 +105,17 @@ export class CallTakeover {
     const call = this.#callWith(record, known);
     if (!known) owned.progress.add();
     this.#enter(call, owned, { doubtful: false, formerOwner });
-    this.#parts.replicator.replicate(call, true);
-  }
-
-  /** Whether this is the record from which this pod has taken a call over, so that it says nothing new. */
-  hasTakenOver(call: Call, { epoch, version }: DialogRecord): boolean {
-    const taken = this.#taken.get(call);
-    return taken?.epoch === epoch && taken.version === version;
+    this.#parts.writer.save(call, 'now');
   }
 
   /** Goes on with a call that a cut-off pod has changed. `merged` has what both pods know, and `carried` what that one has reported. */
   renew(call: Call, merged: DialogRecord, { epoch, version }: DialogRecord): void {
-    const { addresses, owned, rehoming, replicator } = this.#parts;
-    rehoming.stop(call);
+    const { addresses, owned, writer } = this.#parts;
+
     this.#callWith(merged, call);
-    this.#taken.set(call, { epoch, version });
+    call.takenFrom = { epoch, version };
     addresses.redirect(merged);
-    replicator.replicate(call, false);
+    writer.save(call);
     owned.get(merged.shard)?.progress.add();
     this.#rehome(call, false);
   }
@@ -134,14 +127,14 @@ export class CallTakeover {
 
   /** Forgets a call that ended elsewhere. The pod that saw the end makes the CDR. */
   ended(shard: string, id: string): void {
-    const { calls, lateByes, moved, rehoming } = this.#parts;
+    const { calls, closer, lateByes, moved } = this.#parts;
     moved.ended(shard, id);
     const call = calls.inShard(shard, id);
     if (!call) return;
     this.#awaited.delete(call);
-    rehoming.stop(call);
+
     this.#parts.formerLegs.endedElsewhere(call);
-    calls.end(call);
+    closer.forget(call);
     lateByes.missed(id);
   }
 
@@ -170,7 +163,7 @@ export class CallTakeover {
       this.#leaveUnfinished(call);
       progress.add();
     } else {
-      this.#parts.calls.end(call);
+      this.#parts.closer.forget(call);
     }
   }
 
@@ -187,27 +180,22 @@ export class CallTakeover {
 
   /** Late state of a former owner takes back nothing that this pod has sent: it can only tell who has hung up (protocol §4). */
   #keep(call: Call, late: DialogRecord): void {
-    call.record.hangUp ??= late.hangUp;
-    call.record.version++;
-    this.#parts.replicator.replicate(call, false);
+    this.#parts.writer.change(call, (record) => (record.hangUp ??= late.hangUp));
   }
 
   /** What is open in a known call continues with its newest record. */
   #callWith(record: DialogRecord, known: Call | undefined): Call {
     if (known === undefined) return this.#parts.calls.add(record, { name: 'up' });
-    this.#runtime.clock.adopt(record);
-    this.#parts.calls.update(known, () => {
-      known.record = record;
-    });
+    this.#parts.writer.adopt(known, record);
     return known;
   }
 
   /** Starts to act for a call: now, or when its former owner has finished. */
   #enter(call: Call, owned: OwnedShard, how: { doubtful: boolean; formerOwner: string | undefined }): void {
     const { record } = call;
-    const { addresses, mesh, replicator } = this.#parts;
+    const { addresses, mesh, writer } = this.#parts;
     if (call.phase.name === 'relayed') call.enter({ name: 'up' });
-    replicator.reset(call);
+    writer.reset(call);
     noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
     this.#runtime.decisions.aboutCall(record, 'takeover', takeoverText(record, owned));
     takeOverRecord(record, this.#epochOf(record), owned.inSync && !this.#wasLeftAlone(record, owned));
@@ -243,7 +231,9 @@ export class CallTakeover {
     const { deadOwner, homeSince, inSync, progress } = owned;
     const { mediaMoves, mesh, rehoming, routes } = this.#parts;
     const owner = { pod: mesh.pod, epoch: this.#epochOf(record), homeSince, inSync, doubtful };
-    const target = rehoming.renewsMedia ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
+    const target =
+      rehoming.policy.body === 'Inbound' ? (record.media?.target ?? routes.mediaOf(record.route)) : '';
+    call.slot.makeWay('rehome');
     const awaitsRelay = mediaMoves.mayNeedRelay(call, target, deadOwner !== undefined);
     if (!rehoming.begin(call, { ...owner, awaitsRelay }, progress)) progress.settled(call, 'rehomed');
     this.#parts.replacements.resume(call, doubtful);

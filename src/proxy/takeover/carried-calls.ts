@@ -4,8 +4,8 @@ import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import type { CarriedReports } from './carried-reports.ts';
+import type { Features } from './features.ts';
 
 const STEP_MS = 20;
 /** 5,000 a second. */
@@ -23,7 +23,7 @@ interface Report {
 }
 
 /** Dependencies of `CarriedCalls`. */
-export interface CarriedCallParts extends InboundLayer {
+export interface CarriedCallParts extends Features {
   /** Takes a report for a shard that has come back to this pod. */
   readonly take: CarriedReports['take'];
 }
@@ -47,12 +47,12 @@ export class CarriedCalls {
 
   /** This pod has lost a shard with these calls without handing it over. */
   lost(shard: string, calls: readonly Call[]): void {
-    const { mesh, outages, rehoming, sites } = this.#parts;
+    const { holds, mesh, outages, sites } = this.#parts;
     if (!outages.exist && sites.isLocal(mesh.ownerOf(shard)?.pod ?? '')) return;
     const nowMs = this.#runtime.monotonicMs();
     for (const call of calls) {
       const { phase, record } = call;
-      if ((phase.name !== 'up' && phase.name !== 'ending') || rehoming.holds.has(call)) continue;
+      if ((phase.name !== 'up' && phase.name !== 'ending') || holds.has(call)) continue;
       // The owner sends it.
       call.owesBye = false;
       const mayHaveEnded = this.#mayHaveEnded(record);

@@ -1,15 +1,15 @@
 import { hasOwnExchange, mergeCarried } from '../../dialog/carried-record.ts';
-import { otherLeg, type DialogRecord, type HangUp } from '../../dialog/record.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE } from '../base/sites.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallTakeover } from './call-takeover.ts';
+import type { Features } from './features.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
 /** Dependencies of `CarriedReports`. */
-export interface CarriedReportParts extends InboundLayer {
+export interface CarriedReportParts extends Features {
   readonly callTakeover: CallTakeover;
   readonly owners: OwnerChanges;
 }
@@ -38,9 +38,7 @@ export class CarriedReports {
   }
 
   #mustWait(call: Call, carried: DialogRecord): boolean {
-    const { isReplacing, phase, record } = call;
-    if (phase.name !== 'up') return phase.name === 'ending' || phase.name === 'awaited';
-    return isReplacing || this.#parts.rehoming.isAsking(call) || hasOwnExchange(record, carried);
+    return !call.isFreeFor('merge') || (call.phase.name === 'up' && hasOwnExchange(call.record, carried));
   }
 
   #add(carried: DialogRecord, bytes: Uint8Array): void {
@@ -48,33 +46,22 @@ export class CarriedReports {
     const { epoch, hangUp, id, shard, version } = carried;
     owners.received({ shard, id, epoch, version, bytes });
     const call = calls.get(id);
-    if (call && hangUp) this.#finishHangUp(call, hangUp);
+    if (call && hangUp) this.#parts.closer.finishHangUp(call, hangUp);
   }
 
   #merge(call: Call, carried: DialogRecord): void {
     const { callTakeover } = this.#parts;
-    const { record } = call;
+    const { record, takenFrom } = call;
     const { hangUp } = carried;
     const isReplaced = record.legs[1].callId !== carried.legs[1].callId;
     if (hangUp && !(isReplaced && hangUp.by === 1)) {
       this.#runtime.clock.adopt(carried);
-      this.#finishHangUp(call, hangUp);
-    } else if (!callTakeover.hasTakenOver(call, carried)) {
+      this.#parts.closer.finishHangUp(call, hangUp);
+    } else if (takenFrom?.epoch !== carried.epoch || takenFrom.version !== carried.version) {
       this.#runtime.clock.adopt(carried);
       this.#runtime.clock.adopt(record);
       callTakeover.renew(call, mergeCarried(record, carried), carried);
     }
-  }
-
-  /** The cut-off pod could not pass on a BYE. */
-  #finishHangUp(call: Call, hangUp: HangUp): void {
-    const { closer, rehoming, requests } = this.#parts;
-    call.record.hangUp = hangUp;
-    rehoming.stop(call);
-    requests.hangUp(call.record, otherLeg(hangUp.by), {
-      reasons: hangUp.reason === '' ? [] : [hangUp.reason],
-    });
-    closer.close(call, 'bye');
   }
 
   /** The call has ended here, and no BYE could reach an endpoint in the other site. */

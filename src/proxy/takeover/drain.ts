@@ -2,8 +2,8 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { CORDON_GRACE_MS } from '../cluster/placement.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
-import type { FinalByes } from './final-byes.ts';
+import type { Features } from './features.ts';
+import { FinalByes } from './final-byes.ts';
 import type { Handovers, PlannedMove } from './handovers.ts';
 import { RehomingWatch } from './rehoming-watch.ts';
 
@@ -31,8 +31,7 @@ export const SHUTDOWN = { cause: 'PodDeleted', reason: 'the pod is shutting down
 export type SiteRemainder = () => Pick<SiteDrainStatus, 'callsThroughPods' | 'shards'> | undefined;
 
 /** Dependencies of `Drain`. */
-export interface DrainParts extends InboundLayer {
-  readonly finalByes: FinalByes;
+export interface DrainParts extends Features {
   readonly handovers: Handovers;
 }
 
@@ -230,19 +229,21 @@ export class Drain {
 
   /** Sends BYE to both sides of every call of this pod, unless other pods may have taken them over. */
   async #endCalls(): Promise<void> {
-    const { calls, finalByes, handovers, placement } = this.#parts;
+    const { calls, handovers, placement } = this.#parts;
     const { log, metrics } = this.#runtime;
     placement.isClosed = true;
     handovers.plan([]);
     this.#stopRinging();
     if (this.#leavesCallsUp()) return;
+    const finalByes = new FinalByes(this.#parts);
     for (const call of calls.values()) if (this.#isCallHere(call.record)) finalByes.add(call);
     log.warn('no successor; terminating calls', { code: 'CALLS_ENDED', calls: finalByes.left });
     await this.#until(Infinity, () => {
       if (this.#mayLiveElsewhere()) return true;
-      finalByes.step();
+
       return finalByes.left === 0 || this.#runtime.monotonicMs() - finalByes.progressMs > STUCK_MS;
     });
+    finalByes.isStopped = true;
     if (finalByes.left === 0 || this.#leavesCallsUp()) return;
     metrics.callsLost.inc({ reason: 'shutdown' }, finalByes.left);
     log.error('some calls could not be terminated', { code: 'CALLS_LEFT', calls: finalByes.left });

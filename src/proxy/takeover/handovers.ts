@@ -1,8 +1,6 @@
-import { isBusy } from '../../dialog/open-request.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Call } from '../calls/call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import type { Features } from './features.ts';
 
 /** How long open exchanges may delay a handover, in ms. */
 const BUSY_LIMIT_MS = 4_000;
@@ -34,7 +32,7 @@ export interface RefusedMove {
 }
 
 /** Dependencies of `Handovers`. */
-export interface HandoversParts extends InboundLayer {
+export interface HandoversParts extends Features {
   /** Called when a handover is refused, or no longer refused. */
   readonly changed: () => void;
 }
@@ -186,13 +184,8 @@ export class Handovers {
   /** Shards with a call in the middle of an exchange. */
   #busyShards(): Set<string> {
     const busy = new Set<string>();
-    for (const call of this.#parts.calls.values()) if (this.#isInExchange(call)) busy.add(call.record.shard);
+    for (const call of this.#parts.calls.values())
+      if (!call.isFreeFor('handover')) busy.add(call.record.shard);
     return busy;
-  }
-
-  /** Whether an offer waits for its answer, a 2xx for its ACK, or a BYE or a request of the pod's own for its response. */
-  #isInExchange(call: Call): boolean {
-    if (call.phase.name === 'ringing') return false;
-    return call.phase.name === 'ending' || isBusy(call.record) || this.#parts.rehoming.isAsking(call);
   }
 }

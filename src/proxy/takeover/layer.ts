@@ -1,5 +1,4 @@
 import { forwardedFlow } from '../cluster/peers.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import { CallMoves } from './call-moves.ts';
 import { CallRecords } from './call-records.ts';
 import { CallRelease } from './call-release.ts';
@@ -7,7 +6,7 @@ import { CallTakeover } from './call-takeover.ts';
 import { CarriedCalls } from './carried-calls.ts';
 import { CarriedReports } from './carried-reports.ts';
 import { Drain, type NewDrain } from './drain.ts';
-import { FinalByes } from './final-byes.ts';
+import type { Features } from './features.ts';
 import { Handovers } from './handovers.ts';
 import { MeshEvents } from './mesh-events.ts';
 import { MoveNotices } from './move-notices.ts';
@@ -21,7 +20,7 @@ import { RingingTakeover } from './ringing-takeover.ts';
 import { TakeoverHistory } from './takeover-progress.ts';
 
 /** Shards and single calls that come to this pod or leave it: failovers, handovers, moves and the drain. */
-export interface TakeoverLayer extends InboundLayer {
+export interface TakeoverLayer extends Features {
   readonly callMoves: CallMoves;
   readonly meshEvents: MeshEvents;
   readonly handovers: Handovers;
@@ -32,7 +31,7 @@ export interface TakeoverLayer extends InboundLayer {
   readonly requestedMoves: RequestedMoves;
 }
 
-export function newTakeoverLayer(below: InboundLayer): TakeoverLayer {
+export function newTakeoverLayer(below: Features): TakeoverLayer {
   const { runtime, touchReport } = below;
   const moved = new MovedCalls(runtime, below);
   const history = new TakeoverHistory(touchReport);
@@ -47,15 +46,14 @@ export function newTakeoverLayer(below: InboundLayer): TakeoverLayer {
   const layer: TakeoverLayer = {
     ...parts,
     meshEvents: new MeshEvents(runtime, parts),
-    newDrain: (...plan) =>
-      new Drain(runtime, { ...parts, finalByes: new FinalByes(runtime, below) }, ...plan),
+    newDrain: (...plan) => new Drain(runtime, parts, ...plan),
     requestedMoves: new RequestedMoves(runtime, parts),
   };
   handlePodMessages(layer);
   return layer;
 }
 
-function buildOwnerChanges(below: InboundLayer, moved: MovedCalls, history: TakeoverHistory): OwnerChanges {
+function buildOwnerChanges(below: Features, moved: MovedCalls, history: TakeoverHistory): OwnerChanges {
   const { inbox, peers, runtime } = below;
   const owned: OwnedShards = new Map();
   const callRelease = new CallRelease(runtime, { ...below, moved });

@@ -1,11 +1,11 @@
 import type { ProgramEffect } from '../../mesh/node/mesh-node.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import type { Features } from './features.ts';
 import type { Handovers } from './handovers.ts';
 import type { OwnerChanges } from './owner-changes.ts';
 
 /** Dependencies of `MeshEvents`. */
-export interface MeshEventParts extends InboundLayer {
+export interface MeshEventParts extends Features {
   readonly handovers: Handovers;
   readonly owners: OwnerChanges;
 }
@@ -45,7 +45,7 @@ export class MeshEvents {
   }
 
   #act(effect: ProgramEffect): void {
-    const { addresses, dispatcher, handovers, inbox, owners, replicator, targetRegistrations } = this.#parts;
+    const { addresses, dispatcher, handovers, inbox, owners, writer, targetRegistrations } = this.#parts;
     switch (effect.kind) {
       case 'takenOver':
         if (effect.reason !== 'renew') this.#parts.stalled.tookOver(effect.shard, effect.previous);
@@ -73,13 +73,13 @@ export class MeshEvents {
         owners.merged(effect);
         return;
       case 'acknowledged':
-        replicator.acknowledged(effect.shard, effect.sequence);
+        writer.acknowledged(effect.shard, effect.sequence);
         return;
       case 'remoteCopies':
-        replicator.remoteCopiesChanged(effect);
+        writer.remoteCopiesChanged(effect);
         return;
       case 'standbys':
-        if (effect.inSync === 0) replicator.releaseAll(effect.shard);
+        if (effect.inSync === 0) writer.releaseAll(effect.shard);
         // A standby that takes over has to recognise the addresses of this pod.
         else addresses.announce();
         return;

@@ -4,7 +4,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import type { Features } from './features.ts';
 
 /** How often the owners of two shards compare what they know of a call that has moved between them, in ms: an end may have got lost. */
 const REMIND_MS = 60_000;
@@ -29,7 +29,7 @@ export interface Departure {
  */
 export class MovedCalls {
   readonly #runtime: Runtime;
-  readonly #parts: InboundLayer;
+  readonly #parts: Features;
   /** By former shard and id. */
   readonly #departures = new Map<string, Map<string, Departure>>();
   /** Calls of this pod that were in other shards before, by id. */
@@ -39,7 +39,7 @@ export class MovedCalls {
   readonly #announcing: RepeatedTask;
   readonly #rounds: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: InboundLayer) {
+  constructor(runtime: Runtime, parts: Features) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#remind());
@@ -80,16 +80,12 @@ export class MovedCalls {
 
   /** The call has left a shard of this pod, whose copy had this version. */
   leave(shard: string, record: DialogRecord, version: number): Call {
-    const { calls, mesh, rehoming } = this.#parts;
+    const { calls, formerCalls, mesh, writer } = this.#parts;
     const known = calls.get(record.id);
     const versions = [version, record.version, known?.record.version ?? 0];
     if (known && isBehind(known.record, record)) {
-      rehoming.stop(known);
-      known.left?.();
-      known.left = undefined;
-      this.#runtime.clock.adopt(record);
-      known.record = record;
-      known.enter({ name: 'relayed' });
+      writer.adopt(known, record);
+      formerCalls.addMoved(known);
     }
     const call = known ?? calls.add(record, { name: 'relayed' });
     this.#add(shard, { record, hasLeft: true, toldMs: this.#runtime.monotonicMs() });
@@ -151,9 +147,9 @@ export class MovedCalls {
   /** The copy in a former shard has ended. */
   ended(shard: string, id: string): void {
     if (!this.#remove(shard, id)) return;
-    const { calls } = this.#parts;
+    const { calls, closer } = this.#parts;
     const call = calls.get(id);
-    if (call?.phase.name === 'relayed' && !this.has(id)) calls.end(call);
+    if (call?.phase.name === 'relayed' && !this.has(id)) closer.forget(call);
   }
 
   /** Whether this pod acts for the call. */

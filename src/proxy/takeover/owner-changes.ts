@@ -3,16 +3,16 @@ import { TimeSlices } from '../../runtime/time-slices.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { AnsweredCdr } from '../calls/cdr/cdr-writer.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
+import type { Features } from './features.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
 import type { RestoredRinging } from './restored-ringing.ts';
 import { TakeoverProgress, type TakeoverHistory } from './takeover-progress.ts';
 import { UnmergedRecords } from './unmerged-records.ts';
 
 /** Dependencies of `OwnerChanges`. */
-export interface OwnerChangeParts extends InboundLayer {
+export interface OwnerChangeParts extends Features {
   readonly callRelease: CallRelease;
   readonly callTakeover: CallTakeover;
   readonly history: TakeoverHistory;

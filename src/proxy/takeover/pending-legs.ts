@@ -1,12 +1,13 @@
 import type { LegIndex } from '../../dialog/record.ts';
 import type { Call } from '../calls/call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import type { Features } from './features.ts';
 
 /** The legs that this pod has yet to re-home. Until it has, their endpoints send to a former owner, which has to relay. */
 export class PendingLegs {
-  readonly #parts: InboundLayer;
+  readonly #parts: Features;
 
-  constructor(parts: InboundLayer) {
+  constructor(parts: Features) {
     this.#parts = parts;
   }
 
@@ -28,6 +29,6 @@ export class PendingLegs {
     )
       return true;
     if (home.pod !== pod) return false;
-    return call.phase.name === 'awaited' || this.#parts.rehoming.isPending(call, leg);
+    return call.phase.name === 'awaited' || offersOf(call)?.isPending(leg) === true;
   }
 }

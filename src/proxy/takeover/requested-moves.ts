@@ -12,11 +12,11 @@ import { isPodName, podNameOf } from '../../schema/base/member-id.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { matches, readDialogFilter, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import type { CallMoves, MoveResult } from './call-moves.ts';
+import type { Features } from './features.ts';
 
 /** Dependencies of `RequestedMoves`. */
-export interface RequestedMoveParts extends InboundLayer {
+export interface RequestedMoveParts extends Features {
   readonly callMoves: CallMoves;
 }
 

@@ -1,9 +1,10 @@
 import type { TakenOver } from '../../mesh/protocol/index.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { peersOf, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import { flowTo } from '../transport/flow.ts';
+import type { Features } from './features.ts';
 
 /**
  * Ends the calls that rang when all pods died (protocol §6). The disk may have missed their answer, so the callee is not called again.
@@ -11,28 +12,25 @@ import { flowTo } from '../transport/flow.ts';
  */
 export class RestoredRinging {
   readonly #runtime: Runtime;
-  readonly #parts: InboundLayer;
-  /** When the last call that waits for its turn is due, in ms. */
-  #lastDueMs = 0;
+  readonly #parts: Features;
 
-  constructor(runtime: Runtime, parts: InboundLayer) {
+  constructor(runtime: Runtime, parts: Features) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
 
-  /** Ends the ringing calls among records from disk, at the pace of re-homing for one address. */
+  /** Ends the ringing calls among records from disk. */
   takenOver({ records, restored }: TakenOver): void {
     if (restored !== true) return;
     const keys = new Set(records.map(({ key }) => key));
-    const nowMs = this.#runtime.monotonicMs();
-    const gapMs = 1000 / this.#parts.rehoming.pace.perPeer.legsPerSecond;
     for (const { bytes, doubtful, key } of records) {
       const call = doubtful && key.startsWith(RINGING_KEY_PREFIX) ? decodeRingingCall(bytes) : undefined;
       if (call === undefined || keys.has(call.record.id)) continue;
-      this.#lastDueMs = Math.max(nowMs, this.#lastDueMs + gapMs);
-      this.#runtime.wheel.set(this.#lastDueMs - nowMs, () => {
+      const run = (): Turn => {
         this.#end(call);
-      });
+        return 'sent';
+      };
+      this.#parts.pacer.add({ priority: 'call', peers: peersOf(call.record, [1]), run });
     }
   }
 

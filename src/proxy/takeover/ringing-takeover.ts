@@ -6,17 +6,16 @@ import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
-import type { InboundLayer } from '../inbound/layer.ts';
 import { flowTo } from '../transport/flow.ts';
+import type { Features } from './features.ts';
 
 /** How long a callee may take to answer the CANCEL, and then the BYE, before it is called again, in ms. Each is sent three times by then. */
 const RESPONSE_LIMIT_MS = 2_000;
-/** How soon a call is looked at again that waits for the lease, in ms. */
-const RETRY_MS = 100;
 
-/** The same for a call that waits for a silent site. */
+/** How soon a call is looked at again that waits for a silent site, in ms. */
 const SITE_RETRY_MS = 1_000;
 
 /** The copy of a ringing call, and the process at which it rings. */
@@ -33,13 +32,11 @@ interface Inherited {
 export class RingingTakeover implements RecordKind {
   readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
-  readonly #parts: InboundLayer;
+  readonly #parts: Features;
   /** Keys of the copies whose calls may go on here. */
   readonly #waiting = new Set<string>();
-  /** When the last call that waits for its turn is due, in ms. */
-  #lastStartMs = 0;
 
-  constructor(runtime: Runtime, parts: InboundLayer) {
+  constructor(runtime: Runtime, parts: Features) {
     this.#runtime = runtime;
     this.#parts = parts;
     parts.records.register(this);
@@ -69,19 +66,21 @@ export class RingingTakeover implements RecordKind {
       return;
     }
     this.#waiting.add(key);
-    this.#wait({ call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) }, undefined);
+    this.#wait({ call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) });
   }
 
   /** The copy stays while this pod waits, so that the next owner finds it, too. */
-  #wait(inherited: Inherited, delayMs: number | undefined): void {
+  #wait(inherited: Inherited): void {
+    const { pacer, stalled } = this.#parts;
+    const peers = peersOf(inherited.call.record, [1]);
     const done = (isBack: boolean): void => {
       if (isBack) this.#forget(inherited);
-      else this.#runtime.wheel.set(delayMs ?? this.#delayMs(), this.#takeTurn.bind(this, inherited));
+      else pacer.add({ priority: 'call', peers, run: () => this.#takeTurn(inherited) });
     };
-    this.#parts.stalled.wait(inherited.pod, done, inherited.boot);
+    stalled.wait(inherited.pod, done, inherited.boot);
   }
 
-  #takeTurn(inherited: Inherited): void {
+  #takeTurn(inherited: Inherited): Turn {
     const { calls, mesh } = this.#parts;
     const { boot, call, pod } = inherited;
     const { id, shard } = call.record;
@@ -90,14 +89,16 @@ export class RingingTakeover implements RecordKind {
     if (isBack || calls.get(id) || !mesh.owns(shard)) {
       this.#forget(inherited);
     } else if (!mesh.mayAct(shard)) {
-      this.#wait(inherited, RETRY_MS);
+      this.#runtime.wheel.set(RETRY_MS, this.#wait.bind(this, inherited));
     } else if (this.#awaitsSite(inherited)) {
-      this.#wait(inherited, SITE_RETRY_MS);
+      this.#runtime.wheel.set(SITE_RETRY_MS, this.#wait.bind(this, inherited));
     } else {
       this.#forget(inherited);
       if (inherited.awaitedSite === undefined) this.#goOn(call);
       else this.#lose(call.record, 'site_lost');
+      return 'sent';
     }
+    return 'needless';
   }
 
   /** A site that is only cut off goes on with a call of which no other one reaches an endpoint (protocol §11). */
@@ -112,14 +113,6 @@ export class RingingTakeover implements RecordKind {
   #forget({ call, key }: Inherited): void {
     this.#waiting.delete(key);
     this.#parts.mesh.end(call.record.shard, key);
-  }
-
-  /** At the pace of re-homing for one address, since a single trunk may have all these calls. */
-  #delayMs(): number {
-    const nowMs = this.#runtime.monotonicMs();
-    const { legsPerSecond } = this.#parts.rehoming.pace.perPeer;
-    this.#lastStartMs = Math.max(nowMs, this.#lastStartMs + 1000 / legsPerSecond);
-    return this.#lastStartMs - nowMs;
   }
 
   #goOn(ringing: RingingCall): void {

@@ -5,7 +5,7 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { parseProxyConfig, type ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { copyOf } from '../calls/replicator.ts';
+import { copyOf } from '../calls/call-writer.ts';
 import { MeshView, type ViewedMesh } from '../cluster/mesh-view.ts';
 import { newPod, type Pod } from '../pod.ts';
 import { TargetHosts } from '../transport/dns/target-hosts.ts';

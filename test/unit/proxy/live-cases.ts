@@ -78,11 +78,11 @@ function listenerCases(): LiveCase[] {
     {
       setting: 'listeners.endpoints',
       change: listener({ endpoints: { reach: 'Source', media: 'SRTP', mediaInterface: 'outer' } }),
-      observe: ({
-        pod: {
-          transport: { listeners },
-        },
-      }) => [listeners.reachOf('public'), listeners.mediaOf('public'), listeners.mediaInterfaceOf('public')],
+      observe: ({ pod: { listeners } }) => [
+        listeners.reachOf('public'),
+        listeners.mediaOf('public'),
+        listeners.mediaInterfaceOf('public'),
+      ],
     },
     {
       setting: 'topologyHiding.untrustedHeaders',
@@ -163,7 +163,7 @@ function timerCases(): LiveCase[] {
     {
       setting: 'rehoming',
       change: { rehoming: { method: 'Update', legsPerSecond: 7, perPeer: { maxInFlight: 3 } } },
-      observe: ({ pod }) => [pod.rehoming.policy, pod.rehoming.pace],
+      observe: ({ pod }) => [pod.rehoming.policy],
     },
     {
       setting: 'drain',

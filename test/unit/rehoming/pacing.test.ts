@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { Pacing, type PacedLeg } from '../../../src/rehoming/pacing.ts';
+import { Pacing } from '../../../src/rehoming/pacing.ts';
 
-function leg(id: string, address: string, due: { notBeforeMs?: number; dueAtMs?: number } = {}): PacedLeg {
-  return { id, leg: 0, peer: { address, port: 5060 }, notBeforeMs: 0, dueAtMs: Infinity, ...due };
+function leg(id: string, address: string, rank = 0) {
+  return { id, peers: [{ address, port: 5060 }], rank, isCounted: true };
 }
 
 function fill(pacing: Pacing, count: number, address: string): void {
@@ -15,7 +15,7 @@ function drain(pacing: Pacing, untilMs: number): number[] {
   for (let nowMs = 0; nowMs <= untilMs; nowMs += 10) {
     for (const taken of pacing.take(nowMs)) {
       times.push(nowMs);
-      pacing.release(taken.peer);
+      pacing.release(taken.peers[0]);
     }
   }
   return times;
@@ -34,7 +34,7 @@ describe('Pacing', () => {
     const pacing = new Pacing({ legsPerSecond: 10_000, perPeer: { legsPerSecond: 50, maxInFlight: 10 } }, 0);
     fill(pacing, 500, 'trunk');
     fill(pacing, 1, 'phone');
-    const first = pacing.take(0).map(({ peer }) => peer.address);
+    const first = pacing.take(0).map(({ peers: [peer] }) => peer.address);
     expect(first.filter((address) => address === 'trunk')).toHaveLength(2);
     expect(first).toContain('phone');
     pacing.release({ address: 'trunk', port: 1 });
@@ -48,10 +48,16 @@ describe('Pacing', () => {
       0,
     );
     fill(pacing, 5_000, 'trunk');
+    let sent = 0;
     for (let nowMs = 0; nowMs <= 1_000; nowMs += 5)
-      for (const { peer } of pacing.take(nowMs, 32)) pacing.release(peer);
+      for (const {
+        peers: [peer],
+      } of pacing.take(nowMs, 32)) {
+        pacing.release(peer);
+        sent++;
+      }
     // One second at its rate, and a burst of 50 ms.
-    expect(5_000 - pacing.waiting).toBe(1_050);
+    expect(sent).toBe(1_050);
   });
 
   test('limits the legs in flight at one peer until slots are released', () => {
@@ -73,24 +79,30 @@ describe('Pacing', () => {
       { legsPerSecond: 10_000, perPeer: { legsPerSecond: 10_000, maxInFlight: 1 } },
       0,
     );
-    for (const dueAtMs of [Infinity, 300, 100, 200]) pacing.queue(leg(String(dueAtMs), 'trunk', { dueAtMs }));
+    for (const dueAtMs of [Infinity, 300, 100, 200]) pacing.queue(leg(String(dueAtMs), 'trunk', dueAtMs));
     const order: string[] = [];
     for (let step = 0; step < 4; step++) {
       for (const taken of pacing.take(step)) {
         order.push(taken.id);
-        pacing.release(taken.peer);
+        pacing.release(taken.peers[0]);
       }
     }
     expect(order).toEqual(['100', '200', '300', 'Infinity']);
   });
 
-  test('lets a leg go when its time has come, in order of urgency', () => {
-    const pacing = new Pacing({ legsPerSecond: 1_000, perPeer: { legsPerSecond: 1_000, maxInFlight: 9 } }, 0);
-    pacing.queue(leg('later', 'a', { notBeforeMs: 500 }));
-    expect(pacing.take(499)).toEqual([]);
-    expect(pacing.nextTakeMs(499)).toBe(500);
-    expect(pacing.take(500).map(({ id }) => id)).toEqual(['later']);
-    expect(pacing.waiting).toBe(0);
+  test('counts requests that leave together at each of their peers', () => {
+    const pacing = new Pacing({ legsPerSecond: 1_000, perPeer: { legsPerSecond: 10, maxInFlight: 9 } }, 0);
+    for (const phone of ['a', 'b'])
+      pacing.queue({ peers: [{ address: phone }, { address: 'trunk' }], rank: 0 });
+    expect([0, 99, 100].map((nowMs) => pacing.take(nowMs).length)).toEqual([1, 0, 1]);
+  });
+
+  test('lets what is not counted pass a peer that does not respond', () => {
+    const pacing = new Pacing({ legsPerSecond: 1_000, perPeer: { legsPerSecond: 10, maxInFlight: 1 } }, 0);
+    fill(pacing, 3, 'dead');
+    pacing.queue({ ...leg('BYE', 'dead', 1), isCounted: false });
+    expect(pacing.take(0)).toHaveLength(1);
+    expect(pacing.take(pacing.nextTakeMs(0)).map(({ id }) => id)).toEqual(['BYE']);
   });
 
   test('predicts the time of the next leg correctly', () => {
@@ -112,6 +124,5 @@ describe('Pacing', () => {
     );
     fill(pacing, 20_000, 'trunk');
     expect(drain(pacing, 20_000)).toHaveLength(20_000);
-    expect(pacing.waiting).toBe(0);
   });
 });

@@ -11,14 +11,8 @@ export interface PlantedFault {
 }
 
 export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
-  'a replacement whose steps complete at once never ends': {
-    edits: [
-      [
-        'proxy/replacement/server-search.ts',
-        "if (this.search.phase !== 'queued') this.#perform(this.#nextStep());",
-        "$& this.#start.call.isReplacing ||= this.search.phase !== 'waiting';",
-      ],
-    ],
+  'a replacement keeps its slot': {
+    edits: [['proxy/replacement/call-replacement.ts', 'this.#call.slot.end(this);', '']],
     needs: ['replacement', 'sameMedia'],
     shows: 'a call works after the healing',
   },
@@ -42,7 +36,11 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'an answered call gets no copy': {
     edits: [
-      ['proxy/calls/replicator.ts', 'mesh.put(record.shard, record.id, record.version, prompt)', 'undefined'],
+      [
+        'proxy/calls/call-writer.ts',
+        'mesh.put(record.shard, record.id, record.version, prompt)',
+        'undefined',
+      ],
     ],
     needs: ['crash'],
     shows: 'got 481',
@@ -88,7 +86,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'got 500',
   },
   'a new owner re-homes nobody': {
-    edits: [['proxy/rehoming/rehoming.ts', '#start(paced: PacedLeg): void {', '$& return;']],
+    edits: [['proxy/rehoming/call-offers.ts', 'queued.legs++;', '$& return;']],
     needs: ['crash'],
     shows: 'a live call is at its owner',
   },
@@ -122,7 +120,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a CDR has the true times',
   },
   'a withdrawal of consent is ignored': {
-    edits: [['proxy/replacement/consents.ts', 'noteConsent(record, info);', '']],
+    edits: [['proxy/replacement/consents.ts', 'noteConsent(changed, info);', '']],
     needs: ['replacement', 'serverDrain'],
     shows: 'nobody is called again without consent',
   },
@@ -147,7 +145,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'no header of the pods is passed on',
   },
   'a call stays at a dead relay': {
-    edits: [['proxy/rehoming/media-moves.ts', '#mustMove(call: Call): boolean {', '$& return false;']],
+    edits: [['proxy/relay-moves/media-moves.ts', '#mustMove(call: Call): boolean {', '$& return false;']],
     needs: ['relayDeath'],
     shows: 'the ends of a call hear each other',
   },

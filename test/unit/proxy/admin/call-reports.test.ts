@@ -40,9 +40,8 @@ function add(id: string, changes: Partial<DialogRecord> = {}, calleeHome = POD):
 function report(query: string): DialogsReport {
   const filter = readDialogFilter(new URLSearchParams(query));
   if (typeof filter === 'string') throw new Error(filter);
-  const { calls: table } = pod.pod;
-  const rehoming = pod.pod.rehoming;
-  return reportDialogs({ calls: table, mesh: pod.mesh.view, rehoming, sites: pod.pod.sites }, filter, NOW_MS);
+
+  return reportDialogs(pod.pod, filter, NOW_MS);
 }
 
 beforeEach(() => {

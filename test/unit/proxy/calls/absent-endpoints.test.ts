@@ -50,19 +50,17 @@ function toCaller(): string[] {
 describe('a call whose caller has lost its connection with a pod', () => {
   test('waits for it, and goes on with the callee', async () => {
     expect(await pod.metric(WAITING)).toBe(1);
-    expect(pod.pod.rehoming.isRehoming(call, 1)).toBe(false);
+    expect(call.slot.offers?.isDue(1) ?? false).toBe(false);
     pod.clock.advance(4 * MINUTES_MS);
     expect(call.phase.name).toBe('up');
   });
 
   test('is shown as waiting, and for how long', () => {
     pod.clock.advance(30_000);
-    const { calls: table } = pod.pod;
-    const rehoming = pod.pod.rehoming;
+
     const filter = readDialogFilter(new URLSearchParams());
     if (typeof filter === 'string') throw new Error(filter);
-    const listed = { calls: table, mesh: pod.mesh.view, rehoming, sites: pod.pod.sites };
-    const text = callsText([reportDialogs(listed, filter, pod.clock.nowMs())]);
+    const text = callsText([reportDialogs(pod.pod, filter, pod.clock.nowMs())]);
     expect(text).toMatch(/waiting for the caller to reconnect \(3\d s\)/);
     expect(text).not.toContain('waiting for the callee');
   });

@@ -298,7 +298,7 @@ test.each(['INFO', 'NOTIFY'])('%s waits until a standby has its CSeq, and is not
   call = pod.addCall();
   pod.receive(callersRequest(call, method, 200));
   expect(pod.sentTo(BOB, method)).toEqual([]);
-  expect(pod.pod.replicator.prepareCSeq(call, 1)).toBe(false);
+  expect(pod.pod.writer.prepareCSeq(call, 1)).toBe(false);
   pod.events.dispatch({ kind: 'acknowledged', shard: SHARD, sequence: pod.mesh.sequence, pod: 'b' });
   expect(pod.sentTo(BOB, method)).toHaveLength(1);
 });

@@ -39,11 +39,11 @@ function invites(): SipMessage[] {
 
 test('a call is re-homed when both ends have accepted a re-INVITE', () => {
   begin(EPOCH);
-  expect(pod.pod.rehoming.isAsking(call)).toBe(true);
+  expect(call.slot.offers?.isAsking()).toBe(true);
   const rehoming = pod.pod.rehoming;
   const areRehoming = invites().map((invite) => {
     pod.answer(invite, 200);
-    return ([0, 1] as const).map((leg) => rehoming.isRehoming(call, leg));
+    return ([0, 1] as const).map((leg) => call.slot.offers?.isDue(leg) ?? false);
   });
   expect(areRehoming).toEqual([
     [false, true],
@@ -80,7 +80,7 @@ test('a leg is asked again after a 491, though a 2xx of an earlier re-home is re
 test('a re-INVITE that an endpoint never answers for good is forgotten when another pod has the call', () => {
   begin(EPOCH);
   for (const invite of invites()) pod.answer(invite, 100);
-  pod.pod.rehoming.stop(call);
+  call.slot.clear();
   pod.clock.advance(300_000);
   expect(pod.pod.transactions.count).toBe(0);
 });

@@ -261,7 +261,7 @@ describe('the call of a draining server', () => {
     expect([pod.serverSends(ONE, 'INVITE'), pod.serverSends(ONE, 'BYE')]).toEqual([491, 200]);
     pod.behaviours.set(CALLER.address, PLAIN);
     pod.run(1_000);
-    expect([ownCalls(), pod.reasons, pod.call.isReplacing]).toEqual([[0, 1], [], false]);
+    expect([ownCalls(), pod.reasons, pod.call.slot.current]).toEqual([[0, 1], [], undefined]);
   });
 
   test('moves as soon as the config says Replace instead of Wait', () => {
@@ -371,7 +371,8 @@ describe('the pace of replacements', () => {
   function connectedAfter(calls: number, afterMs: number): number {
     for (let count = 0; count < calls; count++) pod.talk();
     pod.behaviours.set(ONE, DEAD);
-    while (pod.call.servers[1]?.isLost === false) pod.run(10);
+    const [, server] = pod.call.servers;
+    while (!server.isLost) pod.run(10);
     pod.run(afterMs);
     return pod.sentTo(CALLER.address, 'ACK').length;
   }

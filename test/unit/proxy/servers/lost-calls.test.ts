@@ -37,7 +37,10 @@ describe('the calls of a server that has stopped answering', () => {
   test('end at the pace of re-homing', () => {
     const farm = withCalls(30);
     const { rehoming } = farm.config;
-    farm.pod.rehoming.adjust({ ...rehoming, perPeer: { ...rehoming.perPeer, legsPerSecond: 10 } });
+    farm.pod.live.replace({
+      ...farm.pod.config,
+      rehoming: { ...rehoming, perPeer: { ...rehoming.perPeer, legsPerSecond: 10 } },
+    });
     farm.behaviours.set(ONE, DEAD);
     while (farm.cdrs.length === 0) farm.run(100);
     farm.run(1_000);

@@ -50,32 +50,22 @@ beforeEach(() => {
   siteRemainder = () => undefined;
   answeredAtMs = 0;
   const { calls: table } = pod.pod;
-  onByes = () => {
-    for (const call of [...table.values()]) table.end(call);
-  };
+  onByes = () => undefined;
   leaving = pod.pod.leaving;
-  const finalByes = {
-    add: () => undefined,
-    step: () => {
-      endedAfter ??= seconds();
-      onByes();
-    },
-    get left() {
-      return table.size;
-    },
-    get progressMs() {
-      return pod.clock.nowMs();
-    },
-  };
+  jest.spyOn(pod.pod.requests, 'hangUp').mockImplementation((_record, _leg, { done }) => {
+    endedAfter ??= seconds();
+    onByes();
+    if (pod.mesh.silent.length === 0 && !pod.mesh.view.isRemoved) done();
+  });
   const { held } = pod.pod;
   const { placement, shards } = pod.pod;
   config = { drain: { deletionWaitMs: DELETION_WAIT_MS, relayWaitMs: RELAY_WAIT_MS } };
   const parts = {
-    backlog: pod.pod.backlog,
+    ...pod.pod,
     calls: table,
     choices: pod.pod.choices,
     config,
-    finalByes,
+
     forwarded: { isAwaited: (nowMs: number) => nowMs < answeredAtMs },
     handovers: { plan },
     held,

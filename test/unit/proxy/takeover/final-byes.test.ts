@@ -12,13 +12,12 @@ let byes: FinalByes;
 beforeEach(() => {
   pod = new TestPod();
   call = pod.addCall();
-  byes = new FinalByes(pod.runtime, pod.pod);
+  byes = new FinalByes(pod.pod);
   byes.add(call);
 });
 
 function pass(ms: number): void {
   for (let passed = 0; passed < ms; passed += STEP_MS) {
-    byes.step();
     pod.clock.advance(STEP_MS);
   }
 }
@@ -28,10 +27,10 @@ function answer(address: string): void {
 }
 
 describe('FinalByes', () => {
-  test('ends a call when both sides have answered', async () => {
+  test('waits until both sides have answered', async () => {
     pass(STEP_MS);
     answer(ALICE);
-    expect([byes.left, pod.pod.calls.size]).toEqual([1, 1]);
+    expect([byes.left, pod.pod.calls.size]).toEqual([1, 0]);
     answer(BOB);
     expect([byes.left, pod.pod.calls.size]).toEqual([0, 0]);
     expect(await pod.metric('rehome_calls_ended_total{cause="shutdown"}')).toBe(1);

@@ -50,7 +50,7 @@ function theCall(): Call {
 }
 
 function isRehoming(): boolean {
-  return pod.pod.rehoming.isRehoming(theCall(), 0);
+  return theCall().slot.offers?.isDue(0) ?? false;
 }
 
 describe('a call that its former owner gives to this pod', () => {
@@ -201,7 +201,7 @@ describe('a shard that another pod gets', () => {
 
     test('comes back with that call though only this pod knows how the exchange ended', () => {
       call.record.open = [];
-      pod.pod.replicator.replicate(call, true);
+      pod.pod.writer.save(call, 'now');
       takeOver([]);
       pod.clock.advance(EXPIRED_MS);
       expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', true]);
@@ -209,7 +209,7 @@ describe('a shard that another pod gets', () => {
 
     test('keeps that call if this pod needs a second epoch before it acts', () => {
       call.record.open = [];
-      pod.pod.replicator.replicate(call, true);
+      pod.pod.writer.save(call, 'now');
       const firstEpoch = pod.mesh.epoch++;
       owners.ownerChanged(SHARD);
       pod.events.dispatch(takenOver([], { epoch: pod.mesh.epoch, firstEpoch }));
@@ -310,7 +310,7 @@ describe('a takeover that takes long', () => {
     pod.clock.advance(1_000);
     const calls = [...table.values()];
     expect(calls.map(({ phase }) => phase.name)).toEqual(ids.map(() => 'up'));
-    expect(calls.filter((call) => !pod.pod.rehoming.isActive(call))).toEqual([]);
+    expect(calls.filter((call) => !call.slot.offers)).toEqual([]);
   });
 });
 
@@ -330,10 +330,11 @@ test('log lines name a call without the secret part of its token', () => {
     });
   takeOver([{ ...copy(), bytes: new Uint8Array(1) }]);
   takeOver([copy()]);
-  theCall().enter({ name: 'ended' });
-  theCall().enter({ name: 'up' });
+
   pod.clock.advance(100);
   for (const address of [ALICE, BOB]) pod.answer(pod.sentTo(address, 'INVITE')[0], 488);
+  theCall().enter({ name: 'ended' });
+  theCall().enter({ name: 'up' });
   const named = lines.filter((line) => line.includes(SAMPLE_ID.slice(0, 27)));
   expect(named.length).toBeGreaterThanOrEqual(3);
   expect(named.filter((line) => line.includes(SAMPLE_ID))).toEqual([]);

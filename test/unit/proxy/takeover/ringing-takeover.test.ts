@@ -228,7 +228,7 @@ describe('a call that rang when its pod died', () => {
         requestText('INVITE', OWN_URI, { branch: String(index) }).replace('Call-ID: ', `$&${String(index)}`),
       );
     const perPeer = { legsPerSecond: 100, maxInFlight: 200 };
-    next.pod.rehoming.adjust({ ...next.config.rehoming, perPeer });
+    next.pod.live.replace({ ...next.pod.config, rehoming: { ...next.config.rehoming, perPeer } });
     takeOver();
     next.clock.advance(490);
     const sent = next.sentTo(PBX, 'CANCEL').length;

@@ -145,9 +145,9 @@ describe('the CDR of an answered call', () => {
   });
 
   test('says that the last pod ended the call', () => {
-    const byes = new FinalByes(pod.runtime, pod.pod);
+    const byes = new FinalByes(pod.pod);
     byes.add(call);
-    byes.step();
+    pod.clock.advance(10);
     for (const address of [ALICE, BOB]) pod.answer(pod.sentTo(address, 'BYE')[0], 200);
     expect(ends()).toEqual([
       { cause: 'shutdown', endedBy: 'pod', reason: 'SIP;cause=503;text="Service Unavailable"', status: 200 },

@@ -1,20 +1,16 @@
 import { descriptionFor } from '../../dialog/continued-session.ts';
-import { isBusy } from '../../dialog/open-request.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { asOffer } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
-import type { CaptureLayer } from '../capture/layer.ts';
+import type { Operation } from '../calls/operation-slot.ts';
+import { leaveRelay, leaveRelayLater } from '../media/former-relays.ts';
 import { relayOf, type RelayAddress } from '../media/relay-address.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { LostSessions } from './lost-sessions.ts';
-import type { RehomeObserver } from './rehome-observer.ts';
-import type { Rehoming } from './rehoming.ts';
-
-/** Dependencies of `MediaMoves`. */
-export interface MediaMoveParts extends CaptureLayer {
-  readonly rehoming: Rehoming;
-}
+import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 
 /**
  * How a move ended. `failed`: the call stays at its relay, or goes back to it; `interrupted`: the call has ended or changed, or another pod
@@ -39,8 +35,6 @@ interface Move {
 
 /** Maximum number of calls that a pod describes to new relays concurrently. With many more, a busy relay would answer none in time. */
 const MAX_OPEN = 20;
-/** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
-const FORMER_MS = 5_000;
 /** What moves have in common that nobody has requested. */
 const AUTOMATIC = { others: [], legs: new Set(BOTH_LEGS), isFinal: true, settled: (): void => undefined };
 /** How long a call stays as it is after all relays have refused it, or one has lost it, in ms: twice as long each time. */
@@ -56,23 +50,20 @@ const SEARCH_MS = 5_000;
  */
 export class MediaMoves {
   readonly #runtime: Runtime;
-  readonly #parts: MediaMoveParts;
-  readonly #open = new Set<Call>();
-  /** Calls whose turn comes when others have been described. */
-  readonly #waiting: Call[] = [];
+  readonly #parts: RehomingLayer;
+  /** The number of calls that are being described to a relay. */
+  #open = 0;
+  /** Steps whose turn comes when other calls have been described. */
+  #waiting: (() => void)[] = [];
+  /** Steps that wait for the next check. */
+  #postponed: (() => void)[] = [];
   readonly #lost: LostSessions;
-  /** Calls that have come to this pod and are to be described to a relay again, with the targets of their relays. */
-  readonly #renewals = new Map<Call, string>();
-  readonly #returns = new Map<Call, Move>();
-  readonly #pauses = new WeakMap<Call, { lengthMs: number; untilMs: number }>();
-  /** Calls that stay at a relay in a drained site, because an endpoint has refused another one. */
-  readonly #staying = new WeakSet<Call>();
   #isHandingOver = false;
   /** Changes of relays and lost sessions until the last search. */
   #changesSeen = 0;
   #nextSearchMs = -Infinity;
 
-  constructor(runtime: Runtime, parts: MediaMoveParts) {
+  constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#lost = new LostSessions(parts);
@@ -85,11 +76,9 @@ export class MediaMoves {
   check(isHandingOver: boolean): void {
     this.#isHandingOver = isHandingOver;
     this.#lost.check();
-    this.#sendBack();
-    if (this.#waiting.length === 0) {
-      this.#search();
-      for (const call of this.#renewals.keys()) this.#waiting.push(call);
-    }
+    if (this.#waiting.length === 0) this.#search();
+    this.#waiting = this.#waiting.concat(this.#postponed);
+    this.#postponed = [];
     this.#moveNext();
   }
 
@@ -98,13 +87,13 @@ export class MediaMoves {
    * re-homed when it has one, or its own relay answers. With a `target`, one of its relays gets the descriptions again in any case.
    */
   mayNeedRelay(call: Call, target: string, isPodDead: boolean): boolean {
-    const { rehoming, relays } = this.#parts;
+    const { relays } = this.#parts;
     const { legs, media } = call.record;
     this.#nextSearchMs = -Infinity;
     if (this.#isStranded(call)) return false;
     const isDescribed = legs.every(({ sdpReceived }) => sdpReceived !== '');
     if (isDescribed && relays.forCall(target, call.record).length > 0) {
-      this.#renewals.set(call, target);
+      this.#postponed.push(this.#renew.bind(this, call, target));
       return true;
     }
     if (!media) return false;
@@ -112,7 +101,7 @@ export class MediaMoves {
       return this.mayMove(call) && this.#relaysFor(call).length > 0;
     if (isPodDead)
       relays.confirm(media, () => {
-        rehoming.keepRelay(call);
+        offersOf(call)?.notify({ type: 'relay' });
       });
     return isPodDead;
   }
@@ -128,7 +117,7 @@ export class MediaMoves {
     for (const call of calls.values()) {
       if (!this.#lacksRelay(call) && !this.#isLeftBehind(call)) continue;
       this.#nextSearchMs = -Infinity;
-      if (this.#mustMove(call)) this.#waiting.push(call);
+      if (this.#mustMove(call)) this.#waiting.push(this.#moveAway.bind(this, call));
     }
   }
 
@@ -142,17 +131,16 @@ export class MediaMoves {
   #isLeftBehind(call: Call): boolean {
     const { otherSites, relays } = this.#parts;
     const { media } = call.record;
-    if (!media || !otherSites.isDrained(media.site) || this.#staying.has(call)) return false;
+    if (!media || !otherSites.isDrained(media.site) || call.slot.lastPause('relayDrain')) return false;
     return relays.isAbroad(relayOf(media)) && relays.siteNeededBy(call.record) !== media.site;
   }
 
   /** An endpoint in a silent site may still have audio, and keeps its relay until it responds. */
   #isStranded(call: Call): boolean {
-    const { otherSites, rehoming } = this.#parts;
+    const { holds, otherSites } = this.#parts;
     const isAway = (leg: Leg, index: number): boolean =>
-      rehoming.holds.isAway(leg) ||
-      ((call.servers[index]?.silences ?? 0) > 0 && otherSites.isSilent(leg.site));
-    return rehoming.holds.has(call) || call.record.legs.some(isAway);
+      holds.isAway(leg) || ((call.servers[index]?.silences ?? 0) > 0 && otherSites.isSilent(leg.site));
+    return holds.has(call) || call.record.legs.some(isAway);
   }
 
   #relaysFor(call: Call): RelayAddress[] {
@@ -166,73 +154,51 @@ export class MediaMoves {
     const isRemoved = media !== undefined && !this.#parts.relays.isListed(media.target, relayOf(media));
     if (this.#isHandingOver && isRemoved && !call.hasLostMedia) return false;
     const isNeeded = this.#lacksRelay(call) || this.#isLeftBehind(call);
-    return isNeeded && !this.#isPaused(call) && this.mayMove(call) && !this.#isStranded(call);
-  }
-
-  #isPaused(call: Call): boolean {
-    return (this.#pauses.get(call)?.untilMs ?? 0) > this.#runtime.monotonicMs();
+    const isPaused = call.slot.isPaused('relayMove', this.#runtime.monotonicMs());
+    return isNeeded && !isPaused && this.mayMove(call) && !this.#isStranded(call);
   }
 
   #pause(call: Call): void {
     const nowMs = this.#runtime.monotonicMs();
-    const last = this.#pauses.get(call);
+    const last = call.slot.lastPause('relayMove');
     const isFurther = last !== undefined && nowMs < last.untilMs + FORGOTTEN_MS;
     const lengthMs = isFurther ? Math.min(PAUSE_MS.longest, 2 * last.lengthMs) : PAUSE_MS.first;
-    this.#pauses.set(call, { lengthMs, untilMs: nowMs + lengthMs });
+    call.slot.pause('relayMove', nowMs, lengthMs);
   }
 
   #moveNext(): void {
-    while (this.#open.size < MAX_OPEN) {
-      const call = this.#waiting.pop();
-      if (!call) return;
-      const target = this.#renewals.get(call);
-      if (target !== undefined) {
-        this.#renew(call, target);
-        continue;
-      }
-      if (this.#mustMove(call)) this.#moveAway(call);
-    }
+    while (this.#open < MAX_OPEN && this.#waiting.length > 0) this.#waiting.pop()?.();
   }
 
   #moveAway(call: Call): void {
-    const [relay, ...others] = this.#relaysFor(call);
-    if (!relay) return;
-    const move = { ...AUTOMATIC, relay, others, target: call.record.media?.target ?? '' };
-    const settled: Settled = (result) => {
-      if (result === 'failed' && this.#returns.has(call)) this.#staying.add(call);
-    };
-    this.#begin(call, this.#lacksRelay(call) ? move : { ...move, isFinal: false, settled });
+    const [relay, ...others] = this.#mustMove(call) ? this.#relaysFor(call) : [];
+    const target = call.record.media?.target ?? '';
+    if (relay) this.#begin(call, { ...AUTOMATIC, relay, others, target, isFinal: this.#lacksRelay(call) });
   }
 
   /** Describes a call that is being re-homed to its relay again, or to another one if it has none that works. */
   #renew(call: Call, target: string): void {
-    const { rehoming, relays } = this.#parts;
-    const isActive = rehoming.isActive(call);
+    const { relays } = this.#parts;
+    if (!call.slot.offers) return;
     const { media } = call.record;
     const isCarried = media && relays.isUsable(target, relayOf(media));
     // Its death would be noticed before a command to it fails.
     const isSilent = isCarried && !relays.isAnswering(relayOf(media));
-    if (isActive && (isSilent || !this.mayMove(call))) return;
-    this.#renewals.delete(call);
+    if (isSilent || !this.mayMove(call)) {
+      this.#postponed.push(this.#renew.bind(this, call, target));
+      return;
+    }
     const relay = isCarried ? relayOf(media) : relays.forCall(target, call.record)[0];
-    if (!isActive || !relay) return;
+    if (!relay) return;
     const settled: Settled = (result) => {
-      if (result === 'interrupted') rehoming.keepRelay(call);
+      if (result === 'interrupted') offersOf(call)?.notify({ type: 'relay' });
     };
     this.#begin(call, { ...AUTOMATIC, relay, target, settled });
   }
 
   /** Whether a call is up, and nothing is under way that a re-INVITE would disturb. */
   mayMove(call: Call): boolean {
-    const { mesh, rehoming } = this.#parts;
-    const { phase, record, replication } = call;
-    if (phase.name !== 'up' || replication.gate || isBusy(record) || this.#open.has(call)) return false;
-    return mesh.mayAct(record.shard) && !rehoming.isAsking(call) && !call.isReplacing;
-  }
-
-  /** Whether a call is being described to another relay. */
-  isMoving(call: Call): boolean {
-    return this.#open.has(call);
+    return call.isFreeFor('relayMove') && this.#parts.mesh.mayAct(call.record.shard);
   }
 
   /**
@@ -246,25 +212,26 @@ export class MediaMoves {
 
   #begin(call: Call, move: Move): void {
     const { record } = call;
-    const former = record.media?.relay;
+
     const relayed = asRelayed(record, move);
     const described = relayed.legs.map(({ sdpOriginal }) => sdpOriginal);
     if (described.includes('')) {
       move.settled('failed', 'an endpoint has sent no session description');
       return;
     }
-    this.#open.add(call);
+    const operation: Operation = { kind: 'relayMove' };
+    call.slot.begin('relayMove', operation);
+    this.#open++;
     this.#parts.media.describe(relayed, move.relay, (descriptions) => {
-      this.#open.delete(call);
+      this.#open--;
       const isSame =
-        call.record === record &&
-        record.media?.relay === former &&
+        call.slot.end(operation) &&
         asRelayed(record, move).legs.every(({ sdpOriginal }, index) => sdpOriginal === described[index]) &&
         this.mayMove(call);
       if (!isSame) move.settled('interrupted', '');
       else if (descriptions) this.#offer(call, move, descriptions);
       else this.#refused(call, move);
-      this.endAt(move.relay, call);
+      leaveRelay(this.#parts, call, move.relay);
       this.#moveNext();
     });
   }
@@ -281,15 +248,17 @@ export class MediaMoves {
 
   /** Offers the endpoints what the new relay has for them. */
   #offer(call: Call, move: Move, [forCaller, forCallee]: readonly [string, string]): void {
-    const { rehoming, replicator } = this.#parts;
+    const { rehoming, writer } = this.#parts;
     const { record } = call;
-    const [caller, callee] = record.legs;
     const { relay, target } = move;
     const former = record.media ? { target: record.media.target, relay: relayOf(record.media) } : move;
-    for (const leg of record.legs) leg.sdpOriginal ||= leg.sdpReceived;
-    caller.sdpSent = callee.sdpReceived = descriptionFor(record, 0, asOffer(forCaller));
-    callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
-    record.media = this.#parts.relays.sessionAt(target, relay);
+    writer.change(call, (changed) => {
+      const [caller, callee] = changed.legs;
+      for (const leg of changed.legs) leg.sdpOriginal ||= leg.sdpReceived;
+      caller.sdpSent = callee.sdpReceived = descriptionFor(record, 0, asOffer(forCaller));
+      callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
+      changed.media = this.#parts.relays.sessionAt(target, relay);
+    });
     this.#runtime.decisions.aboutCall(
       record,
       'relay',
@@ -298,16 +267,23 @@ export class MediaMoves {
     // The next relay may lose the call, too, and the endpoints would get one re-INVITE after the other.
     if (call.hasLostMedia) this.#pause(call);
     call.hasLostMedia = false;
-    record.version++;
-    replicator.replicate(call, false);
+
     rehoming.reoffer(call, [...move.legs], this.#observerOf(move, former));
+  }
+
+  /** Moves a call back to its former relay, because an endpoint has refused the new one. */
+  #sendBack(call: Call, move: Move): void {
+    this.#postponed.push(() => {
+      if (this.mayMove(call)) this.#begin(call, move);
+      else if (call.phase.name === 'up') this.#sendBack(call, move);
+    });
   }
 
   /** The observer of a move. The former relay keeps its session until the endpoints have answered. */
   #observerOf({ isFinal, relay, settled }: Move, former: Pick<Move, 'relay' | 'target'>): RehomeObserver {
     const accepted = new Set<LegIndex>();
+    let isReturning = false;
     return {
-      requestSent: () => undefined,
       leg: (call, effect) => {
         if (this.#parts.relays.isSame(relay, former.relay)) return;
         this.#runtime.metrics.mediaMoves.inc({ result: effect.type === 'home' ? 'accepted' : 'refused' });
@@ -315,8 +291,11 @@ export class MediaMoves {
           if (effect.by !== 'endpoint') accepted.add(effect.leg);
           return;
         }
-        if (isFinal || !this.#parts.relays.isUsable(former.target, former.relay)) return;
-        this.#returns.set(call, {
+        if (isFinal || isReturning || !this.#parts.relays.isUsable(former.target, former.relay)) return;
+        isReturning = true;
+        // The call stays at its relay even if that is drained.
+        call.slot.pause('relayDrain', 0, Infinity);
+        this.#sendBack(call, {
           ...AUTOMATIC,
           target: former.target,
           relay: former.relay,
@@ -327,36 +306,13 @@ export class MediaMoves {
       },
       ended: (call, { reason }) => {
         settled('failed', reason);
-        this.endLater(call, former.relay);
+        leaveRelayLater(this.#parts, call, former.relay);
       },
       settled: (call, result) => {
         settled(result === 'rehomed' ? 'moved' : 'interrupted', '');
-        this.endLater(call, former.relay);
+        leaveRelayLater(this.#parts, call, former.relay);
       },
     };
-  }
-
-  /** Moves calls back to their former relay if an endpoint has refused the new one. */
-  #sendBack(): void {
-    for (const [call, move] of this.#returns) {
-      const isFree = this.mayMove(call);
-      if (!isFree && call.phase.name === 'up') continue;
-      this.#returns.delete(call);
-      if (isFree) this.#begin(call, move);
-    }
-  }
-
-  /** As {@link endAt}, when no more media is on its way there. */
-  endLater(call: Call, former: RelayAddress): void {
-    this.#runtime.wheel.set(FORMER_MS, () => {
-      this.endAt(former, call);
-    });
-  }
-
-  /** Ends the session of a call at a relay, unless the call is there or belongs to another pod. */
-  endAt(relay: RelayAddress, { record }: Call): void {
-    const { media, mesh } = this.#parts;
-    if (!media.isAt(record, relay) && mesh.mayAct(record.shard)) media.endAt(relay, record);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Call } from '../calls/call.ts';
-import type { CaptureLayer } from '../capture/layer.ts';
 import { relayOf } from '../media/relay-address.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 
 /** Number of calls whose sessions each check asks for: normally, and after a lost one, because then the relay has probably restarted. */
 const STEADY = 8;
@@ -8,13 +8,13 @@ const FAST = 250;
 
 /** Finds calls that a working relay does not know: it was restarted, or has dropped a session without packets. */
 export class LostSessions {
-  readonly #parts: CaptureLayer;
+  readonly #parts: RehomingLayer;
   /** Ids of the calls that this round still has to ask for. An iterator that waits for its next step would keep all calls that end. */
   #waiting: string[] = [];
   /** Number of calls that are still to be checked at the higher rate. */
   #toCheckFast = 0;
 
-  constructor(parts: CaptureLayer) {
+  constructor(parts: RehomingLayer) {
     this.#parts = parts;
   }
 
@@ -40,7 +40,7 @@ export class LostSessions {
     if (!relays.isUsable(session.target, relay)) return;
     media.find(record, relay, (isThere) => {
       // A replacement may delete the session and begin it again.
-      if (isThere || call.record.media !== session || call.isReplacing) return;
+      if (isThere || call.record.media !== session || call.slot.current?.kind === 'replacement') return;
       media.noteLost(call);
       // Endpoints still send to the ports of their former sessions, which it would give to others.
       relays.avoid(relay);

@@ -1,6 +1,7 @@
 import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
+import { publicPartOf } from '../../dialog/token.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { RemoteCopies } from '../../mesh/protocol/index.ts';
 import type { SipMessage } from '../../sip/index.ts';
@@ -8,13 +9,34 @@ import type { Runtime } from '../base/runtime.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
 import { DeliveryQueue, type CallGate } from '../media/delivery-queue.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { CallTable } from './call-table.ts';
 import type { Call, CopiedCSeqs } from './call.ts';
 import type { FormerCalls } from './former-calls.ts';
 
-/** Dependencies of `Replicator`. */
-export interface ReplicatorParts extends MediaLayer {
+/** Dependencies of `CallWriter`. */
+export interface CallWriterParts extends MediaLayer {
+  readonly calls: CallTable;
   readonly formerCalls: FormerCalls;
 }
+
+/** When the standbys get a change, and how long what follows from it waits for them. */
+export type Durability =
+  /** With the next change. */
+  | 'local'
+  /** With the next batch. */
+  | 'soon'
+  | 'now'
+  /** Waits as long as `replication` allows. */
+  | 'request'
+  /** The same, and a wait in vain counts as an unprotected answer. */
+  | 'answer'
+  /** Waits whatever `replication` says. Without a standby in sync, the lease is enough. */
+  | 'confirmed'
+  /** The same, but a remote standby that is in sync must have it. */
+  | 'remote';
+
+/** What follows from a change. `isSafe`: it is as durable as was asked for. */
+type AfterChange = (isSafe: boolean) => void;
 
 /**
  * How long a request waits for a copy before it may have a CSeq, in ms. A standby that takes longer does not count as in
@@ -30,10 +52,10 @@ const MAX_ROUND_TRIP_MS = 400;
 /** Methods that never wait for a CSeq: an ACK has that of its INVITE, and no request follows a BYE. */
 const NEVER_HELD: ReadonlySet<string> = new Set(['ACK', 'BYE']);
 
-/** Sends changes of calls to the standbys, and holds messages back until they have them (promise 2). */
-export class Replicator {
+/** The only one that changes answered calls. It sends the changes to the standbys, and holds messages back until they have them (promise 2). */
+export class CallWriter {
   readonly #runtime: Runtime;
-  readonly #parts: ReplicatorParts;
+  readonly #parts: CallWriterParts;
   /** The gates that are closed, by shard and in the order of their sequences. */
   readonly #gates = new Map<string, Gate[]>();
   /** The same for gates that wait for a standby in another site. */
@@ -41,57 +63,111 @@ export class Replicator {
   /** By shard, the sequence up to which a standby has everything. */
   readonly #acknowledged = new Map<string, number>();
 
-  constructor(runtime: Runtime, parts: ReplicatorParts) {
+  constructor(runtime: Runtime, parts: CallWriterParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
 
-  /** Sends the record as it is now; returns its sequence, or undefined if another pod owns the shard and gets the call. */
-  replicate(call: Call, prompt: boolean): number | undefined {
-    call.measure();
-    const { record, replication } = call;
+  /** Edits the record of a call, and saves it. */
+  change(
+    call: Call,
+    edit: (record: DialogRecord) => void,
+    durability?: Durability,
+    then?: AfterChange,
+  ): void {
+    this.#parts.calls.update(call, edit);
+    this.save(call, durability, then);
+  }
+
+  /** Saves a record to which a message has been applied. Until `then` runs, later messages of the call wait. */
+  save(call: Call, durability: Durability = 'soon', then?: AfterChange): void {
+    if (durability === 'local' || call.phase.name === 'ringing') {
+      call.measure();
+      then?.(true);
+      return;
+    }
+    const sequence = this.#write(call, durability !== 'soon');
+    if (!then) return;
+    if (durability === 'soon' || durability === 'now') then(true);
+    else if (durability === 'request' || durability === 'answer')
+      this.#protect(call, sequence, durability, then);
+    else this.#confirm(call, sequence, durability, then);
+  }
+
+  /** The callee has answered. The answer goes on when a standby has the call, or the wait is over. */
+  answered(call: Call, then: AfterChange): void {
+    call.enter({ name: 'up' });
+    this.save(call, 'answer', then);
+  }
+
+  /** Goes on with a record that another pod has written. What this pod was doing with its own one ends. */
+  adopt(call: Call, record: DialogRecord): void {
+    this.#runtime.clock.adopt(record);
+    this.#parts.calls.update(call, () => {
+      call.record = record;
+    });
+    call.slot.clear();
+  }
+
+  /** Saves a call with a version above that of a copy which the standbys must forget. */
+  supersede(call: Call, version: number): void {
+    const record: DialogRecord = call.record;
+    record.version = Math.max(record.version, version);
+    this.save(call, 'now');
+  }
+
+  /** Makes the next version of a record. Returns its sequence, or undefined if another pod owns the shard and gets the call. */
+  #write(call: Call, prompt: boolean): number | undefined {
     const { mesh } = this.#parts;
+    const record: DialogRecord = call.record;
     const owner = mesh.ownerOf(record.shard);
+    record.version++;
+    call.measure();
     if (owner?.pod !== mesh.pod) {
       if (owner && record.state === 'confirmed') this.#giveTo(owner.pod, call);
       return undefined;
     }
+    const broken = brokenInvariant(call, owner.epoch);
+    if (broken !== undefined)
+      this.#runtime.log.error('inconsistent call', {
+        code: 'CALL_INVARIANT',
+        dialog: publicPartOf(record.id),
+        broken,
+      });
     record.epoch = owner.epoch;
     const sequence = mesh.put(record.shard, record.id, record.version, prompt);
-    if (sequence !== undefined) replication.sent ??= { sequence, cseqs: copiedCSeqs(record) };
+    if (sequence !== undefined) call.replication.sent ??= { sequence, cseqs: copiedCSeqs(record) };
     return sequence;
   }
 
-  /** Replicates, and runs `deliver` when a standby has the record or the wait is over. `isUnprotected`: the wait was in vain. */
-  protect(call: Call, deliver: (isUnprotected: boolean) => void): void {
-    const sequence = this.replicate(call, true);
-    if (this.#parts.config.replication.durability === 'async') {
-      deliver(false);
-    } else if (sequence === undefined || this.#parts.mesh.inSyncStandbys(call.record.shard) === 0) {
-      this.#runtime.metrics.unprotectedAnswers.inc({ reason: 'no_standby' });
-      deliver(sequence !== undefined);
+  #protect(call: Call, sequence: number | undefined, message: 'answer' | 'request', then: AfterChange): void {
+    const { config, mesh } = this.#parts;
+    const unprotected = message === 'answer' ? this.#runtime.metrics.unprotectedAnswers : undefined;
+    if (config.replication.durability === 'async') {
+      then(true);
+    } else if (sequence === undefined || mesh.inSyncStandbys(call.record.shard) === 0) {
+      unprotected?.inc({ reason: 'no_standby' });
+      then(sequence === undefined);
     } else {
-      const timeoutMs = this.#protectTimeoutMs(call);
-      const expired = (): void => {
-        this.#runtime.metrics.unprotectedAnswers.inc({ reason: 'timeout' });
-      };
-      this.#close(call, { sequence, timeoutMs, expired }).push(() => {
-        deliver(sequence > (this.#acknowledged.get(call.record.shard) ?? 0));
+      const expired = (): void => unprotected?.inc({ reason: 'timeout' });
+      this.#close(call, { sequence, timeoutMs: this.#protectTimeoutMs(call), expired }).push(() => {
+        then(sequence <= (this.#acknowledged.get(call.record.shard) ?? 0));
       });
     }
   }
 
-  /** Like `protect`, for a request: a wait in vain leaves no call unprotected. */
-  copyFirst(call: Call, deliver: () => void): void {
-    const { config, mesh } = this.#parts;
-    const { durability } = config.replication;
-    const sequence = this.replicate(call, true);
-    if (durability === 'async' || sequence === undefined || mesh.inSyncStandbys(call.record.shard) === 0)
-      deliver();
-    else
-      this.#close(call, { sequence, timeoutMs: this.#protectTimeoutMs(call), expired: () => undefined }).push(
-        deliver,
-      );
+  #confirm(call: Call, sequence: number | undefined, by: 'confirmed' | 'remote', then: AfterChange): void {
+    const { mesh } = this.#parts;
+    const { shard } = call.record;
+    if (sequence === undefined || mesh.inSyncStandbys(shard) === 0) {
+      then(mesh.mayAct(shard));
+    } else if (by === 'confirmed' || (mesh.remoteCopies(shard)?.inSync ?? 0) === 0) {
+      this.hold(call, sequence, then);
+    } else {
+      this.#close(call, { sequence, timeoutMs: DECISION_TIMEOUT_MS }, this.#remoteGates).push(() => {
+        then(sequence <= (mesh.remoteCopies(shard)?.acknowledged ?? 0));
+      });
+    }
   }
 
   /**
@@ -102,8 +178,7 @@ export class Replicator {
     const { replication } = call;
     if (replication.gate || NEVER_HELD.has(method)) return replication.gate;
     if (this.#mayUseNextCSeq(call, 0) && this.#mayUseNextCSeq(call, 1)) return undefined;
-    call.record.version++;
-    const sequence = this.replicate(call, true);
+    const sequence = this.#write(call, true);
     if (sequence === undefined) return undefined;
     const expired = (): void => {
       replication.acknowledged = undefined;
@@ -113,35 +188,8 @@ export class Replicator {
 
   /** Holds the messages of a call until a standby has everything up to `sequence`, or the wait is over. Before they go on, `decide` runs. */
   hold(call: Call, sequence: number, decide: (isAcknowledged: boolean) => void): void {
-    const expired = (): void => undefined;
-    this.#close(call, { sequence, timeoutMs: DECISION_TIMEOUT_MS, expired }).push(() => {
+    this.#close(call, { sequence, timeoutMs: DECISION_TIMEOUT_MS }).push(() => {
       decide(sequence <= (this.#acknowledged.get(call.record.shard) ?? 0));
-    });
-  }
-
-  /** Replicates, and tells `done` whether a standby has the record, whatever the durability. Without one in sync, the lease is enough. */
-  confirm(call: Call, done: (isSafe: boolean) => void): void {
-    const sequence = this.replicate(call, true);
-    const { mesh } = this.#parts;
-    const { shard } = call.record;
-    if (sequence === undefined || mesh.inSyncStandbys(shard) === 0) done(mesh.mayAct(shard));
-    else this.hold(call, sequence, done);
-  }
-
-  /** Like `confirm`, for a change that must outlive this site: if a standby in another site is in sync, that one must have it. */
-  confirmAbroad(call: Call, done: (isSafe: boolean) => void): void {
-    const { mesh } = this.#parts;
-    const { shard } = call.record;
-    const remote = mesh.remoteCopies(shard);
-    if (remote === undefined || remote.inSync === 0) {
-      this.confirm(call, done);
-      return;
-    }
-    // A remote copy is in sync only while this pod owns the shard, so the change gets a sequence.
-    const sequence = this.replicate(call, true) ?? Infinity;
-    const wait = { sequence, timeoutMs: DECISION_TIMEOUT_MS, expired: (): void => undefined };
-    this.#close(call, wait, this.#remoteGates).push(() => {
-      done(sequence <= (mesh.remoteCopies(shard)?.acknowledged ?? 0));
     });
   }
 
@@ -178,8 +226,7 @@ export class Replicator {
   prepareCSeq(call: Call, leg: LegIndex): boolean {
     if (call.replication.gate) return false;
     if (this.#mayUseNextCSeq(call, leg)) return true;
-    call.record.version++;
-    this.replicate(call, true);
+    this.#write(call, true);
     return false;
   }
 
@@ -229,6 +276,16 @@ export class Replicator {
   }
 }
 
+/** What must never hold for a record that the owner of `epoch` gives to its standbys; undefined if nothing does. */
+function brokenInvariant({ phase, record }: Call, epoch: number): string | undefined {
+  const [caller, callee] = record.legs;
+  if (Math.max(record.epoch, caller.localCSeqEpoch, callee.localCSeqEpoch) > epoch)
+    return 'is from a later epoch';
+  if (phase.name === 'ended' && record.state !== 'ended') return 'would come back after its end';
+  if (record.replacement?.calling && record.replacement.switched) return 'gets two new servers at once';
+  return undefined;
+}
+
 /** A call's record as other pods get it. */
 export function copyOf({ record }: Call): RecordCopy {
   const { shard, id, epoch, version } = record;
@@ -251,7 +308,7 @@ interface GateWait {
   /** Longest wait for the acknowledgement, in ms. */
   timeoutMs: number;
   /** Called if the wait ends without it. */
-  expired: () => void;
+  expired?: () => void;
 }
 
 /**
@@ -272,7 +329,7 @@ class Gate implements CallGate {
     this.#opened = opened;
     this.#held = new DeliveryQueue(runtime);
     this.#timer = runtime.wheel.set(wait.timeoutMs, () => {
-      wait.expired();
+      wait.expired?.();
       this.#open();
     });
   }

@@ -1,7 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { KeyPlace } from '../cluster/server-messages.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import { isShared } from '../routes/balance-key.ts';
 
 /** Delay before changes are sent, in ms. */
@@ -17,14 +17,14 @@ const MAX_HEARD = 100_000;
 /** Tells the pods of other sites where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
 export class KeyNews {
   readonly #runtime: Runtime;
-  readonly #parts: RehomingLayer;
+  readonly #parts: CallsLayer;
   readonly #changed = new Set<string>();
   /** By key, and then by the pod that has told of it. */
   readonly #heard = new Map<string, Map<string, { places: readonly KeyPlace[]; atMs: number }>>();
   readonly #sends: RepeatedTask;
   readonly #repeats: RepeatedTask;
 
-  constructor(runtime: Runtime, parts: RehomingLayer) {
+  constructor(runtime: Runtime, parts: CallsLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#sends = new RepeatedTask(runtime.wheel, SEND_MS, () => this.#send());

@@ -1,11 +1,12 @@
-import type { Leg, LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { formatReason, type Reason } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
-import { BOTH_LEGS, type Call } from '../calls/call.ts';
-import type { CallEnd } from '../calls/cdr/cdr.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { CallCloser, Ending } from './call-closer.ts';
+import { BOTH_LEGS, type Call } from './call.ts';
+import type { CallEnd } from './cdr/cdr.ts';
 import type { Server } from '../routes/server.ts';
-import { PacedCalls, type Turn } from './paced-calls.ts';
+import { peersOf, type Pacer, type Turn } from './pacer.ts';
+import type { ServerCalls } from './server-calls.ts';
 
 /** A call without its server. */
 export interface Loss {
@@ -21,37 +22,62 @@ const REASONS: Readonly<Record<Loss['cause'], Reason>> = {
   restarted: { protocol: 'SIP', cause: 481, text: 'Server lost the call' },
 };
 
+/** What can give a call another callee. */
+export interface Rescuer {
+  /** Whether a callee that is gone would be replaced. */
+  mayRescue(call: Call): boolean;
+  /** Returns whether the call is taken care of: it gets another server, or its BYE if none is found. */
+  rescue(call: Call, loss: Loss): boolean;
+}
+
+/** Dependencies of `LostCalls`. */
+export interface LostCallParts extends MediaLayer {
+  readonly closer: CallCloser;
+  readonly pacer: Pacer;
+  readonly serverCalls: ServerCalls;
+}
+
 /** Does with the calls of a lost server what `whenServerLost` says. */
 export class LostCalls {
-  readonly #parts: RehomingLayer;
-  readonly #queue: PacedCalls;
+  readonly #parts: LostCallParts;
   /** The legs whose servers have answered 481. */
   readonly #forgotten = new WeakSet<Leg>();
-  #rescue: (call: Call, loss: Loss) => boolean = () => false;
+  readonly #rescuers: Rescuer[] = [];
 
-  constructor(runtime: Runtime, parts: RehomingLayer) {
+  constructor(parts: LostCallParts) {
     this.#parts = parts;
-    this.#queue = new PacedCalls(runtime, parts.rehoming, this.#take.bind(this));
     const { serverCalls, servers } = parts;
     servers.onChange((server) => {
       if (!server.isLost) return;
       for (const call of serverCalls.at(server))
-        if (server.isWatched || call.phase.name === 'ringing') this.#queue.add(call);
+        if (server.isWatched || call.phase.name === 'ringing') this.add(call);
     });
     // A call that is taken over may have lost its server before. A new one tries whether the server is back.
     serverCalls.onChange((server, call) => {
-      if (server.isLost && server.isWatched && call.phase.name !== 'ringing') this.#queue.add(call);
+      if (server.isLost && server.isWatched && call.phase.name !== 'ringing') this.add(call);
     });
   }
 
-  /** Asks `rescue` before an answered call is ended. It returns whether it takes care of the call. */
-  onLoss(rescue: (call: Call, loss: Loss) => boolean): void {
-    this.#rescue = rescue;
+  /** Asks `rescuer` before an answered call is ended. */
+  register(rescuer: Rescuer): void {
+    this.#rescuers.push(rescuer);
+  }
+
+  /** Whether a callee that is gone would be replaced. If not, whoever finds that out ends the call as in any other. */
+  mayRescue(call: Call): boolean {
+    return this.#rescuers.some((each) => each.mayRescue(call));
+  }
+
+  /** A request within a call has found its callee gone. Returns whether the call is taken care of. */
+  calleeGone(call: Call, cause: Loss['cause']): boolean {
+    const [, server] = call.servers;
+    return server !== undefined && this.mayRescue(call) && this.rescue(call, { leg: 1, server, cause });
   }
 
   /** Looks again whether a call has lost its server. */
   add(call: Call): void {
-    this.#queue.add(call);
+    const priority = call.phase.name === 'ringing' || call.record.replacement ? 'call' : 'hangUp';
+    this.#parts.pacer.add({ priority, peers: peersOf(call.record), run: () => this.#take(call) });
   }
 
   /** The endpoint of a leg has answered 481, and no BYE explains that. False if `whenServerLost` leaves the call to whoever asked. */
@@ -59,7 +85,7 @@ export class LostCalls {
     const server = call.servers[leg];
     if (server?.isWatched !== true) return false;
     this.#forgotten.add(call.record.legs[leg]);
-    this.#queue.add(call);
+    this.add(call);
     return true;
   }
 
@@ -69,15 +95,18 @@ export class LostCalls {
   }
 
   /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only cut off. */
-  hangUp(call: Call, { cause, leg: lost }: Loss, detail = ''): Turn {
-    const { closer, rehoming, replicator, requests } = this.#parts;
-    const legs = BOTH_LEGS.filter((leg) => cause === 'silent' || leg !== lost);
-    if (!legs.every((leg) => replicator.prepareCSeq(call, leg))) return 'later';
-    const reason = reasonOf(cause, detail);
-    for (const leg of legs) requests.hangUp(call.record, leg, { reasons: [reason] });
-    rehoming.stop(call);
-    closer.close(call, 'server_lost', reason);
+  hangUp(call: Call, { cause, leg }: Loss, detail = ''): Turn {
+    const { closer } = this.#parts;
+    const legs = cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)];
+    const ending: Ending = { cause: 'server_lost', legs, reason: reasonOf(cause, detail) };
+    if (!closer.mayHangUp(call, ending)) return 'later';
+    closer.hangUp(call, ending);
     return 'sent';
+  }
+
+  /** Returns whether a call without its server is taken care of. */
+  rescue(call: Call, loss: Loss): boolean {
+    return this.#rescuers.some((each) => each.rescue(call, loss));
   }
 
   /** The server may be back by the time of a call's turn. */
@@ -94,7 +123,7 @@ export class LostCalls {
     }
     if (!loss) return 'needless';
     if (phase.name !== 'up' || !this.#parts.mesh.mayAct(record.shard)) return 'later';
-    return this.#rescue(call, loss) || this.isInDoubt(call, loss) ? 'needless' : this.hangUp(call, loss);
+    return this.rescue(call, loss) || this.isInDoubt(call, loss) ? 'needless' : this.hangUp(call, loss);
   }
 
   #lossOf(call: Call): Loss | undefined {

@@ -3,11 +3,9 @@ import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../calls/call.ts';
-import type { OwnRequests } from '../calls/own-requests.ts';
-import type { Replicator } from '../calls/replicator.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
-import type { Replacements } from '../replacement/replacements.ts';
+import { peersOf } from '../calls/pacer.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
+import { CallRounds } from './call-rounds.ts';
 
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
 const ACK_LIMIT_MS = 32_000;
@@ -15,13 +13,7 @@ const ACK_LIMIT_MS = 32_000;
 type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
 
 /** Dependencies of `KeepAlive`. */
-export interface KeepAliveParts {
-  readonly config: Pick<ProxyConfig, 'calls'>;
-  readonly mesh: MeshView;
-  readonly rehoming: Rehoming;
-  readonly replacements: Replacements;
-  readonly replicator: Replicator;
-  readonly requests: OwnRequests;
+export interface KeepAliveParts extends RehomingLayer {
   /** Sends a re-INVITE or UPDATE to a leg, and tells whether its endpoint has responded; false if that has to wait. */
   readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
   /** The call is over; `legs` are the sides that may still know it. */
@@ -32,27 +24,33 @@ export interface KeepAliveParts {
 export class KeepAlive {
   readonly #runtime: Runtime;
   readonly #parts: KeepAliveParts;
+  /** With many calls they take minutes, so session timers have other ones. */
+  readonly rounds: CallRounds;
 
   constructor(runtime: Runtime, parts: KeepAliveParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    const { calls, config, pacer } = parts;
+    const begin = (): Iterator<Call> => (config.calls.keepAlive ? calls : []).values();
+    this.rounds = new CallRounds(runtime, { begin, calls, pacer, visit: this.#check.bind(this) });
   }
 
-  /**
-   * Sends a request to each endpoint that is due; returns how many. To be called repeatedly for each call. An endpoint that is being re-homed
-   * gets other requests.
-   */
-  check(call: Call): number {
-    const settings = this.#parts.config.calls.keepAlive;
-    if (!settings) return 0;
+  /** Sends a request to each endpoint that is due. An endpoint that is being re-homed gets other requests. */
+  #check(call: Call): void {
+    const { config, mesh, monotonicMs } = this.#parts;
+    const settings = config.calls.keepAlive;
+    if (!settings || call.phase.name !== 'up' || call.record.subscription) return;
     const states = (call.keepAlive ??= this.#newStates(settings));
-    const nowMs = this.#runtime.monotonicMs();
-    return BOTH_LEGS.filter((leg) => {
-      const state = states[leg];
-      if (!this.#isDue(state, nowMs, settings) || this.#parts.rehoming.isRehoming(call, leg)) return false;
-      if (!this.#parts.mesh.mayAct(call.record.shard)) return false;
-      return state.answers === false ? this.#refresh(call, leg, state) : this.#sendOptions(call, leg, state);
-    }).length;
+    const isDue = (leg: LegIndex): boolean =>
+      this.#isDue(states[leg], monotonicMs(), settings) &&
+      !call.slot.offers?.isDue(leg) &&
+      call.phase.name === 'up' &&
+      mesh.mayAct(call.record.shard);
+    for (const leg of BOTH_LEGS.filter(isDue)) {
+      const send = (): boolean => isDue(leg) && this.#sendOptions(call, leg, states[leg]);
+      if (states[leg].answers === false) this.#refresh(call, leg, states[leg]);
+      else this.rounds.pace({ priority: 'check', peers: peersOf(call.record, [leg]) }, send);
+    }
   }
 
   /** The first OPTIONS come at a random time within the interval, so that the calls of a takeover do not get them at once. */
@@ -71,8 +69,8 @@ export class KeepAlive {
 
   /** False if the OPTIONS has to wait for the standbys. Their copies need not have each CSeq, only a recent one (protocol §8). */
   #sendOptions(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
-    const { replicator, requests } = this.#parts;
-    if (!replicator.prepareCSeq(call, leg)) return false;
+    const { writer, requests } = this.#parts;
+    if (!writer.prepareCSeq(call, leg)) return false;
     const atMs = this.#runtime.monotonicMs();
     Object.assign(state, { isAsked: true, isHeard: false, atMs } satisfies Partial<KeepAliveState>);
     requests.ping(call.record, leg, (status) => {
@@ -116,8 +114,8 @@ export class KeepAlive {
   }
 
   #gone(call: Call, leg: LegIndex, cause: 'silent' | 'restarted'): void {
-    const { lost, replacements } = this.#parts;
-    if (leg === 1 && replacements.calleeGone(call, cause)) return;
+    const { lost, lostCalls } = this.#parts;
+    if (leg === 1 && lostCalls.calleeGone(call, cause)) return;
     lost(call, cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)]);
   }
 }

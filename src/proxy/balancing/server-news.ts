@@ -1,9 +1,9 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE } from '../base/sites.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { ServerNote } from '../cluster/server-messages.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../routes/server.ts';
 
 /** Delay before a pod sends changes to the others, in ms. */
@@ -26,7 +26,7 @@ interface Heard {
 /** Tells the other pods how many calls this one has at each server and which servers do not answer it, and sums up what they tell. */
 export class ServerNews {
   readonly #runtime: Runtime;
-  readonly #parts: RehomingLayer;
+  readonly #parts: CallsLayer;
   readonly #rounds: RepeatedTask;
   readonly #heard = new Map<string, Heard>();
   /** The servers with calls on other pods. */
@@ -36,7 +36,7 @@ export class ServerNews {
   #hasChanged = false;
   #sent = { atMs: -Infinity, wasEmpty: true };
 
-  constructor(runtime: Runtime, parts: RehomingLayer) {
+  constructor(runtime: Runtime, parts: CallsLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());

@@ -1,6 +1,6 @@
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import { aorOf } from '../cluster/reconnections.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
 import { flowTo } from '../transport/flow.ts';
 
 /** The wait before the second question for one leg, in ms. Each further wait is twice as long. */
@@ -11,12 +11,12 @@ const FIRST_WAIT_MS = 500;
  * it has registered keeps its NAT open. And a phone whose pod has died may have another flow.
  */
 export class PhoneLegs {
-  readonly #parts: AskingLayer;
+  readonly #parts: RehomingLayer;
   readonly #monotonicMs: () => number;
   /** The last question for each leg, and the pod that the leg had then. */
   readonly #asked = new WeakMap<Leg, { connectedTo: string; atMs: number; waitMs: number }>();
 
-  constructor(parts: AskingLayer, monotonicMs: () => number) {
+  constructor(parts: RehomingLayer, monotonicMs: () => number) {
     this.#parts = parts;
     this.#monotonicMs = monotonicMs;
     parts.calls.onAdded(this.check.bind(this));

@@ -1,7 +1,6 @@
-import { TokenBucket } from '../../common/token-bucket.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
-import type { Rehoming } from '../rehoming/rehoming.ts';
+import type { PacedTask, Pacer, Turn } from '../calls/pacer.ts';
 
 /** Time between two rounds over all calls, in ms. */
 const ROUND_MS = 1_000;
@@ -11,7 +10,7 @@ const CALLS_PER_STEP = 1_000;
 
 /** Dependencies of `CallRounds`. */
 export interface CallRoundParts {
-  readonly rehoming: Rehoming;
+  readonly pacer: Pacer;
   readonly calls: { readonly size: number };
   /** Begins a round, and returns its calls. */
   readonly begin: () => Iterator<Call>;
@@ -19,20 +18,20 @@ export interface CallRoundParts {
   readonly visit: (call: Call, wallMs: number) => void;
 }
 
-/** Visits all calls again and again. A round waits while its requests to endpoints exceed the pace of re-homing a single peer. */
+/** Visits all calls again and again. A round waits while many of its requests wait for the pacer. */
 export class CallRounds {
   readonly #runtime: Runtime;
   readonly #parts: CallRoundParts;
   /** The calls that are left in this round; undefined between two rounds. */
   #round: Iterator<Call> | undefined;
-  #budget: TokenBucket;
+  /** The tasks of the rounds that wait for their turn. */
+  #queued = 0;
   /** Whether the rounds have stopped for lack of calls, so that an idle pod does not wake up for them. */
   #isIdle = false;
 
   constructor(runtime: Runtime, parts: CallRoundParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#budget = this.#newBudget();
   }
 
   start(): void {
@@ -49,9 +48,14 @@ export class CallRounds {
     this.#isIdle = false;
   }
 
-  /** Counts requests that were sent to endpoints. */
-  spend(requests: number): void {
-    for (let left = requests; left > 0; left--) this.#budget.take(this.#runtime.monotonicMs());
+  /** Queues requests. `send` returns whether they have left; if not, a later round tries again. */
+  pace(task: Omit<PacedTask, 'run'>, send: () => boolean): void {
+    const run = (): Turn => {
+      this.#queued--;
+      return send() ? 'sent' : 'needless';
+    };
+    this.#queued++;
+    this.#parts.pacer.add({ ...task, run });
   }
 
   #continueAfter(delayMs: number): void {
@@ -60,13 +64,12 @@ export class CallRounds {
     });
   }
 
-  /** Visits the next calls of the round, as long as there is a budget for requests. */
+  /** Visits the next calls of the round. */
   #step(): void {
-    if (this.#round === undefined) this.#budget = this.#newBudget();
     const round = (this.#round ??= this.#parts.begin());
-    const nowMs = this.#runtime.monotonicMs();
+
     const wallMs = this.#runtime.wallMs();
-    for (let left = CALLS_PER_STEP; left > 0 && this.#budget.has(nowMs); left--) {
+    for (let left = CALLS_PER_STEP; left > 0 && this.#queued < CALLS_PER_STEP; left--) {
       const next = round.next();
       if (next.done === true) {
         this.#round = undefined;
@@ -74,10 +77,5 @@ export class CallRounds {
       }
       this.#parts.visit(next.value, wallMs);
     }
-  }
-
-  #newBudget(): TokenBucket {
-    const { legsPerSecond, perPeer } = this.#parts.rehoming.pace;
-    return new TokenBucket(Math.min(legsPerSecond, perPeer.legsPerSecond), this.#runtime.monotonicMs());
   }
 }

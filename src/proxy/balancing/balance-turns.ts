@@ -1,9 +1,9 @@
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import { BALANCE_LEVEL } from '../cluster/pod-message.ts';
 import type { KeyPlace, TurnAnswer, TurnQuestion } from '../cluster/server-messages.ts';
-import type { RehomingLayer } from '../rehoming/layer.ts';
 import { isShared } from '../routes/balance-key.ts';
 import type { KeyNews } from './key-news.ts';
 import type { ServerNews } from './server-news.ts';
@@ -40,7 +40,7 @@ interface Turn {
 }
 
 /** Dependencies of `BalanceTurns`. */
-export interface BalanceTurnParts extends RehomingLayer {
+export interface BalanceTurnParts extends CallsLayer {
   readonly keyNews: KeyNews;
   readonly news: ServerNews;
 }

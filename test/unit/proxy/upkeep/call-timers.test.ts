@@ -194,7 +194,7 @@ describe('calls.maxDuration', () => {
     pod.mesh.setStandbys(1);
     call.record.epoch = EPOCH;
     for (const leg of call.record.legs) leg.localCSeqEpoch = EPOCH;
-    pod.pod.replicator.reset(call);
+    pod.pod.writer.reset(call);
     for (const leg of call.record.legs) leg.localCSeq += 999;
     pod.clock.advance(120_000 + ROUND_MS);
     expect(byes()).toEqual([]);
@@ -252,7 +252,7 @@ describe('a call whose caller was connected to a pod that has died', () => {
 
   test('waits for the caller, and ends after five minutes', () => {
     pod.clock.advance(5_000);
-    expect(pod.pod.rehoming.isAwaiting(call, 0)).toBe(true);
+    expect(pod.pod.absent.has(call, 0)).toBe(true);
     pod.clock.advance(290_000);
     expect(byes()).toEqual([]);
     pod.clock.advance(15_000);
@@ -262,7 +262,7 @@ describe('a call whose caller was connected to a pod that has died', () => {
   test('waits for nobody while that pod lives', () => {
     pod.mesh.setAlive('c');
     pod.clock.advance(5_000);
-    expect(pod.pod.rehoming.isActive(call)).toBe(false);
+    expect(call.slot.offers).toBeUndefined();
   });
 });
 
@@ -274,6 +274,6 @@ test('a session is refreshed in time while a round of keep-alive takes minutes',
   setTimers(undefined, 'pod');
   pod.pod.timers.start();
   pod.clock.advance(HALF_MS + 2 * ROUND_MS);
-  expect(pod.sentTo(BOB, 'OPTIONS').length).toBeLessThan(30);
+  expect(pod.sentTo(BOB, 'OPTIONS').length).toBeLessThanOrEqual(HALF_MS / 1_000 + 2);
   expect(pod.sentTo(BOB, 'INVITE').length + pod.sentTo(BOB, 'UPDATE').length).toBe(1);
 });

@@ -4,7 +4,7 @@ import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { CallTable } from '../../../../src/proxy/calls/call-table.ts';
 import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
-import { Replicator } from '../../../../src/proxy/calls/replicator.ts';
+import { CallWriter } from '../../../../src/proxy/calls/call-writer.ts';
 import { Peers } from '../../../../src/proxy/cluster/peers.ts';
 import { sampleRecord, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { EPOCH, FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD, newCallTable } from '../fakes.ts';
@@ -17,14 +17,14 @@ let runtime: Runtime;
 let mesh: FakeMesh;
 let calls: CallTable;
 let formerCalls: FormerCalls;
-let replicator: Replicator;
+let writer: CallWriter;
 /** Messages that have left, in order. */
 let delivered: string[];
 
-function newReplicator(durability: 'acknowledged' | 'async'): Replicator {
+function newCallWriter(durability: 'acknowledged' | 'async'): CallWriter {
   const config = proxyConfig({ replication: { durability, protectTimeout: '200ms' } });
   const peers = new Peers(mesh.view, runtime.wheel);
-  return new Replicator(runtime, { config, mesh: mesh.view, peers, formerCalls });
+  return new CallWriter(runtime, { config, mesh: mesh.view, peers, formerCalls });
 }
 
 function newCall(record = sampleRecord()): Call {
@@ -32,7 +32,7 @@ function newCall(record = sampleRecord()): Call {
 }
 
 function protect(call: Call, message: string): void {
-  replicator.protect(call, () => delivered.push(message));
+  writer.save(call, 'answer', () => delivered.push(message));
 }
 
 async function unprotected(reason: string): Promise<number> {
@@ -48,7 +48,7 @@ beforeEach(() => {
   mesh.setStandbys(1);
   calls = newCallTable(runtime);
   formerCalls = new FormerCalls();
-  replicator = newReplicator('acknowledged');
+  writer = newCallWriter('acknowledged');
   delivered = [];
 });
 
@@ -58,11 +58,11 @@ describe('with a standby in another site', () => {
   function remoteCopies(inSync: number, acknowledged: number): void {
     const effect = { kind: 'remoteCopies', shard: SHARD, inSync, acknowledged, rttMs: RTT_MS } as const;
     mesh.view.update(effect);
-    replicator.remoteCopiesChanged(effect);
+    writer.remoteCopiesChanged(effect);
   }
 
   function confirm(): void {
-    replicator.confirmAbroad(newCall(), (isSafe) => delivered.push(String(isSafe)));
+    writer.save(newCall(), 'remote', (isSafe) => delivered.push(String(isSafe)));
   }
 
   beforeEach(() => {
@@ -83,7 +83,7 @@ describe('with a standby in another site', () => {
   test('a change that must outlive the site waits for that standby, and holds up no answer', () => {
     confirm();
     protect(newCall(), 'answer');
-    replicator.acknowledged(SHARD, 2);
+    writer.acknowledged(SHARD, 2);
     expect(delivered).toEqual(['answer']);
     remoteCopies(1, 1);
     expect(delivered).toEqual(['answer', 'true']);
@@ -91,7 +91,7 @@ describe('with a standby in another site', () => {
 
   test('such a change fails if that standby is silent, or is lost meanwhile', () => {
     confirm();
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     clock.advance(600);
     confirm();
     remoteCopies(0, 0);
@@ -101,7 +101,7 @@ describe('with a standby in another site', () => {
   test('a local standby is enough for such a change once no remote one is in sync', () => {
     remoteCopies(0, 0);
     confirm();
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['true']);
   });
 });
@@ -110,10 +110,10 @@ describe('an answer that completes an offer and answer', () => {
   test('is sent when a standby acknowledges it, not for an older sequence', () => {
     const call = newCall();
     protect(call, 'answer');
-    replicator.acknowledged(SHARD, 0);
+    writer.acknowledged(SHARD, 0);
     expect(delivered).toEqual([]);
     expect(call.replication.gate).toBeDefined();
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['answer']);
     expect([call.replication.gate, runtime.wheel.size]).toEqual([undefined, 0]);
   });
@@ -125,7 +125,7 @@ describe('an answer that completes an offer and answer', () => {
     clock.advance(40);
     expect(delivered).toEqual(['answer']);
     expect(await unprotected('timeout')).toBe(1);
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     expect(delivered).toHaveLength(1);
   });
 
@@ -140,7 +140,7 @@ describe('an answer that completes an offer and answer', () => {
   });
 
   test('is sent at once if the config wants no protection', async () => {
-    replicator = newReplicator('async');
+    writer = newCallWriter('async');
     protect(newCall(), 'answer');
     expect(delivered).toEqual(['answer']);
     expect(await unprotected('no_standby')).toBe(0);
@@ -150,7 +150,7 @@ describe('an answer that completes an offer and answer', () => {
     const call = newCall();
     protect(call, 'answer');
     call.replication.gate?.push(() => delivered.push('behind'));
-    replicator.releaseAll(SHARD);
+    writer.releaseAll(SHARD);
     expect(delivered).toEqual(['answer', 'behind']);
     clock.advance(2 * TIMEOUT_MS);
     expect(delivered).toHaveLength(2);
@@ -161,10 +161,10 @@ describe('an answer that completes an offer and answer', () => {
     protect(call, 'first');
     protect(call, 'second');
     protect(newCall(), 'other call');
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['first']);
     expect(call.replication.gate).toBeDefined();
-    replicator.acknowledged(SHARD, 3);
+    writer.acknowledged(SHARD, 3);
     expect(delivered).toEqual(['first', 'second', 'other call']);
     expect(call.replication.gate).toBeUndefined();
   });
@@ -174,9 +174,9 @@ describe('the next CSeq of a leg', () => {
   /** How many requests may leave before one is acknowledged. */
   function useAll(call: Call): number {
     let used = 0;
-    while (used < 5000 && replicator.prepareCSeq(call, 1)) {
+    while (used < 5000 && writer.prepareCSeq(call, 1)) {
       takeCSeq(call.record.legs[1], call.record.epoch);
-      replicator.replicate(call, false);
+      writer.save(call);
       used++;
     }
     return used;
@@ -186,11 +186,11 @@ describe('the next CSeq of a leg', () => {
     const call = newCall();
     call.record.epoch = EPOCH;
     call.record.legs[1].localCSeqEpoch = EPOCH;
-    replicator.reset(call);
+    writer.reset(call);
     expect(useAll(call)).toBe(999);
-    replicator.acknowledged(SHARD, mesh.sequence);
+    writer.acknowledged(SHARD, mesh.sequence);
     expect(useAll(call)).toBeGreaterThan(0);
-    replicator.acknowledged(SHARD, mesh.sequence);
+    writer.acknowledged(SHARD, mesh.sequence);
     expect(useAll(call)).toBeGreaterThan(900);
   });
 
@@ -198,11 +198,11 @@ describe('the next CSeq of a leg', () => {
     const call = newCall();
     call.record.epoch = EPOCH;
     call.record.legs[1].localCSeqEpoch = EPOCH;
-    replicator.reset(call);
+    writer.reset(call);
     call.record.legs[1].localCSeq += 999;
     const { version } = call.record;
-    expect(replicator.prepareCSeq(call, 1)).toBe(false);
-    expect(replicator.gateFor(call, message(requestText('INFO', 'sip:c@203.0.113.1')))).toBeDefined();
+    expect(writer.prepareCSeq(call, 1)).toBe(false);
+    expect(writer.gateFor(call, message(requestText('INFO', 'sip:c@203.0.113.1')))).toBeDefined();
     expect(call.record.version).toBe(version + 2);
   });
 
@@ -210,19 +210,19 @@ describe('the next CSeq of a leg', () => {
     const call = newCall();
     call.record.epoch = EPOCH;
     call.record.legs[1].localCSeqEpoch = EPOCH;
-    replicator.reset(call);
+    writer.reset(call);
     call.record.legs[1].localCSeq += 999;
     const put = jest.spyOn(mesh, 'put');
-    replicator.prepareCSeq(call, 1);
+    writer.prepareCSeq(call, 1);
     expect(put.mock.calls).toMatchObject([[{ prompt: true }]]);
   });
 
   test('may be used if none was in the epochs before', () => {
     const call = newCall();
-    replicator.reset(call);
+    writer.reset(call);
     call.record.epoch = call.record.legs[1].localCSeqEpoch + 3;
     takeCSeq(call.record.legs[1], call.record.epoch);
-    expect(replicator.prepareCSeq(call, 1)).toBe(true);
+    expect(writer.prepareCSeq(call, 1)).toBe(true);
   });
 });
 
@@ -233,7 +233,7 @@ describe('an answered call whose shard another pod owns', () => {
 
   test('is given to that pod, and relayed for another 32 s', () => {
     const call = newCall();
-    expect(replicator.replicate(call, true)).toBeUndefined();
+    expect(writer.save(call, 'now')).toBeUndefined();
     expect(mesh.sent).toMatchObject([
       { pod: 'b', message: { kind: 'adopt', record: { id: call.record.id } } },
     ]);
@@ -245,10 +245,10 @@ describe('an answered call whose shard another pod owns', () => {
 
   test('is finished here if an exchange is open, and given to that pod again after it', () => {
     const call = newCall(sampleWithOpenInvite());
-    replicator.replicate(call, true);
+    writer.save(call, 'now');
     expect(formerCalls.finishing(SHARD)).toEqual([call]);
     call.record.open = [];
-    replicator.replicate(call, true);
+    writer.save(call, 'now');
     expect(formerCalls.finishing(SHARD)).toEqual([]);
     expect(mesh.sent.map(({ pod }) => pod)).toEqual(['b', 'b']);
   });
@@ -260,37 +260,37 @@ describe('a request of a call whose next CSeq a successor might use, too', () =>
 
   beforeEach(() => {
     call = newCall();
-    replicator.reset(call);
+    writer.reset(call);
     takeOverRecord(call.record, EPOCH, false);
   });
 
   test('waits until a standby has a newer copy', () => {
-    replicator.gateFor(call, INFO)?.push(() => delivered.push('INFO'));
+    writer.gateFor(call, INFO)?.push(() => delivered.push('INFO'));
     expect([delivered, mesh.sequence]).toEqual([[], 1]);
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['INFO']);
-    expect(replicator.gateFor(call, INFO)).toBeUndefined();
+    expect(writer.gateFor(call, INFO)).toBeUndefined();
   });
 
   test('waits for 4 s at most', () => {
-    replicator.gateFor(call, INFO)?.push(() => delivered.push('INFO'));
+    writer.gateFor(call, INFO)?.push(() => delivered.push('INFO'));
     clock.advance(3_990);
     expect(delivered).toEqual([]);
     clock.advance(20);
     expect(delivered).toEqual(['INFO']);
-    expect(replicator.gateFor(call, INFO)).toBeUndefined();
+    expect(writer.gateFor(call, INFO)).toBeUndefined();
   });
 
   test('does not wait if it is a BYE and nothing waits before it', () => {
     const bye = message(requestText('BYE', 'sip:c@203.0.113.1', { toTag: '2' }));
-    expect(replicator.gateFor(call, bye)).toBeUndefined();
-    const gate = replicator.gateFor(call, INFO);
+    expect(writer.gateFor(call, bye)).toBeUndefined();
+    const gate = writer.gateFor(call, INFO);
     expect(gate).toBeDefined();
-    expect(replicator.gateFor(call, bye)).toBe(gate);
+    expect(writer.gateFor(call, bye)).toBe(gate);
   });
 
   test('is not accepted if 64 others are waiting', () => {
-    const gate = replicator.gateFor(call, INFO);
+    const gate = writer.gateFor(call, INFO);
     for (let waiting = 0; waiting < 64; waiting++) {
       expect(gate?.isFull).toBe(false);
       gate?.push(() => undefined);
@@ -299,12 +299,12 @@ describe('a request of a call whose next CSeq a successor might use, too', () =>
   });
 
   test('is sent even if the one before it causes an error', () => {
-    const gate = replicator.gateFor(call, INFO);
+    const gate = writer.gateFor(call, INFO);
     gate?.push(() => {
       throw new Error('broken');
     });
     gate?.push(() => delivered.push('INFO'));
-    replicator.acknowledged(SHARD, 1);
+    writer.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['INFO']);
   });
 });

@@ -1,17 +1,23 @@
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 import type { RehomeJob } from '../../rehoming/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Call } from '../calls/call.ts';
-import type { CaptureLayer } from '../capture/layer.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { CallTable } from './call-table.ts';
+import type { Call } from './call.ts';
+
+/** Dependencies of `SiteHolds`. */
+export interface SiteHoldParts extends MediaLayer {
+  readonly calls: CallTable;
+}
 
 /** Decides which endpoints are left alone, because a site that is only cut off may still carry their call (protocol §11). */
 export class SiteHolds {
   readonly #runtime: Runtime;
-  readonly #parts: CaptureLayer;
+  readonly #parts: SiteHoldParts;
   /** The calls of which neither endpoint gets anything. */
   readonly #calls = new Set<Call>();
 
-  constructor(runtime: Runtime, parts: CaptureLayer) {
+  constructor(runtime: Runtime, parts: SiteHoldParts) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
@@ -55,7 +61,10 @@ export class SiteHolds {
     for (const progress of job.legs) {
       // The caller gets one re-INVITE, for both its new server and this pod.
       const awaitsServer =
-        progress.leg === 0 && progress.isLeftAlone && call.isReplacing && !progress.reoffer;
+        progress.leg === 0 &&
+        progress.isLeftAlone &&
+        call.slot.current?.kind === 'replacement' &&
+        !progress.reoffer;
       const isLeftAlone = awaitsServer || this.#leavesAlone(job.record, progress.leg);
       hasChanged ||= isLeftAlone !== progress.isLeftAlone;
       progress.isLeftAlone = isLeftAlone;

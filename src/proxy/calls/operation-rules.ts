@@ -1,0 +1,59 @@
+import type { PhaseName } from './call-phase.ts';
+
+/** What the pod itself does to a call. A re-home and a refresh only send offers; the others first change the call. */
+export type OperationKind = 'rehome' | 'refresh' | 'relayMove' | 'replacement' | 'podMove';
+
+/** What may be under way in a call. */
+export type Activity =
+  | OperationKind
+  | Exclude<PhaseName, 'up'>
+  /** An INVITE or UPDATE of an endpoint has no final response. */
+  | 'offer'
+  /** A 2xx has no ACK. */
+  | 'ack'
+  /** A REFER has not had its last NOTIFY. */
+  | 'transfer'
+  /** Messages wait for a standby or a relay. */
+  | 'queue'
+  /** An offer of the pod itself has no final response. */
+  | 'askingCaller'
+  | 'askingCallee';
+
+/** An operation that neither list names goes on: its offers and those of the new one become one for each leg. */
+interface Rule {
+  readonly waitsFor: readonly Activity[];
+  readonly interrupts?: readonly OperationKind[];
+}
+
+const NOT_UP = ['ringing', 'ending', 'awaited', 'finishing', 'relayed', 'ended'] as const;
+const CHANGES = ['relayMove', 'replacement', 'podMove'] as const;
+const OWN_WORK = ['askingCaller', 'askingCallee', ...CHANGES] as const;
+const ANY_EXCHANGE = ['offer', 'ack', ...OWN_WORK] as const;
+
+const RULES = {
+  /** The call has come to this pod, which finishes whatever is open in it. */
+  rehome: { waitsFor: [], interrupts: ['rehome', 'refresh', ...CHANGES] },
+  refresh: { waitsFor: [...NOT_UP, ...ANY_EXCHANGE] },
+  /** A refresh that replaces a dead gateway, through which no ACK will come. */
+  newGateway: { waitsFor: [...NOT_UP, 'offer', ...OWN_WORK] },
+  relayMove: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
+  podMove: { waitsFor: [...NOT_UP, 'queue', ...ANY_EXCHANGE] },
+  /** The old server is alive, and a transfer needs it. */
+  replacement: { waitsFor: [...NOT_UP, 'transfer', ...ANY_EXCHANGE] },
+  /** The replacement of a lost server, for which the caller waits in silence. */
+  rescue: { waitsFor: [...NOT_UP, 'replacement'], interrupts: ['relayMove', 'podMove'] },
+  /** The replacement of a server behind a network partition. What is open with that server will not end. */
+  stranded: { waitsFor: [...NOT_UP, 'askingCaller', ...CHANGES] },
+  /** The shard goes to another pod. This waits for a few seconds at most. */
+  handover: { waitsFor: ['ending', ...ANY_EXCHANGE] },
+  /** A former owner reports how the call has changed during a network partition. */
+  merge: { waitsFor: ['ending', 'awaited', ...OWN_WORK] },
+} satisfies Record<string, Rule>;
+
+/** Why the pod wants a call for itself. */
+export type Intent = keyof typeof RULES;
+
+/** What has to be over first, and what is ended instead. The end of a call, or its move to another pod, interrupts everything. */
+export function ruleOf(intent: Intent): Rule {
+  return RULES[intent];
+}

@@ -1,0 +1,132 @@
+import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
+import { Pacing, type Paced } from '../../rehoming/index.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import type { Backlog } from '../transport/backlog.ts';
+import { BOTH_LEGS } from './call.ts';
+
+/**
+ * Number of legs that start in one turn of the event loop, at most. A turn reads 32 datagrams from each socket, and legs use two sockets as a
+ * rule. If it sent more requests, responses would pile up until their requests are retransmitted. A higher limit saves no
+ * measurable CPU time.
+ */
+const LEGS_PER_TURN = 64;
+/** How long a turn may take for that, in ms. */
+const TURN_MS = 10;
+/** Number of legs that start between two looks at the clock. */
+const LEGS_PER_STEP = 8;
+/** While the pod has a backlog, legs start only this often, in ms: the requests of endpoints need the CPU time more urgently. */
+const BEHIND_MS = 250;
+
+/** How soon a task that cannot run yet gets another turn, in ms. */
+export const RETRY_MS = 100;
+
+/** From the most urgent to the least. */
+const PRIORITIES = [
+  /** A caller waits: for a callee that has to ring again, or for a new server. */
+  'call',
+  'rehome',
+  'hangUp',
+  /** Legs that were asked before, and subscriptions. */
+  'retry',
+  /** Whether an endpoint still knows its call. */
+  'check',
+] as const;
+/** More than any time in ms. */
+const RANKS_PER_PRIORITY = 2 ** 48;
+
+/** What became of a task in its turn: its requests were sent, it needs none, or it gets another turn. */
+export type Turn = 'sent' | 'needless' | 'later';
+
+/** Requests of the pod's own: one for each peer. */
+export interface PacedTask extends Pick<Paced, 'peers'>, Partial<Pick<Paced, 'isCounted'>> {
+  readonly priority: (typeof PRIORITIES)[number];
+  /** Within a priority the earliest goes first, by the wall clock. By default, they keep their order. */
+  readonly dueAtMs?: number;
+  readonly run: () => Turn;
+}
+
+/** Gives all requests that the pod sends by itself their turns, within the limits of `rehoming`. */
+export class Pacer {
+  readonly #runtime: Runtime;
+  readonly #backlog: Backlog;
+  readonly #pacing: Pacing<Paced & Pick<PacedTask, 'run'>>;
+  #timer: TimerEntry | undefined;
+  /** When the timer is due; Infinity if it is not set. */
+  #atMs = Infinity;
+  #startedAtMs = -Infinity;
+  #added = 0;
+
+  constructor(runtime: Runtime, { backlog, live }: MediaLayer) {
+    this.#runtime = runtime;
+    this.#backlog = backlog;
+    this.#pacing = new Pacing(live.current.rehoming, runtime.monotonicMs());
+    live.onChange(['rehoming'], ({ rehoming }) => {
+      this.#pacing.adjust(rehoming, runtime.monotonicMs());
+      this.#update();
+    });
+  }
+
+  add({ dueAtMs = this.#added++, isCounted = false, peers, priority, run }: PacedTask): void {
+    const rank =
+      PRIORITIES.indexOf(priority) * RANKS_PER_PRIORITY + Math.min(dueAtMs, RANKS_PER_PRIORITY - 1);
+    this.#pacing.queue({ isCounted, peers, rank, run });
+    this.#update();
+  }
+
+  /** A request of a task that `isCounted` has its response, or was given up. */
+  release(peer: PeerAddress): void {
+    this.#pacing.release(peer);
+    this.#update();
+  }
+
+  #update(): void {
+    const { monotonicMs, wheel } = this.#runtime;
+    const nowMs = monotonicMs();
+    const atMs = this.#pacing.nextTakeMs(nowMs);
+    if (atMs >= this.#atMs) return;
+    wheel.clear(this.#timer);
+    this.#atMs = atMs;
+    this.#timer = wheel.set(atMs - nowMs, () => {
+      this.#runDue();
+      this.#atMs = Infinity;
+      this.#update();
+    });
+  }
+
+  /** What is left when the turn is over follows after sockets and other timers. */
+  #runDue(): void {
+    const { monotonicMs } = this.#runtime;
+    if (!this.#backlog.isEmpty && monotonicMs() - this.#startedAtMs < BEHIND_MS) return;
+    this.#startedAtMs = monotonicMs();
+    const endsAtMs = this.#startedAtMs + TURN_MS;
+    for (let started = 0; started < LEGS_PER_TURN && monotonicMs() < endsAtMs;) {
+      const tasks = this.#pacing.take(monotonicMs(), LEGS_PER_STEP);
+      if (tasks.length === 0) return;
+      for (const task of tasks) if (this.#run(task) === 'sent') started += task.peers.length;
+    }
+  }
+
+  /** An error in one task leaves the others. */
+  #run(task: Paced & Pick<PacedTask, 'run'>): Turn {
+    let turn: Turn = 'needless';
+    try {
+      turn = task.run();
+    } catch (error) {
+      reportFailure(this.#runtime, 'UNCAUGHT', error);
+    }
+    if (turn !== 'sent') this.#pacing.giveBack(task);
+    if (turn === 'later')
+      this.#runtime.wheel.set(RETRY_MS, () => {
+        this.#pacing.queue(task);
+        this.#update();
+      });
+    return turn;
+  }
+}
+
+/** The addresses of the endpoints of these legs. */
+export function peersOf({ legs }: DialogRecord, only: readonly LegIndex[] = BOTH_LEGS): PeerAddress[] {
+  return only.map((leg) => legs[leg].peer);
+}

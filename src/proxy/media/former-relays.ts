@@ -1,0 +1,20 @@
+import type { RoutesLayer } from '../routes/layer.ts';
+import type { MediaCall, MediaSessions } from './media-sessions.ts';
+import type { RelayAddress } from './relay-address.ts';
+
+/** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
+const FORMER_MS = 5_000;
+
+type Parts = RoutesLayer & { readonly media: MediaSessions };
+
+/** Ends the session of a call at a relay, unless the call is there or belongs to another pod. */
+export function leaveRelay({ media, mesh }: Parts, { record }: MediaCall, relay: RelayAddress): void {
+  if (!media.isAt(record, relay) && mesh.mayAct(record.shard)) media.endAt(relay, record);
+}
+
+/** The same, when no more media is on its way there. */
+export function leaveRelayLater(parts: Parts, call: MediaCall, relay: RelayAddress): void {
+  parts.wheel.set(FORMER_MS, () => {
+    leaveRelay(parts, call, relay);
+  });
+}

@@ -1,0 +1,17 @@
+import type { SipMessage } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+
+/** What takes the messages that concern a change of a call's callee. */
+export interface CalleeChanges {
+  readonly consents: {
+    /** A server has answered the INVITE of a new call. */
+    answered(call: Call, invite: SipMessage, success: SipMessage): void;
+    /** Whether a request of the callee is for the pod. */
+    isConsent(request: SipMessage): boolean;
+    receive(call: Call, request: SipMessage, respond: (status: number) => void): void;
+  };
+  readonly formerLegs: {
+    /** The status for a request that belongs to neither leg of a call. */
+    answer(call: Call, request: SipMessage): number;
+  };
+}

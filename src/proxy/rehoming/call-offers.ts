@@ -1,0 +1,302 @@
+import { isReplacedCallee } from '../../dialog/in-dialog-check.ts';
+import type { LegIndex } from '../../dialog/record.ts';
+import {
+  bringsOffer,
+  next,
+  refusesPeer,
+  type RehomeEffect,
+  type RehomeEvent,
+  type RehomeJob,
+} from '../../rehoming/index.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import { formatReason, type SipMessage } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallsLayer } from '../calls/layer.ts';
+import type { OwnOffers } from '../calls/operation-slot.ts';
+import { RETRY_MS, type Turn } from '../calls/pacer.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import { noteLeg } from './leg-notes.ts';
+import type { ReachedPeers } from './reached-peers.ts';
+import type { RehomeObserver } from './rehome-observer.ts';
+
+/** Dependencies of `CallOffers`. */
+export interface CallOfferParts extends CallsLayer {
+  readonly reached: ReachedPeers;
+  /** The number of legs of all calls that wait for their turn. */
+  readonly queued: { legs: number };
+}
+
+/** Methods that re-home a leg. */
+const REHOMES: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE']);
+/** Interval at which a job with a leg that is left alone is checked, in ms. */
+const REVIEW_MS = 1_000;
+
+/** The offers that are under way in a call. */
+export function offersOf({ slot: { offers } }: Call): CallOffers | undefined {
+  return offers instanceof CallOffers ? offers : undefined;
+}
+
+/** The re-home or refresh of one call: gives its job each event, and performs what that decides. */
+export class CallOffers implements OwnOffers {
+  readonly kind: 'rehome' | 'refresh';
+  readonly #parts: CallOfferParts;
+  readonly #call: Call;
+  readonly #job: RehomeJob;
+  /** That of whoever has begun, and that of the last reoffer. */
+  #observers: readonly [RehomeObserver, RehomeObserver];
+  #alarm: TimerEntry | undefined;
+
+  constructor(parts: CallOfferParts, call: Call, job: RehomeJob, observer: RehomeObserver) {
+    this.kind = job.owner.homeSince > 0 ? 'rehome' : 'refresh';
+    this.#parts = parts;
+    this.#call = call;
+    this.#job = job;
+    this.#observers = [observer, {}];
+    call.slot.beginOffers(this);
+  }
+
+  /** Whether the endpoints have got anything. */
+  get hasSent(): boolean {
+    const { hasInherited, legs, postponed } = this.#job;
+    return (hasInherited && postponed.length === 0) || legs.some(({ cseq }) => cseq > 0);
+  }
+
+  isDue(leg: LegIndex): boolean {
+    return this.#job.legs[leg].phase !== 'home';
+  }
+
+  /** Whether the offer of a leg waits for the end of a network partition. */
+  isLeftAlone(leg: LegIndex): boolean {
+    return this.isDue(leg) && this.#job.legs[leg].isLeftAlone;
+  }
+
+  /** Whether a leg is due, and its endpoint has neither refused for good nor let a request time out. */
+  isPending(leg: LegIndex): boolean {
+    const { refusals, silences } = this.#job.legs[leg];
+    return this.isDue(leg) && refusals + silences === 0;
+  }
+
+  isAsking(only?: LegIndex): boolean {
+    return this.#job.legs.some(({ leg, phase }) => phase === 'inFlight' && leg === (only ?? leg));
+  }
+
+  refusal(from: LegIndex, { method }: SipMessage): number | undefined {
+    return refusesPeer(this.#job, from, method);
+  }
+
+  /**
+   * If the endpoint was sent this pod's address or a stable one, and uses it, its leg is home. Before that, the request may be a late one
+   * from an earlier time when this pod owned the call.
+   */
+  reached(from: LegIndex, { requestUri }: SipMessage): void {
+    const isStable = this.#call.record.legs[from].stableContact !== '';
+    if (this.#job.legs[from].cseq > 0 && (isStable || this.#parts.listeners.isOwnUri(requestUri)))
+      this.notify({ type: 'proved', leg: from });
+  }
+
+  answered(leg: LegIndex): void {
+    this.notify({ type: 'proved', leg });
+  }
+
+  /** The phone of this leg has another flow. A request that has had no response along the former one is followed by the next at once. */
+  moved(leg: LegIndex): void {
+    const progress = this.#job.legs[leg];
+    // The requests that wait for an absent endpoint have to leave first.
+    if (this.#parts.absent.has(this.#call, leg)) return;
+    if (progress.boundMs === Infinity)
+      this.notify({ type: 'silence', leg, cseq: progress.cseq, othersReached: false });
+    if (progress.silences > 0) this.notify({ type: 'awaited', leg, isBack: true });
+  }
+
+  /** Sends these legs a re-INVITE, because what they are offered has changed. */
+  reoffer(legs: readonly LegIndex[], observer: RehomeObserver): void {
+    const [first, last] = this.#observers;
+    last.settled?.(this.#call, 'stopped');
+    this.#observers = [first, observer];
+    this.notify({ type: 'relay', reoffers: legs });
+  }
+
+  interrupt(): void {
+    this.notify({ type: 'stop' });
+    this.#settle('stopped');
+  }
+
+  /** Gives the job an event. One that is over still acknowledges a late 2xx. */
+  notify(event: RehomeEvent): void {
+    const { holds, runtime } = this.#parts;
+    const [call, job] = [this.#call, this.#job];
+    if (this.#isCurrent()) holds.review(call, job);
+    for (const effect of next(job, event, runtime.wallMs(), () => runtime.random.next()))
+      this.#perform(effect);
+    if (!this.#isCurrent()) return;
+    const isDue = holds.review(call, job);
+    const reviewMs = job.legs[0].isLeftAlone || job.legs[1].isLeftAlone ? REVIEW_MS : Infinity;
+    this.#wakeIn(isDue ? 0 : Math.min(reviewMs, job.wakeAtMs - runtime.wallMs()));
+    if (holds.has(call)) this.#observers[0].leftAlone?.(call);
+  }
+
+  #isCurrent(): boolean {
+    return this.#call.slot.offers === this;
+  }
+
+  /** Timers of a call act only under the lease (protocol §4). */
+  #wakeIn(delayMs: number): void {
+    const { cutOff, wheel } = this.#parts;
+    wheel.clear(this.#alarm);
+    if (delayMs === Infinity) return;
+    this.#alarm = wheel.set(Math.max(0, delayMs), () => {
+      if (cutOff.mayRefresh(this.#call.record)) this.notify({ type: 'time' });
+      else this.#wakeIn(RETRY_MS);
+    });
+  }
+
+  #perform(effect: RehomeEffect): void {
+    const { pacer, requests, runtime, send, writer } = this.#parts;
+    const call = this.#call;
+    switch (effect.type) {
+      case 'request':
+        if (REHOMES.has(effect.method)) this.#observers[0].requestSent?.();
+        this.#send(effect);
+        return;
+      case 'ack':
+        requests.acknowledge(call.record, effect.leg, effect.text);
+        return;
+      case 'reply':
+        send({ ...flowTo(call.record.legs[effect.leg]), ...effect.peer }, effect.text);
+        return;
+      case 'queue':
+        this.#queue(effect);
+        return;
+      case 'release':
+        pacer.release(effect.peer);
+        return;
+      case 'changed':
+        writer.save(call);
+        return;
+      case 'home':
+      case 'kept':
+        noteLeg(runtime.decisions, call.record, effect);
+        for (const observer of this.#observers) observer.leg?.(call, effect);
+        return;
+      case 'ended':
+        this.#end(effect);
+        return;
+      case 'done':
+        this.#settle('rehomed');
+    }
+  }
+
+  #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {
+    const { cutOff, pacer, queued } = this.#parts;
+    const run = (): Turn => {
+      const { phase, record, replication } = this.#call;
+      // A request that waits at the gate already has its CSeq, and must not be overtaken.
+      if (this.#isCurrent() && (phase.name === 'ending' || replication.gate || !cutOff.mayRefresh(record)))
+        return 'later';
+      queued.legs--;
+      if (!this.#isCurrent()) return 'needless';
+      this.notify({ type: 'go', leg });
+      return 'sent';
+    };
+    queued.legs++;
+    pacer.add({
+      priority: dueAtMs === Infinity ? 'retry' : 'rehome',
+      dueAtMs,
+      peers: [peer],
+      isCounted: true,
+      run,
+    });
+  }
+
+  #send(effect: RehomeEffect & { type: 'request' }): void {
+    const { gateways, lostCalls, media, mesh, monotonicMs, reached, requests } = this.#parts;
+    const { leg, method, cseq } = effect;
+    const call = this.#call;
+    const sentOn = call.record.legs[leg];
+    const isReplaced = (): boolean => leg === 1 && isReplacedCallee(call.record, sentOn);
+    requests.open(call.record, leg, effect, {
+      response: (message, flow, credentials) => {
+        if (isReplaced()) return;
+        reached.add(flow, monotonicMs());
+        gateways.noteResponse(call.record.legs[leg], flow, message);
+        const othersReached = this.#reachesOthers(flow);
+        const translate = bringsOffer(this.#job.legs[leg], message) ? 'answerOffer' : 'translate';
+        media[translate](call, leg, message, (translated) => {
+          this.#judge({ type: 'response', leg, message: translated, othersReached, credentials });
+          // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
+          const { ack } = this.#job.legs[leg];
+          if (method === 'INVITE' && ack?.cseq === cseq)
+            requests.acknowledgeRepeats(call.record, leg, effect.branch, ack.text);
+        });
+      },
+      failed: (flow, cause) => {
+        if (isReplaced()) return;
+        const isAwaited = cause === 'transport' && this.#awaits(leg);
+        // Silence towards a pod without the lease proves nothing about the endpoint.
+        const othersReached = !isAwaited && mesh.mayAct(call.record.shard) && this.#reachesOthers(flow);
+        if (leg === 1 && cause === 'timeout' && othersReached && lostCalls.calleeGone(call, 'silent')) return;
+        this.notify({ type: 'silence', leg, cseq, othersReached });
+      },
+    });
+  }
+
+  /** Whether the call waits for an endpoint to connect again. */
+  #awaits(leg: LegIndex): boolean {
+    const { absent, holds } = this.#parts;
+    if (!this.#isCurrent()) return false;
+    return absent.add(this.#call, leg, (isBack) => {
+      // The endpoint may still have its connection to a pod that is cut off.
+      if (isBack || !holds.isInDoubt(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
+    });
+  }
+
+  /** Passes on a response. After a 481 it waits first for the BYE that may explain it. */
+  #judge(event: RehomeEvent & { type: 'response' }): void {
+    const { lateByes, lostCalls } = this.#parts;
+    const { leg, message } = event;
+    const call = this.#call;
+    if (message.status !== 481) {
+      this.notify(event);
+      return;
+    }
+    lateByes.wait(call, leg, () => {
+      const isRescued =
+        leg === 1 && (isReplacedCallee(call.record, message) || lostCalls.calleeGone(call, 'restarted'));
+      if (!isRescued) this.notify(event);
+    });
+  }
+
+  /** Whether silence is the fault of the endpoint, and not of this pod's network or of a network partition. */
+  #reachesOthers(flow: Flow): boolean {
+    const { holds, monotonicMs, reached } = this.#parts;
+    return !holds.isInDoubt(this.#call.record) && reached.hasOthers(flow, monotonicMs());
+  }
+
+  #end(effect: RehomeEffect & { type: 'ended' }): void {
+    const { byes, status } = effect;
+    const call = this.#call;
+    // An endpoint that has just hung up no longer knows the call: nothing was lost.
+    const isHungUp = call.phase.name === 'ending';
+    if (isHungUp || call.record.subscription) this.#settle('stopped');
+    else for (const observer of this.#leave()) observer.ended?.(call, effect);
+    const reason = formatReason({ protocol: 'SIP', cause: status, text: effect.reason });
+    const cause = status === 481 ? 'left' : 'lost';
+    this.#parts.closer.hangUp(call, { cause: isHungUp ? 'bye' : cause, legs: byes, reason });
+  }
+
+  #settle(result: 'rehomed' | 'stopped'): void {
+    for (const observer of this.#leave()) observer.settled?.(this.#call, result);
+  }
+
+  /** Frees the slot, and returns the observers that have yet to be told. */
+  #leave(): readonly RehomeObserver[] {
+    const { absent, holds, wheel } = this.#parts;
+    const observers = this.#observers;
+    this.#observers = [{}, {}];
+    this.#call.slot.end(this);
+    wheel.clear(this.#alarm);
+    holds.forget(this.#call);
+    absent.forget(this.#call);
+    return observers;
+  }
+}
