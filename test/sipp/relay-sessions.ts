@@ -11,6 +11,7 @@ import { systemClock } from '../../src/runtime/clock.ts';
 import type { EndpointMedia } from '../../src/schema/config/proxy-config.ts';
 import type { MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
+import { Outbox } from '../../src/proxy/transactions/outbox.ts';
 import { sampleRecord } from '../unit/dialog/sample-record.ts';
 import { fakeRuntime } from '../unit/proxy/fakes.ts';
 
@@ -118,7 +119,7 @@ export class RelaySessions {
   /** The callee is lost. */
   shutOut(record: DialogRecord): Promise<void> {
     record.media = { target: 'relays', relay: this.relay.at };
-    const call = { record, replication: { gate: undefined }, hasLostMedia: false };
+    const call = { record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false };
     return new Promise((resolve) => {
       this.#newServers.shutOut(call, `branch-${String(++record.version)}`, resolve);
     });
@@ -129,7 +130,7 @@ export class RelaySessions {
     record.media = { target: 'relays', relay: this.relay.at };
     return new Promise((resolve) => {
       this.#newServers.connect(
-        { record, replication: { gate: undefined }, hasLostMedia: false },
+        { record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false },
         answer,
         resolve,
       );

@@ -79,8 +79,10 @@ export class CallCloser {
   /** Ends a call with BYEs of the pod's own. `answered` is called for each when it is answered or given up. */
   hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
     const reasons = reason === '' ? [] : [reason];
-    for (const leg of legs)
-      this.#parts.requests.hangUp(call.record, leg, { reasons, done: () => answered?.(leg) });
+    call.outbox.add(() => {
+      for (const leg of legs)
+        this.#parts.requests.hangUp(call.record, leg, { reasons, done: () => answered?.(leg) });
+    });
     this.close(call, cause, reason);
   }
 

@@ -100,7 +100,7 @@ export class CallTable {
 
   add(record: DialogRecord, phase: CallPhase): Call {
     this.#runtime.clock.adopt(record);
-    const call = new Call(record, phase, this.#events);
+    const call = new Call(record, phase, this.#events, this.#runtime);
     const { id, legs } = record;
     const former = this.#byId.get(id);
     if (former) this.#discount(former);

@@ -2,20 +2,19 @@ import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { encodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { RemoteCopies } from '../../mesh/protocol/index.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { RecordCopy } from '../cluster/pod-message.ts';
-import { DeliveryQueue, type CallGate } from '../media/delivery-queue.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { CallTable } from './call-table.ts';
 import type { Call, CopiedCSeqs } from './call.ts';
+import type { CopyWaits } from './copy-waits.ts';
 import type { FormerCalls } from './former-calls.ts';
 
 /** Dependencies of `CallWriter`. */
 export interface CallWriterParts extends MediaLayer {
   readonly calls: CallTable;
+  readonly copies: CopyWaits;
   readonly formerCalls: FormerCalls;
 }
 
@@ -43,8 +42,6 @@ type AfterChange = (isSafe: boolean) => void;
  * sync.
  */
 const COPY_TIMEOUT_MS = 4_000;
-/** How long the messages of a call wait while it is decided whether it moves to another shard, in ms. */
-const DECISION_TIMEOUT_MS = 500;
 /** What a standby in another site gets at least to acknowledge a change, besides the round trip (protocol §11). */
 const REMOTE_PROTECT_MS = 70;
 /** A longer round trip was measured during a stall, and would make the callee repeat its answer. */
@@ -56,12 +53,6 @@ const NEVER_HELD: ReadonlySet<string> = new Set(['ACK', 'BYE']);
 export class CallWriter {
   readonly #runtime: Runtime;
   readonly #parts: CallWriterParts;
-  /** The gates that are closed, by shard and in the order of their sequences. */
-  readonly #gates = new Map<string, Gate[]>();
-  /** The same for gates that wait for a standby in another site. */
-  readonly #remoteGates = new Map<string, Gate[]>();
-  /** By shard, the sequence up to which a standby has everything. */
-  readonly #acknowledged = new Map<string, number>();
 
   constructor(runtime: Runtime, parts: CallWriterParts) {
     this.#runtime = runtime;
@@ -141,7 +132,7 @@ export class CallWriter {
   }
 
   #protect(call: Call, sequence: number | undefined, message: 'answer' | 'request', then: AfterChange): void {
-    const { config, mesh } = this.#parts;
+    const { config, copies, mesh } = this.#parts;
     const unprotected = message === 'answer' ? this.#runtime.metrics.unprotectedAnswers : undefined;
     if (config.replication.durability === 'async') {
       then(true);
@@ -149,47 +140,34 @@ export class CallWriter {
       unprotected?.inc({ reason: 'no_standby' });
       then(sequence === undefined);
     } else {
-      const expired = (): void => unprotected?.inc({ reason: 'timeout' });
-      this.#close(call, { sequence, timeoutMs: this.#protectTimeoutMs(call), expired }).push(() => {
-        then(sequence <= (this.#acknowledged.get(call.record.shard) ?? 0));
+      copies.hold(call, { sequence, timeoutMs: this.#protectTimeoutMs(call) }, (outcome) => {
+        if (outcome === 'timeout') unprotected?.inc({ reason: 'timeout' });
+        then(outcome === 'copied');
       });
     }
   }
 
   #confirm(call: Call, sequence: number | undefined, by: 'confirmed' | 'remote', then: AfterChange): void {
-    const { mesh } = this.#parts;
+    const { copies, mesh } = this.#parts;
     const { shard } = call.record;
     if (sequence === undefined || mesh.inSyncStandbys(shard) === 0) {
       then(mesh.mayAct(shard));
-    } else if (by === 'confirmed' || (mesh.remoteCopies(shard)?.inSync ?? 0) === 0) {
-      this.hold(call, sequence, then);
-    } else {
-      this.#close(call, { sequence, timeoutMs: DECISION_TIMEOUT_MS }, this.#remoteGates).push(() => {
-        then(sequence <= (mesh.remoteCopies(shard)?.acknowledged ?? 0));
-      });
+      return;
     }
+    const isRemote = by === 'remote' && (mesh.remoteCopies(shard)?.inSync ?? 0) > 0;
+    copies.hold(call, { sequence, isRemote }, (outcome) => {
+      then(outcome === 'copied');
+    });
   }
 
-  /**
-   * The gate that a request has to wait behind, if any: an earlier message closed it, or this closes it, because a
-   * standby must have a newer copy before the request may have a CSeq (protocol §8).
-   */
-  gateFor(call: Call, { method }: SipMessage): CallGate | undefined {
-    const { replication } = call;
-    if (replication.gate || NEVER_HELD.has(method)) return replication.gate;
-    if (this.#mayUseNextCSeq(call, 0) && this.#mayUseNextCSeq(call, 1)) return undefined;
+  /** Makes the outbox wait if a standby must have a newer copy before this request of an endpoint may have a CSeq (protocol §8). */
+  prepareRequest(call: Call, { method }: SipMessage): void {
+    if (call.outbox.isWaiting || NEVER_HELD.has(method)) return;
+    if (this.#mayUseNextCSeq(call, 0) && this.#mayUseNextCSeq(call, 1)) return;
     const sequence = this.#write(call, true);
-    if (sequence === undefined) return undefined;
-    const expired = (): void => {
-      replication.acknowledged = undefined;
-    };
-    return this.#close(call, { sequence, timeoutMs: COPY_TIMEOUT_MS, expired });
-  }
-
-  /** Holds the messages of a call until a standby has everything up to `sequence`, or the wait is over. Before they go on, `decide` runs. */
-  hold(call: Call, sequence: number, decide: (isAcknowledged: boolean) => void): void {
-    this.#close(call, { sequence, timeoutMs: DECISION_TIMEOUT_MS }).push(() => {
-      decide(sequence <= (this.#acknowledged.get(call.record.shard) ?? 0));
+    if (sequence === undefined) return;
+    this.#parts.copies.hold(call, { sequence, timeoutMs: COPY_TIMEOUT_MS }, (outcome) => {
+      if (outcome === 'timeout') call.replication.acknowledged = undefined;
     });
   }
 
@@ -199,32 +177,12 @@ export class CallWriter {
     replication.sent = undefined;
   }
 
-  /** A standby has everything of this shard up to `sequence`. */
-  acknowledged(shard: string, sequence: number): void {
-    this.#acknowledged.set(shard, sequence);
-    const gates = this.#gates.get(shard);
-    while (gates?.[0] && gates[0].sequence <= sequence) gates[0].release();
-  }
-
-  /** A standby in another site has acknowledged more, or their number has changed. */
-  remoteCopiesChanged({ acknowledged, inSync, shard }: RemoteCopies): void {
-    const gates = this.#remoteGates.get(shard);
-    while (gates?.[0] && gates[0].sequence <= acknowledged) gates[0].release();
-    if (inSync === 0) for (const gate of [...(gates ?? [])]) gate.release();
-  }
-
-  /** Releases all messages of a shard, because no acknowledgement will come. */
-  releaseAll(shard: string): void {
-    for (const gate of [...(this.#gates.get(shard) ?? []), ...(this.#remoteGates.get(shard) ?? [])])
-      gate.release();
-  }
-
   /**
-   * Whether a request of the pod's own may have the next CSeq of a leg. It must not overtake one that waits at a gate. If the number is too
+   * Whether a request of the pod's own may have the next CSeq of a leg. It must not overtake one that waits in the outbox. If the number is too
    * high, the standbys get a newer copy, which allows it.
    */
   prepareCSeq(call: Call, leg: LegIndex): boolean {
-    if (call.replication.gate) return false;
+    if (call.outbox.isWaiting) return false;
     if (this.#mayUseNextCSeq(call, leg)) return true;
     this.#write(call, true);
     return false;
@@ -233,7 +191,7 @@ export class CallWriter {
   /** Whether the next CSeq of a leg is below the first one that a successor would use (protocol §8). */
   #mayUseNextCSeq({ record, replication }: Call, leg: LegIndex): boolean {
     const { sent } = replication;
-    if (sent && sent.sequence <= (this.#acknowledged.get(record.shard) ?? 0)) {
+    if (sent && this.#parts.copies.isCopied(record.shard, sent.sequence)) {
       replication.acknowledged = sent.cseqs;
       replication.sent = undefined;
     }
@@ -248,21 +206,6 @@ export class CallWriter {
     const remote = mesh.remoteCopies(record.shard);
     if (remote === undefined || remote.inSync < mesh.inSyncStandbys(record.shard)) return protectTimeoutMs;
     return Math.max(protectTimeoutMs, REMOTE_PROTECT_MS) + Math.min(remote.rttMs, MAX_ROUND_TRIP_MS);
-  }
-
-  #close(call: Call, wait: GateWait, byShard = this.#gates): Gate {
-    const { shard } = call.record;
-    const gates = byShard.get(shard) ?? [];
-    const gate: Gate = new Gate(this.#runtime, wait, () => {
-      // A message whose next hop had to be looked up may have closed a later gate meanwhile.
-      if (call.replication.gate === gate) call.replication.gate = undefined;
-      const at = gates.indexOf(gate);
-      if (at >= 0) gates.splice(at, 1);
-    });
-    call.replication.gate = gate;
-    gates.push(gate);
-    byShard.set(shard, gates);
-    return gate;
   }
 
   /** Gives an answered call to the pod that owns its shard by now. That pod re-homes it once no exchange is open here. */
@@ -293,64 +236,10 @@ export function copyOf({ record }: Call): RecordCopy {
 }
 
 /** The CSeqs that a copy of the record has if it is made now. */
-export function copiedCSeqs({ legs }: DialogRecord): CopiedCSeqs {
+function copiedCSeqs({ legs }: DialogRecord): CopiedCSeqs {
   const ofLeg = ({ localCSeq, localCSeqEpoch }: Leg): CopiedCSeqs[LegIndex] => ({
     last: localCSeq,
     epoch: localCSeqEpoch,
   });
   return [ofLeg(legs[0]), ofLeg(legs[1])];
-}
-
-/** What a gate waits for. */
-interface GateWait {
-  /** The sequence that must be acknowledged. */
-  sequence: number;
-  /** Longest wait for the acknowledgement, in ms. */
-  timeoutMs: number;
-  /** Called if the wait ends without it. */
-  expired?: () => void;
-}
-
-/**
- * Holds a message until a standby has acknowledged a change, and all later messages of the dialog behind it. A gate serves
- * one wait.
- */
-class Gate implements CallGate {
-  readonly sequence: number;
-  readonly #runtime: Runtime;
-  readonly #opened: () => void;
-  readonly #held: DeliveryQueue;
-  readonly #timer: TimerEntry;
-
-  /** `opened` is called before the messages leave. */
-  constructor(runtime: Runtime, wait: GateWait, opened: () => void) {
-    this.sequence = wait.sequence;
-    this.#runtime = runtime;
-    this.#opened = opened;
-    this.#held = new DeliveryQueue(runtime);
-    this.#timer = runtime.wheel.set(wait.timeoutMs, () => {
-      wait.expired?.();
-      this.#open();
-    });
-  }
-
-  get isFull(): boolean {
-    return this.#held.isFull;
-  }
-
-  /** Runs `deliver` when the gate opens, after all that was pushed before. */
-  push(deliver: () => void): void {
-    this.#held.push(deliver);
-  }
-
-  /** Opens the gate now. */
-  release(): void {
-    this.#runtime.wheel.clear(this.#timer);
-    this.#open();
-  }
-
-  #open(): void {
-    this.#opened();
-    this.#held.deliver();
-  }
 }

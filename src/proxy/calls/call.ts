@@ -1,8 +1,9 @@
 import type { DialogRecord, HangUp, LegIndex, RecordView } from '../../dialog/record.ts';
 import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
-import type { CallGate } from '../media/delivery-queue.ts';
+import type { Runtime } from '../base/runtime.ts';
 import type { MediaCall } from '../media/media-sessions.ts';
 import type { Server } from '../routes/server.ts';
+import { Outbox } from '../transactions/outbox.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
 import { ruleOf, type Activity, type Intent } from './operation-rules.ts';
@@ -16,8 +17,6 @@ export type CopiedCSeqs = Readonly<Record<LegIndex, { last: number; epoch: numbe
 
 /** How the copies of a call stand. The writer writes it. */
 export interface ReplicationState {
-  /** Set while a message waits for a standby: later messages of the dialog queue behind it. */
-  gate: CallGate | undefined;
   /** The CSeqs in a version that a standby is known to have. */
   acknowledged: CopiedCSeqs | undefined;
   /** The CSeqs in a later version, and the sequence whose acknowledgement confirms it. */
@@ -58,8 +57,9 @@ export interface CallEvents {
 export class Call implements MediaCall {
   /** `CallWriter` changes it. */
   record: RecordView;
+  readonly outbox: Outbox;
   readonly slot: OperationSlot = new OperationSlot();
-  readonly replication: ReplicationState = { gate: undefined, acknowledged: undefined, sent: undefined };
+  readonly replication: ReplicationState = { acknowledged: undefined, sent: undefined };
   /**
    * The server of each leg, while this pod counts the call, and during a replacement the other one that has a dialog in it. Written by
    * `ServerCalls`.
@@ -99,7 +99,8 @@ export class Call implements MediaCall {
   #bytes = 0;
   #copyBytes = 0;
 
-  constructor(record: DialogRecord, phase: CallPhase, events: CallEvents) {
+  constructor(record: DialogRecord, phase: CallPhase, events: CallEvents, runtime: Runtime) {
+    this.outbox = new Outbox(runtime);
     this.record = record;
     this.#phase = phase;
     this.#events = events;
@@ -163,7 +164,7 @@ export class Call implements MediaCall {
       case 'transfer':
         return refers.some(({ isOver }) => !isOver);
       case 'queue':
-        return this.replication.gate !== undefined;
+        return this.outbox.isWaiting;
       case 'askingCaller':
         return this.slot.offers?.isAsking(0) === true;
       case 'askingCallee':

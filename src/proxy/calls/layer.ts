@@ -7,6 +7,7 @@ import { CallTable } from './call-table.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
 import { RecentCdrs } from './cdr/recent-cdrs.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
+import { CopyWaits } from './copy-waits.ts';
 import { CutOffCalls } from './cut-off-calls.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
@@ -27,6 +28,7 @@ export interface CallsLayer extends MediaLayer {
   readonly cdrs: CdrWriter;
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
+  readonly copies: CopyWaits;
   readonly cutOff: CutOffCalls;
   readonly formerCalls: FormerCalls;
   readonly holds: SiteHolds;
@@ -57,6 +59,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     absent: new AbsentEndpoints(runtime, below),
     calls,
     claims: new RequestClaims(runtime, below),
+    copies: new CopyWaits(runtime.wheel),
     cutOff: new CutOffCalls(below),
     formerCalls: new FormerCalls(),
     lateByes: new LateByes(runtime, below),

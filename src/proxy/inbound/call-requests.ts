@@ -37,14 +37,13 @@ export class CallRequests {
     this.#later = later;
   }
 
-  /** While a message of the dialog waits for a standby, or the request itself has to, it is located again after the wait. */
+  /** A request that has to wait in the outbox is located again in its turn. */
   receive(call: Call, request: SipMessage, flow: Flow): void {
     const { limits, writer } = this.#parts;
     if (!limits.admits(request, flow, call)) return;
-    const gate = writer.gateFor(call, request);
-    if (!gate) this.#pass(call, request, flow);
-    else if (gate.isFull) this.#runtime.metrics.drops.inc({ reason: 'waiting_limit' });
-    else gate.push(this.#later.retry.bind(undefined, request, flow));
+    writer.prepareRequest(call, request);
+    if (call.outbox.isWaiting) call.outbox.admit(this.#later.retry.bind(undefined, request, flow));
+    else this.#pass(call, request, flow);
   }
 
   #pass(call: Call, request: SipMessage, flow: Flow): void {

@@ -14,13 +14,13 @@ import type { Runtime } from '../base/runtime.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type { Description } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from './relay-address.ts';
-import { RelayAttempts, type Attempt, type GatedCall } from './relay-attempts.ts';
+import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
 import { SessionCommands, type SessionCommandParts } from './session-commands.ts';
 
 /** A call as its media session sees it. */
-export interface MediaCall extends GatedCall {
+export interface MediaCall extends RelayedCall {
   /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. */
   hasLostMedia: boolean;
   /** The offer that the relay has, until it is answered. */
@@ -61,7 +61,7 @@ export class MediaSessions {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#commands = new SessionCommands(parts);
-    this.#attempts = new RelayAttempts(runtime, this.#commands);
+    this.#attempts = new RelayAttempts(this.#commands);
   }
 
   /**
@@ -118,14 +118,14 @@ export class MediaSessions {
 
   /** Has the call's relay, if it has one, translate the description in a message. */
   #relay(call: MediaCall, from: LegIndex, message: SipMessage, use: (message: SipMessage) => void): void {
-    const { record, replication } = call;
+    const { outbox, record } = call;
     const original = record.media ? streamsIn(message) : '';
     if (!record.media || original === '') {
       use(message);
       return;
     }
-    if (replication.gate) {
-      replication.gate.push(() => {
+    if (outbox.isWaiting) {
+      outbox.add(() => {
         this.#relay(call, from, message, use);
       });
       return;
@@ -165,7 +165,7 @@ export class MediaSessions {
     message: SipMessage,
     use: (message: SipMessage) => void,
   ): void {
-    const { record, replication } = call;
+    const { outbox, record } = call;
     const { legs, media } = record;
     const leg = legs[from];
     const far = otherLeg(from);
@@ -174,8 +174,8 @@ export class MediaSessions {
       this.translate(call, from, message, use);
       return;
     }
-    if (replication.gate) {
-      replication.gate.push(() => {
+    if (outbox.isWaiting) {
+      outbox.add(() => {
         this.answerOffer(call, from, message, use);
       });
       return;
@@ -202,10 +202,10 @@ export class MediaSessions {
     use: (sdps: readonly string[]) => void,
     at?: MediaSession,
   ): void {
-    const { record, replication } = call;
+    const { outbox, record } = call;
     const media = at ?? record.media;
-    if (replication.gate) {
-      replication.gate.push(() => {
+    if (outbox.isWaiting) {
+      outbox.add(() => {
         this.exchange(call, descriptions, use, at);
       });
       return;
@@ -227,11 +227,11 @@ export class MediaSessions {
 
   /** Gives the relay of a call the descriptions in force again; later messages of the call wait. */
   restore(call: MediaCall): void {
-    const { record, replication } = call;
+    const { outbox, record } = call;
     const { legs, media } = record;
     if (!media || legs.some(({ sdpOriginal }) => sdpOriginal === '')) return;
-    if (replication.gate) {
-      replication.gate.push(() => {
+    if (outbox.isWaiting) {
+      outbox.add(() => {
         this.restore(call);
       });
     } else if (this.#parts.relays.isUsable(media.target, relayOf(media))) {

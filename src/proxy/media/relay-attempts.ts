@@ -1,14 +1,13 @@
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { Runtime } from '../base/runtime.ts';
-import { DeliveryQueue, type CallGate } from './delivery-queue.ts';
+import type { Outbox } from '../transactions/outbox.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { RelayAddress } from './relay-address.ts';
 import type { SessionCommands } from './session-commands.ts';
 
 /** A call whose messages can be held. */
-export interface GatedCall {
+export interface RelayedCall {
   readonly record: DialogRecord;
-  readonly replication: { gate: CallGate | undefined };
+  readonly outbox: Outbox;
 }
 
 /** Descriptions for one relay. */
@@ -19,13 +18,16 @@ export interface Attempt {
   readonly isNew: boolean;
 }
 
+interface Translated {
+  readonly relay: RelayAddress | undefined;
+  readonly sdps: readonly string[];
+}
+
 /** Tries one relay after the other for a call. */
 export class RelayAttempts {
-  readonly #runtime: Runtime;
   readonly #commands: SessionCommands;
 
-  constructor(runtime: Runtime, commands: SessionCommands) {
-    this.#runtime = runtime;
+  constructor(commands: SessionCommands) {
     this.#commands = commands;
   }
 
@@ -34,36 +36,30 @@ export class RelayAttempts {
    * them as the other endpoint needs each, and none if all relays fail.
    */
   ask(
-    call: GatedCall,
+    call: RelayedCall,
     attempts: readonly Attempt[],
     use: (sdps: readonly string[], relay: RelayAddress | undefined) => void,
   ): void {
-    const { record, replication } = call;
-    const [first, ...others] = attempts;
+    call.outbox.after<Translated>(this.#try.bind(this, call.record, attempts), ({ relay, sdps }) => {
+      use(sdps, relay);
+    });
+  }
+
+  #try(
+    record: DialogRecord,
+    [first, ...others]: readonly Attempt[],
+    done: (result: Translated) => void,
+  ): void {
     if (!first) {
-      use([], undefined);
+      done({ relay: undefined, sdps: [] });
       return;
     }
-    const waiting = new DeliveryQueue(this.#runtime);
-    let answer: [sdps: readonly string[], relay: RelayAddress | undefined] = [[], undefined];
-    waiting.push(() => {
-      use(...answer);
+    const { descriptions, isNew, relay } = first;
+    this.#commands.describe(record, relay, descriptions, (sdps) => {
+      // The relay may take the call too late.
+      if (!sdps && isNew) this.#commands.end(record, relay);
+      if (sdps) done({ relay, sdps });
+      else this.#try(record, others, done);
     });
-    replication.gate = waiting;
-    const tryNext = ({ descriptions, isNew, relay }: Attempt): void => {
-      this.#commands.describe(record, relay, descriptions, (sdps) => {
-        // The relay may take the call too late.
-        if (!sdps && isNew) this.#commands.end(record, relay);
-        const next = sdps ? undefined : others.shift();
-        if (next) {
-          tryNext(next);
-          return;
-        }
-        if (sdps) answer = [sdps, relay];
-        if (replication.gate === waiting) replication.gate = undefined;
-        waiting.deliver();
-      });
-    };
-    tryNext(first);
   }
 }

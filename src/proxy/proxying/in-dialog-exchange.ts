@@ -68,13 +68,18 @@ export class InDialogExchange implements WaitingRequest {
 
   /** Finds the next hop, and sends the request there. */
   start(): void {
-    const { nextHops, replaced } = this.#parts;
-    replaced.translate(this.#start.request, (referTo) => {
+    const { call, request } = this.#start;
+    const { replaced } = this.#parts;
+    call.outbox.after<string | undefined>(replaced.translate.bind(replaced, request), (referTo) => {
       this.#referTo = referTo;
-      nextHops.ofLeg(this.#start.call.record, otherLeg(this.#start.from), (onward) => {
-        this.#forward(onward);
-      });
+      this.#withNextHop(this.#forward.bind(this));
     });
+  }
+
+  #withNextHop(use: (onward: Flow) => void): void {
+    const { call, from } = this.#start;
+    const { nextHops } = this.#parts;
+    call.outbox.after(nextHops.ofLeg.bind(nextHops, call.record, otherLeg(from)), use);
   }
 
   interrupt(): void {
@@ -154,14 +159,14 @@ export class InDialogExchange implements WaitingRequest {
     const { call, server } = this.#start;
     if (this.#wasHeld || server.request.method === 'BYE') return false;
     this.#wasHeld = true;
-    const { absent, mesh, nextHops } = this.#parts;
+    const { absent, mesh } = this.#parts;
     const to = otherLeg(this.#start.from);
     const over = (isBack: boolean): void => {
       // Only that pod knows whether the endpoint has connected to it again from the same port.
       const mayBeBack = isBack || mesh.isAlive(call.record.legs[to].connectedTo);
       if (!mayBeBack || call.phase.name === 'ended') this.#failed('transport');
       else
-        nextHops.ofLeg(call.record, to, (flow) => {
+        this.#withNextHop((flow) => {
           this.#open({ ...sent, text: viaOver(sent.text, flow.transport) }, flow);
         });
     };
@@ -184,10 +189,14 @@ export class InDialogExchange implements WaitingRequest {
     if (this.#isInterrupted) return;
     call.noteHeard(otherLeg(from));
     if (response.status === 100) return;
-    const { gate } = call.replication;
+    if (call.outbox.isWaiting) {
+      // The transaction reports any other response only once.
+      const mayRecur = response.status < 200 || acceptsInvite(response);
+      call.outbox[mayRecur ? 'admit' : 'add'](this.#receiveResponse.bind(this, response, sent));
+      return;
+    }
     const isOfFormerServer = isReplacedCallee(call.record, from === 0 ? response : server.request);
-    if (gate) gate.push(this.#receiveResponse.bind(this, response, sent));
-    else if (!isOfFormerServer || !acceptsInvite(response)) this.#take(response, sent);
+    if (!isOfFormerServer || !acceptsInvite(response)) this.#take(response, sent);
     // The caller repeats a 2xx that its former server can no longer acknowledge.
     else if (from === 1) this.#acceptLate(response);
   }
@@ -275,7 +284,7 @@ export class InDialogExchange implements WaitingRequest {
     const { call, from, request } = this.#start;
     // The leg of the new server would take the CSeq and the source of the old one's request.
     if (from === 1 && isReplacedCallee(call.record, request)) this.#refuse(statusOfWait(request));
-    else this.#parts.nextHops.ofLeg(call.record, otherLeg(from), this.#forward.bind(this));
+    else this.#withNextHop(this.#forward.bind(this));
   }
 
   /** Deals with a 500 that is due to the CSeq of this pod, not to the sender's request; false if there is no sign of that. */

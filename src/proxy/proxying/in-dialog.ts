@@ -84,7 +84,7 @@ export class InDialogRequests {
   #acknowledge(call: Call, from: LegIndex, given: SipMessage, flow: Flow): void {
     const { listeners, media, mesh, nextHops, writer, send } = this.#parts;
     media.translate(call, from, given, (ack) => {
-      nextHops.ofLeg(call.record, otherLeg(from), (onward) => {
+      call.outbox.after<Flow>(nextHops.ofLeg.bind(nextHops, call.record, otherLeg(from)), (onward) => {
         const hop = listeners.hop(onward.listener, onward.transport);
         if (!hop) return;
         // So that its receiver recognises a repeat (RFC 3261 §16.11).

@@ -172,16 +172,10 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** Waits for the messages before this one. */
   progressed(response: SipMessage): void {
-    const { gate } = this.#call.replication;
-    if (gate) {
-      gate.push(() => {
-        this.progressed(response);
-      });
-    } else if (response.status < 200) {
-      this.#provisional(response);
-    } else {
-      this.#success(response);
-    }
+    this.#call.outbox.admit(() => {
+      if (response.status < 200) this.#provisional(response);
+      else this.#success(response);
+    });
   }
 
   #provisional(response: SipMessage): void {
@@ -233,7 +227,8 @@ export class InitialInvite implements SearchUser, Setup {
     const { cutOff, writer, ringing, transactions } = this.#parts;
     const wasCopied = ringing.wasCopied(call);
     writer.answered(call, (isSafe) => {
-      this.#exclusive.beforeAnswering(!isSafe && wasCopied, () => {
+      const decide = this.#exclusive.beforeAnswering.bind(this.#exclusive, !isSafe && wasCopied);
+      call.outbox.after(decide, () => {
         deliver();
         repeatAnswer({ cutOff, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
       });

@@ -189,9 +189,9 @@ export class CallOffers implements OwnOffers {
   #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {
     const { cutOff, pacer, queued } = this.#parts;
     const run = (): Turn => {
-      const { phase, record, replication } = this.#call;
-      // A request that waits at the gate already has its CSeq, and must not be overtaken.
-      if (this.#isCurrent() && (phase.name === 'ending' || replication.gate || !cutOff.mayRefresh(record)))
+      const { outbox, phase, record } = this.#call;
+      // A request that waits in the outbox already has its CSeq, and must not be overtaken.
+      if (this.#isCurrent() && (phase.name === 'ending' || outbox.isWaiting || !cutOff.mayRefresh(record)))
         return 'later';
       queued.legs--;
       if (!this.#isCurrent()) return 'needless';

@@ -114,7 +114,7 @@ export class ServerSearch {
     const invite = this.search.phase === 'calling' ? this.#invite : undefined;
     return nextStep(this.search, call.record, {
       nowMs: this.#runtime.monotonicMs(),
-      isQuiet: !call.replication.gate && !call.slot.offers?.isAsking(isStranded ? 0 : undefined),
+      isQuiet: !call.outbox.isWaiting && !call.slot.offers?.isAsking(isStranded ? 0 : undefined),
       isStranded,
       isSilent: invite !== undefined && (invite.isSilent || candidates.isLost(invite.start.server)),
       servers: () => candidates.of(call, this.cause, wanted),

@@ -149,7 +149,7 @@ export class ServerSwitch {
     if ((!former || this.cause === 'lost') && this.#runtime.monotonicMs() < patientUntilMs) return;
     if (!former) {
       done('caller_refused', true);
-    } else if (!call.slot.offers?.isAsking() && !call.replication.gate) {
+    } else if (!call.slot.offers?.isAsking() && !call.outbox.isWaiting) {
       this.#return();
       done('caller_refused');
     }

@@ -22,8 +22,8 @@ export class StandIn {
 
   /** To be called repeatedly while a call has no server. */
   finish(call: Call): void {
-    const { phase, replication } = call;
-    if (replication.gate || (phase.name !== 'up' && phase.name !== 'ending')) return;
+    const { outbox, phase } = call;
+    if (outbox.isWaiting || (phase.name !== 'up' && phase.name !== 'ending')) return;
     const times = call.record.legs[0].transport === 'UDP' ? ACKS : 1;
     for (const ack of takeOwedAcks(call.record)) this.#acknowledge(call, ack, times);
     this.#repeatAnswers(call);

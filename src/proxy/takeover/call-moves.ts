@@ -54,7 +54,7 @@ export class CallMoves {
 
   /** Moves a call that may move. */
   move(call: Call, pod: string, settled: (result: MoveResult, reason: string) => void): void {
-    const { mesh, moved, writer } = this.#parts;
+    const { copies, mesh, moved, writer } = this.#parts;
     const { record } = call;
     const { id, shard, version } = record;
     const to = this.#shardFor(call, pod);
@@ -67,10 +67,10 @@ export class CallMoves {
     call.slot.begin('podMove', operation);
     moved.offer(shard, next);
     const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
-    writer.hold(call, sequence, (isAcknowledged) => {
+    copies.hold(call, { sequence }, (outcome) => {
       const isOffered = moved.withdraw(shard, id);
       const isUnchanged = call.slot.end(operation) && call.isFreeFor('podMove') && record.version === version;
-      if (isAcknowledged && isOffered && isUnchanged && this.#mayLeave(call, pod, to)) {
+      if (outcome === 'copied' && isOffered && isUnchanged && this.#mayLeave(call, pod, to)) {
         moved.leave(shard, next, next.version);
         settled('moved', '');
         return;

@@ -32,12 +32,12 @@ export class CallRelease {
 
   /** Another pod owns the shard with these calls. */
   release(shard: string, calls: readonly Call[]): void {
-    const { formerCalls, moved, writer } = this.#parts;
+    const { copies, formerCalls, moved } = this.#parts;
 
     formerCalls.add(shard, calls, this.#runtime.monotonicMs());
     moved.ownerChanged(shard);
     this.#expiry.wake();
-    writer.releaseAll(shard);
+    copies.releaseAll(shard);
   }
 
   /** A new owner is known. If it is another pod, it gets the calls that this one finishes. */

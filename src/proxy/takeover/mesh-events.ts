@@ -45,7 +45,7 @@ export class MeshEvents {
   }
 
   #act(effect: ProgramEffect): void {
-    const { addresses, dispatcher, handovers, inbox, owners, writer, targetRegistrations } = this.#parts;
+    const { addresses, dispatcher, handovers, inbox, owners, copies, targetRegistrations } = this.#parts;
     switch (effect.kind) {
       case 'takenOver':
         if (effect.reason !== 'renew') this.#parts.stalled.tookOver(effect.shard, effect.previous);
@@ -73,13 +73,13 @@ export class MeshEvents {
         owners.merged(effect);
         return;
       case 'acknowledged':
-        writer.acknowledged(effect.shard, effect.sequence);
+        copies.acknowledged(effect.shard, effect.sequence);
         return;
       case 'remoteCopies':
-        writer.remoteCopiesChanged(effect);
+        copies.remoteCopiesChanged(effect);
         return;
       case 'standbys':
-        if (effect.inSync === 0) writer.releaseAll(effect.shard);
+        if (effect.inSync === 0) copies.releaseAll(effect.shard);
         // A standby that takes over has to recognise the addresses of this pod.
         else addresses.announce();
         return;

@@ -5,7 +5,6 @@ import { HEADER_LENGTH } from '../../common/codec-writer.ts';
 import { Bits } from '../../mesh/protocol/index.ts';
 import { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { MessageEdit, parseMessage, SipMessage } from '../../sip/index.ts';
-import { DeliveryQueue } from '../media/delivery-queue.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { inviteFor } from './simulated-endpoints.ts';
 import { SimulatedPod, type RehomingPolicy } from './simulated-pod.ts';
@@ -24,7 +23,6 @@ export function newSpecimens(runtime: Runtime, rehoming: RehomingPolicy): readon
     message instanceof SipMessage && [message.target, new MessageEdit(message)],
     new CodecReader(new Uint8Array(HEADER_LENGTH)),
     new Bits(0),
-    new DeliveryQueue(runtime),
     // Classes of Node: an Immediate, and a Buffer that C++ code has created, as it does for each datagram.
     setImmediate(() => undefined),
     hash('sha256', '', 'buffer'),

@@ -3,9 +3,11 @@ import { takeCSeq, takeOverRecord } from '../../../../src/dialog/epoch-cseq.ts';
 import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { CallTable } from '../../../../src/proxy/calls/call-table.ts';
+import { CopyWaits } from '../../../../src/proxy/calls/copy-waits.ts';
 import { FormerCalls } from '../../../../src/proxy/calls/former-calls.ts';
 import { CallWriter } from '../../../../src/proxy/calls/call-writer.ts';
 import { Peers } from '../../../../src/proxy/cluster/peers.ts';
+import type { SipMessage } from '../../../../src/sip/index.ts';
 import { sampleRecord, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { EPOCH, FakeMesh, fakeRuntime, ManualClock, proxyConfig, SHARD, newCallTable } from '../fakes.ts';
 import { message, requestText } from '../test-pod.ts';
@@ -17,6 +19,7 @@ let runtime: Runtime;
 let mesh: FakeMesh;
 let calls: CallTable;
 let formerCalls: FormerCalls;
+let copies: CopyWaits;
 let writer: CallWriter;
 /** Messages that have left, in order. */
 let delivered: string[];
@@ -24,7 +27,8 @@ let delivered: string[];
 function newCallWriter(durability: 'acknowledged' | 'async'): CallWriter {
   const config = proxyConfig({ replication: { durability, protectTimeout: '200ms' } });
   const peers = new Peers(mesh.view, runtime.wheel);
-  return new CallWriter(runtime, { config, mesh: mesh.view, peers, formerCalls });
+  copies = new CopyWaits(runtime.wheel);
+  return new CallWriter(runtime, { config, copies, mesh: mesh.view, peers, formerCalls });
 }
 
 function newCall(record = sampleRecord()): Call {
@@ -33,6 +37,11 @@ function newCall(record = sampleRecord()): Call {
 
 function protect(call: Call, message: string): void {
   writer.save(call, 'answer', () => delivered.push(message));
+}
+
+function mustWait(call: Call, request: SipMessage): boolean {
+  writer.prepareRequest(call, request);
+  return call.outbox.isWaiting;
 }
 
 async function unprotected(reason: string): Promise<number> {
@@ -58,7 +67,7 @@ describe('with a standby in another site', () => {
   function remoteCopies(inSync: number, acknowledged: number): void {
     const effect = { kind: 'remoteCopies', shard: SHARD, inSync, acknowledged, rttMs: RTT_MS } as const;
     mesh.view.update(effect);
-    writer.remoteCopiesChanged(effect);
+    copies.remoteCopiesChanged(effect);
   }
 
   function confirm(): void {
@@ -83,7 +92,7 @@ describe('with a standby in another site', () => {
   test('a change that must outlive the site waits for that standby, and holds up no answer', () => {
     confirm();
     protect(newCall(), 'answer');
-    writer.acknowledged(SHARD, 2);
+    copies.acknowledged(SHARD, 2);
     expect(delivered).toEqual(['answer']);
     remoteCopies(1, 1);
     expect(delivered).toEqual(['answer', 'true']);
@@ -91,7 +100,7 @@ describe('with a standby in another site', () => {
 
   test('such a change fails if that standby is silent, or is lost meanwhile', () => {
     confirm();
-    writer.acknowledged(SHARD, 1);
+    copies.acknowledged(SHARD, 1);
     clock.advance(600);
     confirm();
     remoteCopies(0, 0);
@@ -101,7 +110,7 @@ describe('with a standby in another site', () => {
   test('a local standby is enough for such a change once no remote one is in sync', () => {
     remoteCopies(0, 0);
     confirm();
-    writer.acknowledged(SHARD, 1);
+    copies.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['true']);
   });
 });
@@ -110,12 +119,12 @@ describe('an answer that completes an offer and answer', () => {
   test('is sent when a standby acknowledges it, not for an older sequence', () => {
     const call = newCall();
     protect(call, 'answer');
-    writer.acknowledged(SHARD, 0);
+    copies.acknowledged(SHARD, 0);
     expect(delivered).toEqual([]);
-    expect(call.replication.gate).toBeDefined();
-    writer.acknowledged(SHARD, 1);
+    expect(call.outbox.isWaiting).toBe(true);
+    copies.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['answer']);
-    expect([call.replication.gate, runtime.wheel.size]).toEqual([undefined, 0]);
+    expect([call.outbox.isWaiting, runtime.wheel.size]).toEqual([false, 0]);
   });
 
   test('is sent after the timeout without an acknowledgement, and is counted as unprotected', async () => {
@@ -125,7 +134,7 @@ describe('an answer that completes an offer and answer', () => {
     clock.advance(40);
     expect(delivered).toEqual(['answer']);
     expect(await unprotected('timeout')).toBe(1);
-    writer.acknowledged(SHARD, 1);
+    copies.acknowledged(SHARD, 1);
     expect(delivered).toHaveLength(1);
   });
 
@@ -149,8 +158,8 @@ describe('an answer that completes an offer and answer', () => {
   test('is sent with all messages behind it when no acknowledgement can come any more', () => {
     const call = newCall();
     protect(call, 'answer');
-    call.replication.gate?.push(() => delivered.push('behind'));
-    writer.releaseAll(SHARD);
+    call.outbox.add(() => delivered.push('behind'));
+    copies.releaseAll(SHARD);
     expect(delivered).toEqual(['answer', 'behind']);
     clock.advance(2 * TIMEOUT_MS);
     expect(delivered).toHaveLength(2);
@@ -161,12 +170,12 @@ describe('an answer that completes an offer and answer', () => {
     protect(call, 'first');
     protect(call, 'second');
     protect(newCall(), 'other call');
-    writer.acknowledged(SHARD, 1);
+    copies.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['first']);
-    expect(call.replication.gate).toBeDefined();
-    writer.acknowledged(SHARD, 3);
+    expect(call.outbox.isWaiting).toBe(true);
+    copies.acknowledged(SHARD, 3);
     expect(delivered).toEqual(['first', 'second', 'other call']);
-    expect(call.replication.gate).toBeUndefined();
+    expect(call.outbox.isWaiting).toBe(false);
   });
 });
 
@@ -188,9 +197,9 @@ describe('the next CSeq of a leg', () => {
     call.record.legs[1].localCSeqEpoch = EPOCH;
     writer.reset(call);
     expect(useAll(call)).toBe(999);
-    writer.acknowledged(SHARD, mesh.sequence);
+    copies.acknowledged(SHARD, mesh.sequence);
     expect(useAll(call)).toBeGreaterThan(0);
-    writer.acknowledged(SHARD, mesh.sequence);
+    copies.acknowledged(SHARD, mesh.sequence);
     expect(useAll(call)).toBeGreaterThan(900);
   });
 
@@ -202,7 +211,7 @@ describe('the next CSeq of a leg', () => {
     call.record.legs[1].localCSeq += 999;
     const { version } = call.record;
     expect(writer.prepareCSeq(call, 1)).toBe(false);
-    expect(writer.gateFor(call, message(requestText('INFO', 'sip:c@203.0.113.1')))).toBeDefined();
+    expect(mustWait(call, message(requestText('INFO', 'sip:c@203.0.113.1')))).toBe(true);
     expect(call.record.version).toBe(version + 2);
   });
 
@@ -265,46 +274,26 @@ describe('a request of a call whose next CSeq a successor might use, too', () =>
   });
 
   test('waits until a standby has a newer copy', () => {
-    writer.gateFor(call, INFO)?.push(() => delivered.push('INFO'));
+    writer.prepareRequest(call, INFO);
+    call.outbox.add(() => delivered.push('INFO'));
     expect([delivered, mesh.sequence]).toEqual([[], 1]);
-    writer.acknowledged(SHARD, 1);
+    copies.acknowledged(SHARD, 1);
     expect(delivered).toEqual(['INFO']);
-    expect(writer.gateFor(call, INFO)).toBeUndefined();
+    expect(mustWait(call, INFO)).toBe(false);
   });
 
   test('waits for 4 s at most', () => {
-    writer.gateFor(call, INFO)?.push(() => delivered.push('INFO'));
+    writer.prepareRequest(call, INFO);
+    call.outbox.add(() => delivered.push('INFO'));
     clock.advance(3_990);
     expect(delivered).toEqual([]);
     clock.advance(20);
     expect(delivered).toEqual(['INFO']);
-    expect(writer.gateFor(call, INFO)).toBeUndefined();
+    expect(mustWait(call, INFO)).toBe(false);
   });
 
   test('does not wait if it is a BYE and nothing waits before it', () => {
     const bye = message(requestText('BYE', 'sip:c@203.0.113.1', { toTag: '2' }));
-    expect(writer.gateFor(call, bye)).toBeUndefined();
-    const gate = writer.gateFor(call, INFO);
-    expect(gate).toBeDefined();
-    expect(writer.gateFor(call, bye)).toBe(gate);
-  });
-
-  test('is not accepted if 64 others are waiting', () => {
-    const gate = writer.gateFor(call, INFO);
-    for (let waiting = 0; waiting < 64; waiting++) {
-      expect(gate?.isFull).toBe(false);
-      gate?.push(() => undefined);
-    }
-    expect(gate?.isFull).toBe(true);
-  });
-
-  test('is sent even if the one before it causes an error', () => {
-    const gate = writer.gateFor(call, INFO);
-    gate?.push(() => {
-      throw new Error('broken');
-    });
-    gate?.push(() => delivered.push('INFO'));
-    writer.acknowledged(SHARD, 1);
-    expect(delivered).toEqual(['INFO']);
+    expect(mustWait(call, bye)).toBe(false);
   });
 });

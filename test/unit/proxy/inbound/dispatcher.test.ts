@@ -239,21 +239,18 @@ describe('a request for another pod', () => {
 
 test('a request waits behind an answer that no standby has acknowledged', () => {
   const call = pod.addCall();
-  const waiting: (() => void)[] = [];
-  call.replication.gate = { isFull: false, push: (deliver) => waiting.push(deliver) };
+  pod.pod.copies.hold(call, { sequence: 1 }, () => undefined);
   pod.receive(callersRequest(call, 'INFO', 200));
   expect(pod.lines).toEqual([]);
-  call.replication.gate = undefined;
-  for (const deliver of waiting) deliver();
+  pod.pod.copies.acknowledged(call.record.shard, 1);
   expect(pod.lines).toEqual([expect.stringMatching(/^INFO sip:bob@/)]);
 });
 
 test('a request beyond those that may wait behind an answer is dropped', async () => {
   const call = pod.addCall();
-  const push = jest.fn();
-  call.replication.gate = { isFull: true, push };
-  pod.receive(callersRequest(call, 'INFO', 200));
-  expect([pod.lines, push.mock.calls]).toEqual([[], []]);
+  pod.pod.copies.hold(call, { sequence: 1 }, () => undefined);
+  for (let count = 0; count < 64; count++) pod.receive(callersRequest(call, 'INFO', 200 + count));
+  expect(pod.lines).toEqual([]);
   expect(await pod.metric('rehome_drops_total{reason="waiting_limit"}')).toBe(1);
 });
 

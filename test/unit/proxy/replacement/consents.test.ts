@@ -108,7 +108,7 @@ describe('the consent of a server', () => {
     expect(pod.serverSends(ONE, 'INFO', { headers: [[STATE, '']] })).toBeUndefined();
     pod.run(600);
     pod.serverSends(ONE, 'INFO', { headers: [[STATE, '']] });
-    pod.pod.writer.acknowledged(pod.call.record.shard, pod.mesh.sequence);
+    pod.pod.copies.acknowledged(pod.call.record.shard, pod.mesh.sequence);
     expect(pod.sentTo(ONE, 'SIP/2.0').map(({ status }) => status)).toEqual([500, 200]);
   });
 

@@ -142,8 +142,7 @@ test('a pod that has restarted re-homes the calls of its former process', () => 
 test('a newer record replaces the older one, and messages that wait in the call go on waiting', () => {
   takeOver([copy()]);
   const call = theCall();
-  const gate = { isFull: false, push: () => undefined };
-  call.replication.gate = gate;
+  pod.pod.copies.hold(call, { sequence: Infinity }, () => undefined);
   const { id: key, ...record } = copy({ version: 50 });
   owners.merged({
     kind: 'merged',
@@ -152,7 +151,7 @@ test('a newer record replaces the older one, and messages that wait in the call 
     ended: false,
     record: { ...record, key, doubtful: false },
   });
-  expect([theCall(), call.replication.gate]).toEqual([call, gate]);
+  expect([theCall(), call.outbox.isWaiting]).toEqual([call, true]);
   expect(call.record.version).toBeGreaterThanOrEqual(50);
 });
 

@@ -3,14 +3,13 @@ import { queryObjects } from 'node:v8';
 import { CodecReader } from '../../../../src/common/codec-reader.ts';
 import { Bits } from '../../../../src/mesh/protocol/index.ts';
 import { Call } from '../../../../src/proxy/calls/call.ts';
-import { DeliveryQueue } from '../../../../src/proxy/media/delivery-queue.ts';
 import { InitialInvite } from '../../../../src/proxy/proxying/initial-invite.ts';
 import { newSpecimens } from '../../../../src/proxy/warm-up/specimens.ts';
 import { MessageEdit, SipMessage } from '../../../../src/sip/index.ts';
 import { SipUri } from '../../../../src/sip/uri.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
-const SHORT_LIVED = [Bits, Call, CodecReader, DeliveryQueue, InitialInvite, MessageEdit, SipMessage, SipUri];
+const SHORT_LIVED = [Bits, Call, CodecReader, InitialInvite, MessageEdit, SipMessage, SipUri];
 const HOUR_MS = 3_600_000;
 
 const clock = new ManualClock();

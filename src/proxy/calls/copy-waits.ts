@@ -1,0 +1,85 @@
+import type { RemoteCopies } from '../../mesh/protocol/index.ts';
+import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Call } from './call.ts';
+
+/** How long the messages of a call wait for the copy that decides a move or a replacement, in ms. */
+const DECISION_TIMEOUT_MS = 500;
+
+/** The copy that a message needs. */
+interface NeededCopy {
+  /** The sequence that a standby must acknowledge. */
+  readonly sequence: number;
+  /** Only a remote standby counts. */
+  readonly isRemote?: boolean;
+  readonly timeoutMs?: number;
+}
+
+/** How a wait has ended. `hopeless`: no acknowledgement can come any more. */
+type Outcome = 'copied' | 'timeout' | 'hopeless';
+
+interface Wait {
+  readonly sequence: number;
+  readonly timer: TimerEntry;
+  readonly done: (outcome: Outcome) => void;
+}
+
+/** Holds the messages of calls back until a standby has a change (promise 2). */
+export class CopyWaits {
+  readonly #wheel: TimingWheel;
+  /** By shard, in the order of their sequences. */
+  readonly #waits = new Map<string, Wait[]>();
+  readonly #remoteWaits = new Map<string, Wait[]>();
+  /** By shard, the sequence up to which a standby has everything. */
+  readonly #acknowledged = new Map<string, number>();
+
+  constructor(wheel: TimingWheel) {
+    this.#wheel = wheel;
+  }
+
+  isCopied(shard: string, sequence: number): boolean {
+    return sequence <= (this.#acknowledged.get(shard) ?? 0);
+  }
+
+  /** Adds a step to the outbox of a call that runs when the wait for a copy is over. */
+  hold({ outbox, record: { shard } }: Call, copy: NeededCopy, run: (outcome: Outcome) => void): void {
+    const { isRemote = false, sequence, timeoutMs = DECISION_TIMEOUT_MS } = copy;
+    const byShard = isRemote ? this.#remoteWaits : this.#waits;
+    const waits = byShard.get(shard) ?? [];
+    byShard.set(shard, waits);
+    outbox.after((done) => {
+      const timer = this.#wheel.set(timeoutMs, () => {
+        this.#end(waits, wait, 'timeout');
+      });
+      const wait: Wait = { sequence, timer, done };
+      waits.push(wait);
+    }, run);
+  }
+
+  /** A standby has everything of this shard up to `sequence`. */
+  acknowledged(shard: string, sequence: number): void {
+    this.#acknowledged.set(shard, sequence);
+    this.#endUpTo(sequence, 'copied', this.#waits.get(shard));
+  }
+
+  /** A remote standby has acknowledged more, or their number has changed. */
+  remoteCopiesChanged({ acknowledged, inSync, shard }: RemoteCopies): void {
+    this.#endUpTo(acknowledged, 'copied', this.#remoteWaits.get(shard));
+    if (inSync === 0) this.#endUpTo(Infinity, 'hopeless', this.#remoteWaits.get(shard));
+  }
+
+  /** Releases all messages of a shard, because no acknowledgement will come. */
+  releaseAll(shard: string): void {
+    this.#endUpTo(Infinity, 'hopeless', this.#waits.get(shard));
+    this.#endUpTo(Infinity, 'hopeless', this.#remoteWaits.get(shard));
+  }
+
+  #endUpTo(sequence: number, outcome: Outcome, waits: Wait[] | undefined): void {
+    while (waits?.[0] && waits[0].sequence <= sequence) this.#end(waits, waits[0], outcome);
+  }
+
+  #end(waits: Wait[], wait: Wait, outcome: Outcome): void {
+    waits.splice(waits.indexOf(wait), 1);
+    this.#wheel.clear(wait.timer);
+    wait.done(outcome);
+  }
+}
