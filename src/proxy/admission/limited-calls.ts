@@ -12,7 +12,7 @@ const REPEAT = 10;
 /** How long the counts of a pod are valid after it last sent them, in ms. */
 const TTL_MS = 3_000;
 
-/** The calls of routes and targets with `maxCalls`, on all pods of this site. Each pod sends the others its own counts. */
+/** The calls of routes and targets with `maxCalls`, on all pods near this one. Each pod sends the others its own counts. */
 export class LimitedCalls {
   readonly #parts: BalancingLayer;
   readonly #announcements: RepeatedTask;
@@ -46,11 +46,11 @@ export class LimitedCalls {
 
   /** Stores the counts that another pod has sent. */
   learn(pod: string, counts: readonly CallCount[]): void {
-    if (!this.#parts.sites.isLocal(pod)) return;
+    if (!this.#parts.ways.isNear(pod)) return;
     this.#others.set(pod, { counts, untilMs: this.#nowMs() + TTL_MS });
   }
 
-  /** The calls of a route or target on all live pods of this site. */
+  /** The calls of a route or target on all live pods near this one. */
   countOf(key: string): number {
     let count = this.#parts.calls.countOf(key);
     const nowMs = this.#nowMs();

@@ -48,7 +48,7 @@ export interface BalanceTurnParts extends CallsLayer {
 /**
  * Lets one pod at a time choose servers, with the current counts of all (Ricart and Agrawala's mutual exclusion). A pod asks all
  * others. Each answers with its counts and with the servers that have the keys in question, but only after its own turn if that has
- * the lower number. The calls that arrive meanwhile share the next turn. Each site takes its own turns, so that no call waits for the WAN.
+ * the lower number. The calls that arrive meanwhile share the next turn. Only pods near each other share turns, so that no call waits for the WAN.
  */
 export class BalanceTurns {
   readonly #runtime: Runtime;
@@ -97,13 +97,13 @@ export class BalanceTurns {
 
   #begin(): void {
     if (this.#turn || this.#waiting.length === 0) return;
-    const { keyNews, mesh, peers, sites } = this.#parts;
+    const { keyNews, mesh, peers, ways } = this.#parts;
     const users = this.#waiting.splice(0, MAX_CALLS);
     const number = ++this.#number;
     const keys = [...new Set(users.map(({ key }) => key))];
     const asked = mesh
       .alivePods()
-      .filter((pod) => sites.isLocal(pod) && !peers.isOutdated(pod, BALANCE_LEVEL))
+      .filter((pod) => ways.isNear(pod) && !peers.isOutdated(pod, BALANCE_LEVEL))
       .filter((pod) => peers.send(pod, { kind: 'turnQuestion', turn: number, keys }));
     const turn: Turn = {
       number,
@@ -144,10 +144,8 @@ export class BalanceTurns {
   }
 
   #isAbroad(shard: string): boolean {
-    const { mesh, sites } = this.#parts;
-    if (!sites.exist) return false;
-    const owner = mesh.ownerOf(shard);
-    return (owner ? sites.siteOf(owner.pod) : sites.homeOf(shard)) !== sites.own;
+    const { ways } = this.#parts;
+    return !ways.isAt(ways.placeOf(shard));
   }
 
   /** Whether calls are missing from the answers, and may be there soon. */

@@ -11,10 +11,10 @@ const REPEAT_MS = 10_000;
 /** How long what another pod has said of a key is valid, in ms. */
 const TTL_MS = 25_000;
 const KEYS_PER_MESSAGE = 256;
-/** Beyond this number of keys from other sites, new ones are ignored. */
+/** Beyond this number of keys from other pods, new ones are ignored. */
 const MAX_HEARD = 100_000;
 
-/** Tells the pods of other sites where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
+/** Tells the pods beyond the WAN where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
 export class KeyNews {
   readonly #runtime: Runtime;
   readonly #parts: CallsLayer;
@@ -29,7 +29,7 @@ export class KeyNews {
     this.#parts = parts;
     this.#sends = new RepeatedTask(runtime.wheel, SEND_MS, () => this.#send());
     this.#repeats = new RepeatedTask(runtime.wheel, REPEAT_MS, () => this.#repeat());
-    if (!parts.sites.exist) return;
+    if (!parts.ways.crossWan) return;
     parts.keyPlaces.onChange(this.#note.bind(this));
     parts.mesh.onAlive(() => this.#repeat());
   }
@@ -48,7 +48,7 @@ export class KeyNews {
     this.#repeats.wake();
   }
 
-  /** Where the living pods of other sites have a key. */
+  /** Where the living pods beyond the WAN have a key. */
   placesOf(key: string): KeyPlace[] {
     const heard = [...(this.#heard.get(key) ?? [])];
     return heard.flatMap(([pod, { places }]) => (this.#parts.mesh.isAlive(pod) ? places : []));
@@ -63,15 +63,15 @@ export class KeyNews {
 
   /** Returns whether more keys have changed. */
   #send(): boolean {
-    const { keyPlaces, mesh, peers, sites } = this.#parts;
+    const { keyPlaces, mesh, peers, ways } = this.#parts;
     const keys: string[] = [];
     for (const key of this.#changed) {
       this.#changed.delete(key);
       if (keys.push(key) === KEYS_PER_MESSAGE) break;
     }
     const own = keys.flatMap((key) => keyPlaces.own(key)).filter(({ calls }) => calls > 0);
-    for (const pod of mesh.alivePods().filter((each) => !sites.isLocal(each))) {
-      const places = own.filter(({ address, site }) => sites.reaches(site, address, sites.siteOf(pod)));
+    for (const pod of mesh.alivePods().filter((each) => !ways.isNear(each))) {
+      const places = own.filter((place) => ways.isAt(place, pod) || !ways.isConfined(place));
       peers.send(pod, { kind: 'keyPlaces', keys, places });
     }
     return this.#changed.size > 0;

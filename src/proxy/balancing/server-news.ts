@@ -114,7 +114,7 @@ export class ServerNews {
   }
 
   #sumUp(): void {
-    const { otherSites, servers } = this.#parts;
+    const { servers, ways } = this.#parts;
     const counted = new Set<Server>();
     for (const server of this.#counted) server.otherCalls = 0;
     for (const [pod, heard] of this.#heard) if (!this.#isValid(pod, heard)) this.#heard.delete(pod);
@@ -127,17 +127,15 @@ export class ServerNews {
       if (server.isAbroad) this.#takeState(server);
     this.#counted = counted;
     for (const server of servers.unanswering) {
-      const isTelling = servers.isSilent(server) && !otherSites.isSilent(server.site);
+      const isTelling = servers.isSilent(server) && !ways.isCutOff(server);
       servers.setLost(server, isTelling && !this.#answersOthers(server));
     }
   }
 
   /** Only the living pods of its own site say whether a server abroad drains or is lost. */
   #takeState(server: Server): void {
-    const { otherSites, servers } = this.#parts;
-    const notes = otherSites
-      .podsIn(server.site)
-      .flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
+    const { servers, ways } = this.#parts;
+    const notes = ways.podsAt(server).flatMap((pod) => this.#heard.get(pod)?.notes.get(server) ?? []);
     servers.setTold(server, {
       drainCause: notes.map(({ drainCause }) => drainCause).find(isDrainCause),
       isLost: notes.some(({ isLost }) => isLost),

@@ -2,10 +2,10 @@ import { firstOwners, type PlacedConfig } from '../../common/first-owners.ts';
 import { isIPv4, scopeOf } from '../../common/ip-address.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import type { SiteMap } from '../../schema/config/proxy-config.ts';
+import { NO_SITE } from '../../sites/view.ts';
 import type { LiveConfig } from './live-config.ts';
 
-/** The site of everything in a cluster without sites, and of an address that all sites reach. */
-export const NO_SITE = '';
+export { NO_SITE };
 
 /** The sites of pods and shards, and what this pod can reach in other sites (protocol §11). */
 export class Sites {

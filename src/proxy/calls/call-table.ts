@@ -81,12 +81,27 @@ export class CallTable {
     return this.#counts.countOf(key) - this.#exemptCounts.countOf(key);
   }
 
-  /** Sets whether a call is left out of those numbers. */
-  exempt(call: Call, isExempt: boolean): void {
+  /** Whether neither endpoint of a call gets anything, because a pod beyond a cut may still carry it (protocol §11). */
+  isLeftAlone(call: Call): boolean {
+    return call.exemptFrom !== undefined;
+  }
+
+  /** Such a call is probably dead, and must not keep new ones from a route or target with a limit. */
+  setLeftAlone(call: Call, isLeftAlone: boolean): void {
+    if (isLeftAlone === this.isLeftAlone(call)) return;
+    const { decisions, metrics } = this.#runtime;
     const { route, subscription, target } = call.record;
+    const limited = subscription ? [] : [route, target];
     for (const key of call.exemptFrom ?? []) this.#exemptCounts.add(key, -1);
-    call.exemptFrom = isExempt && !subscription ? [route, target] : undefined;
+    call.exemptFrom = isLeftAlone ? limited : undefined;
     for (const key of call.exemptFrom ?? []) this.#exemptCounts.add(key, 1);
+    metrics.callsLeftAlone.inc(isLeftAlone ? 1 : -1);
+    if (isLeftAlone)
+      decisions.aboutCall(
+        call.record,
+        'takeover',
+        'leaves the endpoints alone: a pod that is cut off may still carry the call',
+      );
   }
 
   values(): IterableIterator<Call> {

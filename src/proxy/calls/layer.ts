@@ -8,7 +8,6 @@ import { CdrWriter } from './cdr/cdr-writer.ts';
 import { RecentCdrs } from './cdr/recent-cdrs.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
 import { CopyWaits } from './copy-waits.ts';
-import { CutOffCalls } from './cut-off-calls.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
 import { LostCalls } from './lost-calls.ts';
@@ -19,7 +18,6 @@ import { CallWriter } from './call-writer.ts';
 import { RequestClaims } from './request-claims.ts';
 import { RingingCopies } from './ringing-copies.ts';
 import { ServerCalls } from './server-calls.ts';
-import { SiteHolds } from './site-holds.ts';
 import { Transfers } from './transfers.ts';
 
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
@@ -29,9 +27,7 @@ export interface CallsLayer extends MediaLayer {
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
-  readonly cutOff: CutOffCalls;
   readonly formerCalls: FormerCalls;
-  readonly holds: SiteHolds;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly pacer: Pacer;
@@ -60,7 +56,6 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     calls,
     claims: new RequestClaims(runtime, below),
     copies: new CopyWaits(runtime.wheel),
-    cutOff: new CutOffCalls(below),
     formerCalls: new FormerCalls(),
     lateByes: new LateByes(runtime, below),
     pacer: new Pacer(runtime, below),
@@ -76,7 +71,6 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     ...parts,
     cdrs,
     closer,
-    holds: new SiteHolds(runtime, parts),
     lostCalls: new LostCalls({ ...parts, closer }),
     refusedCalls: new RefusedCalls(runtime, parts),
     replaced: new ReplacedCalls(parts),

@@ -89,9 +89,10 @@ export class LostCalls {
     return true;
   }
 
-  /** Whether a server may be silent only because its site is cut off. Its call may go on there, and must not be ended (protocol §11). */
+  /** Whether a server may be silent only because it is beyond a cut. Its call may go on there, and must not be ended (protocol §11). */
   isInDoubt({ record }: Call, { cause, leg, server }: Loss): boolean {
-    return cause === 'silent' && this.#parts.otherSites.isSilent(record.legs[leg].site || server.site);
+    const { ways } = this.#parts;
+    return cause === 'silent' && ways.isCutOff(ways.placeOfServer(record.legs[leg], server));
   }
 
   /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only cut off. */

@@ -9,7 +9,6 @@ import type { MediaLayer } from '../media/layer.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
-import type { CutOffCalls } from './cut-off-calls.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
 
 /** How often a BYE is repeated with credentials. */
@@ -53,7 +52,6 @@ export interface ByeOptions {
 /** Dependencies of `OwnRequests`. */
 export interface OwnRequestParts extends MediaLayer {
   readonly absent: AbsentEndpoints;
-  readonly cutOff: CutOffCalls;
 }
 
 /** Sends requests of the pod's own inside dialogs, as their far endpoint would. */
@@ -169,13 +167,13 @@ export class OwnRequests {
   }
 
   #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
-    const { credentials, cutOff, transactions } = this.#parts;
+    const { credentials, ways, transactions } = this.#parts;
     const response = (message: SipMessage): void => {
       const answer = credentials.answer(message, { text: request.text, flow });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
     };
     const { branch, isPrivate = false, method, text } = request;
-    const sent = { text, method, branch, flow, mayAct: () => isPrivate || cutOff.mayRefresh(record) };
+    const sent = { text, method, branch, flow, mayAct: () => isPrivate || ways.mayRefresh(record) };
     const client: ClientUser = {
       response,
       // Even a malformed 2xx shows that the endpoint has accepted the request.

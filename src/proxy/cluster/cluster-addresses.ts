@@ -7,6 +7,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { TransportLayer } from '../transport/layer.ts';
 import type { Peers } from './peers.ts';
 import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
+import type { Ways } from './ways.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
 const ANNOUNCE_MS = 5_000;
@@ -20,6 +21,7 @@ type Announcement = PodMessage & { kind: 'addresses' };
 /** Dependencies of `ClusterAddresses`. */
 export interface ClusterAddressParts extends TransportLayer {
   readonly peers: Peers;
+  readonly ways: Ways;
 }
 
 /**
@@ -31,7 +33,7 @@ export class ClusterAddresses {
   readonly #parts: ClusterAddressParts;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
-  /** The same for private addresses of other sites, at which this site may have any other host. */
+  /** The same for private addresses that may mean any other host here. */
   readonly #abroad = new Map<string, number>();
   /** The pod that last sent each address as its own. */
   readonly #pods = new Map<string, string>();
@@ -135,11 +137,10 @@ export class ClusterAddresses {
   }
 
   #isAbroad(address: string, from: string): boolean {
-    const { sites } = this.#parts;
-    if (sites.isLocal(from)) return false;
+    const { ways } = this.#parts;
     const host = splitHostPort(address)?.host ?? '';
     // The name of a pod is meant to be the same everywhere.
-    return scopeOf(host) === 'private' && !sites.reaches(sites.siteOf(from), host);
+    return scopeOf(host) === 'private' && !ways.isSameHost(host, from);
   }
 
   get #own(): string[] {

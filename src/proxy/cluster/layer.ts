@@ -15,9 +15,9 @@ import { RecordKinds } from './record-kinds.ts';
 import { RegisteredServers } from './registered-servers.ts';
 import { RemoteTransactions } from './remote-transactions.ts';
 import { SharedConnections } from './shared-connections.ts';
-import { SiteOutages } from './site-outages.ts';
 import { StalledPods } from './stalled-pods.ts';
 import { UnwritablePods } from './unwritable-pods.ts';
+import { Ways } from './ways.ts';
 
 /** The other pods: who owns which shard, and messages and records between them. */
 export interface ClusterLayer extends TransportLayer {
@@ -29,7 +29,6 @@ export interface ClusterLayer extends TransportLayer {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
   readonly otherSites: OtherSites;
-  readonly outages: SiteOutages;
   readonly peers: Peers;
   readonly placement: NewCallPlacement;
   readonly reconnections: Reconnections;
@@ -40,6 +39,7 @@ export interface ClusterLayer extends TransportLayer {
   readonly sharedConnections: SharedConnections;
   readonly stalled: StalledPods;
   readonly unwritable: UnwritablePods;
+  readonly ways: Ways;
 }
 
 export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterLayer {
@@ -54,19 +54,17 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
   live.follow(['routes'], ({ routes }) => {
     missingTables.follow(routes);
   });
-  const otherSites = new OtherSites(runtime, { config, mesh, sites });
-  const outages = new SiteOutages(runtime, { mesh, otherSites, sites });
+  const ways = new Ways(below, mesh);
   const layer: ClusterLayer = {
     ...below,
-    addresses: new ClusterAddresses(runtime, { ...below, peers }),
-    ends: new RecordEnds({ mesh, monotonicMs, outages }),
+    addresses: new ClusterAddresses(runtime, { ...below, peers, ways }),
+    ends: new RecordEnds({ mesh, monotonicMs, ways }),
     gateways: new Gateways({ leaving, mesh, sites }),
     inbox: new PodInbox(runtime),
     leaving,
     mesh,
     missingTables,
-    otherSites,
-    outages,
+    otherSites: new OtherSites(runtime, { mesh, ways }),
     peers,
     placement: new NewCallPlacement({ mesh, missingTables, shards, sites }, monotonicMs),
     reconnections: new Reconnections({ mesh, peers, sites }, monotonicMs),
@@ -77,6 +75,7 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
     sharedConnections: new SharedConnections({ ...below, peers }, runtime),
     stalled: new StalledPods(runtime, { mesh, peers }),
     unwritable: new UnwritablePods(monotonicMs),
+    ways,
   };
   handlePodMessages(layer);
   return layer;
@@ -90,7 +89,7 @@ function groupedShards({
 }
 
 function handlePodMessages(layer: ClusterLayer): void {
-  const { addresses, inbox, leaving, peers, reconnections, registered, sites, stalled, unwritable } = layer;
+  const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable, ways } = layer;
   inbox.on('accept', (from, { offerId, replaces }) => {
     peers.accepted(from, offerId, replaces);
   });
@@ -104,8 +103,8 @@ function handlePodMessages(layer: ClusterLayer): void {
     if (message.clock) registered.repeatTo(from);
   });
   inbox.on('registered', (from, message) => {
-    // Each site has its own registration.
-    if (sites.isLocal(from)) registered.learn(message);
+    // The pods beyond the WAN have a registration of their own.
+    if (ways.isNear(from)) registered.learn(message);
   });
   inbox.on('catchUp', (from, { question }) => {
     stalled.asked(from, question);

@@ -1,7 +1,7 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS } from '../../mesh/protocol/index.ts';
 import type { MeshView } from './mesh-view.ts';
-import type { SiteOutages } from './site-outages.ts';
+import type { Ways } from './ways.ts';
 
 /** The most ends that this pod prolongs within the longest outage. Only a WAN that fails again and again comes near it. */
 export const MAX_PROLONGED_ENDS = 200_000;
@@ -10,10 +10,10 @@ export const MAX_PROLONGED_ENDS = 200_000;
 export interface RecordEndParts {
   readonly mesh: Pick<MeshView, 'end'>;
   readonly monotonicMs: () => number;
-  readonly outages: Pick<SiteOutages, 'leftAfter'>;
+  readonly ways: Pick<Ways, 'awaitedFor'>;
 }
 
-/** Ends the records of dialogs. A silent site may still have one, so its end is remembered for as long as that site is waited for (protocol §11). */
+/** Ends the records of dialogs. A pod beyond a cut may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
 export class RecordEnds {
   readonly #parts: RecordEndParts;
   #prolonged = { count: 0, sinceMs: -Infinity };
@@ -27,8 +27,8 @@ export class RecordEnds {
     shard: string,
     { answeredMs, createdMs, id }: Pick<DialogRecord, 'answeredMs' | 'createdMs' | 'id'>,
   ): void {
-    const { mesh, outages } = this.#parts;
-    const longerMs = outages.leftAfter(answeredMs || createdMs);
+    const { mesh, ways } = this.#parts;
+    const longerMs = ways.awaitedFor(answeredMs || createdMs);
     mesh.end(shard, id, longerMs > 0 && this.#mayProlong() ? longerMs : 0);
   }
 

@@ -38,19 +38,13 @@ export class PodLocator {
   }
 
   /** The request is held because no pod knows the calls of a shard yet; undefined if there is no such shard. */
-  untilSettled(among: 'all' | 'heard sites' = 'all'): RequestLocation | undefined {
-    const { shards } = this.#parts;
+  untilSettled(among: 'all' | 'heard' = 'all'): RequestLocation | undefined {
+    const { shards, ways } = this.#parts;
     const isAwaited = (shard: string): boolean =>
-      !this.#isSettled(shard) && (among === 'all' || !this.#isInSilentSite(shard));
+      !this.#isSettled(shard) && (among === 'all' || !ways.isCutOff(ways.placeOf(shard)));
     // A pod that has just started knows no shards until its operator names them.
     const shard = shards.all.length === 0 ? '' : shards.all.find(isAwaited);
     return shard === undefined ? undefined : { kind: 'hold', shard, isUnknown: true };
-  }
-
-  #isInSilentSite(shard: string): boolean {
-    const { mesh, outages, sites } = this.#parts;
-    const owner = mesh.ownerOf(shard)?.pod;
-    return outages.isSilent(owner === undefined ? sites.homeOf(shard) : sites.siteOf(owner));
   }
 
   /** Whether a pod knows all calls of the shard. */

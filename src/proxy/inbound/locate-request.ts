@@ -230,13 +230,12 @@ export class RequestLocator {
 
   /**
    * A request that matches nothing here. The other pods are asked for it once, by the pod that it reached first, and not
-   * before every shard has an owner: until then nobody knows its calls. That may take hours in a site that is cut off, whose pods are asked at once.
+   * before every shard has an owner: until then nobody knows its calls. That may take hours during a cut, so the pods on this side are asked at once.
    */
   #unknownHere(request: SipMessage, { via }: Flow): RequestLocation {
     const isFirst = via === undefined && !this.#parts.held.wasHeld(request);
     return (
-      this.#pods.untilSettled(isFirst ? 'heard sites' : 'all') ??
-      (via === undefined ? OFFER : UNKNOWN_FORWARDED)
+      this.#pods.untilSettled(isFirst ? 'heard' : 'all') ?? (via === undefined ? OFFER : UNKNOWN_FORWARDED)
     );
   }
 

@@ -47,6 +47,6 @@ export class TransferLocator {
     const pod = flow.via !== undefined || forwarded.hasReturned(invite) ? '' : replaced.podOf(invite);
     if (pod === undefined) return { kind: 'offer', isTransfer: true };
     if (pod !== '') return { kind: 'pod', pod, call: undefined, otherwise: UNAVAILABLE };
-    return this.#pods.hasWaited(invite) ? undefined : this.#pods.untilSettled('heard sites');
+    return this.#pods.hasWaited(invite) ? undefined : this.#pods.untilSettled('heard');
   }
 }

@@ -1,6 +1,5 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE } from '../base/sites.ts';
 import type { RelayCommand, RelayReply } from '../cluster/relay-messages.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
@@ -30,7 +29,7 @@ interface Question {
   readonly settle: (reply?: RelayReply) => void;
 }
 
-/** Carries commands to media relays: directly, or through a pod of the relay's site if this one must not send there (protocol §11). */
+/** Carries commands to media relays: directly, or through a pod near the relay if this one must not send there (protocol §11). */
 export class GatewayChannel implements RelayChannel {
   readonly #runtime: Runtime;
   readonly #parts: GatewayChannelParts;
@@ -49,19 +48,19 @@ export class GatewayChannel implements RelayChannel {
     command: Command,
     settled: RelaySettled<Reply>,
   ): void {
-    const { address, port, site = NO_SITE } = relay;
-    if (this.#parts.sites.reaches(site, address)) {
+    const { address, port } = relay;
+    if (this.#parts.ways.to(relay) === 'send') {
       this.#parts.direct.ask(relay, protocol, command, settled);
       return;
     }
     const ping = protocol.pingAhead?.(command);
     const texts = { text: protocol.write(command), ping: ping === undefined ? '' : protocol.write(ping) };
-    this.#askThrough(site, { address, port, ...texts }, (reply) => {
+    this.#askThrough(relay, { address, port, ...texts }, (reply) => {
       settled(reply?.text === undefined ? undefined : protocol.read(reply.text), reply?.wasWorking);
     });
   }
 
-  /** A pod of another site has a command for a relay of this one. */
+  /** Another pod has a command for a relay that it does not reach. */
   pass(from: string, { address, port, question, ...texts }: RelayCommand): void {
     const { direct, peers } = this.#parts;
     const reply: RelaySettled<string> = (text, wasWorking = false) => {
@@ -82,11 +81,15 @@ export class GatewayChannel implements RelayChannel {
   }
 
   /** All commands take the same way while it works, so that they keep their order. */
-  #askThrough(site: string, command: Omit<RelayCommand, 'question'>, settle: Question['settle']): void {
-    const { otherSites, peers } = this.#parts;
+  #askThrough(
+    relay: RelayAddress,
+    command: Omit<RelayCommand, 'question'>,
+    settle: Question['settle'],
+  ): void {
+    const { peers, ways } = this.#parts;
     const question = ++this.#questions;
     const message = { kind: 'relayCommand', question, ...command } as const;
-    const pod = otherSites.podsIn(site).find((each) => peers.send(each, message));
+    const pod = ways.podsAt(relay).find((each) => peers.send(each, message));
     const timer = this.#runtime.wheel.set(pod === undefined ? 0 : REPLY_MS, () => {
       this.#settle(question);
     });

@@ -2,6 +2,7 @@ import { descriptionFor, fittedToCaller, sessionToContinue } from '../../dialog/
 import type { DialogRecord, Leg, MediaSession } from '../../dialog/record.ts';
 import { asCallerWants, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike } from '../../sip/index.ts';
+import type { Place } from '../../sites/view.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
 import { relayOf } from './relay-address.ts';
@@ -33,14 +34,14 @@ export class NewServers {
   }
 
   /**
-   * Finds the relay for a new server in `site`. A call keeps its own, at once, unless that is in another site: it may have died there, or be
+   * Finds the relay for a new server. A call keeps its own, at once, unless that is abroad: it may have died there, or be
    * out of the server's reach. The old server goes on with it until the caller accepts the new one.
    */
-  prepare(call: MediaCall, site: string, use: (relay: NextRelay | 'own' | 'none') => void): void {
+  prepare(call: MediaCall, server: Place, use: (relay: NextRelay | 'own' | 'none') => void): void {
     const { media } = call.record;
     const own = media && relayOf(media);
     const isUsable = (): boolean => own !== undefined && this.#relays.isUsable(media?.target ?? '', own);
-    if (!media || !own || !this.#relays.isAbroad(own) || (site === own.site && isUsable())) {
+    if (!media || this.#relays.suits(media, server)) {
       use('own');
       return;
     }

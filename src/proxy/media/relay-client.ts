@@ -79,7 +79,7 @@ export class RelayClient implements RelayChannel {
   }
 
   #transmit(text: string, relay: PeerAddress): void {
-    // A pod of another site may have named the relay. Node throws for such a port, which would lose the other datagrams of the turn.
+    // Another pod may have named the relay. Node throws for such a port, which would lose the other datagrams of the turn.
     if (relay.port < 1 || relay.port > MAX_PORT) return;
     this.#socketFor(relay.address).then(
       (socket) => {

@@ -33,8 +33,8 @@ export class RelaysAbroad {
 
   /** To be called after each round of pings, with the working relays of this site. */
   round(notes: RelayNote[]): void {
-    const { mesh, otherSites, peers, sites } = this.#parts;
-    const states = sites.all.map((site) => [otherSites.isGone(site), otherSites.isDrained(site)]).join();
+    const { mesh, peers, sites, ways } = this.#parts;
+    const states = sites.all.map((site) => [ways.isGone({ site }), ways.isDrained({ site })]).join();
     if (states !== this.#states) this.#changes++;
     this.#states = states;
     for (const pod of this.#heard.keys()) if (!mesh.isAlive(pod)) this.#heard.delete(pod);
@@ -45,10 +45,9 @@ export class RelaysAbroad {
 
   /** Whether a relay of another site works. A short silence of the site changes nothing; undefined if no pod there can say it. */
   works(target: string, relay: RelayAddress): boolean | undefined {
-    const { otherSites } = this.#parts;
-    const { site = '' } = relay;
-    if (otherSites.isSilent(site)) return otherSites.isGone(site) ? undefined : true;
-    const pods = otherSites.podsIn(site);
+    const { ways } = this.#parts;
+    if (ways.isCutOff(relay)) return ways.isGone(relay) ? undefined : true;
+    const pods = ways.podsAt(relay);
     if (pods.length === 0) return undefined;
     return !pods.some((pod) => this.#heard.has(pod)) || this.find(target, relay) !== undefined;
   }
@@ -64,7 +63,7 @@ export class RelaysAbroad {
   }
 
   #notesOf(site: string, target: string): RelayNote[] {
-    const notes = this.#parts.otherSites.podsIn(site).flatMap((pod) => this.#heard.get(pod) ?? []);
+    const notes = this.#parts.ways.podsAt({ site }).flatMap((pod) => this.#heard.get(pod) ?? []);
     return notes.filter((note) => note.target === target);
   }
 }

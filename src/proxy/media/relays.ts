@@ -2,6 +2,7 @@ import { fnv1a } from '../../common/fnv.ts';
 import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/record.ts';
 import type { RelayReport } from '../../schema/reports/pod-report.ts';
 import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/relay-messages.ts';
@@ -175,7 +176,7 @@ export class MediaRelays {
   /** As {@link inOrder}, but if an endpoint of the call is in the private network of another site, the relays there come first. */
   forCall(target: string, record: DialogRecord): RelayAddress[] {
     const { id } = record;
-    const site = this.siteNeededBy(record);
+    const site = this.#siteNeededBy(record);
     const own = this.inOrder(target, id);
     if (site === undefined) return own;
     const there = this.#parts.abroad
@@ -184,10 +185,17 @@ export class MediaRelays {
     return [...there, ...own.filter((relay) => !there.some((each) => this.isSame(each, relay)))];
   }
 
+  /** Whether the relay of a call is in a drained site, in which no endpoint needs it. */
+  isLeftBehind(record: DialogRecord): boolean {
+    const { media } = record;
+    if (!media || !this.#parts.ways.isDrained(media)) return false;
+    return this.isAbroad(relayOf(media)) && this.#siteNeededBy(record) !== media.site;
+  }
+
   /** The other site in whose private network an endpoint of a call is; undefined if there is none. */
-  siteNeededBy({ legs }: DialogRecord): string | undefined {
-    const { sites } = this.#parts;
-    return sites.exist ? legs.find(({ peer, site }) => !sites.reaches(site, peer.address))?.site : undefined;
+  #siteNeededBy({ legs }: DialogRecord): string | undefined {
+    const { sites, ways } = this.#parts;
+    return sites.exist ? legs.find((leg) => ways.to(leg) !== 'send')?.site : undefined;
   }
 
   /** The session of a call at a relay, as its record has it. */
@@ -207,6 +215,12 @@ export class MediaRelays {
     return (
       distanceOf(relay, own) === ABROAD && distanceOf(this.#own(relay)?.address ?? relay, own) === ABROAD
     );
+  }
+
+  /** Whether a session may stay at its relay when the call gets this server. */
+  suits(session: MediaSession, server: Place): boolean {
+    const relay = relayOf(session);
+    return !this.isAbroad(relay) || (server.site === relay.site && this.isUsable(session.target, relay));
   }
 
   /** Calls `action` when the site of a relay is heard again, if it is silent now. */

@@ -3,7 +3,7 @@ import type { TransactionsLayer } from '../transactions/layer.ts';
 import { flowOf, type Binding } from './binding.ts';
 import type { PhonePings } from './phone-pings.ts';
 import type { Registrations } from './registrations.ts';
-import { reachesPhone, sparePodOf } from './spare-pod.ts';
+import { sparePodOf } from './spare-pod.ts';
 
 /** How long requests wait for a phone whose flow has ended, in ms. */
 export const PHONE_WAIT_MS = 10_000;
@@ -34,11 +34,11 @@ export class FlowProbes {
   /** Sends OPTIONS to a phone, unless it has just got them. */
   start(lost: Binding | undefined): void {
     if (lost?.flow.transport !== 'UDP' || this.#probed.has(lost.id)) return;
-    const { mesh, pings, sites } = this.#parts;
+    const { mesh, pings, ways } = this.#parts;
     this.#probed.add(lost.id);
     this.#runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
     const pods = [mesh.pod, sparePodOf(lost, this.#parts) ?? mesh.pod];
-    for (const via of new Set(pods.filter((pod) => reachesPhone(pod, lost, sites))))
+    for (const via of new Set(pods.filter((pod) => ways.isSameHost(lost.flow.address, lost.pod, pod))))
       pings.ping(lost.contact, { ...lost.flow, via }, (isAnswered) => {
         if (isAnswered) this.#move(lost, via);
       });

@@ -96,13 +96,11 @@ export class ExclusiveInvite {
     return this.#contest;
   }
 
-  /** Another site needs the INVITE and both endpoints to go on with the call, and the lease has to be over (protocol §11). */
+  /** A pod beyond the WAN needs the INVITE and both endpoints to go on with the call, and the lease has to be over (protocol §11). */
   #mayRingAbroad(): boolean {
-    const { cutOff, mesh, ringing, sites } = this.#parts;
+    const { mesh, ringing, ways } = this.#parts;
     const { call, server } = this.#start;
     if (mesh.mayAct(call.record.shard)) return false;
-    return (
-      !sites.isLocal(server.flow.via ?? '') || (ringing.wasCopied(call) && !cutOff.isConfined(call.record))
-    );
+    return !ways.isNear(server.flow.via ?? '') || (ringing.wasCopied(call) && !ways.isBoundHere(call.record));
   }
 }

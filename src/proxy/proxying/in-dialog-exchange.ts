@@ -255,7 +255,7 @@ export class InDialogExchange implements WaitingRequest {
     const { call, server } = this.#start;
     if (response.status >= 300) this.#noteRefusal();
     const { text, applied } = this.#translate(response);
-    if (applied.completesOfferAnswer && this.#parts.sites.exist)
+    if (applied.completesOfferAnswer && this.#parts.ways.crossWan)
       this.#parts.writer.change(call, (record) => (record.negotiatedMs = this.#runtime.wallMs()), 'local');
     const deliver = (): void => {
       this.#parts.transactions.respond(server, response.status, text);
@@ -268,9 +268,9 @@ export class InDialogExchange implements WaitingRequest {
       deliver();
     } else {
       saveChanges(this.#parts.writer, call, applied, deliver);
-      const { cutOff, transactions } = this.#parts;
+      const { ways, transactions } = this.#parts;
       if (acceptsInvite(response) && applied.completesOfferAnswer)
-        repeatAnswer({ cutOff, transactions, wheel: this.#runtime.wheel }, call, this.#start.from, server);
+        repeatAnswer({ ways, transactions, wheel: this.#runtime.wheel }, call, this.#start.from, server);
     }
   }
 
@@ -294,7 +294,7 @@ export class InDialogExchange implements WaitingRequest {
     const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
     const { id, shard } = call.record;
     const remedy = remedyFor500(call, sent, {
-      hasLease: this.#parts.cutOff.isOnlySender(call.record, otherLeg(from)),
+      hasLease: this.#parts.ways.isOnlySender(call.record, otherLeg(from)),
       hasEnded: mesh.hasEnded(shard, id),
     });
     if (remedy === undefined) return false;

@@ -224,13 +224,13 @@ export class InitialInvite implements SearchUser, Setup {
     this.#needed = this.#runtime.wheel.set(64 * this.#parts.transactions.timers.t1, () => {
       call.left = this.#left;
     });
-    const { cutOff, writer, ringing, transactions } = this.#parts;
+    const { ways, writer, ringing, transactions } = this.#parts;
     const wasCopied = ringing.wasCopied(call);
     writer.answered(call, (isSafe) => {
       const decide = this.#exclusive.beforeAnswering.bind(this.#exclusive, !isSafe && wasCopied);
       call.outbox.after(decide, () => {
         deliver();
-        repeatAnswer({ cutOff, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
+        repeatAnswer({ ways, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
       });
     });
     ringing.end(call);

@@ -2,13 +2,13 @@ import { findOpen } from '../../dialog/open-request.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Call } from '../calls/call.ts';
-import type { CutOffCalls } from '../calls/cut-off-calls.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
 /** Dependencies of `repeatAnswer`. */
 interface AnswerParts {
-  readonly cutOff: CutOffCalls;
+  readonly ways: Ways;
   readonly transactions: Transactions;
   readonly wheel: TimingWheel;
 }
@@ -19,14 +19,14 @@ interface AnswerParts {
  */
 export function repeatAnswer(parts: AnswerParts, call: Call, from: LegIndex, server: ServerHandle): void {
   if (server.flow.transport !== 'UDP' || call.record.legs[otherLeg(from)].transport === 'UDP') return;
-  const { cutOff, transactions, wheel } = parts;
+  const { ways, transactions, wheel } = parts;
   const { t1, t2 } = transactions.timers;
   const wait = (intervalMs: number, leftMs: number): void => {
     wheel.set(intervalMs, () => {
       const { phase, record } = call;
       const answer = findOpen(record, from, 'INVITE', server.request.cseq)?.answer ?? '';
       // The next owner of the call repeats it, too.
-      const mayAct = phase.name === 'finishing' || (phase.name === 'up' && cutOff.mayRefresh(record));
+      const mayAct = phase.name === 'finishing' || (phase.name === 'up' && ways.mayRefresh(record));
       if (answer === '' || leftMs <= 0 || !mayAct) return;
       transactions.respond(server, 200, answer);
       wait(Math.min(2 * intervalMs, t2), leftMs - intervalMs);

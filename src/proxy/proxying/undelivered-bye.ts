@@ -20,16 +20,16 @@ interface Bye {
 
 /** A BYE is about to be passed on. Its sender must not wait for a site that is probably dead. */
 export function beginHangUp(
-  { closer, holds, responder }: UndeliveredByeParts,
+  { closer, responder, ways }: UndeliveredByeParts,
   { call, from, server }: Bye,
 ): void {
   closer.beginEnd(call);
-  if (holds.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
+  if (ways.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
 }
 
 /** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
 export function finishUndelivered(
-  { absent, closer, cutOff, otherSites, requests, responder }: UndeliveredByeParts,
+  { absent, closer, ways, otherSites, requests, responder }: UndeliveredByeParts,
   { call, from, server }: Bye,
   cause: 'timeout' | 'transport',
 ): void {
@@ -39,7 +39,7 @@ export function finishUndelivered(
   if (!endsCall(record, server.request)) return;
   call.slot.clear();
   // An end would win over the call that the caller may have with a new server by now (protocol §11).
-  call.owesBye = call.phase.name === 'ending' && cutOff.mayBeTakenOver(record);
+  call.owesBye = call.phase.name === 'ending' && ways.mayBeTakenOver(record);
   if (call.owesBye) return;
   const { site } = record.legs[to];
   const sendAgain = requests.hangUp.bind(requests, record, to, {

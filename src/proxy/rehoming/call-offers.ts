@@ -123,16 +123,34 @@ export class CallOffers implements OwnOffers {
 
   /** Gives the job an event. One that is over still acknowledges a late 2xx. */
   notify(event: RehomeEvent): void {
-    const { holds, runtime } = this.#parts;
+    const { calls, runtime } = this.#parts;
     const [call, job] = [this.#call, this.#job];
-    if (this.#isCurrent()) holds.review(call, job);
+    if (this.#isCurrent()) this.#review();
     for (const effect of next(job, event, runtime.wallMs(), () => runtime.random.next()))
       this.#perform(effect);
     if (!this.#isCurrent()) return;
-    const isDue = holds.review(call, job);
+    const isDue = this.#review();
     const reviewMs = job.legs[0].isLeftAlone || job.legs[1].isLeftAlone ? REVIEW_MS : Infinity;
     this.#wakeIn(isDue ? 0 : Math.min(reviewMs, job.wakeAtMs - runtime.wallMs()));
-    if (holds.has(call)) this.#observers[0].leftAlone?.(call);
+    if (calls.isLeftAlone(call)) this.#observers[0].leftAlone?.(call);
+  }
+
+  /** Marks the legs that are left alone now; returns whether that has changed. */
+  #review(): boolean {
+    const { calls, ways } = this.#parts;
+    const { legs, record, state } = this.#job;
+    if (!ways.crossWan || state !== 'active') return false;
+    const isReplacing = this.#call.slot.current?.kind === 'replacement';
+    let hasChanged = false;
+    for (const progress of legs) {
+      const { isLeftAlone, leg, reoffer } = progress;
+      // The caller gets one re-INVITE, for both its new server and this pod.
+      const awaitsServer = leg === 0 && isLeftAlone && isReplacing && !reoffer;
+      progress.isLeftAlone = awaitsServer || ways.isLeftAlone(record, leg);
+      hasChanged ||= isLeftAlone !== progress.isLeftAlone;
+    }
+    calls.setLeftAlone(this.#call, legs[0].isLeftAlone && legs[1].isLeftAlone);
+    return hasChanged;
   }
 
   #isCurrent(): boolean {
@@ -141,11 +159,11 @@ export class CallOffers implements OwnOffers {
 
   /** Timers of a call act only under the lease (protocol §4). */
   #wakeIn(delayMs: number): void {
-    const { cutOff, wheel } = this.#parts;
+    const { ways, wheel } = this.#parts;
     wheel.clear(this.#alarm);
     if (delayMs === Infinity) return;
     this.#alarm = wheel.set(Math.max(0, delayMs), () => {
-      if (cutOff.mayRefresh(this.#call.record)) this.notify({ type: 'time' });
+      if (ways.mayRefresh(this.#call.record)) this.notify({ type: 'time' });
       else this.#wakeIn(RETRY_MS);
     });
   }
@@ -187,11 +205,11 @@ export class CallOffers implements OwnOffers {
   }
 
   #queue({ dueAtMs, leg, peer }: RehomeEffect & { type: 'queue' }): void {
-    const { cutOff, pacer, queued } = this.#parts;
+    const { ways, pacer, queued } = this.#parts;
     const run = (): Turn => {
       const { outbox, phase, record } = this.#call;
       // A request that waits in the outbox already has its CSeq, and must not be overtaken.
-      if (this.#isCurrent() && (phase.name === 'ending' || outbox.isWaiting || !cutOff.mayRefresh(record)))
+      if (this.#isCurrent() && (phase.name === 'ending' || outbox.isWaiting || !ways.mayRefresh(record)))
         return 'later';
       queued.legs--;
       if (!this.#isCurrent()) return 'needless';
@@ -242,11 +260,11 @@ export class CallOffers implements OwnOffers {
 
   /** Whether the call waits for an endpoint to connect again. */
   #awaits(leg: LegIndex): boolean {
-    const { absent, holds } = this.#parts;
+    const { absent, ways } = this.#parts;
     if (!this.#isCurrent()) return false;
     return absent.add(this.#call, leg, (isBack) => {
       // The endpoint may still have its connection to a pod that is cut off.
-      if (isBack || !holds.isInDoubt(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
+      if (isBack || ways.silenceCounts(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
     });
   }
 
@@ -268,8 +286,8 @@ export class CallOffers implements OwnOffers {
 
   /** Whether silence is the fault of the endpoint, and not of this pod's network or of a network partition. */
   #reachesOthers(flow: Flow): boolean {
-    const { holds, monotonicMs, reached } = this.#parts;
-    return !holds.isInDoubt(this.#call.record) && reached.hasOthers(flow, monotonicMs());
+    const { monotonicMs, reached, ways } = this.#parts;
+    return ways.silenceCounts(this.#call.record) && reached.hasOthers(flow, monotonicMs());
   }
 
   #end(effect: RehomeEffect & { type: 'ended' }): void {
@@ -290,12 +308,12 @@ export class CallOffers implements OwnOffers {
 
   /** Frees the slot, and returns the observers that have yet to be told. */
   #leave(): readonly RehomeObserver[] {
-    const { absent, holds, wheel } = this.#parts;
+    const { absent, calls, wheel } = this.#parts;
     const observers = this.#observers;
     this.#observers = [{}, {}];
     this.#call.slot.end(this);
     wheel.clear(this.#alarm);
-    holds.forget(this.#call);
+    calls.setLeftAlone(this.#call, false);
     absent.forget(this.#call);
     return observers;
   }

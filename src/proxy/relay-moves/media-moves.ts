@@ -46,7 +46,7 @@ const SEARCH_MS = 5_000;
 
 /**
  * Moves the media of calls to other relays (RFC 3264 §8.3.1), by itself if theirs is silent, no longer in the config, or has lost them, or if
- * its site is gone or drained.
+ * the pods near it are gone or drained.
  */
 export class MediaMoves {
   readonly #runtime: Runtime;
@@ -127,26 +127,22 @@ export class MediaMoves {
     );
   }
 
-  /** Whether the relay of a call is in a drained site, in which no endpoint needs it. */
   #isLeftBehind(call: Call): boolean {
-    const { otherSites, relays } = this.#parts;
-    const { media } = call.record;
-    if (!media || !otherSites.isDrained(media.site) || call.slot.lastPause('relayDrain')) return false;
-    return relays.isAbroad(relayOf(media)) && relays.siteNeededBy(call.record) !== media.site;
+    return this.#parts.relays.isLeftBehind(call.record) && !call.slot.lastPause('relayDrain');
   }
 
-  /** An endpoint in a silent site may still have audio, and keeps its relay until it responds. */
+  /** An endpoint that is cut off may still have audio, and keeps its relay until it responds. */
   #isStranded(call: Call): boolean {
-    const { holds, otherSites } = this.#parts;
+    const { calls, ways } = this.#parts;
     const isAway = (leg: Leg, index: number): boolean =>
-      holds.isAway(leg) || ((call.servers[index]?.silences ?? 0) > 0 && otherSites.isSilent(leg.site));
-    return holds.has(call) || call.record.legs.some(isAway);
+      ways.isAway(leg) || ((call.servers[index]?.silences ?? 0) > 0 && ways.isCutOff(leg));
+    return calls.isLeftAlone(call) || call.record.legs.some(isAway);
   }
 
   #relaysFor(call: Call): RelayAddress[] {
-    const { otherSites, relays } = this.#parts;
+    const { relays, ways } = this.#parts;
     const all = relays.forCall(call.record.media?.target ?? '', call.record);
-    return this.#lacksRelay(call) ? all : all.filter(({ site }) => !otherSites.isDrained(site));
+    return this.#lacksRelay(call) ? all : all.filter((relay) => !ways.isDrained(relay));
   }
 
   #mustMove(call: Call): boolean {

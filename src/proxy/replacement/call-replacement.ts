@@ -9,7 +9,7 @@ import type { Loss } from '../calls/lost-calls.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
-import { policyOf, siteOfCallee } from './policy-of.ts';
+import { placeOfCallee, policyOf } from './policy-of.ts';
 import { ServerSearch, type ServerSearchParts } from './server-search.ts';
 import { ServerSwitch, type ServerSwitchParts } from './server-switch.ts';
 import { StandIn } from './stand-in.ts';
@@ -28,7 +28,7 @@ export interface ReplacementRequest {
   readonly cause: ReplacementCause;
   /** host:port of the server; any if left out. */
   readonly wanted?: string | undefined;
-  /** The server counts as lost only because its site is silent. The call is not ended if it gets no other one. */
+  /** The server counts as lost only because it is cut off. The call is not ended if it gets no other one. */
   readonly isStranded?: boolean;
   readonly settled?: (result: ReplacementResult) => void;
 }
@@ -164,11 +164,11 @@ export class CallReplacement implements Operation {
   #isNeedless(): boolean {
     if (this.#stage instanceof ServerSwitch) return false;
     if (this.#call.phase.name === 'ending') return true;
-    // The server of a site that is heard again may still have the call, and may have withdrawn its consent.
+    // A server that is no longer cut off may still have the call, and may have withdrawn its consent.
     return (
       this.#request.isStranded === true &&
       !this.#loss &&
-      !this.#parts.otherSites.isSilent(siteOfCallee(this.#call))
+      !this.#parts.ways.isCutOff(placeOfCallee(this.#call, this.#parts.ways))
     );
   }
 

@@ -34,7 +34,7 @@ export class Candidates {
         const server = targets.servers.get(target, address);
         const isWanted =
           server?.state === 'up' &&
-          this.#hasSite(server, own) &&
+          this.#mayUse(server, own) &&
           (wanted === undefined || server.names.includes(wanted));
         return isWanted && (server !== own || cause === 'lost')
           ? { address, rank: this.#rankOf(server, own) }
@@ -43,7 +43,7 @@ export class Candidates {
       .sort((one, other) => one.rank - other.rank);
     const inOrder = ranked.map(({ address }) => address);
     // New calls with a shared key go to a server that has restarted, even if it drains. The forgotten ones must meet them there.
-    const mayReturn = cause === 'lost' && isShared(key) && own.silences === 0 && this.#hasSite(own, own);
+    const mayReturn = cause === 'lost' && isShared(key) && own.silences === 0 && this.#mayUse(own, own);
     const mayJoin = (each: RoutedServer): boolean =>
       targets.servers.get(target, each) === own ? mayReturn : inOrder.includes(each);
     const { servers } = balancer.rank(
@@ -78,10 +78,10 @@ export class Candidates {
     return this.#parts.targets.servers.get(target, peer)?.isLost === true;
   }
 
-  /** A call does not go to a site that is drained, or stay in one that is silent. */
-  #hasSite({ site }: Server, own: Server): boolean {
-    const { otherSites } = this.#parts;
-    return !otherSites.isDrained(site) && (site !== own.site || !otherSites.isSilent(site));
+  /** A call does not go to a place that is being emptied nor stay in one that is cut off. */
+  #mayUse(server: Server, own: Server): boolean {
+    const { ways } = this.#parts;
+    return !ways.isDrained(server) && !(ways.isCutOff(server) && server.isNear(own));
   }
 
   /** A server that has missed a probe may have died with the call's own. One that has forgotten the call may crash on it again. */

@@ -13,7 +13,7 @@ export interface DrainingCallParts extends RehomingLayer {
   readonly replacements: Replacements;
 }
 
-/** Has the calls of draining servers replaced, and of those in a drained site, if `whenServerDrains` says so. */
+/** Has the calls of draining servers replaced, if `whenServerDrains` says so. */
 export class DrainingCalls {
   readonly #parts: DrainingCallParts;
   readonly #rounds: RepeatedTask;
@@ -34,24 +34,21 @@ export class DrainingCalls {
 
   /** Returns whether there may be calls to replace. */
   #round(): boolean {
-    const { otherSites, serverCalls } = this.#parts;
+    const { serverCalls, ways } = this.#parts;
     const watched = [...serverCalls.busy].filter(mayBeEmptied);
-    const draining = watched.filter(
-      ({ drainCause, site }) => drainCause !== undefined || otherSites.isDrained(site),
-    );
+    const draining = watched.filter((server) => server.drainCause !== undefined || ways.isDrained(server));
     for (const server of draining)
       for (const call of [...serverCalls.at(server)]) {
         if (call.servers[1] !== server) continue;
-        if (otherSites.isDrained(server.site) || !isOnlyMissingInDns(server, call)) this.#consider(call);
+        if (ways.isDrained(server) || !isOnlyMissingInDns(server, call)) this.#consider(call);
       }
     return watched.length > 0;
   }
 
   #consider(call: Call): void {
-    const { replacements, sites } = this.#parts;
-    const [{ peer, site }] = call.record.legs;
-    // The media of a caller in the private network of another site might not reach a server here.
-    if (!sites.reaches(site, peer.address)) return;
+    const { replacements, ways } = this.#parts;
+    // The media of a caller behind a gateway might not reach a server here.
+    if (ways.to(call.record.legs[0]) !== 'send') return;
     replacements.attempt(call, { cause: 'drain' });
   }
 }

@@ -1,6 +1,8 @@
 import type { ReplacementPolicy } from '../../replacement/policy.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { Place } from '../../sites/view.ts';
 import type { Call } from '../calls/call.ts';
+import type { Ways } from '../cluster/ways.ts';
 
 const DEFAULTS: ReplacementPolicy = {
   calls: 'WithState',
@@ -20,7 +22,7 @@ export function replacesServers({ whenServerDrains, whenServerLost }: TargetConf
   return whenServerLost === 'Replace' || whenServerDrains === 'Replace';
 }
 
-/** The site of the server that a call would lose; '' for none. */
-export function siteOfCallee({ record, servers: [, server] }: Call): string {
-  return record.legs[1].site || (server?.site ?? '');
+/** Where the server is that a call would lose. */
+export function placeOfCallee({ record, servers }: Call, ways: Ways): Place {
+  return ways.placeOfServer(record.legs[1], servers[1]);
 }

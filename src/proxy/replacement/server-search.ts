@@ -36,7 +36,7 @@ export interface SearchStart {
   readonly search: Search;
   /** host:port of the only server to call; undefined for any. */
   readonly wanted: string | undefined;
-  /** The site of the old server is silent, so a request to that server does not hold the search up. */
+  /** The old server is cut off, so a request to it does not hold the search up. */
   readonly isStranded: boolean;
   /** A server has answered, and the media relay has its description. `accept` takes what sends the ACK. */
   readonly found: (server: NewServer, accept: ServerInvite['accept']) => void;
@@ -211,7 +211,7 @@ export class ServerSearch {
       if (relay !== 'none' && this.#turn === turn && this.#mayAct()) this.#call(server);
       else this.stop();
     };
-    newServers.prepare(call, server.site ?? '', (relay) => {
+    newServers.prepare(call, server, (relay) => {
       if (relay === 'own' && call.record.media && this.#isOldGone() && this.#mayAct())
         newServers.shutOut(call, this.#runtime.random.hex(16), prepared.bind(undefined, relay));
       else prepared(relay);

@@ -145,7 +145,7 @@ export class ServerSwitch {
     const { call, done } = this.#start;
 
     const { former } = call.record.replacement?.switched ?? {};
-    // The return to a server in a silent site is no better than having none.
+    // The return to a server that is cut off is no better than having none.
     if ((!former || this.cause === 'lost') && this.#runtime.monotonicMs() < patientUntilMs) return;
     if (!former) {
       done('caller_refused', true);

@@ -3,7 +3,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
-import { siteOfCallee } from './policy-of.ts';
+import { placeOfCallee } from './policy-of.ts';
 import type { Replacements } from './replacements.ts';
 
 /** How often the servers are looked at, in ms. */
@@ -17,7 +17,7 @@ export interface StrandedCallParts extends RehomingLayer {
 }
 
 /**
- * Has the calls of servers in a site that is gone replaced, if `whenServerLost` says so. That site may only be cut off, so a call that gets
+ * Has the calls of servers beyond a lasting cut replaced, if `whenServerLost` says so. They may still work there, so a call that gets
  * no new server stays as it is (protocol §11).
  */
 export class StrandedCalls {
@@ -28,7 +28,7 @@ export class StrandedCalls {
   constructor(runtime: Runtime, parts: StrandedCallParts) {
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
-    if (!parts.sites.exist) return;
+    if (!parts.ways.crossWan) return;
     parts.serverCalls.onChange((server) => {
       if (!isReplaced(server)) return;
       if (!server.isReached) this.#roundsToWait = 0;
@@ -38,10 +38,10 @@ export class StrandedCalls {
 
   /** Returns whether there are calls whose servers may be replaced. */
   #round(): boolean {
-    const { otherSites, serverCalls, sites } = this.#parts;
+    const { serverCalls, ways } = this.#parts;
     const watched = [...serverCalls.busy].filter(isReplaced);
     const silent = watched.filter(isSilent);
-    if (silent.length === 0 || !sites.all.some((site) => otherSites.isGone(site))) return watched.length > 0;
+    if (silent.length === 0 || !ways.isAnyGone) return watched.length > 0;
     if (this.#roundsToWait-- > 0) return true;
     for (const server of silent)
       for (const call of [...serverCalls.at(server)]) if (call.servers[1] === server) this.#consider(call);
@@ -50,10 +50,9 @@ export class StrandedCalls {
   }
 
   #consider(call: Call): void {
-    const { otherSites, replacements, sites } = this.#parts;
+    const { replacements, ways } = this.#parts;
     const [caller] = call.record.legs;
-    if (!otherSites.isGone(siteOfCallee(call))) return;
-    if (otherSites.isSilent(caller.site) && !sites.reaches(caller.site, caller.peer.address)) return;
+    if (!ways.isGone(placeOfCallee(call, ways)) || ways.to(caller) === 'wait') return;
     replacements.attempt(call, { cause: 'lost', isStranded: true });
   }
 }
@@ -62,7 +61,7 @@ function isReplaced({ settings }: Server): boolean {
   return settings?.whenServerLost === 'Replace';
 }
 
-/** A server that this pod reaches may have outlived the pods of its site. One without a site may never have been there. */
+/** A server that this pod reaches may have outlived the pods near it. One that is not abroad may never have been there. */
 function isSilent({ hasAnswered, isAbroad, isLost, isReached, silences }: Server): boolean {
   return isAbroad ? !isReached || (hasAnswered && silences > 0) : isLost;
 }

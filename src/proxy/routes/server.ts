@@ -91,6 +91,10 @@ export class Server implements PeerAddress {
     return this.isAbroad && (!this.isReached || this.listing === 'unlisted');
   }
 
+  isNear(other: Server): boolean {
+    return this.site === other.site;
+  }
+
   /** Its calls on all pods. */
   get calls(): number {
     return this.ownCalls + this.otherCalls;

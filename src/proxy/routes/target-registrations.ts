@@ -43,9 +43,9 @@ export class TargetRegistrations {
   /** The shards of this pod may have changed. */
   update(): void {
     const shards = this.#isStarted && this.#targets.length > 0 ? this.#parts.shards.all.sort() : [];
-    const { sites } = this.#parts;
+    const { sites, ways } = this.#parts;
     if (sites.exist && shards.length > 0) this.#checks.wake();
-    const others = [...new Set(shards.map((shard) => this.#siteWith(shard)))].filter(
+    const others = [...new Set(shards.map((shard) => ways.placeOf(shard).site))].filter(
       (site) => site !== sites.own,
     );
     const wanted = new Map(this.#targets.flatMap((target) => this.#owned(target, shards, others.sort())));
@@ -79,19 +79,13 @@ export class TargetRegistrations {
     }));
   }
 
-  #siteWith(shard: string): string {
-    const { mesh, sites } = this.#parts;
-    const owner = mesh.ownerOf(shard);
-    return owner ? sites.siteOf(owner.pod) : sites.homeOf(shard);
-  }
-
   /** The shard whose owner registers at a target for this site. Those of other homes come and go, so they count last. */
   #shardOf(target: string, all: readonly string[]): string | undefined {
-    const { sites } = this.#parts;
+    const { sites, ways } = this.#parts;
     const first = parseInt(shardHash(target), 16) % all.length;
     if (!sites.exist) return all[first];
     const here = [...all.slice(first), ...all.slice(0, first)].filter(
-      (shard) => this.#siteWith(shard) === sites.own,
+      (shard) => ways.placeOf(shard).site === sites.own,
     );
     return here.find((shard) => sites.homeOf(shard) === sites.own) ?? here[0];
   }

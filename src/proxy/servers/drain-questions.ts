@@ -33,7 +33,7 @@ export class DrainQuestions {
   }
 
   /** The servers that a selector from `site` names. For a target, those whose pods are terminating, or all if it has been removed. */
-  select({ host, port, target }: ServerSelector, site: string): readonly Server[] {
+  select({ host, port, target }: ServerSelector, site: string = this.#parts.sites.own): readonly Server[] {
     const { servers, sites } = this.#parts;
     if (target === '') {
       const there = new Set([

@@ -108,7 +108,7 @@ export class DrainWaits {
     const nowMs = this.#runtime.monotonicMs();
     for (const [index, wait] of waits.entries()) {
       if (owners !== this.#owners) wait.quietRounds = 0;
-      const isSure = coverage === 'all' || (coverage === 'heard sites' && this.#isIdleAtHome(wait));
+      const isSure = coverage === 'all' || (coverage === 'heard' && this.#isIdleAtHome(wait));
       wait.quietRounds = isSure && !busy.has(index) ? wait.quietRounds + 1 : 0;
       const needed = wait.selector.target === '' ? QUIET_ROUNDS : QUIET_ROUNDS_OF_TARGET;
       if (wait.quietRounds >= needed) this.#finish(wait, 'drained');
@@ -134,29 +134,21 @@ export class DrainWaits {
   }
 
   /** Whose calls the answers cover. Each living pod must have given one, and some pod must act for each shard. Pods of 35dc2ae6 give none. */
-  #coverage(): 'all' | 'heard sites' | 'unknown' {
-    const { mesh, shards } = this.#parts;
+  #coverage(): 'all' | 'heard' | 'unknown' {
+    const { mesh, shards, ways } = this.#parts;
     const { answers } = this.#question;
     const acting = new Set([...answers.values()].flatMap((answer) => answer.shards));
     if ([...answers.values()].some(({ isInDoubt }) => isInDoubt) || acting.size === 0) return 'unknown';
     if (!mesh.alivePods().every((pod) => answers.has(pod))) return 'unknown';
     const missing = shards.all.filter((shard) => !acting.has(shard));
     if (missing.length === 0) return 'all';
-    return missing.every((shard) => this.#isInGoneSite(shard)) ? 'heard sites' : 'unknown';
+    return missing.every((shard) => ways.isGone(ways.placeOf(shard))) ? 'heard' : 'unknown';
   }
 
-  #isInGoneSite(shard: string): boolean {
-    const { mesh, otherSites, sites } = this.#parts;
-    const owner = mesh.ownerOf(shard);
-    return otherSites.isGone(owner ? sites.siteOf(owner.pod) : sites.homeOf(shard));
-  }
-
-  /** Whether the servers of a wait belong to this site, and a site that is gone had no calls there when it was last heard. */
+  /** Whether the servers of a wait are near this pod, and the pods that are gone had no calls there when they were last heard. */
   #isIdleAtHome({ selector }: Wait): boolean {
-    const { questions, sites } = this.#parts;
-    return questions
-      .select(selector, sites.own)
-      .every(({ calls, site }) => site === sites.own && calls === 0);
+    const { questions, ways } = this.#parts;
+    return questions.select(selector).every((server) => ways.isAt(server) && server.calls === 0);
   }
 
   #finish(wait: Wait, outcome: DrainOutcome): void {

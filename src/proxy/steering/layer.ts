@@ -58,13 +58,13 @@ function buildSiteSteering(
   list: MoveList,
   orders: Orders,
 ): { siteDrain: SiteDrain; siteLoop: SiteSteering; siteStandings: SiteStandings } {
-  const { inbox, monotonicMs, otherSites, runtime } = below;
+  const { inbox, monotonicMs, runtime, ways } = below;
   const standings = new SiteStandings(below);
   const steady = new SteadyPods({ ...below, standings }, monotonicMs);
   const parts = { ...below, list, orders, standings, steady };
   const drain = new SiteDrain(parts);
   const moves = new SiteMoves({ ...parts, bound: new BoundCalls(parts), drain }, monotonicMs);
-  otherSites.followDrains((site) => standings.isDrained(site));
+  ways.followDrains((site) => standings.isDrained(site));
   inbox.on('siteStanding', (from, standing) => {
     standings.learn(from, standing);
   });

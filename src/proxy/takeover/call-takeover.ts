@@ -239,10 +239,10 @@ export class CallTakeover {
     this.#parts.replacements.resume(call, doubtful);
   }
 
-  /** The last owner has written nothing, so the record may still lack what a pod of another site has sent (protocol §11). */
+  /** The last owner has written nothing, so the record may still lack what a pod beyond a cut has sent (protocol §11). */
   #wasLeftAlone(record: DialogRecord, { previous }: OwnedShard): boolean {
-    const { sites } = this.#parts;
-    const isAbroad = ({ home }: Leg): boolean => sites.siteOf(home.pod) !== sites.siteOf(previous);
+    const { ways } = this.#parts;
+    const isAbroad = ({ home }: Leg): boolean => !ways.isNear(home.pod, previous);
     return record.epoch < this.#epochOf(record) - 1 && record.legs.some(isAbroad);
   }
 

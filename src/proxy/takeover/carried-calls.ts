@@ -29,7 +29,7 @@ export interface CarriedCallParts extends Features {
 }
 
 /**
- * Reports the calls that this pod has carried while its site was cut off to the owner of their shard, until that confirms each (protocol §11).
+ * Reports the calls that this pod has carried during a cut to the owner of their shard, until that confirms each (protocol §11).
  * The mesh would let the higher epoch win, and drops what was out of touch for minutes.
  */
 export class CarriedCalls {
@@ -47,15 +47,15 @@ export class CarriedCalls {
 
   /** This pod has lost a shard with these calls without handing it over. */
   lost(shard: string, calls: readonly Call[]): void {
-    const { holds, mesh, outages, sites } = this.#parts;
-    if (!outages.exist && sites.isLocal(mesh.ownerOf(shard)?.pod ?? '')) return;
+    const { mesh, ways } = this.#parts;
+    if (!ways.hasOutage && ways.isNear(mesh.ownerOf(shard)?.pod ?? '')) return;
     const nowMs = this.#runtime.monotonicMs();
     for (const call of calls) {
       const { phase, record } = call;
-      if ((phase.name !== 'up' && phase.name !== 'ending') || holds.has(call)) continue;
+      if ((phase.name !== 'up' && phase.name !== 'ending') || this.#parts.calls.isLeftAlone(call)) continue;
       // The owner sends it.
       call.owesBye = false;
-      const mayHaveEnded = this.#mayHaveEnded(record);
+      const mayHaveEnded = ways.mayHaveEnded(record);
       this.#reports.set(record.id, {
         call,
         record,
@@ -70,13 +70,6 @@ export class CarriedCalls {
   /** The owner has dealt with the report of a call. */
   confirmed(id: string): void {
     this.#reports.delete(id);
-  }
-
-  /** Whether another site has taken a call over so long ago that it may have forgotten its end. */
-  #mayHaveEnded(record: DialogRecord): boolean {
-    const { config, cutOff, outages } = this.#parts;
-    if (config.sites?.remoteCopies === 0 || cutOff.isConfined(record)) return false;
-    return (outages.lengthAfter(record.answeredMs) ?? 0) >= LONGEST_OUTAGE_MS;
   }
 
   #step(): boolean {

@@ -2,7 +2,6 @@ import { hasOwnExchange, mergeCarried } from '../../dialog/carried-record.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE } from '../base/sites.ts';
 import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { Features } from './features.ts';
@@ -14,7 +13,7 @@ export interface CarriedReportParts extends Features {
   readonly owners: OwnerChanges;
 }
 
-/** Takes the records of calls that a former owner has carried while its site was cut off (protocol §11). */
+/** Takes the records of calls that a former owner has carried during a cut (protocol §11). */
 export class CarriedReports {
   readonly #runtime: Runtime;
   readonly #parts: CarriedReportParts;
@@ -64,13 +63,12 @@ export class CarriedReports {
     }
   }
 
-  /** The call has ended here, and no BYE could reach an endpoint in the other site. */
+  /** The call has ended here, and no BYE could reach an endpoint beyond the cut. */
   #endConfined(carried: DialogRecord): void {
-    const { mesh, requests, sites } = this.#parts;
+    const { mesh, requests, ways } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {
-      const { peer, site } = carried.legs[leg];
-      if (carried.hangUp?.by !== leg && !sites.reaches(site, peer.address, NO_SITE))
+      if (carried.hangUp?.by !== leg && ways.isConfined(carried.legs[leg]))
         requests.hangUp({ ...carried, epoch }, leg);
     }
   }

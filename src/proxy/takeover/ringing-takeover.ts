@@ -4,6 +4,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
+import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
@@ -24,8 +25,8 @@ interface Inherited {
   readonly key: string;
   readonly pod: string;
   readonly boot: string;
-  /** The site that had one of its endpoints, and was silent. */
-  awaitedSite?: string | undefined;
+  /** The endpoint that was out of reach. */
+  awaited?: Place | undefined;
 }
 
 /** Goes on with calls that rang when their pod died: ends the old INVITE to the callee, and calls again (design §7). */
@@ -94,7 +95,7 @@ export class RingingTakeover implements RecordKind {
       this.#runtime.wheel.set(SITE_RETRY_MS, this.#wait.bind(this, inherited));
     } else {
       this.#forget(inherited);
-      if (inherited.awaitedSite === undefined) this.#goOn(call);
+      if (inherited.awaited === undefined) this.#goOn(call);
       else this.#lose(call.record, 'site_lost');
       return 'sent';
     }
@@ -103,11 +104,10 @@ export class RingingTakeover implements RecordKind {
 
   /** A site that is only cut off goes on with a call of which no other one reaches an endpoint (protocol §11). */
   #awaitsSite(inherited: Inherited): boolean {
-    const { outages, sites } = this.#parts;
+    const { ways } = this.#parts;
     const { legs } = inherited.call.record;
-    const away = legs.find(({ peer, site }) => outages.isSilent(site) && !sites.reaches(site, peer.address));
-    const site = (inherited.awaitedSite ??= away?.site);
-    return site !== undefined && outages.has(site) && !outages.isGivenUp(site);
+    inherited.awaited ??= legs.find((leg) => ways.to(leg) === 'wait');
+    return inherited.awaited !== undefined && ways.isAwaited(inherited.awaited);
   }
 
   #forget({ call, key }: Inherited): void {

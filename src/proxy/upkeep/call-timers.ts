@@ -58,7 +58,7 @@ export class CallTimers {
   constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, holds, pacer } = parts;
+    const { calls, pacer, ways } = parts;
     calls.onAdded(this.#wake.bind(this));
     this.#deadlines = new CallRounds(runtime, {
       calls,
@@ -68,7 +68,7 @@ export class CallTimers {
     });
     const lost = (call: Call, legs: readonly LegIndex[]): void => {
       // A 481 ends the call in any case.
-      if (legs.length === 1 || !holds.isInDoubt(call.record)) this.#end(call, { ...KEEP_ALIVE, legs });
+      if (legs.length === 1 || ways.silenceCounts(call.record)) this.#end(call, { ...KEEP_ALIVE, legs });
     };
     const refresh: KeepAliveParts['refresh'] = (call, leg, done) =>
       this.#refresh(call, leg, {
@@ -121,22 +121,22 @@ export class CallTimers {
     const { mesh, phoneLegs } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
-    if (call.owesBye || this.#parts.holds.isGivenUp(record)) this.#endAfterOutage(call);
+    if (call.owesBye || this.#parts.ways.isGivenUp(record)) this.#endAfterOutage(call);
     if (!this.#mayBeDue(record, nowMs)) return;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next one.
     if (owned === undefined || owned.epoch < record.epoch) return;
     if (call.phase.name !== 'up') return;
     if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
-    else if (!record.subscription && this.#parts.cutOff.mayRefresh(record)) this.#refreshDue(call, nowMs);
+    else if (!record.subscription && this.#parts.ways.mayRefresh(record)) this.#refreshDue(call, nowMs);
   }
 
   #act(call: Call, ownedSinceMs: number, nowMs: number): void {
     const { record } = call;
-    const { closer, holds } = this.#parts;
+    const { closer, ways } = this.#parts;
     this.#follow(call);
     // The endpoints may send their refreshes to a pod that is cut off, or cannot reach this one.
-    if (holds.isInDoubt(record)) call.doubtedMs = nowMs;
+    if (!ways.silenceCounts(record)) call.doubtedMs = nowMs;
     const { doubtedMs } = call;
     if (record.subscription) {
       if (doubtedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');

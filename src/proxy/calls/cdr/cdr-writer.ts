@@ -35,7 +35,6 @@ interface WaitingCdr {
 
 /** Dependencies of `CdrWriter`. */
 export interface CdrWriterParts extends MediaLayer {
-  readonly cutOff: { mayBeTakenOver(record: DialogRecord): boolean };
   readonly recentCdrs: RecentCdrs;
 }
 
@@ -70,7 +69,7 @@ export class CdrWriter {
     this.#noteEnd(record, end);
     const cdr = { shard, id, line: this.#lineOf(record, end) };
     if (formerPods.length === 0 && this.#parts.mesh.mayAct(shard)) this.#parts.recentCdrs.write(cdr.line);
-    else this.#wait(cdr, this.#parts.cutOff.mayBeTakenOver(record));
+    else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));
   }
 
   /** An answered call of this pod's shard ended on the pod `from`, which repeats that until it is told that the CDR is written. */
@@ -131,7 +130,7 @@ export class CdrWriter {
     this.#parts.recentCdrs.write(line);
   }
 
-  /** `isCutOff`: another site may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
+  /** `isCutOff`: a pod beyond a cut may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
   #wait(cdr: AnsweredCdr, isCutOff = false): void {
     const untilMs = this.#runtime.monotonicMs() + (isCutOff ? LONGEST_OUTAGE_MS : MAX_WAIT_MS);
     const waiting = { cdr, untilMs, sentTo: undefined };

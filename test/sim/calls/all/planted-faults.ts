@@ -101,11 +101,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   'a call that has changed pods gets no CDR': {
     edits: [
-      [
-        'proxy/calls/cdr/cdr-writer.ts',
-        'else this.#wait(cdr, this.#parts.cutOff.mayBeTakenOver(record));',
-        '',
-      ],
+      ['proxy/calls/cdr/cdr-writer.ts', 'else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));', ''],
     ],
     needs: ['crash'],
     shows: 'has 0 CDRs',

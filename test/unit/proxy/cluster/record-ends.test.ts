@@ -14,7 +14,7 @@ function duringOutage(): {
   const ends = new RecordEnds({
     mesh: { end: (_shard, _key, longerMs) => void (last = longerMs) },
     monotonicMs: () => clock.nowMs,
-    outages: { leftAfter: (wallMs) => (wallMs <= OUTAGE.beganMs ? OUTAGE.leftMs : 0) },
+    ways: { awaitedFor: (wallMs) => (wallMs <= OUTAGE.beganMs ? OUTAGE.leftMs : 0) },
   });
   const end = (createdMs: number, answeredMs: number): number | undefined => {
     ends.end('T', { id: 'call', createdMs, answeredMs });
