@@ -16,6 +16,10 @@ export class RemoteTransactions {
     this.#pods = new BoundedMap({ count: MAX_ENTRIES, age: { ms: KEEP_MS, nowMs: monotonicMs } });
   }
 
+  get size(): number {
+    return this.#pods.size;
+  }
+
   add(key: string, pod: string): void {
     if (key.length <= MAX_KEY_LENGTH) this.#pods.set(flat(key), pod);
   }

@@ -312,7 +312,10 @@ export class Dispatcher {
   }
 
   #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
-    const isSent = this.#parts.forwarder.forward(to, { request, flow }, this.#parts.marks.of(request));
+    const { forwarded, forwarder, marks } = this.#parts;
+    for (const earlier of forwarded.takeOverdue(request, to.pod, this.#runtime.monotonicMs()))
+      forwarder.forward(to, earlier, marks.of(earlier.request));
+    const isSent = forwarder.forward(to, { request, flow }, marks.of(request));
     if (isSent) this.#parts.notes.forwarded(request, to.pod);
     else this.#act(to.otherwise, request, flow);
   }

@@ -3,11 +3,17 @@ import { clientKey, type SipMessage, clientKeyOf, serverKey } from '../../sip/in
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { pendingLimit } from './pending-limit.ts';
-import type { PendingRequest } from './pending-request.ts';
+import { POD_WAIT_MS, senderOf, type PendingRequest } from './pending-request.ts';
+
+/** So many open requests of one sender are kept in order. */
+const MAX_IN_ORDER = 32;
+/** A request without a response is sent again ahead of a later one, but not more often than this, in ms. */
+const RESEND_MS = 250;
 
 interface ForwardedRequest extends PendingRequest {
   pod: string;
   untilMs: number;
+  sentMs: number;
   /** If that pod dies, the next owner of the shard goes on with the copy of the ringing call. */
   isCopied: boolean;
   hasProvisional: boolean;
@@ -22,6 +28,7 @@ interface ForwardedRequest extends PendingRequest {
 export class ForwardedRequests {
   limit: number;
   readonly #byKey = new Map<string, ForwardedRequest>();
+  readonly #bySender = new Map<string | undefined, Set<ForwardedRequest>>();
   readonly #returnedBy = new WeakMap<SipMessage, string>();
   readonly #maxBytes: () => number;
   readonly #remote: RemoteTransactions;
@@ -55,7 +62,20 @@ export class ForwardedRequests {
     const returnedBy = this.#returnedBy.get(request) ?? known?.returnedBy;
     this.#forget(key);
     const untilMs = nowMs + SENDER_TIMEOUT_MS;
-    this.#byKey.set(key, { pod, request, flow, untilMs, isCopied: false, hasProvisional: false, returnedBy });
+    const added = {
+      pod,
+      request,
+      flow,
+      untilMs,
+      sentMs: nowMs,
+      isCopied: false,
+      hasProvisional: false,
+      returnedBy,
+    };
+    this.#byKey.set(key, added);
+    const sender = senderOf(request);
+    const open = this.#bySender.get(sender) ?? new Set();
+    if (sender !== undefined && open.size < MAX_IN_ORDER) this.#bySender.set(sender, open.add(added));
     this.#bytes += request.text.length;
     this.#dropOld(nowMs);
   }
@@ -70,6 +90,28 @@ export class ForwardedRequests {
   isUnanswered(request: SipMessage, pod: string): boolean {
     const forwarded = this.#byKey.get(clientKey(request) ?? '');
     return forwarded?.pod === pod && !forwarded.hasProvisional && !forwarded.isCopied;
+  }
+
+  /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
+  hasEarlierElsewhere(request: SipMessage, pod: string, nowMs: number): boolean {
+    return this.#earlier(request).some((each) => each.pod !== pod && nowMs - each.sentMs < POD_WAIT_MS);
+  }
+
+  /** The earlier requests of the same sender that a broken stream to `pod` may have lost. They count as sent again. */
+  takeOverdue(request: SipMessage, pod: string, nowMs: number): PendingRequest[] {
+    this.#dropOld(nowMs);
+    const overdue = this.#earlier(request).filter(
+      (each) => each.pod === pod && nowMs - each.sentMs >= RESEND_MS,
+    );
+    for (const each of overdue) each.sentMs = nowMs;
+    return overdue;
+  }
+
+  #earlier(request: SipMessage): ForwardedRequest[] {
+    if (this.#bySender.size === 0) return [];
+    return [...(this.#bySender.get(senderOf(request)) ?? [])].filter(
+      (each) => each.request.cseq < request.cseq && !each.hasProvisional && !each.isCopied,
+    );
   }
 
   /** Notes a response of a pod. A final one removes its request; if it is lost, only that pod can repeat it. */
@@ -135,7 +177,12 @@ export class ForwardedRequests {
   }
 
   #forget(key: string): void {
-    this.#bytes -= this.#byKey.get(key)?.request.text.length ?? 0;
+    const known = this.#byKey.get(key);
+    if (!known) return;
+    const sender = senderOf(known.request);
+    const open = this.#bySender.get(sender);
+    if (open?.delete(known) && open.size === 0) this.#bySender.delete(sender);
+    this.#bytes -= known.request.text.length;
     this.#byKey.delete(key);
   }
 }

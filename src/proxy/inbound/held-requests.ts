@@ -3,7 +3,7 @@ import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { pendingLimit } from './pending-limit.ts';
-import type { PendingRequest } from './pending-request.ts';
+import { senderOf, type PendingRequest } from './pending-request.ts';
 
 /** A request that has to wait. */
 export interface HeldRequest extends PendingRequest {
@@ -24,6 +24,8 @@ const UNKNOWN_SHARE = 0.5;
 
 /** The held requests of one shard. */
 interface Queue {
+  readonly shard: string;
+  readonly senders: Set<string>;
   /** By text, so that a request is held once however often its sender repeats it. */
   readonly entries: Map<string, Entry>;
   /** How much of its quota each call has used. */
@@ -45,6 +47,8 @@ export class HeldRequests {
   /** Requests that are held beyond a lowered limit stay. */
   limit: number;
   readonly #byShard = new Map<string, Queue>();
+  /** All held requests of one sender wait in one queue. `cseq` is the lowest. */
+  readonly #bySender = new Map<string | undefined, { queue: Queue; cseq: number }>();
   readonly #byPriority = [new Set<Entry>(), new Set<Entry>(), new Set<Entry>(), new Set<Entry>()] as const;
   /** A request that is held again keeps its first deadline. */
   readonly #deadlines = new WeakMap<SipMessage, number>();
@@ -72,11 +76,9 @@ export class HeldRequests {
   /** Holds a request, or drops it if there is no room. */
   hold(shard: string, held: HeldRequest, nowMs: number): void {
     const { request } = held;
-    const queue: Queue = this.#byShard.get(shard) ?? {
-      entries: new Map(),
-      callBytes: new Map(),
-      newCalls: new Set(),
-    };
+    const sender = senderOf(request);
+    const first = this.#bySender.get(sender);
+    const queue = first?.queue ?? this.#byShard.get(shard) ?? newQueue(shard);
     if (queue.entries.has(request.text)) return;
     const call = quotaKeyOf(request);
     const callBytes = (queue.callBytes.get(call) ?? 0) + Math.max(request.text.length, MIN_REQUEST_BYTES);
@@ -88,8 +90,16 @@ export class HeldRequests {
     if (priority === PRIORITY.inCall) queue.callBytes.set(call, callBytes);
     if (request.method === 'INVITE' && request.toTag === '') queue.newCalls.add(request.callId);
     if (!this.#deadlines.has(request)) this.#deadlines.set(request, nowMs + SENDER_TIMEOUT_MS);
-    this.#byShard.set(shard, queue);
+    this.#byShard.set(queue.shard, queue);
     this.#add({ held, priority, queue });
+    if (sender === undefined || (first && first.cseq <= request.cseq)) return;
+    queue.senders.add(sender);
+    this.#bySender.set(sender, { queue, cseq: request.cseq });
+  }
+
+  /** Whether an earlier request of the same sender is held. */
+  hasEarlier(request: SipMessage): boolean {
+    return this.#count > 0 && (this.#bySender.get(senderOf(request))?.cseq ?? Infinity) < request.cseq;
   }
 
   /** Whether the INVITE of a new call is held. */
@@ -112,7 +122,7 @@ export class HeldRequests {
     return [...this.#byShard.keys()];
   }
 
-  /** Removes and returns the requests of a shard in order of arrival; expired ones are dropped. */
+  /** Removes and returns the requests of a shard in order of arrival, and those of one sender by CSeq; expired ones are dropped. */
   take(shard: string, nowMs: number): HeldRequest[] {
     const fresh: HeldRequest[] = [];
     for (const entry of this.#byShard.get(shard)?.entries.values() ?? []) {
@@ -120,8 +130,9 @@ export class HeldRequests {
       if ((this.#deadlines.get(entry.held.request) ?? 0) > nowMs) fresh.push(entry.held);
       else this.#dropped('held_too_long');
     }
+    for (const sender of this.#byShard.get(shard)?.senders ?? []) this.#bySender.delete(sender);
     this.#byShard.delete(shard);
-    return fresh;
+    return inOrderOfSenders(fresh);
   }
 
   get #isFull(): boolean {
@@ -163,6 +174,18 @@ export class HeldRequests {
     this.#bytes -= text.length;
     if (entry.priority === PRIORITY.unknown) this.#unknownBytes -= text.length;
   }
+}
+
+function newQueue(shard: string): Queue {
+  return { shard, senders: new Set(), entries: new Map(), callBytes: new Map(), newCalls: new Set() };
+}
+
+/** A request that has come back from a pod or an endpoint is held after later ones. They swap places, and all others keep theirs. */
+function inOrderOfSenders(all: HeldRequest[]): HeldRequest[] {
+  const keyOf = ({ request }: HeldRequest): unknown => senderOf(request) ?? request;
+  const lastFirst = all.toSorted((one, other) => one.request.cseq - other.request.cseq).reverse();
+  const bySender = Map.groupBy(lastFirst, keyOf);
+  return all.map((each) => bySender.get(keyOf(each))?.pop() ?? each);
 }
 
 /** The BYEs of a call have a quota of their own, so that an endpoint can hang up after any number of other requests. */

@@ -99,6 +99,16 @@ export class PodLocator {
     return { kind: 'pod', pod, call: undefined, otherwise: later };
   }
 
+  /** The location of a request in a call, unless it would overtake an earlier one of its sender. An ACK belongs to an open exchange. */
+  unlessAhead(location: RequestLocation, request: SipMessage): RequestLocation {
+    const { forwarded, held, mesh } = this.#parts;
+    if (request.method === 'ACK' || (location.kind !== 'call' && location.kind !== 'pod')) return location;
+    const pod = location.kind === 'pod' ? location.pod : mesh.pod;
+    const isAhead =
+      held.hasEarlier(request) || forwarded.hasEarlierElsewhere(request, pod, this.#monotonicMs());
+    return isAhead ? { kind: 'hold', shard: '' } : location;
+  }
+
   #podThatHad(request: SipMessage): string | undefined {
     const { forwarded, remote } = this.#parts;
     const pod = forwarded.podOf(request);

@@ -109,13 +109,14 @@ export class RequestLocator {
   }
 
   locate(request: SipMessage, flow: Flow): RequestLocation {
-    const { transactions } = this.#parts;
+    const { forwarded, held, remote, transactions } = this.#parts;
     const server = transactions.find(request);
     if (server) return { kind: 'transaction', server };
     const found = this.#locateNew(request, flow);
     const lacksTable = found.kind === 'routeAnswer' && found.answer.rule === 'no_number_table';
     const location = lacksTable ? this.#pods.withoutTable(request, flow, found) : found;
-    return this.#pods.unlessRepeated(location, request, flow);
+    if (held.size + forwarded.size + remote.size === 0) return location;
+    return this.#pods.unlessAhead(this.#pods.unlessRepeated(location, request, flow), request);
   }
 
   /** Whether the calls of every shard are known to a pod that is heard. */

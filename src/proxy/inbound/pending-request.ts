@@ -9,3 +9,11 @@ export interface PendingRequest {
 
 /** Maximum length of all held requests, and of all forwarded ones, in bytes: a request may have 64 KiB. */
 export const MAX_PENDING_BYTES: number = 16 * 1024 * 1024;
+
+/** How long a request waits for another pod, in ms: longer than a stall and the takeover after it. */
+export const POD_WAIT_MS = 7_500;
+
+/** Names the endpoint and dialog of a request; undefined outside dialogs. The Request-URI has a secret that the other endpoint lacks. */
+export function senderOf({ callId, fromTag, requestUri, toTag }: SipMessage): string | undefined {
+  return toTag === '' ? undefined : `${requestUri} ${callId} ${fromTag} ${toTag}`;
+}

@@ -109,6 +109,49 @@ describe('a request within a call that was forwarded', () => {
   });
 });
 
+describe('the requests of one endpoint keep their order', () => {
+  let infos: string[];
+
+  function handled(): string[] {
+    const all = pod.mesh.sent.filter((sent) => sent.message.kind === 'handle');
+    return all.map((sent) => `${message(sent.message.text).cseq} to ${sent.pod}`);
+  }
+
+  beforeEach(() => {
+    const record = pod.newRecord();
+    infos = [200, 201, 202].map((cseq) => callersRequest({ record }, 'INFO', cseq));
+  });
+
+  test('if the last one comes before the held ones have had their next turn', () => {
+    pod.mesh.lose(SHARD, 'c');
+    pod.receive(infos[1]);
+    pod.receive(infos[0]);
+    pod.mesh.setAlive('c');
+    pod.receive(infos[2]);
+    pod.clock.advance(150);
+    expect(handled()).toEqual(['200 to c', '201 to c', '202 to c']);
+  });
+
+  test('if the first one is still at the former owner', () => {
+    pod.receive(infos[0]);
+    pod.mesh.setAlive('c');
+    pod.mesh.lose(SHARD, 'c');
+    pod.receive(infos[1]);
+    pod.clock.advance(2_000);
+    receiveFromPod({ kind: 'handle', flow: { ...CALLER, via: pod.mesh.view.pod }, text: infos[0] });
+    pod.clock.advance(150);
+    expect(handled()).toEqual(['200 to b', '200 to c', '201 to c']);
+  });
+
+  test('if the stream to the owner has lost the first one', () => {
+    pod.receive(infos[0]);
+    pod.clock.advance(300);
+    pod.receive(infos[1]);
+    pod.receive(infos[2]);
+    expect(handled()).toEqual(['200 to b', '200 to b', '201 to b', '202 to b']);
+  });
+});
+
 describe('an INVITE that comes back, because the other pod has handed over its shards', () => {
   function sendBack(isResumed = false): void {
     const flow = { ...CALLER, via: pod.mesh.view.pod };

@@ -8,8 +8,8 @@ import { CALLER as flow, message, requestText } from '../test-pod.ts';
 
 const TIMEOUT_MS = 32_000;
 
-function pending(branch: string, method = 'INFO'): PendingRequest {
-  return { request: message(requestText(method, 'sip:c@d', { toTag: '2', branch })), flow };
+function pending(branch: string, method = 'INFO', toTag = '2'): PendingRequest {
+  return { request: message(requestText(method, 'sip:c@d', { toTag, branch })), flow };
 }
 
 /** A request of 60 kB. */
@@ -31,7 +31,7 @@ describe('HeldRequests', () => {
   });
 
   test('returns the requests of a shard once, in order of arrival', () => {
-    const [first, other, second] = [pending('1'), pending('2'), pending('3')];
+    const [first, other, second] = [pending('1'), pending('2', 'INFO', 'other'), pending('3')];
     held.hold('t1', first, 0);
     held.hold('t2', other, 0);
     held.hold('t1', second, 1);
