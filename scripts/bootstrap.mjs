@@ -11,6 +11,13 @@ const NODE = join(ROOT, 'node_modules/.bin/node');
 const OLDEST_NODE = [24, 12];
 const JEST = ['--experimental-vm-modules', '--no-warnings', 'node_modules/jest/bin/jest.js'];
 
+/** Each simulated pod makes V8 discard optimised code. Optimising later, and collecting garbage in one thread, saves a fifth of the CPU time. */
+const THRIFTY = [
+  '--invocation-count-for-turbofan=30000',
+  '--no-allocation-site-pretenuring',
+  '--single-threaded-gc',
+];
+
 /** For suites that start processes and wait for them. On two cores, more would delay messages, and fewer would leave the CPU idle. */
 const TWO_AT_A_TIME = ['--maxWorkers', '2'];
 const THREE_AT_A_TIME = ['--maxWorkers', '3'];
@@ -28,7 +35,7 @@ const INTEROP = 'test/sipp/(baresip|chromium|media|registrar|replaced-servers)';
 const COMMANDS = {
   node: [],
   demo: ['--no-warnings', 'src/main.ts', 'demo'],
-  test: JEST,
+  test: [...THRIFTY, ...JEST],
   'test:rfc': JEST,
   'test:package': [...JEST, ...TWO_AT_A_TIME],
   'test:sipp': [...JEST, ...THREE_AT_A_TIME],
@@ -49,7 +56,7 @@ const COMMANDS = {
     '<rootDir>/test/kubernetes/load-images.ts',
   ],
   bench: ['--no-warnings', 'test/bench/main.ts'],
-  sim: ['--no-warnings', 'test/sim/main.ts'],
+  sim: [...THRIFTY, '--no-warnings', 'test/sim/main.ts'],
 };
 
 /** Arguments that follow those of the user. */
@@ -122,8 +129,19 @@ function checkNode() {
     fail(`node_modules/.bin/node is ${stdout.trim()}, and ${OLDEST_NODE.join('.')} or newer is needed`);
 }
 
-function run(argv) {
-  const child = spawn(NODE, argv, { cwd: ROOT, stdio: 'inherit' });
+/** Variables that make a command faster. Those of the user come first. */
+function variablesOf(name, args) {
+  // V8 counts no runs of functions that come from the cache.
+  const counts = args.some((each) => /^--(?:branches|coverage)/.test(each));
+  if (counts || !['test', 'sim'].includes(name)) return {};
+  return {
+    NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/node'),
+    REHOME_GROUPS: String(args.length === 0),
+  };
+}
+
+function run(argv, variables) {
+  const child = spawn(NODE, argv, { cwd: ROOT, stdio: 'inherit', env: { ...variables, ...process.env } });
   // The terminal sends SIGINT to the child, too. This process stays until the child exits, and returns its exit code.
   process.on('SIGINT', () => {});
   process.on('SIGTERM', () => child.kill('SIGTERM'));
@@ -143,4 +161,4 @@ if (command === undefined)
 const reason = staleReason();
 if (reason !== undefined) install(reason);
 checkNode();
-run([...command, ...args, ...(LAST[name] ?? [])]);
+run([...command, ...args, ...(LAST[name] ?? [])], variablesOf(name, args));
