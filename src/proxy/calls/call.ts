@@ -43,6 +43,13 @@ export interface WaitingRequest {
   interrupt(): void;
 }
 
+/** The time during which the pod repeats the 2xx responses of a call. */
+export interface Repeats {
+  /** The requests of the callee that wait for the caller's first ACK, and what ends their wait. */
+  early?: Outbox | undefined;
+  release?: () => void;
+}
+
 /** What each call reports to the call table. */
 export interface CallEvents {
   /** The table of phases does not allow this phase after the current one. */
@@ -73,6 +80,8 @@ export class Call implements MediaCall {
   unknownSince: Omit<HangUp, 'reason'> | undefined;
   /** What the keep-alive knows of the endpoints; undefined while it does not watch the call. */
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
+  /** Written by `OwedAnswers`. */
+  repeats: Repeats | undefined;
   hasLostMedia = false;
   relayedOffer: MediaCall['relayedOffer'];
   /**

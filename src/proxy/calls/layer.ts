@@ -11,6 +11,7 @@ import { CopyWaits } from './copy-waits.ts';
 import { FormerCalls } from './former-calls.ts';
 import { LateByes } from './late-byes.ts';
 import { LostCalls } from './lost-calls.ts';
+import { OwedAnswers } from './owed-answers.ts';
 import { OwnRequests } from './own-requests.ts';
 import { Pacer } from './pacer.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
@@ -30,6 +31,7 @@ export interface CallsLayer extends MediaLayer {
   readonly formerCalls: FormerCalls;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
+  readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly recentCdrs: RecentCdrs;
   readonly refusedCalls: RefusedCalls;
@@ -58,6 +60,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     copies: new CopyWaits(runtime.wheel),
     formerCalls: new FormerCalls(),
     lateByes: new LateByes(runtime, below),
+    owedAnswers: new OwedAnswers(below),
     pacer: new Pacer(runtime, below),
     recentCdrs: new RecentCdrs(runtime, MEMORY_SHARES.recentCdrs),
     serverCalls,

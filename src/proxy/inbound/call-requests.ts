@@ -37,12 +37,14 @@ export class CallRequests {
     this.#later = later;
   }
 
-  /** A request that has to wait in the outbox is located again in its turn. */
+  /** A request that has to wait is located again in its turn. */
   receive(call: Call, request: SipMessage, flow: Flow): void {
-    const { limits, writer } = this.#parts;
+    const { limits, owedAnswers, writer } = this.#parts;
     if (!limits.admits(request, flow, call)) return;
     writer.prepareRequest(call, request);
-    if (call.outbox.isWaiting) call.outbox.admit(this.#later.retry.bind(undefined, request, flow));
+    const retry = this.#later.retry.bind(undefined, request, flow);
+    if (call.outbox.isWaiting) call.outbox.admit(retry);
+    else if (owedAnswers.isEarly(call, request)) owedAnswers.hold(call, retry);
     else this.#pass(call, request, flow);
   }
 

@@ -20,7 +20,6 @@ import { acceptsInvite } from '../transactions/responses.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
-import { repeatAnswer } from './repeated-answer.ts';
 import { saveChanges, mustNotRepeat } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
 import { judgeUnknown } from './unknown-dialog.ts';
@@ -268,9 +267,8 @@ export class InDialogExchange implements WaitingRequest {
       deliver();
     } else {
       saveChanges(this.#parts.writer, call, applied, deliver);
-      const { ways, transactions } = this.#parts;
       if (acceptsInvite(response) && applied.completesOfferAnswer)
-        repeatAnswer({ ways, transactions, wheel: this.#runtime.wheel }, call, this.#start.from, server);
+        this.#parts.owedAnswers.sent(call, this.#start.from, server.flow);
     }
   }
 

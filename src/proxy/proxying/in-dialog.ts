@@ -97,6 +97,7 @@ export class InDialogRequests {
         call.slot.offers?.reached(from, ack);
         saveChanges(writer, call, applied, () => {
           send(onward, forwarded.text);
+          if (call.repeats) this.#parts.owedAnswers.review(call);
         });
       });
     });

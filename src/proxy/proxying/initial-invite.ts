@@ -22,7 +22,6 @@ import { Forks } from '../calls/forks.ts';
 import { LateAnswers } from './late-answers.ts';
 import { newRecord, type NewCall } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
-import { repeatAnswer } from './repeated-answer.ts';
 import type { RequestTargets } from './request-targets.ts';
 import { RETRY_AFTER, type Responder } from './responder.ts';
 
@@ -224,13 +223,13 @@ export class InitialInvite implements SearchUser, Setup {
     this.#needed = this.#runtime.wheel.set(64 * this.#parts.transactions.timers.t1, () => {
       call.left = this.#left;
     });
-    const { ways, writer, ringing, transactions } = this.#parts;
+    const { owedAnswers, writer, ringing } = this.#parts;
     const wasCopied = ringing.wasCopied(call);
     writer.answered(call, (isSafe) => {
       const decide = this.#exclusive.beforeAnswering.bind(this.#exclusive, !isSafe && wasCopied);
       call.outbox.after(decide, () => {
         deliver();
-        repeatAnswer({ ways, transactions, wheel: this.#runtime.wheel }, call, 0, this.#server);
+        owedAnswers.sent(call, 0, this.#server.flow);
       });
     });
     ringing.end(call);

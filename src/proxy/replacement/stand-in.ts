@@ -3,7 +3,6 @@ import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
-import { flowTo } from '../transport/flow.ts';
 
 /** How often an ACK is sent over UDP. The caller may repeat its 2xx to a pod that no longer has the call. */
 const ACKS = 4;
@@ -12,8 +11,6 @@ const ACKS = 4;
 export class StandIn {
   readonly #runtime: Runtime;
   readonly #parts: RehomingLayer;
-  /** When the 2xx was last repeated. */
-  #repeatedMs = -Infinity;
 
   constructor(runtime: Runtime, parts: RehomingLayer) {
     this.#runtime = runtime;
@@ -26,7 +23,7 @@ export class StandIn {
     if (outbox.isWaiting || (phase.name !== 'up' && phase.name !== 'ending')) return;
     const times = call.record.legs[0].transport === 'UDP' ? ACKS : 1;
     for (const ack of takeOwedAcks(call.record)) this.#acknowledge(call, ack, times);
-    this.#repeatAnswers(call);
+    this.#parts.owedAnswers.repeat(call);
     offersOf(call)?.notify({ type: 'calleeGone' });
     for (const request of [...(call.waitingRequests ?? [])]) request.interrupt();
   }
@@ -37,16 +34,5 @@ export class StandIn {
     requests.acknowledge(call.record, 0, ack);
     if (times > 1)
       this.#runtime.wheel.set(transactions.timers.t1, this.#acknowledge.bind(this, call, ack, times - 1));
-  }
-
-  /** The server would have repeated its 2xx until the caller's ACK (RFC 3261 §13.3.1.4). */
-  #repeatAnswers(call: Call): void {
-    const { send, transactions } = this.#parts;
-    const { legs, open } = call.record;
-    const nowMs = this.#runtime.monotonicMs();
-    if (nowMs - this.#repeatedMs < transactions.timers.t1) return;
-    this.#repeatedMs = nowMs;
-    for (const { answer, from, peer } of open)
-      if (from === 0 && answer !== '') send({ ...flowTo(legs[0]), ...peer }, answer);
   }
 }

@@ -6,12 +6,13 @@ import {
   createInviteServer,
   createNonInviteClient,
   createNonInviteServer,
+  parseMessage,
   serverKey,
+  SipMessage,
   step,
   type ClientTransaction,
   type Effect,
   type Input,
-  type SipMessage,
   type TimerConfig,
   type TransactionOptions,
 } from '../../sip/index.ts';
@@ -153,6 +154,14 @@ export class Transactions {
     // Repeats need the response only. More 2xx may follow to an INVITE, and are made from the request.
     if (status >= 200 && server.tx.state !== 'accepted') running.handle = withoutRequest(server);
     this.#measure(running);
+  }
+
+  /** Repeats a 2xx to an INVITE; false if its transaction is not found. */
+  respondAgain(text: string): boolean {
+    const response = parseMessage(text);
+    const running = response instanceof SipMessage ? this.#findServer(serverKey(response)) : undefined;
+    if (running) this.#apply(running, { type: 'respond', status: 200, text });
+    return running !== undefined;
   }
 
   /** Sends the last response and all later ones along another flow, too. A pod that has forwarded the request still waits for them. */

@@ -76,3 +76,28 @@ describe('if the callee has answered over TCP, and does not repeat its 200 (RFC 
     expect([answers(1), answers(2)]).toEqual([1, 11]);
   });
 });
+
+describe.each(['BYE', 'UPDATE'])('a %s of the callee directly after its 200 (RFC 3261 §15)', (method) => {
+  let phones: TwoPhones;
+
+  beforeEach(() => {
+    phones = new TwoPhones();
+    phones.clock.advance(1);
+    const invite = phones.invite({ sdp: 'offer' });
+    phones.calleeAnswers(invite, 200, { sdp: 'answer' });
+    phones.calleeSends('INFO', 1, invite);
+    phones.calleeSends(method, 2, invite);
+  });
+
+  test('waits for the ACK of the caller, who gets the 200 again meanwhile', () => {
+    phones.clock.advance(600);
+    expect(phones.lines.slice(-2)).toEqual(['SIP/2.0 200 OK', 'SIP/2.0 200 OK']);
+    phones.callerSends('ACK', 1, phones.atCaller('SIP/2.0 200'));
+    expect(phones.lines.slice(-3).map((line) => line.split(' ')[0])).toEqual(['ACK', 'INFO', method]);
+  });
+
+  test('goes on without an ACK before the callee gives up', () => {
+    phones.clock.advance(21_000);
+    expect(phones.sentTo(CALLER.address, method)).toHaveLength(1);
+  });
+});

@@ -1,0 +1,107 @@
+import { legOfRequest } from '../../dialog/in-dialog-check.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
+import type { SipMessage } from '../../sip/index.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import { Outbox } from '../transactions/outbox.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import type { Call, Repeats } from './call.ts';
+
+/** For how long after the answer the requests of a callee wait for the caller's ACK, in ms: half of what their sender waits. */
+const FIRST_ACK_MS = 16_000;
+
+/** Repeats a 2xx until its ACK comes, wherever its sender cannot be relied on for that (RFC 3261 §13.3.1.4). */
+export class OwedAnswers {
+  readonly #parts: MediaLayer;
+
+  constructor(parts: MediaLayer) {
+    this.#parts = parts;
+  }
+
+  /** A 2xx has left along `flow` for leg `to`. Many endpoints repeat theirs only over UDP. */
+  sent(call: Call, to: LegIndex, flow: Flow): void {
+    if (flow.transport === 'UDP' && call.record.legs[otherLeg(to)].transport !== 'UDP') this.repeat(call);
+  }
+
+  /** Repeats each 2xx of a call that has no ACK. */
+  repeat(call: Call): void {
+    if (call.repeats || !hasOwedAnswer(call.record)) return;
+    const { t1 } = this.#parts.transactions.timers;
+    call.repeats = {};
+    this.#wait(call, call.repeats, t1, 64 * t1);
+  }
+
+  /**
+   * Whether a request of the callee has to wait, since only an ACK proves that the caller knows the dialog (RFC 3261 §15). The 2xx may be
+   * lost, or still be on its way through another pod.
+   */
+  isEarly(call: Call, request: SipMessage): boolean {
+    if (request.method === 'ACK' || !(call.repeats?.early ?? this.#awaitsFirstAck(call))) return false;
+    return legOfRequest(call.record, request) === 1;
+  }
+
+  /** Lets such a request wait. It must not hold up the outbox of the call, through which the ACK has to pass. */
+  hold(call: Call, retry: () => void): void {
+    // A callee that has hung up no longer repeats its 2xx.
+    this.repeat(call);
+    const { repeats } = call;
+    if (repeats && !repeats.early) {
+      repeats.early = new Outbox(this.#parts.runtime);
+      repeats.early.after(
+        (done) => (repeats.release = done),
+        () => (repeats.early = undefined),
+      );
+    }
+    repeats?.early?.admit(retry);
+  }
+
+  /** An ACK has been passed on, or time has passed. */
+  review(call: Call): void {
+    const { record, repeats } = call;
+    if (!repeats) return;
+    if (!hasOwedAnswer(record) || !isHere(call)) call.repeats = undefined;
+    if (!this.#awaitsFirstAck(call)) repeats.release?.();
+  }
+
+  /** An acknowledged INVITE stays among the open requests, so the first of the caller has a 2xx only before the first ACK. */
+  #awaitsFirstAck(call: Call): boolean {
+    const {
+      answeredMs,
+      open: [first],
+    } = call.record;
+    if (first?.from !== 0 || first.answer === '' || !isHere(call)) return false;
+    return this.#parts.runtime.wallMs() - answeredMs < FIRST_ACK_MS;
+  }
+
+  #wait(call: Call, repeats: Repeats, intervalMs: number, leftMs: number): void {
+    const { transactions, wheel } = this.#parts;
+    wheel.set(intervalMs, () => {
+      this.review(call);
+      if (call.repeats !== repeats) return;
+      if (leftMs < intervalMs && !repeats.early) {
+        call.repeats = undefined;
+        return;
+      }
+      this.#send(call);
+      this.#wait(call, repeats, Math.min(2 * intervalMs, transactions.timers.t2), leftMs - intervalMs);
+    });
+  }
+
+  #send({ outbox, record, slot }: Call): void {
+    const { send, transactions } = this.#parts;
+    // The 2xx itself may still wait there.
+    if (outbox.isWaiting) return;
+    for (const { answer, from, peer } of record.open) {
+      // A re-home repeats the 2xx of a former owner, with another Contact.
+      if (answer === '' || transactions.respondAgain(answer) || slot.offers?.kind === 'rehome') continue;
+      send({ ...flowTo(record.legs[from]), ...peer }, answer);
+    }
+  }
+}
+
+function hasOwedAnswer({ open }: DialogRecord): boolean {
+  return open.some(({ answer }) => answer !== '');
+}
+
+function isHere({ phase }: Call): boolean {
+  return phase.name === 'up' || phase.name === 'finishing';
+}
