@@ -146,14 +146,19 @@ export class Handovers {
     this.#runtime.log.info('handing over shard', { shard, to, cause, why: reason });
   }
 
-  /** A standby in another site gets the shard only if no pod of this site stays, or none gets in sync in time. */
+  /**
+   * A standby in another site gets the shard only if no pod of this site stays, or none gets in sync in time. If all standbys leave, a pod
+   * that stays becomes one.
+   */
   #successor(work: Work): string | undefined {
     const { leaving, mesh, sites } = this.#parts;
     const stays = (pod: string): boolean => !leaving.has(pod) && this.#mayGet(work, pod);
     const staysHere = (pod: string): boolean => stays(pod) && sites.isLocal(pod);
     const local = mesh.successor(work.shard, staysHere);
-    if (local !== undefined || (mesh.alivePods().some(staysHere) && !this.#isLate(work))) return local;
-    return mesh.successor(work.shard, stays);
+    if (local !== undefined) return local;
+    const neighbour = mesh.alivePods().find(staysHere);
+    if (mesh.inSyncStandbys(work.shard) > 0) mesh.setNextOwner(work.shard, neighbour);
+    return neighbour === undefined || this.#isLate(work) ? mesh.successor(work.shard, stays) : undefined;
   }
 
   #mayGet({ isOverdue }: Work, pod: string): boolean {

@@ -59,3 +59,20 @@ describe('Trace 28: a call changes its shard', () => {
     await expectAt(run.actors(call)[0] ?? '');
   });
 });
+
+it('Trace 80: a pod and all its standbys stop together, and the call goes on at a pod that stays', async () => {
+  const run = new CallWorld(1, 5);
+  await run.run(6_000);
+  const call = run.call('A');
+  await run.run(1_000);
+  const { calls, mesh } = run.proxy('A').pod;
+  const [{ record }] = calls.values();
+  const leaving = ['A', ...mesh.standbysInSync(record.shard)];
+  for (const pod of leaving)
+    void run
+      .proxy(pod)
+      .pod.newDrain(() => [])
+      .run();
+  await run.run(SETTLED_MS);
+  expect(run.pods.filter((pod) => !leaving.includes(pod))).toContain(run.podOf(call.caller));
+});

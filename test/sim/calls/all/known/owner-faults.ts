@@ -4,7 +4,6 @@ import {
   CUTS,
   DEATHS,
   during,
-  LOST_CALL,
   momentOf,
   ORDER,
   OUTCOME,
@@ -44,11 +43,6 @@ export const OWNER_FAULTS = {
     rules: [ACK, ...REQUEST],
     windows: openAtTakeover,
     rate: 10,
-  },
-  'a pod and its standbys drain together, and exit with their calls': {
-    rules: LOST_CALL,
-    windows: drainedWithStandbys,
-    rate: 2,
   },
   'a late message of a former owner undoes a re-home': {
     rules: ['a live call is at its owner'],
@@ -149,16 +143,6 @@ function openAtTakeover(facts: Facts): Window[] {
   return facts
     .takeoversDuring(/500|481/.test(text) ? CUTS : [...CUTS, ...STALLS])
     .map((cut) => during(cut, entry.message.isRequest && podOf(entry) !== cut.pod ? 1_000 : undefined));
-}
-
-/** Without a plan of an operator or of the steering, nothing makes the pod that stays a standby. */
-function drainedWithStandbys(facts: Facts): Window[] {
-  const { faults, scenario } = facts.run;
-  const exits = faults.filter(({ kind }) => kind === 'exit');
-  if (exits.length < 3 || scenario.traits.has('steering')) return [];
-  return exits
-    .filter(({ calls }) => calls.includes(facts.history.call))
-    .map(({ pod }) => facts.wholeCall(pod));
 }
 
 /** The endpoint has followed its Contact, after it had accepted that of the new owner. */
