@@ -108,3 +108,15 @@ describe('Trace 30: the owner of a shard without records falls silent', () => {
     },
   );
 });
+
+it('Trace 81: a record that a pod gets while it is no standby goes to the owner, and does not stay behind', () => {
+  const world = settled({ pods: FIVE });
+  const other = world.node(FIVE.find((pod) => pod !== 'A' && !standbys(world).includes(pod)));
+  world.put('A', 'call');
+  other.mesh.merge(
+    { shard: 'T', key: 'call', epoch: 1, version: 0, bytes: new Uint8Array(1) },
+    other.clockMs,
+  );
+  world.run(2_000);
+  expect(other.mesh.report(other.clockMs).shards[0].records).toBe(0);
+});

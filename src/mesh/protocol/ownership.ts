@@ -267,6 +267,12 @@ export class Ownership {
     this.probeNow = true;
   }
 
+  /** Tells the owner of a copy that it does not know of. Otherwise, no end would reach that copy. */
+  announceCopy({ owner }: ShardState): void {
+    if (owner) this.#newOwners.add(owner.pod);
+    this.#core.wakeAt(this.#core.nowMs);
+  }
+
   /** Sends one hello to each pod that has taken shards from this one, however many these are. */
   greetNewOwners(): void {
     for (const pod of this.#newOwners) {
@@ -369,8 +375,7 @@ export class Ownership {
     state.copy = { epoch: 0, sequence: tenure.log.sequence, synced: false };
     state.store.loadMissingBytes((key) => this.#core.settings.source.read(state.shard, key));
     this.#core.emit({ kind: 'lost', shard: state.shard, epoch: tenure.epoch, owner });
-    this.#newOwners.add(owner.pod);
-    this.#core.wakeAt(this.#core.nowMs);
+    this.announceCopy(state);
   }
 }
 

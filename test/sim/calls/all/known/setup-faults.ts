@@ -69,11 +69,6 @@ export const SETUP_FAULTS = {
     windows: lonePodRestarted,
     rate: 0.3,
   },
-  'a copy stays with a pod that has lost its shard': {
-    rules: ['no pod keeps an ended call'],
-    windows: copyStayed,
-    rate: 6,
-  },
   'a drain ends before a cancelled call has its final response': {
     rules: [OUTCOME, 'a call has one CDR'],
     windows: exitedWhileCancelling,
@@ -175,20 +170,6 @@ function lonePodRestarted(facts: Facts): Window[] {
     .deathsDuringSetUp()
     .filter(({ pod }) => isLost && facts.isAloneInSite(pod))
     .map(({ pod }) => facts.wholeCall(pod));
-}
-
-/** It is no standby of the new owner, so it never hears of the end. */
-function copyStayed(facts: Facts): Window[] {
-  const { entry, text } = facts.violation;
-  if (!text.includes('an answered copy')) return [];
-  return facts
-    .faultsAt(
-      text.slice(-1),
-      [...CUTS, ...STALLS, 'handover', 'drain'],
-      entry.atMs - 1_000,
-      facts.history.entries.at(-1).atMs,
-    )
-    .map(({ pod }) => momentOf(entry, pod));
 }
 
 function exitedWhileCancelling(facts: Facts): Window[] {
