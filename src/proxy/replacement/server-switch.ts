@@ -16,6 +16,9 @@ import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { FormerLegs } from './former-legs.ts';
 
+/** A lease that still holds so long after a commit was renewed since, so the standbys are not merely cut off. In ms. */
+const LEASE_PROOF_MS = 1_000;
+
 /** Dependencies of `ServerSwitch`. */
 export interface ServerSwitchParts extends RehomingLayer {
   readonly formerLegs: FormerLegs;
@@ -37,6 +40,7 @@ export class ServerSwitch {
   readonly #runtime: Runtime;
   readonly #parts: ServerSwitchParts;
   readonly #start: SwitchStart;
+  readonly #beganMs: number;
   #state: 'uncopied' | 'copying' | 'copied' | 'offered' | 'accepted' | 'over' = 'uncopied';
   /** Sends the ACK to the new server. */
   #acknowledge: () => void = () => undefined;
@@ -49,6 +53,7 @@ export class ServerSwitch {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;
+    this.#beganMs = runtime.monotonicMs();
     this.cause = start.cause;
   }
 
@@ -107,12 +112,21 @@ export class ServerSwitch {
 
   #copy(): void {
     this.#state = 'copying';
-    this.#parts.writer.save(this.#start.call, 'confirmed', (isSafe) => {
+    this.#parts.writer.save(this.#start.call, 'confirmed', (isConfirmed) => {
+      const isSafe = isConfirmed && !this.#mayBeCutOff();
       if (isSafe) this.#acknowledge();
       if (this.#state !== 'copying') return;
       this.#state = isSafe ? 'copied' : 'uncopied';
       if (isSafe) this.advance();
     });
+  }
+
+  /** The streams to the standbys break before the lease ends. */
+  #mayBeCutOff(): boolean {
+    const { config, mesh, monotonicMs } = this.#parts;
+    if (config.replication.factor === 0 || mesh.inSyncStandbys(this.#start.call.record.shard) > 0)
+      return false;
+    return mesh.alivePods().length > 0 && monotonicMs() - this.#beganMs < LEASE_PROOF_MS;
   }
 
   #offer(): void {

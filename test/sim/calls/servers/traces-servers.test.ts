@@ -182,3 +182,19 @@ it('a request of a replaced server that the re-INVITE has overtaken is not repea
   expect(sip.wire.some(({ isSent, message }) => isSent && message.status === 500)).toBe(true);
   expect(await outcome()).toEqual([second.address]);
 });
+
+it('Trace 82: an owner that is cut off as a new server answers leaves the call with one server', async () => {
+  servers.kill(first);
+  await until(STEPS[0][1]);
+  const { world } = servers.run;
+  for (const pod of ['B', 'C']) {
+    world.network.cut('A', pod);
+    world.network.cut(pod, 'A');
+    world.node('A').closed(pod, 'error');
+  }
+  await servers.run.run(2 * DETECTED_MS);
+  world.network.healAll();
+  await servers.run.run(NO_ACK_MS);
+  expect(servers.serversOf(call)).toHaveLength(1);
+  expect(call.caller?.isOver).toBe(false);
+});

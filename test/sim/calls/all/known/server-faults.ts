@@ -8,24 +8,10 @@ import {
   type WireEntry,
 } from '../../rules/history.ts';
 import { originOf } from '../../rules/server-rules.ts';
-import {
-  CUTS,
-  DEATHS,
-  HALF_CALL,
-  momentOf,
-  podOf,
-  type Explanation,
-  type Facts,
-  type Window,
-} from '../explanation.ts';
+import { DEATHS, momentOf, podOf, type Explanation, type Facts, type Window } from '../explanation.ts';
 
 /** The known faults around servers and relays. */
 export const SERVER_FAULTS = {
-  'a pod that is cut off accepts a new server that no standby knows': {
-    rules: HALF_CALL,
-    windows: serverAcceptedInCut,
-    rate: 0.5,
-  },
   'an open exchange with the caller makes a replacement fail': {
     rules: ['a call with consent goes on'],
     windows: replacementBlocked,
@@ -58,17 +44,6 @@ export const SERVER_FAULTS = {
     rate: 0.5,
   },
 } satisfies Record<string, Explanation>;
-
-function serverAcceptedInCut(facts: Facts): Window[] {
-  const { attempts, partners } = facts.history;
-  return partners
-    .filter(
-      (leg) =>
-        attempts.some((each) => isSameTransaction(each, leg)) && facts.history.endOf(leg) >= facts.run.calmMs,
-    )
-    .flatMap((leg) => facts.faultsAt(podOf(leg), CUTS, leg.atMs, leg.atMs + 200))
-    .map(({ pod }) => facts.wholeCall(pod));
-}
 
 /** The caller waits for an ACK, or the pod for a response, that was lost with a server or a pod. All re-INVITEs get 491. */
 function replacementBlocked({ history, violation: { entry, text } }: Facts): Window[] {
