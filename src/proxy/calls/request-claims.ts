@@ -1,8 +1,10 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { clientKey } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 
 /** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
 export const LATE_INVITE_MS = 250;
@@ -79,6 +81,15 @@ export class RequestClaims {
     this.#open.set(claim.key, open);
     this.#rounds.wake();
     this.#ask(open);
+  }
+
+  /** Leaves a request to the pod that has won it. One that has forwarded it must not start it again when this pod leaves. */
+  giveWay(server: ServerHandle): void {
+    const { via } = server.flow;
+    this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
+    if (via !== undefined)
+      this.#parts.peers.send(via, { kind: 'copied', key: clientKey(server.request) ?? '' });
+    this.#parts.transactions.abandon(server);
   }
 
   /** The request stays with this pod for as long as it may be repeated, even while there is no transaction for it. */

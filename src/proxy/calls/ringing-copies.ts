@@ -3,131 +3,123 @@ import { clientKey, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Peers } from '../cluster/peers.ts';
+import type { MediaLayer } from '../media/layer.ts';
 import type { Call } from './call.ts';
-import type { Setup } from './call-phase.ts';
-import type { CallTable } from './call-table.ts';
 import { encodeRingingCall, ringingKey, type RingingCall } from './ringing-call.ts';
-import { WaitingCopies } from './waiting-copies.ts';
 
 /** Time between two rounds over the ringing calls, in ms. A call that rings for less may never be copied. */
 const COPY_INTERVAL_MS = 500;
 
-/** Dependencies of `RingingCopies`. */
-export interface RingingCopiesParts {
-  readonly calls: CallTable;
-  readonly mesh: MeshView;
-  readonly peers: Peers;
+/** What the standbys have of one call that nobody has answered. Only `RingingCopies` changes it. */
+export interface RingingCopy {
+  readonly shard: string;
+  /** Undefined while the call waits for the choice of its target. */
+  readonly call: Call | undefined;
+  /** '' while the mesh has no copy from this pod. */
+  key: string;
+  version: number;
+  bytes: Uint8Array | undefined;
+  /** `shared`: a next owner may find it. `taken`: the shard was taken from this pod, with the copy. */
+  reach: 'none' | 'shared' | 'taken';
 }
 
 /**
- * Replicates the calls that ring on this pod. The copy has a key of its own, because it ends when the call is answered or
- * another pod gets the shard, and a record that has ended stays ended.
+ * Replicates the calls that ring on this pod, or wait for their target. The copy has a key of its own, because it ends when the call is
+ * answered or another pod gets the shard, and a record that has ended stays ended.
  */
 export class RingingCopies {
-  /** The calls that have no callee yet. */
-  readonly waiting: WaitingCopies;
   readonly #rounds: RepeatedTask;
-  readonly #calls: CallTable;
   readonly #mesh: MeshView;
   readonly #peers: Peers;
-  /** The latest copy of each call that the standbys have. */
-  readonly #copied = new Map<Call, { key: string; version: number; bytes: Uint8Array }>();
-  /** Calls whose shard was taken from this pod while the standbys had a copy. */
-  readonly #taken = new WeakSet<Call>();
-  /** Ids of the calls that may still ring. A list of the calls themselves would keep ended ones in memory. */
-  #watched: string[] = [];
+  readonly #watched = new Set<RingingCopy>();
+  readonly #byKey = new Map<string, RingingCopy>();
 
-  constructor(runtime: Runtime, { calls, mesh, peers }: RingingCopiesParts) {
-    this.#rounds = new RepeatedTask(runtime.wheel, COPY_INTERVAL_MS, () => this.#copyAll());
-    this.waiting = new WaitingCopies(mesh);
-    this.#calls = calls;
+  constructor(runtime: Runtime, { mesh, peers }: MediaLayer) {
+    this.#rounds = new RepeatedTask(runtime.wheel, COPY_INTERVAL_MS, () => {
+      for (const copy of this.#watched) this.#update(copy);
+      return this.#watched.size > 0;
+    });
     this.#mesh = mesh;
     this.#peers = peers;
   }
 
   /** A new call may ring soon. */
-  watch(call: Call): void {
-    this.#watched.push(call.record.id);
+  watch(call: Call): RingingCopy {
+    const copy = newCopy(call.record.shard, call);
+    this.#watched.add(copy);
     this.#rounds.wake();
+    return copy;
   }
 
-  /** Copies what has changed; returns whether there are ringing calls. */
-  #copyAll(): boolean {
-    // Endpoints can also end a ringing call by BYE.
-    for (const call of [...this.#copied.keys()]) if (call.phase.name !== 'ringing') this.end(call);
-    this.#watched = this.#watched.filter((id) => this.#calls.get(id)?.phase.name === 'ringing');
-    for (const id of this.#watched) {
-      const call = this.#calls.get(id);
-      if (call?.phase.name === 'ringing') this.#replicate(call, call.phase.setup);
-    }
-    return this.#watched.length > 0;
+  /** Copies a call that has no callee yet: at once, because most such waits are shorter than a round. Its caller has got 100, and repeats nothing. */
+  addWaiting(waiting: Omit<RingingCall, 'cancel'>): RingingCopy {
+    const copy = newCopy(waiting.record.shard, undefined);
+    if (this.#mesh.isReady(copy.shard)) this.#put(copy, { ...waiting, cancel: '' }, 1);
+    return copy;
   }
 
-  /** The copy of a call, for the mesh to send. */
+  /** The copy of a call that still rings here, for the mesh to send. */
   read(key: string): Uint8Array | undefined {
-    const call = this.#callOf(key);
-    return call ? this.#copied.get(call)?.bytes : this.waiting.read(key);
-  }
-
-  /** Whether this pod wrote the copy and still rings the call. */
-  isOwn(key: string): boolean {
-    const call = this.#callOf(key);
-    return call ? this.#copied.get(call)?.key === key : this.waiting.read(key) !== undefined;
+    return this.#byKey.get(key)?.bytes;
   }
 
   /** The call does not ring any more. */
-  end(call: Call): void {
-    const copied = this.#copied.get(call);
-    if (copied === undefined) return;
-    this.#copied.delete(call);
-    this.#mesh.end(call.record.shard, copied.key);
+  end(copy: RingingCopy): void {
+    this.#watched.delete(copy);
+    if (this.#byKey.delete(copy.key)) this.#mesh.end(copy.shard, copy.key);
+    copy.bytes = undefined;
   }
 
-  /** Whether other pods have got a copy of the call that was not withdrawn. */
-  wasCopied(call: Call): boolean {
-    return this.#copied.has(call) || this.#taken.has(call);
-  }
-
-  /** Whether another pod continues the call, because this one was cut off or frozen and counted as dead. */
-  isTakenOver(call: Call): boolean {
-    return this.#taken.has(call) || (this.#copied.has(call) && !this.#mesh.mayAct(call.record.shard));
+  /** Whether another pod may have gone on with the call, because this one was cut off or frozen and counted as dead. */
+  mayBeTakenOver({ reach, shard }: RingingCopy): boolean {
+    return reach === 'taken' || (reach === 'shared' && !this.#mesh.mayAct(shard));
   }
 
   /** Ends the copies of a shard that is handed over, because this pod finishes the calls that ring here. */
   withdraw(shard: string): void {
-    this.waiting.withdraw(shard);
-    for (const call of this.#copiedIn(shard)) this.end(call);
+    this.#letGo(shard, 'none');
   }
 
   /** Another pod owns the shard. Without a handover, it has the copies. */
   lost(shard: string): void {
-    this.waiting.lost(shard);
-    for (const call of this.#copiedIn(shard)) {
-      this.#copied.delete(call);
-      this.#taken.add(call);
+    this.#letGo(shard, 'taken');
+  }
+
+  /** The calls get new copies if the shard comes back. */
+  #letGo(shard: string, reach: 'none' | 'taken'): void {
+    for (const [key, copy] of this.#byKey) {
+      if (copy.shard !== shard) continue;
+      if (reach === 'none') this.#mesh.end(shard, key);
+      if (copy.reach !== 'taken') copy.reach = reach;
+      this.#byKey.delete(key);
+      copy.key = '';
+      copy.version = 0;
     }
   }
 
-  #copiedIn(shard: string): Call[] {
-    return [...this.#copied.keys()].filter(({ record }) => record.shard === shard);
+  #update(copy: RingingCopy): void {
+    const { call, key, shard } = copy;
+    // Endpoints can also end a ringing call by BYE.
+    if (call?.phase.name !== 'ringing') {
+      this.end(copy);
+      return;
+    }
+    const { setup } = call.phase;
+    if (setup.version === copy.version || !this.#mesh.isReady(shard)) return;
+    const ringing = key !== '' || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
+    if (ringing) this.#put(copy, ringing, setup.version);
+    if (ringing && key === '') this.#announce(ringing);
   }
 
-  #replicate(call: Call, setup: Setup): void {
-    const { version } = setup;
-    const { shard } = call.record;
-    const copied = this.#copied.get(call);
-    if (version === (copied?.version ?? 0) || !this.#mesh.isReady(shard)) return;
+  #put(copy: RingingCopy, ringing: RingingCall, version: number): void {
+    const { shard } = copy;
+    copy.key ||= ringingKey(ringing.record.id, this.#mesh.ownerOf(shard)?.epoch ?? 0);
+    copy.version = version;
+    copy.bytes = encodeRingingCall(ringing);
     // Without the lease, the copy might reach nobody, and its call would wait for the other pods in vain.
-    const ringing = copied || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
-    if (!ringing) return;
-    const key = copied?.key ?? this.#newKey(call);
-    this.#copied.set(call, { key, version, bytes: encodeRingingCall(ringing) });
-    this.#mesh.put(shard, key, version, false);
-    if (!copied) this.#announce(ringing);
-  }
-
-  #newKey({ record: { id, shard } }: Call): string {
-    return ringingKey(id, this.#mesh.ownerOf(shard)?.epoch ?? 0);
+    if (copy.reach === 'none' && this.#mesh.mayAct(shard)) copy.reach = 'shared';
+    this.#byKey.set(copy.key, copy);
+    this.#mesh.put(shard, copy.key, version, copy.call === undefined);
   }
 
   /** Tells the pod that forwarded the INVITE about the copy. Without one, that pod would start the call again if this one died. */
@@ -136,9 +128,8 @@ export class RingingCopies {
     const key = request instanceof SipMessage ? clientKey(request) : undefined;
     if (via !== undefined && key !== undefined) this.#peers.send(via, { kind: 'copied', key });
   }
+}
 
-  #callOf(key: string): Call | undefined {
-    const [, id = ''] = key.split(':');
-    return this.#calls.get(id);
-  }
+function newCopy(shard: string, call: Call | undefined): RingingCopy {
+  return { shard, call, key: '', version: 0, bytes: undefined, reach: 'none' };
 }

@@ -130,7 +130,7 @@ export class Dispatcher {
   }
 
   /**
-   * Starts the call of an INVITE that rang at a pod that has died. False if its caller gets 503 instead, to try elsewhere:
+   * Starts the call of an INVITE that rang at a pod that has died. False if it cannot go on:
    * over TCP, phones have given the call up with their connection, unless they are connected to another pod.
    */
   resumeInvite(text: string, flow: Flow): boolean {
@@ -143,7 +143,6 @@ export class Dispatcher {
       this.#act(location, request, flow);
       return true;
     }
-    this.#parts.answers.answerInTransaction(request, flow, { status: 503 });
     return false;
   }
 
@@ -306,7 +305,7 @@ export class Dispatcher {
   }
 
   #cancel(invite: ServerEntry, cancel: SipMessage, flow: Flow): void {
-    this.#parts.answers.answerInTransaction(cancel, flow, { status: 200 });
+    this.#parts.responder.respondInTransaction(cancel, flow, 200);
     invite.isCancelled = true;
     invite.cancel?.(cancel);
   }

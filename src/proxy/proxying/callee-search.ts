@@ -238,7 +238,7 @@ export class CalleeSearch {
       // Nobody should follow the redirect of a call that is over.
       if (isRedirect) user.giveUp(CANCELLED);
       else user.refused(response);
-    } else if (response.status === 487 && this.#parts.ringing.isTakenOver(call)) {
+    } else if (response.status === 487 && this.#start.exclusive.mayBeTakenOver) {
       // The pod that took the call over has cancelled this INVITE, and answers the caller.
       user.withdraw();
     } else {

@@ -1,24 +1,32 @@
-import { clientKey, type SipMessage } from '../../sip/index.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
 import type { RequestClaim } from '../calls/request-claims.ts';
+import type { RingingCopy } from '../calls/ringing-copies.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import { InviteContest } from './invite-contest.ts';
+import { STALL_LIMIT_MS } from '../../mesh/protocol/index.ts';
+
+/** By then, a pod that has taken a ringing call over has ended the callee's first dialog, in ms. */
+const UNDECIDED_LIMIT_MS = STALL_LIMIT_MS + 3_000;
 
 /** The INVITE, its call, and what ends that call without a trace because another pod goes on with it. */
 export interface ExclusiveStart {
   readonly call: Call;
+  readonly copy: RingingCopy;
   readonly server: ServerHandle;
   readonly withdraw: () => void;
 }
 
-/** Keeps one INVITE from becoming two calls: after a stall, each step that an endpoint would notice waits until no other pod has it. */
+/** Keeps one INVITE from becoming two calls: after a stall, the outbox of its call waits until no other pod has it (design §4). */
 export class ExclusiveInvite {
   readonly #runtime: Runtime;
   readonly #parts: AskingLayer;
   readonly #start: ExclusiveStart;
-  #contest: InviteContest | undefined;
+  #isClaiming = false;
+  /** Set when a 2xx has waited for so long that it may be outdated. If it is not, the callee repeats it. */
+  #onRepeat: (() => void) | undefined;
   /** The pod that goes on with the INVITE instead of this one. */
   #winner: string | undefined;
 
@@ -28,6 +36,10 @@ export class ExclusiveInvite {
     this.#start = start;
   }
 
+  get mayBeTakenOver(): boolean {
+    return this.#parts.ringing.mayBeTakenOver(this.#start.copy);
+  }
+
   /** Calls the callee. Until the caller has the 100 it repeats its INVITE, so the delay is judged after that has left. */
   beforeCalling(wasLate: boolean, run: () => void): void {
     const { claims, wire } = this.#parts;
@@ -35,72 +47,80 @@ export class ExclusiveInvite {
     wire.afterSending(() => {
       // How long the INVITE has waited at another pod is not known here.
       const sinceMs = wasLate ? -Infinity : readMs - this.#runtime.lag.behindMs;
-      if (!wasLate && !claims.isLate(readMs)) run();
-      else this.#open({ ringsIn: undefined, sinceMs }).add({ run });
+      if (wasLate || claims.isLate(readMs)) this.#claim({ ringsIn: undefined, sinceMs }, false);
+      this.#afterClaim(run);
     });
   }
 
   /** Passes on a final response of the callee. Without the lease, another pod may have taken the call over. */
   beforeFinal({ status }: SipMessage, run: () => void): void {
-    const { mesh, ringing } = this.#parts;
-    const { call, server } = this.#start;
-    const { shard } = call.record;
-    const isKnownElsewhere = server.flow.via !== undefined || ringing.wasCopied(call);
-    if (call.phase.name !== 'ringing' || !isKnownElsewhere) run();
-    else if (this.#contest?.isDecided !== false && mesh.mayAct(shard)) run();
-    else this.#open({ ringsIn: shard }).add({ run, needsDecision: status < 300 });
+    const { call, copy, server } = this.#start;
+    const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
+    this.#onRepeat?.();
+    if (call.phase.name === 'ringing' && isKnownElsewhere && !this.#parts.mesh.mayAct(copy.shard))
+      this.#claim({ ringsIn: copy.shard }, status < 300);
+    this.#afterClaim(run);
   }
 
-  /**
-   * Sends the answer to the caller. `isUnprotected`: standbys know the call only as ringing, and would end its dialog if this pod were cut
-   * off from now on.
-   */
-  beforeAnswering(isUnprotected: boolean, run: () => void): void {
-    if (isUnprotected)
-      this.#open({ ringsIn: this.#start.call.record.shard }).add({ run, needsDecision: true });
-    else if (this.#contest) this.#contest.add({ run });
-    else run();
+  /** No standby has the answer. Those that know the call as ringing would end its dialog if this pod were cut off from now on. */
+  answeredUnprotected(): void {
+    const { reach, shard } = this.#start.copy;
+    if (reach !== 'none') this.#claim({ ringsIn: shard }, true);
   }
 
   /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */
   beforeCancelling({ text }: SipMessage, run: () => void): void {
-    const decided = (): void => {
+    this.#afterClaim(() => {
       if (this.#winner === undefined) run();
       else this.#parts.peers.send(this.#winner, { kind: 'handle', flow: this.#start.server.flow, text });
-    };
-    if (this.#contest) this.#contest.add({ run: decided });
+    });
+  }
+
+  #afterClaim(run: () => void): void {
+    if (this.#isClaiming) this.#start.call.outbox.admit(run);
     else run();
   }
 
-  #open(claim: Pick<RequestClaim, 'ringsIn' | 'sinceMs'>): InviteContest {
-    if (this.#contest?.isDecided === false) return this.#contest;
-    const { call, server, withdraw } = this.#start;
-    const lost = (winner: string): void => {
-      if (call.phase.name === 'ended' || server.tx.state !== 'proceeding') return;
-      this.#winner = winner;
-      this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
-      // The pod that has forwarded the INVITE would otherwise start it again when this one leaves.
-      const { via } = server.flow;
-      const key = clientKey(server.request) ?? '';
-      if (via !== undefined) this.#parts.peers.send(via, { kind: 'copied', key });
-      withdraw();
-    };
-    const { key, flow } = server;
+  #claim(claim: Pick<RequestClaim, 'ringsIn' | 'sinceMs'>, isAnswered: boolean): void {
+    if (this.#isClaiming) return;
+    const { call, server } = this.#start;
     const isLocal = (): boolean => claim.ringsIn === undefined || !this.#mayRingAbroad();
-    this.#contest = new InviteContest(
-      this.#runtime,
-      this.#parts.claims,
-      { ...claim, key, isLocal, via: flow.via },
-      lost,
-    );
-    return this.#contest;
+    const wait = (release: () => void): void => {
+      let isHeld = true;
+      const goOn = (): void => {
+        if (!isHeld) return;
+        isHeld = false;
+        release();
+      };
+      const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
+        if (isAnswered) this.#onRepeat = goOn;
+        else goOn();
+      });
+      const done = (winner: string | undefined): void => {
+        limit.stop();
+        this.#isClaiming = false;
+        if (winner !== undefined) this.#lose(winner);
+        goOn();
+      };
+      this.#parts.claims.claim({ ...claim, key: server.key, isLocal, via: server.flow.via, done });
+    };
+    this.#isClaiming = true;
+    call.outbox.after(wait, () => (this.#onRepeat = undefined));
+  }
+
+  #lose(winner: string): void {
+    const { call, server, withdraw } = this.#start;
+    if (call.phase.name === 'ended' || server.tx.state !== 'proceeding') return;
+    this.#winner = winner;
+    this.#parts.claims.giveWay(server);
+    withdraw();
   }
 
   /** A pod beyond the WAN needs the INVITE and both endpoints to go on with the call, and the lease has to be over (protocol §11). */
   #mayRingAbroad(): boolean {
-    const { mesh, ringing, ways } = this.#parts;
-    const { call, server } = this.#start;
+    const { mesh, ways } = this.#parts;
+    const { call, copy, server } = this.#start;
     if (mesh.mayAct(call.record.shard)) return false;
-    return !ways.isNear(server.flow.via ?? '') || (ringing.wasCopied(call) && !ways.isBoundHere(call.record));
+    return !ways.isNear(server.flow.via ?? '') || (copy.reach !== 'none' && !ways.isBoundHere(call.record));
   }
 }

@@ -13,6 +13,7 @@ import type { Setup } from '../calls/call-phase.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
+import type { RingingCopy } from '../calls/ringing-copies.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
 import type { CalleeChanges } from './callee-changes.ts';
@@ -44,6 +45,7 @@ export class InitialInvite implements SearchUser, Setup {
   readonly #targets: RequestTargets;
   readonly #callerHop: LegHop;
   readonly #call: Call;
+  readonly #copy: RingingCopy;
   readonly #left: () => void;
   readonly #forks: Forks;
   readonly #exclusive: ExclusiveInvite;
@@ -61,15 +63,16 @@ export class InitialInvite implements SearchUser, Setup {
     this.#callerHop = start.callerHop;
     this.#invite = server.request;
     this.#call = parts.calls.add(newRecord(runtime, parts, server, start), { name: 'ringing', setup: this });
+    this.#copy = parts.ringing.watch(this.#call);
     this.#left = start.left;
     this.#forks = new Forks(parts.requests);
     this.#exclusive = new ExclusiveInvite(runtime, parts, {
       call: this.#call,
+      copy: this.#copy,
       server,
       withdraw: this.withdraw.bind(this),
     });
     this.#call.left = this.#release.bind(this);
-    parts.ringing.watch(this.#call);
   }
 
   /** Sends the INVITE to the first target. Only over UDP does a caller repeat it. */
@@ -152,7 +155,7 @@ export class InitialInvite implements SearchUser, Setup {
     const { closer, media, ringing, transactions } = this.#parts;
     closer.forget(this.#call);
     media.end(this.#call.record);
-    ringing.end(this.#call);
+    ringing.end(this.#copy);
     transactions.abandon(this.#server);
     this.#search?.current?.abandon();
   }
@@ -164,7 +167,7 @@ export class InitialInvite implements SearchUser, Setup {
     const calleeStatusLine = this.#search?.lastFailure ?? '';
     if (closer.forget(this.#call)) cdrs.unanswered(this.#call.record, { ...end, calleeStatusLine, offer });
     media.end(this.#call.record);
-    ringing.end(this.#call);
+    ringing.end(this.#copy);
     // The transaction ends soon after the ACK, and a pod that has stalled may still have the INVITE.
     claims.reserve(this.#server.key);
   }
@@ -213,7 +216,7 @@ export class InitialInvite implements SearchUser, Setup {
       this.#parts.transactions.respond(this.#server, response.status, text);
     };
     if (!applied.completesOfferAnswer) {
-      this.#exclusive.beforeAnswering(false, deliver);
+      deliver();
       return;
     }
 
@@ -224,15 +227,14 @@ export class InitialInvite implements SearchUser, Setup {
       call.left = this.#left;
     });
     const { owedAnswers, writer, ringing } = this.#parts;
-    const wasCopied = ringing.wasCopied(call);
     writer.answered(call, (isSafe) => {
-      const decide = this.#exclusive.beforeAnswering.bind(this.#exclusive, !isSafe && wasCopied);
-      call.outbox.after(decide, () => {
+      if (!isSafe) this.#exclusive.answeredUnprotected();
+      call.outbox.add(() => {
         deliver();
         owedAnswers.sent(call, 0, this.#server.flow);
       });
     });
-    ringing.end(call);
+    ringing.end(this.#copy);
   }
 
   refused(given: SipMessage): void {

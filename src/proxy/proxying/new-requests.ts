@@ -1,14 +1,9 @@
 import type { LegHop } from '../../dialog/hop.ts';
 import { beginsSubscription } from '../../dialog/subscription.ts';
-import type { CallRoom } from '../admission/call-room.ts';
-import type { AskingLayer } from '../asking/layer.ts';
-import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { WaitingCopy } from '../calls/waiting-copies.ts';
-import type { NewCallPlacement } from '../cluster/placement.ts';
+import type { RingingCopy } from '../calls/ringing-copies.ts';
 import type { Binding } from '../phones/binding.ts';
-import type { Refreshes } from '../phones/refreshes.ts';
-import type { Destinations, Addressee } from '../routes/destinations.ts';
+import type { Addressee } from '../routes/destinations.ts';
 import type { Route } from '../routes/routes.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { ContactTranslation } from './contact-translation.ts';
@@ -41,16 +36,7 @@ type Entry = Pick<NewCall, 'isLate' | 'isResumed' | 'left'>;
 
 /** Dependencies of `NewRequests`. */
 export type NewRequestParts = InitialInviteParts &
-  InitialSubscribeParts &
-  AskingLayer &
-  AskingLayer & {
-    readonly choices: TargetChoices;
-    readonly destinations: Destinations;
-    readonly placement: NewCallPlacement;
-    readonly refreshes: Refreshes;
-    readonly room: CallRoom;
-    readonly tokens: TokenKeys;
-  };
+  InitialSubscribeParts & { readonly choices: TargetChoices };
 
 /** Passes on what is outside dialogs: calls, subscriptions, registrations and single requests. */
 export class NewRequests {
@@ -95,13 +81,13 @@ export class NewRequests {
   }
 
   /** A pod that has forwarded the INVITE starts it again if this one dies, so that it needs no copy. */
-  #copy(server: ServerHandle, shard: string, { chosenBy, key, target }: Route): WaitingCopy | undefined {
+  #copy(server: ServerHandle, shard: string, { chosenBy, key, target }: Route): RingingCopy | undefined {
     const { flow, request } = server;
     if (request.method !== 'INVITE' || flow.via !== undefined) return undefined;
     const current = { chosenBy, route: key, target, rewrites: [], hops: [], media: '' };
     const start = { id: this.#newToken(shard), shard, targets: { current }, isResumed: false };
     const record = newRecord(this.#runtime, this.#parts, server, start);
-    return this.#parts.ringing.waiting.add({ invite: request.text, caller: flow, record });
+    return this.#parts.ringing.addWaiting({ invite: request.text, caller: flow, record });
   }
 
   /**

@@ -46,6 +46,11 @@ export class Responder {
     this.#parts.transactions.respond(server, status, text);
   }
 
+  respondInTransaction(request: SipMessage, flow: Flow, status: number): void {
+    const server = this.#parts.transactions.openServer(request, flow);
+    if (server) this.respond(server, status);
+  }
+
   /** Responds without a transaction (RFC 3261 §8.2.7); an ACK is never answered. */
   respondStateless(request: SipMessage, flow: Flow, answer: Answer): void {
     if (request.method === 'ACK') return;

@@ -1,7 +1,7 @@
 import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { WaitingCopy } from '../calls/waiting-copies.ts';
+import type { RingingCopy } from '../calls/ringing-copies.ts';
 import type { Route } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -20,7 +20,7 @@ export interface ChoiceStart {
   readonly route: Route;
   readonly server: ServerHandle;
   /** Called if the request has to wait. Returns the copy by which it outlives this pod, if it needs one. */
-  readonly waits: () => WaitingCopy | undefined;
+  readonly waits: () => RingingCopy | undefined;
   /** Called once: with the route to the chosen targets, or with undefined if the request has ended here instead. */
   readonly use: (route: Route | undefined) => void;
 }
@@ -72,7 +72,7 @@ export class TargetChoices {
   /** Returns what takes the choice. */
   #wait(start: ChoiceStart, stop: StopChoice | undefined): (choice: TargetChoice) => void {
     const { route, server, use } = start;
-    const { responder, transactions } = this.#parts;
+    const { claims, responder, ringing } = this.#parts;
     const copy = start.waits();
     let isOver = false;
     const end = (choice: TargetChoice | undefined): void => {
@@ -81,9 +81,9 @@ export class TargetChoices {
       this.#waiting--;
       this.#runtime.wheel.clear(limit);
       stop?.();
-      copy?.end();
+      if (copy) ringing.end(copy);
       // Without a choice, another pod answers the caller.
-      if (!choice) transactions.abandon(server);
+      if (!choice) claims.giveWay(server);
       use(choice && this.#follow(start, choice));
     };
     const limit = this.#runtime.wheel.set(CHOICE_LIMIT_MS, end.bind(undefined, unavailable(route)));
@@ -96,30 +96,12 @@ export class TargetChoices {
       });
     }
     return (choice) => {
-      this.#checkTakeover(server, copy, (isTaken) => {
-        end(isTaken ? undefined : choice);
-      });
+      const done = (winner: string | undefined): void => {
+        end(winner === undefined ? choice : undefined);
+      };
+      if (copy && ringing.mayBeTakenOver(copy)) claims.claim({ key: server.key, ringsIn: copy.shard, done });
+      else end(choice);
     };
-  }
-
-  /** After a stall, the next owner of the shard may have gone on with the call. */
-  #checkTakeover(
-    { key }: ServerHandle,
-    copy: WaitingCopy | undefined,
-    done: (isTaken: boolean) => void,
-  ): void {
-    if (copy?.isInDoubt() !== true) {
-      done(false);
-      return;
-    }
-    this.#parts.claims.claim({
-      key,
-      ringsIn: copy.shard,
-      done: (winner) => {
-        if (winner !== undefined) this.#runtime.metrics.drops.inc({ reason: 'taken_elsewhere' });
-        done(winner !== undefined);
-      },
-    });
   }
 
   /** The route to the first chosen target that has room. The route's own target has counted the request already. */

@@ -2,8 +2,8 @@ import { doubtConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
 import { forgetCalling } from '../../replacement/steps.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
+import { sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import { REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
@@ -106,10 +106,7 @@ export class Replacements implements Rescuer {
     if (!replacement?.calling) return;
     const { cancel: text, server } = replacement.calling;
     writer.change(call, forgetCalling);
-    const cancel = parseMessage(text);
-    if (!(cancel instanceof SipMessage)) return;
-    const request = { text, method: 'CANCEL', branch: cancel.branch ?? '', flow: flowTo(server) };
-    transactions.openClient(request, { response: () => undefined, failed: () => undefined });
+    sendInheritedCancel(transactions, text, flowTo(server));
     media.restore(call);
   }
 }

@@ -15,7 +15,6 @@ import type { OwnedShards } from './owned-shard.ts';
 import { OwnerChanges } from './owner-changes.ts';
 import { PendingLegs } from './pending-legs.ts';
 import { RequestedMoves } from './requested-moves.ts';
-import { RestoredRinging } from './restored-ringing.ts';
 import { RingingTakeover } from './ringing-takeover.ts';
 import { TakeoverHistory } from './takeover-progress.ts';
 
@@ -59,10 +58,9 @@ function buildOwnerChanges(below: Features, moved: MovedCalls, history: Takeover
   const callRelease = new CallRelease(runtime, { ...below, moved });
   const callTakeover = new CallTakeover(runtime, { ...below, moved, owned });
   const parts = { ...below, callRelease, callTakeover, history, moved, owned };
-  const owners = new OwnerChanges(runtime, {
-    ...parts,
-    restoredRinging: new RestoredRinging(runtime, below),
-  });
+  // Kinds of record register themselves. Ringing calls go before answered ones, whose release delivers waiting messages.
+  const ringingTakeover = new RingingTakeover(runtime, below);
+  const owners = new OwnerChanges(runtime, { ...parts, ringingTakeover });
   const reports = new CarriedReports(runtime, { ...parts, owners });
   const carried = new CarriedCalls(runtime, { ...below, take: reports.take.bind(reports) });
   inbox.on('carried', (from, { mayHaveEnded, record }) => {
@@ -71,8 +69,6 @@ function buildOwnerChanges(below: Features, moved: MovedCalls, history: Takeover
   inbox.on('carriedTaken', (_from, { id }) => {
     carried.confirmed(id);
   });
-  // These two register themselves as kinds of record. Ringing calls go before answered ones, whose release delivers waiting messages.
-  new RingingTakeover(runtime, below);
   new CallRecords({ ...parts, carried });
   return owners;
 }

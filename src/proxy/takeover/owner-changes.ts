@@ -7,7 +7,7 @@ import type { CallRelease } from './call-release.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { Features } from './features.ts';
 import type { OwnedShards, OwnedShard } from './owned-shard.ts';
-import type { RestoredRinging } from './restored-ringing.ts';
+import type { RingingTakeover } from './ringing-takeover.ts';
 import { TakeoverProgress, type TakeoverHistory } from './takeover-progress.ts';
 import { UnmergedRecords } from './unmerged-records.ts';
 
@@ -17,7 +17,7 @@ export interface OwnerChangeParts extends Features {
   readonly callTakeover: CallTakeover;
   readonly history: TakeoverHistory;
   readonly owned: OwnedShards;
-  readonly restoredRinging: RestoredRinging;
+  readonly ringingTakeover: RingingTakeover;
 }
 
 /** Follows the shards that this pod gets and loses, and gives each of their records to its kind, in the order that the protocol needs. */
@@ -57,7 +57,7 @@ export class OwnerChanges {
     this.#unmerged.get(shard)?.mergeInto(owned.waiting);
     this.#unmerged.delete(shard);
     this.#parts.callTakeover.takeBack(shard, owned.waiting);
-    this.#parts.restoredRinging.takenOver(event);
+    if (restored === true) this.#parts.ringingTakeover.endRestored(event);
     this.#slices.add(this.#takeOverAll(shard, owned, ready));
   }
 

@@ -1,16 +1,17 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { transportParameter } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
-import type { ReplicatedRecord, Owner } from '../../mesh/protocol/index.ts';
+import type { ReplicatedRecord, Owner, TakenOver } from '../../mesh/protocol/index.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import { parseMessage, SipMessage, serverKey, flat } from '../../sip/index.ts';
+import { parseMessage, SipMessage, serverKey } from '../../sip/index.ts';
 import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
+import { sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
-import { flowTo } from '../transport/flow.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Features } from './features.ts';
 
 /** How long a callee may take to answer the CANCEL, and then the BYE, before it is called again, in ms. Each is sent three times by then. */
@@ -58,7 +59,7 @@ export class RingingTakeover implements RecordKind {
   /** Takes the copy of a ringing call. After the death of an owner, the call goes on here if its process is gone; otherwise that finishes it. */
   takeOver(shard: string, { key, bytes, doubtful }: ReplicatedRecord, deadOwner?: Owner): void {
     const { mesh, ringing } = this.#parts;
-    if (ringing.isOwn(key) || this.#waiting.has(key)) return;
+    if (ringing.read(key) || this.#waiting.has(key)) return;
     const call = deadOwner === undefined || doubtful ? undefined : decodeRingingCall(bytes);
     const pod = call?.record.legs[0].home.pod ?? '';
     const isDead = pod === deadOwner?.pod;
@@ -68,6 +69,31 @@ export class RingingTakeover implements RecordKind {
     }
     this.#waiting.add(key);
     this.#wait({ call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) });
+  }
+
+  /**
+   * Ends the calls that rang when all pods died (protocol §6). The disk may have missed their answer, so the callee is not called again.
+   * A CANCEL and a 503 do nothing to a call that was answered.
+   */
+  endRestored({ records }: TakenOver): void {
+    const keys = new Set(records.map(({ key }) => key));
+    for (const { bytes, doubtful, key } of records) {
+      const call = doubtful && key.startsWith(RINGING_KEY_PREFIX) ? decodeRingingCall(bytes) : undefined;
+      if (call && !keys.has(call.record.id))
+        this.#parts.pacer.add({
+          priority: 'call',
+          peers: peersOf(call.record, [1]),
+          run: () => this.#end(call),
+        });
+    }
+  }
+
+  #end(call: RingingCall): Turn {
+    const { media, transactions } = this.#parts;
+    sendInheritedCancel(transactions, call.cancel, flowTo(call.record.legs[1]));
+    media.end(call.record);
+    this.#refuse(call);
+    return 'sent';
   }
 
   /** The copy stays while this pod waits, so that the next owner finds it, too. */
@@ -138,24 +164,10 @@ export class RingingTakeover implements RecordKind {
       this.#callAgain(ringing);
       return;
     }
-    this.#cancel(ringing.record, cancel, (toTag) => {
+    const cancelled = this.#inTime((toTag = '') => {
       this.#hangUp(ringing.record, { cseq: cancel.cseq, toTag }, this.#callAgain.bind(this, ringing));
     });
-  }
-
-  /** A CANCEL matches its INVITE by branch and sent-by, whatever address it comes from. `done` gets the callee's tag (RFC 3261 §9.2). */
-  #cancel(record: DialogRecord, { branch = '', text }: SipMessage, done: (toTag: string) => void): void {
-    let toTag = '';
-    const settled = this.#inTime(() => {
-      done(toTag);
-    });
-    const response = (message: SipMessage): void => {
-      if (message.status < 200) return;
-      if (message.status < 300) toTag = flat(message.toTag);
-      settled();
-    };
-    const request = { text, method: 'CANCEL', branch, flow: flowTo(record.legs[1]) };
-    this.#parts.transactions.openClient(request, { response, failed: settled });
+    sendInheritedCancel(this.#parts.transactions, cancel.text, flowTo(legs[1]), cancelled);
   }
 
   /** A callee that has picked up waits for an ACK of the dead pod. The copy may lack its tag, and a proxy answers a CANCEL with its own. */
@@ -176,30 +188,43 @@ export class RingingTakeover implements RecordKind {
   }
 
   /** Returns a function that calls `done` once. That is also called if the callee does not respond in time. */
-  #inTime(done: () => void): () => void {
+  #inTime(done: (toTag?: string) => void): typeof done {
     let isSettled = false;
-    const settled = (): void => {
+    const settled = (toTag?: string): void => {
       if (isSettled) return;
       isSettled = true;
-      done();
+      done(toTag);
     };
     new SilenceTimer(this.#runtime, RESPONSE_LIMIT_MS, settled);
     return settled;
   }
 
-  #callAgain({ caller, invite, record }: RingingCall): void {
+  #callAgain(call: RingingCall): void {
+    const { invite, record } = call;
     const { legs, shard } = record;
     const { log, metrics } = this.#runtime;
     const { callId } = legs[0];
     this.#parts.media.end(record);
     this.#parts.keyPlaces.remember(record);
-    const flow = legs[0].site === '' ? caller : this.#parts.gateways.route({ ...caller, site: legs[0].site });
-    if (this.#parts.dispatcher.resumeInvite(invite, flow)) {
+    if (this.#parts.dispatcher.resumeInvite(invite, this.#callerOf(call))) {
       metrics.ringingResumed.inc();
       log.info('ringing call resumed', { callId, shard });
     } else {
-      this.#lose(record, 'lost');
+      this.#refuse(call);
     }
+  }
+
+  /** The caller may try elsewhere. */
+  #refuse(call: RingingCall): void {
+    const invite = parseMessage(call.invite);
+    if (invite instanceof SipMessage)
+      this.#parts.responder.respondInTransaction(invite, this.#callerOf(call), 503);
+    this.#lose(call.record, 'lost');
+  }
+
+  #callerOf({ caller, record }: RingingCall): Flow {
+    const [{ site }] = record.legs;
+    return site === '' ? caller : this.#parts.gateways.route({ ...caller, site });
   }
 
   #lose(record: DialogRecord, cause: 'lost' | 'site_lost'): void {

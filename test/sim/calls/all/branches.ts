@@ -4,8 +4,8 @@ import { Session } from 'node:inspector/promises';
 
 /** The files of src/proxy for each subject. */
 const SUBJECTS = {
-  stalls: /stalled|claims|contest|exclusive|late-|overtaken/,
-  ringing: /ringing|waiting-copies/,
+  stalls: /stalled|claims|exclusive|late-|overtaken/,
+  ringing: /ringing/,
   sites: /site|gateway|cut-off|stranded|abroad/,
 };
 /** A branch that is reached up to so many times is listed. */

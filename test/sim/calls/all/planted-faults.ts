@@ -46,12 +46,12 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'got 481',
   },
   'a ringing call gets no copy': {
-    edits: [['proxy/calls/ringing-copies.ts', 'this.#watched.push(call.record.id);', '']],
+    edits: [['proxy/calls/ringing-copies.ts', 'this.#watched.add(copy);', '']],
     needs: ['crash'],
     shows: 'a new call gets its true outcome',
   },
   'the copy of a ringing call is never removed': {
-    edits: [['proxy/calls/ringing-copies.ts', 'this.#mesh.end(call.record.shard, copied.key);', '']],
+    edits: [['proxy/calls/ringing-copies.ts', 'this.#mesh.end(copy.shard, copy.key);', ';']],
     shows: 'still has a ringing copy',
   },
   'a callee is rung again without a CANCEL': {
