@@ -14,6 +14,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'mesh/protocol': [],
   rehoming: ['sip', 'dialog', 'mesh/protocol'],
   replacement: ['sip', 'dialog'],
+  sites: ['dialog', 'mesh/protocol'],
   schema: [],
   runtime: [],
   'mesh/node': ['mesh/protocol', 'schema', 'runtime'],
@@ -26,6 +27,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'mesh/protocol',
     'rehoming',
     'replacement',
+    'sites',
     'schema',
     'runtime',
     'mesh/node',
@@ -34,7 +36,17 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   cli: ['sip', 'schema', 'reconcile', 'kube', 'operator', 'proxy', 'runtime', 'compat'],
 };
 const FOLDERS = Object.keys(MAY_IMPORT);
-const PURE = ['common', 'sip', 'dialog', 'mesh/protocol', 'rehoming', 'replacement', 'schema', 'reconcile'];
+const PURE = [
+  'common',
+  'sip',
+  'dialog',
+  'mesh/protocol',
+  'rehoming',
+  'replacement',
+  'sites',
+  'schema',
+  'reconcile',
+];
 const PURE_COMPAT = ['sip', 'stored'];
 /** For each folder, the file that others import; the proxy may use only some of `schema`. */
 const TARGETS: Readonly<Record<string, string>> = { schema: 'reports/pod-report' };
