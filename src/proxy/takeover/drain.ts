@@ -82,6 +82,8 @@ export class Drain {
     else await this.#finishRinging();
     await this.#serveOtherSites();
     await this.#relay(owned, hadCalls, isLast);
+    // A shard that has come back meanwhile may have got new calls.
+    this.#stopRinging();
     const stayMs = this.#beganMs + this.#parts.config.drain.deletionWaitMs + VOTE_STAY_MS;
     await this.#until(stayMs - this.#runtime.monotonicMs(), () => mesh.isRemoved || !leaving.haveCalls());
   }
@@ -129,7 +131,7 @@ export class Drain {
       }
       if (nowMs < this.#forwardsUntilMs && this.#hasSuccessor() && !this.#parts.mesh.isRemoved) return false;
       if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
-      return !isNeeded && (hadCalls ? this.#parts.choices.waiting === 0 : this.#isIdle(nowMs));
+      return !isNeeded && (hadCalls ? !this.#hasRinging() : this.#isIdle(nowMs));
     });
   }
 
@@ -144,8 +146,8 @@ export class Drain {
   }
 
   #owesResponses(nowMs: number): boolean {
-    const { backlog, choices, forwarded, held } = this.#parts;
-    return held.size > 0 || choices.waiting > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs);
+    const { backlog, forwarded, held } = this.#parts;
+    return held.size > 0 || !backlog.isEmpty || forwarded.isAwaited(nowMs) || this.#hasRinging();
   }
 
   #mayStayLonger(): boolean {

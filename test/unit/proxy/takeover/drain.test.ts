@@ -361,3 +361,13 @@ test.each([
     expect(warn.mock.calls.map(([, fields]) => fields)).toEqual(warnings);
   },
 );
+
+test('a call that begins after the handovers may ring for a minute, and then gets 503', async () => {
+  pod.addCall();
+  const setup = { early: [], giveUp: jest.fn() };
+  pod.runtime.wheel.set(10_000, () =>
+    pod.pod.calls.add(pod.newRecord({ state: 'early' }), { name: 'ringing', setup }),
+  );
+  expect(await run()).toBe(handedOverAfter + 60);
+  expect(setup.giveUp.mock.calls).toEqual([[{ status: 503, cause: 'shutdown' }]]);
+});

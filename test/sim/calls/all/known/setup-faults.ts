@@ -69,11 +69,6 @@ export const SETUP_FAULTS = {
     windows: lonePodRestarted,
     rate: 0.3,
   },
-  'a drain ends before a cancelled call has its final response': {
-    rules: [OUTCOME, 'a call has one CDR'],
-    windows: exitedWhileCancelling,
-    rate: 0.5,
-  },
   'a pod that wakes up misses that the INVITE was repeated to another one': {
     rules: TWO_CALLS,
     windows: missedRepeat,
@@ -170,17 +165,6 @@ function lonePodRestarted(facts: Facts): Window[] {
     .deathsDuringSetUp()
     .filter(({ pod }) => isLost && facts.isAloneInSite(pod))
     .map(({ pod }) => facts.wholeCall(pod));
-}
-
-function exitedWhileCancelling(facts: Facts): Window[] {
-  const {
-    history: { call, outcome, sent },
-    violation: { entry },
-  } = facts;
-  if (outcome || !sent.some((each) => isRequest(each, 'CANCEL'))) return [];
-  return facts.run.faults
-    .filter(({ calls, kind }) => kind === 'exit' && calls.includes(call))
-    .map(({ pod }) => momentOf(entry, pod));
 }
 
 /** The two are in different sites, or the second one has had a fault, too. */
