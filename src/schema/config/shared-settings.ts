@@ -116,14 +116,14 @@ export const sharedSettings = {
       },
       legsPerSecond: {
         schema: integer(1, 1_000_000),
-        doc: 'Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is.',
+        doc: 'Maximum number of requests that one pod sends by itself per second in its calls: re-homes, refreshes, INVITEs to new servers, BYEs and keep-alives together. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is.',
         default: 4_000,
       },
       perPeer: {
         schema: object({
           legsPerSecond: {
             schema: integer(1, 1_000_000),
-            doc: 'Maximum number of legs that are re-homed per second at one address.',
+            doc: 'Maximum number of those requests per second to one address.',
             default: 1_000,
           },
           maxInFlight: {
