@@ -19,6 +19,8 @@ const MIB_OF_512 = {
   connections: 96,
   /** Requests that wait for an owner, or for the response of another pod. */
   held: 32,
+  /** BYEs that are not answered yet. */
+  owedByes: 32,
   /** The copies of one pod's calls, on all its standbys together. They are outside the heap. */
   copies: 72,
   /** Accepted connections that have not finished their TLS or WebSocket handshake. */

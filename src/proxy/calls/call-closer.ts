@@ -7,7 +7,11 @@ import type { CallTable } from './call-table.ts';
 import type { CdrWriter } from './cdr/cdr-writer.ts';
 import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
+import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import type { Transfers } from './transfers.ts';
+
+/** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
+const LEASE_CHECK_MS = 1_000;
 
 /** Why an answered call ended, in CDR and metrics. */
 export type EndCause =
@@ -36,6 +40,7 @@ export interface CallCloserParts extends MediaLayer {
   readonly calls: CallTable;
   readonly cdrs: CdrWriter;
   readonly lateByes: LateByes;
+  readonly pacer: Pacer;
   readonly requests: OwnRequests;
   readonly transfers: Transfers;
   readonly writer: CallWriter;
@@ -76,12 +81,11 @@ export class CallCloser {
     return mesh.mayAct(call.record.shard) && legs.every((leg) => writer.prepareCSeq(call, leg));
   }
 
-  /** Ends a call with BYEs of the pod's own. `answered` is called for each when it is answered or given up. */
+  /** Ends a call with BYEs of the pod's own. `answered` is called for each when it is answered, or its first attempt is over. */
   hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
-    const reasons = reason === '' ? [] : [reason];
     call.outbox.add(() => {
       for (const leg of legs)
-        this.#parts.requests.hangUp(call.record, leg, { reasons, done: () => answered?.(leg) });
+        this.#parts.requests.hangUp(call.record, leg, { reason, tried: () => answered?.(leg) });
     });
     this.close(call, cause, reason);
   }
@@ -91,6 +95,20 @@ export class CallCloser {
     const record: DialogRecord = call.record;
     record.hangUp = hangUp;
     this.hangUp(call, { cause: 'bye', legs: [otherLeg(hangUp.by)], reason: hangUp.reason });
+  }
+
+  /** The same, once this pod has its lease again. If it loses the call instead, the next owner finds the hang-up in the record. */
+  finishUnderLease(call: Call): void {
+    const { mesh, pacer, wheel } = this.#parts;
+    const run = (): Turn => {
+      const { hangUp, shard } = call.record;
+      if (call.phase.name !== 'ending' || !hangUp) return 'needless';
+      if (!mesh.mayAct(shard)) return 'later';
+      this.finishHangUp(call, hangUp);
+      return 'sent';
+    };
+    if (mesh.mayAct(call.record.shard)) pacer.add({ priority: 'hangUp', peers: peersOf(call.record), run });
+    else if (call.phase.name === 'ending') wheel.set(LEASE_CHECK_MS, this.finishUnderLease.bind(this, call));
   }
 
   /** Ends a call on this pod only, without a CDR: it was never answered, or has ended at another pod. False if it is gone already. */

@@ -89,8 +89,6 @@ export class Call implements MediaCall {
    * lease. Set by `InDialogExchange`, and cleared by the next request.
    */
   needsLease = false;
-  /** An endpoint has hung up while this pod was cut off, and the other one could not be told. Set by `finishUndelivered`. */
-  owesBye = false;
   /** The routes and targets towards whose limits the call does not count. Written by `CallTable`. */
   exemptFrom: readonly string[] | undefined;
   /** When a network partition last explained why a session was not refreshed, by the wall clock. */

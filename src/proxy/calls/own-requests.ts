@@ -1,15 +1,18 @@
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
 import { viaOver, type Hop } from '../../dialog/hop.ts';
 import { buildLegRequest } from '../../dialog/local-request.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { recordBytes } from '../../dialog/record-bytes.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
-import { ABSENT_MS } from '../cluster/shared-connections.ts';
-import type { MediaLayer } from '../media/layer.ts';
 import type { ClientUser } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
-import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
 import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
+import {
+  OwedByes,
+  type ByeFailure,
+  type ByeOptions,
+  type EndedDialog,
+  type OwedByeParts,
+} from './owed-byes.ts';
 
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;
@@ -34,31 +37,13 @@ export interface OwnRequestUser {
   failed(flow: Flow, cause: 'timeout' | 'transport'): void;
 }
 
-/** A BYE of the pod's own. */
-export interface ByeOptions {
-  /** Values of Reason (RFC 3326). */
-  readonly reasons?: readonly string[];
-  readonly credentials?: readonly HeaderLine[];
-  /** How often it was repeated with credentials. */
-  readonly challenges?: number;
-  /** Until when an endpoint that has to connect again may get another one, in ms of the monotonic clock; by default, for five minutes. */
-  readonly untilMs?: number;
-  /** As for an {@link OwnRequest}. */
-  readonly isPrivate?: boolean;
-  /** Called when it is answered or given up. */
-  readonly done?: () => void;
-}
-
-/** Dependencies of `OwnRequests`. */
-export interface OwnRequestParts extends MediaLayer {
-  readonly absent: AbsentEndpoints;
-}
-
 /** Sends requests of the pod's own inside dialogs, as their far endpoint would. */
 export class OwnRequests {
-  readonly #parts: OwnRequestParts;
+  readonly #parts: OwedByeParts;
+  readonly #byes: OwedByes;
 
-  constructor(parts: OwnRequestParts) {
+  constructor(parts: OwedByeParts) {
+    this.#byes = new OwedByes(parts, this.#sendBye.bind(this, []));
     this.#parts = parts;
   }
 
@@ -91,48 +76,40 @@ export class OwnRequests {
     this.#parts.transactions.handOn(branch, new RepeatedAck(this, record, leg, ack));
   }
 
-  /** Ends one leg. A challenge is answered if the leg's target has credentials. An endpoint that has to connect again gets another BYE then. */
+  /** Ends one leg, by a BYE that is kept until it is answered. */
   hangUp(record: DialogRecord, leg: LegIndex, options: ByeOptions = {}): void {
-    const { reasons = [], credentials = [], challenges = 0, done = () => undefined } = options;
-    const { untilMs = this.#parts.monotonicMs() + ABSENT_MS } = options;
-    const cseq = takeCSeq(record.legs[leg], record.epoch);
-    const extraHeaders = [...reasons.map((reason): HeaderLine => [H.Reason, reason]), ...credentials];
-    const response = (message: SipMessage, _flow: Flow, answers: readonly HeaderLine[] | undefined): void => {
-      if (message.status < 200) return;
-      if (answers === undefined || challenges >= MAX_CHALLENGES) {
-        done();
-        return;
-      }
-      this.hangUp(record, leg, { ...options, credentials: answers, challenges: challenges + 1 });
-    };
-    this.#withHop(
-      record,
-      leg,
-      (hop, flow) => {
-        const text = buildLegRequest(record, leg, { method: 'BYE', hop, cseq, extraHeaders });
-        const connection = connectionOf(record.legs[leg]);
-        const failed = (_: Flow, cause: 'timeout' | 'transport'): void => {
-          done();
-          if (!this.#parts.absent.isAway(record.legs[leg], cause)) return;
-          const over = (isBack: boolean): void => {
-            if (isBack) this.hangUp(record, leg, { reasons, credentials, untilMs });
-          };
-          this.#parts.absent.hold(record.legs[leg], {
-            bytes: recordBytes(record),
-            connection,
-            untilMs,
-            over,
-          });
-        };
-        this.#openAt(
-          flow,
-          record,
-          { method: 'BYE', text, branch: hop.branch, isPrivate: options.isPrivate },
-          { response, failed },
-        );
+    this.#byes.add(record, leg, options);
+    // The BYE counts on in a copy of the leg.
+    takeCSeq(record.legs[leg], record.epoch);
+  }
+
+  /** A challenge is answered if the leg's target has credentials. `logIns`: those for each challenge so far. */
+  #sendBye(
+    logIns: readonly (readonly HeaderLine[])[],
+    dialog: EndedDialog,
+    isPrivate: boolean,
+    done: (failure?: ByeFailure) => void,
+  ): void {
+    const { by, reason } = dialog.hangUp;
+    const leg = otherLeg(by);
+    const cseq = takeCSeq(dialog.legs[leg], dialog.epoch);
+    const extraHeaders = [...(logIns.at(-1) ?? [])];
+    if (reason !== '') extraHeaders.unshift([H.Reason, reason]);
+    const user: OwnRequestUser = {
+      response: ({ status }, _flow, credentials) => {
+        if (status < 200) return;
+        if (credentials === undefined || logIns.length >= MAX_CHALLENGES) done();
+        else this.#sendBye([...logIns, credentials], dialog, isPrivate, done);
       },
-      done,
-    );
+      failed: (_flow, failure) => {
+        done(failure);
+      },
+    };
+    const send = (hop: Hop, flow: Flow): void => {
+      const text = buildLegRequest(dialog, leg, { method: 'BYE', hop, cseq, extraHeaders });
+      this.#openAt(flow, dialog, { method: 'BYE', text, branch: hop.branch, isPrivate }, user);
+    };
+    this.#withHop(dialog, leg, send, done);
   }
 
   /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
@@ -163,7 +140,7 @@ export class OwnRequests {
   /** Accepts a 2xx that no caller waits for, and ends its dialog at once (RFC 3261 §13.2.2.4). */
   endFork(fork: DialogRecord, inviteCSeq: number, done: () => void = () => undefined): void {
     this.acknowledge(fork, 1, { cseq: inviteCSeq });
-    this.hangUp(fork, 1, { done, isPrivate: true });
+    this.hangUp(fork, 1, { tried: done, isPrivate: true });
   }
 
   #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {

@@ -155,7 +155,7 @@ export type PodMessage =
   | { kind: 'limitedCalls'; counts: CallCount[] };
 
 /** Grows when pods begin to rely on an answer to a new message. Pods that announce no level answer no `ended`, `claim` or `catchUp`. */
-export const MESSAGE_LEVEL = 2;
+export const MESSAGE_LEVEL = 3;
 /** Pods of a lower level drop the replacement of a server from a record. */
 export const REPLACEMENT_LEVEL = 2;
 /** Pods of a lower level answer no `turnQuestion`. */

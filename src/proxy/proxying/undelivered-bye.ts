@@ -1,6 +1,5 @@
 import { endsCall } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
-import { flat, H } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -29,23 +28,19 @@ export function beginHangUp(
 
 /** The endpoint that hangs up gets its 200 anyway; the other one cannot be reached, at least until it connects again or a cut heals. */
 export function finishUndelivered(
-  { absent, closer, ways, otherSites, requests, responder }: UndeliveredByeParts,
+  { closer, ways, requests, responder }: UndeliveredByeParts,
   { call, from, server }: Bye,
   cause: 'timeout' | 'transport',
 ): void {
   const { record } = call;
-  const to = otherLeg(from);
   responder.respond(server, 200);
   if (!endsCall(record, server.request)) return;
   call.slot.clear();
   // An end would win over the call that the caller may have with a new server by now (protocol §11).
-  call.owesBye = call.phase.name === 'ending' && ways.mayBeTakenOver(record);
-  if (call.owesBye) return;
-  const { site } = record.legs[to];
-  const sendAgain = requests.hangUp.bind(requests, record, to, {
-    reasons: server.request.all(H.Reason).map(flat),
-  });
-  if (otherSites.isSilent(site)) otherSites.whenHeard(site, sendAgain);
-  else if (absent.isAway(record.legs[to], cause)) sendAgain();
+  if (call.phase.name === 'ending' && ways.mayBeTakenOver(record)) {
+    closer.finishUnderLease(call);
+    return;
+  }
+  requests.hangUp(record, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
   closer.close(call, 'unreachable');
 }

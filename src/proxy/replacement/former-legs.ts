@@ -3,7 +3,7 @@ import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import { forgetLeg, formerLegOf, formerLegsOf } from '../../replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import type { ByeOptions } from '../calls/own-requests.ts';
+import type { ByeOptions } from '../calls/owed-byes.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 
 /** Tells a server that the caller has not hung up (RFC 3326). */
@@ -12,7 +12,6 @@ const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continue
 /** The dialogs with servers that calls no longer use. Each stays in its record until its BYE is over, so that a new owner repeats that. */
 export class FormerLegs {
   readonly #parts: RehomingLayer;
-  readonly #ending = new WeakSet<Leg>();
 
   constructor(parts: RehomingLayer) {
     this.#parts = parts;
@@ -21,7 +20,7 @@ export class FormerLegs {
   /** Sends a BYE to each server that is due for one. */
   end(call: Call): void {
     for (const leg of call.record.replacement?.leaving ?? []) {
-      this.#hangUp(call.record, leg, { reasons: [GOES_ON], done: this.#forget.bind(this, call, leg) });
+      this.#hangUp(call.record, leg, { reason: GOES_ON, settled: this.#forget.bind(this, call, leg) });
     }
   }
 
@@ -49,21 +48,8 @@ export class FormerLegs {
     return mayReturn ? statusOfWait(request) : 481;
   }
 
-  /** A server in a silent site gets its BYE when that is heard again; if this pod reaches it, it gets one now, too. */
   #hangUp(record: DialogRecord, leg: Leg, options: ByeOptions): void {
-    if (this.#ending.has(leg)) return;
-    this.#ending.add(leg);
-    const { otherSites, requests, sites } = this.#parts;
-    const dialog: DialogRecord = { ...record, legs: [record.legs[0], leg], open: [] };
-    if (!otherSites.isSilent(leg.site)) {
-      requests.hangUp(dialog, 1, options);
-      return;
-    }
-    if (sites.reaches(leg.site, leg.peer.address))
-      requests.hangUp(dialog, 1, { reasons: options.reasons ?? [] });
-    otherSites.whenHeard(leg.site, () => {
-      requests.hangUp(dialog, 1, options);
-    });
+    this.#parts.requests.hangUp({ ...record, legs: [record.legs[0], leg] }, 1, options);
   }
 
   #forget(call: Call, leg: Leg): void {

@@ -53,8 +53,6 @@ export class CarriedCalls {
     for (const call of calls) {
       const { phase, record } = call;
       if ((phase.name !== 'up' && phase.name !== 'ending') || this.#parts.calls.isLeftAlone(call)) continue;
-      // The owner sends it.
-      call.owesBye = false;
       const mayHaveEnded = ways.mayHaveEnded(record);
       this.#reports.set(record.id, {
         call,

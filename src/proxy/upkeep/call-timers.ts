@@ -121,7 +121,7 @@ export class CallTimers {
     const { mesh, phoneLegs } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
-    if (call.owesBye || this.#parts.ways.isGivenUp(record)) this.#endAfterOutage(call);
+    if (this.#parts.ways.isGivenUp(record)) this.#endAfterOutage(call);
     if (!this.#mayBeDue(record, nowMs)) return;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next one.
@@ -159,13 +159,10 @@ export class CallTimers {
     for (const leg of moved) offersOf(call)?.moved(leg);
   }
 
-  /** Sends the BYE that could not leave during a cut, or ends the call of a dead site without any: it may be alive after all (protocol §11). */
+  /** Ends the call of a dead site without a BYE: it may be alive after all (protocol §11). */
   #endAfterOutage(call: Call): void {
     const { closer, mesh } = this.#parts;
-    const { owesBye, phase, record } = call;
-    if (phase.name !== (owesBye ? 'ending' : 'up') || !mesh.mayAct(record.shard)) return;
-    if (owesBye && record.hangUp) closer.finishHangUp(call, record.hangUp);
-    else closer.close(call, 'site_lost');
+    if (call.phase.name === 'up' && mesh.mayAct(call.record.shard)) closer.close(call, 'site_lost');
   }
 
   /**

@@ -121,7 +121,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'nobody is called again without consent',
   },
   'a replaced server gets no BYE': {
-    edits: [['proxy/replacement/former-legs.ts', 'this.#ending.has(leg)', 'true']],
+    edits: [['proxy/replacement/former-legs.ts', 'options: ByeOptions): void {', '$& return;']],
     needs: ['replacement', 'serverDrain'],
     shows: 'a call is up at both ends or at none',
   },

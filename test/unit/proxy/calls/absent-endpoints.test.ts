@@ -262,7 +262,7 @@ describe('a request to a phone that has lost its connection', () => {
       pod.connections.clear();
       pod.connections.add(`${FIRST.address}:${String(port)}`);
       pod.registered({ ...FIRST, port });
-      pod.clock.advance(33_000);
+      pod.clock.advance(20_000);
     }
     const { length } = pod.sentTo(FIRST.address, 'BYE');
     expect(length).toBeGreaterThan(5);

@@ -52,10 +52,10 @@ beforeEach(() => {
   const { calls: table } = pod.pod;
   onByes = () => undefined;
   leaving = pod.pod.leaving;
-  jest.spyOn(pod.pod.requests, 'hangUp').mockImplementation((_record, _leg, { done }) => {
+  jest.spyOn(pod.pod.requests, 'hangUp').mockImplementation((_record, _leg, { tried }) => {
     endedAfter ??= seconds();
     onByes();
-    if (pod.mesh.silent.length === 0 && !pod.mesh.view.isRemoved) done();
+    if (pod.mesh.silent.length === 0 && !pod.mesh.view.isRemoved) tried();
   });
   const { held } = pod.pod;
   const { placement, shards } = pod.pod;

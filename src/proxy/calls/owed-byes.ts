@@ -1,0 +1,244 @@
+import { fnv1a } from '../../common/fnv.ts';
+import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
+import { otherLeg, type DialogRecord, type HangUp, type Leg, type LegIndex } from '../../dialog/record.ts';
+import { recordBytes } from '../../dialog/record-bytes.ts';
+import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
+import { LONGEST_OUTAGE_MS, type ReplicatedRecord } from '../../mesh/protocol/index.ts';
+import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { RecentIds } from '../base/recent-ids.ts';
+import type { RecordKind } from '../cluster/record-kinds.ts';
+import { ABSENT_MS } from '../cluster/shared-connections.ts';
+import type { MediaLayer } from '../media/layer.ts';
+import { connectionOf, type AbsentEndpoints } from './absent-endpoints.ts';
+import type { Pacer, Turn } from './pacer.ts';
+
+const ROUND_MS = 1_000;
+/** For how long the failure of a BYE may be that of a gateway, or be due to a change of owner, in ms. */
+const DOUBT_MS = 60_000;
+/** Number of dialogs of which the pod remembers that their BYE is over. */
+const MAX_REMEMBERED = 10_000;
+/** Pods of a lower level would take the copy for a call if they had to adopt it. */
+const ADOPTING_LEVEL = 3;
+
+export type ByeFailure = 'timeout' | 'transport';
+
+/** A BYE of the pod's own. */
+export interface ByeOptions {
+  /** The value of Reason (RFC 3326). */
+  readonly reason?: string;
+  /** No other pod knows its dialog, so it needs no lease and gets no copy. */
+  readonly isPrivate?: boolean;
+  /** It takes the place of an endpoint's BYE, which has failed in this way. */
+  readonly after?: ByeFailure;
+  /** Called when the first attempt is over, or has to wait. */
+  readonly tried?: () => void;
+  /** Called when it is answered or given up. */
+  readonly settled?: () => void;
+}
+
+/** The dialog that a BYE ends. `hangUp` names the other leg. Earlier releases ignore such a copy, since its state is `ended`. */
+export type EndedDialog = DialogRecord & { hangUp: HangUp };
+
+/** Dependencies of `OwedByes`. */
+export interface OwedByeParts extends MediaLayer {
+  readonly absent: AbsentEndpoints;
+  readonly pacer: Pacer;
+}
+
+/** Sends a BYE in one transaction, and reports whether it has failed. */
+type SendBye = (dialog: EndedDialog, isPrivate: boolean, done: (failure?: ByeFailure) => void) => void;
+
+interface OwedBye {
+  readonly key: string;
+  readonly dialog: EndedDialog;
+  readonly leg: Leg;
+  readonly bytes: number;
+  readonly isPrivate: boolean;
+  settled?: (() => void) | undefined;
+  /** It is being sent, or waits for its turn or for a connection. */
+  isBusy: boolean;
+  /** The last epoch whose owner has got it. */
+  sharedIn?: number;
+}
+
+/**
+ * Keeps each BYE of the pod's own until it is answered, or nothing but its endpoint explains the silence. One that is not answered within a
+ * round becomes a record of its shard, so that it outlives both its call and this pod (protocol §5).
+ */
+export class OwedByes implements RecordKind {
+  readonly keyPrefix: string = 'bye:';
+  readonly #parts: OwedByeParts;
+  readonly #send: SendBye;
+  readonly #owed = new Map<string, OwedBye>();
+  readonly #over = new RecentIds(MAX_REMEMBERED);
+  readonly #rounds: RepeatedTask;
+  #bytes = 0;
+  #privateByes = 0;
+
+  constructor(parts: OwedByeParts, send: SendBye) {
+    this.#parts = parts;
+    this.#send = send;
+    this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => {
+      for (const bye of this.#owed.values()) this.#check(bye);
+      return this.#owed.size > 0;
+    });
+    parts.records.register(this);
+  }
+
+  /** Ends the dialog of a leg, unless that has had its BYE. */
+  add(record: DialogRecord, to: LegIndex, options: ByeOptions): void {
+    const { after, isPrivate = false, reason = '', settled, tried } = options;
+    const { runtime, ways } = this.#parts;
+    const dialog = endedDialog(record, { by: otherLeg(to), atMs: runtime.wallMs(), reason });
+    const key = isPrivate ? String(this.#privateByes++) : this.#keyOf(dialog);
+    const bye = this.#keep(key, dialog, isPrivate);
+    const kept = this.#owed.get(key);
+    if (kept) kept.settled ??= settled;
+    else settled?.();
+    if (bye && after) this.#failed(bye, after, connectionOf(bye.leg));
+    else if (bye && ways.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
+    else if (tried) runtime.wheel.set(0, tried);
+    if (bye && !bye.isBusy) this.#share(bye);
+  }
+
+  read(_shard: string, key: string): Uint8Array | undefined {
+    const bye = this.#owed.get(key);
+    return bye && encodeRecord(bye.dialog);
+  }
+
+  takeOver(shard: string, { bytes, key }: ReplicatedRecord): void {
+    this.adopt(bytes);
+    if (!this.#owed.has(key)) this.#parts.mesh.end(shard, key);
+  }
+
+  adopt(bytes: Uint8Array): void {
+    const record = decodeRecord(bytes);
+    if (!record?.hangUp) return;
+    this.#parts.runtime.clock.adopt(record);
+    const dialog = { ...record, hangUp: record.hangUp };
+    const key = this.#keyOf(dialog);
+    const bye = this.#keep(key, dialog, false) ?? this.#owed.get(key);
+    if (bye) this.#share(bye);
+  }
+
+  ended(_shard: string, key: string): void {
+    const bye = this.#owed.get(key);
+    if (bye) this.#settle(bye);
+  }
+
+  lost(): void {
+    // This pod goes on, too: the next owner may lack the copy, and a second BYE does no harm.
+  }
+
+  #keyOf({ hangUp: { by }, id, legs }: EndedDialog): string {
+    return `${this.keyPrefix}${id}:${String(by)}:${String(fnv1a(legs[otherLeg(by)].callId))}`;
+  }
+
+  /** Undefined if the BYE is known. Without room it is not kept, and gets one attempt at most. */
+  #keep(key: string, dialog: EndedDialog, isPrivate: boolean): OwedBye | undefined {
+    const { mesh, runtime } = this.#parts;
+    if (this.#owed.has(key) || this.#over.has(key) || mesh.hasEnded(dialog.shard, key)) return undefined;
+    const leg = dialog.legs[otherLeg(dialog.hangUp.by)];
+    const bye = { key, dialog, leg, bytes: recordBytes(dialog), isPrivate, isBusy: false };
+    if (this.#bytes + bye.bytes > MEMORY_SHARES.owedByes) {
+      runtime.metrics.drops.inc({ reason: 'waiting_limit' });
+      return bye;
+    }
+    this.#bytes += bye.bytes;
+    this.#owed.set(key, bye);
+    this.#rounds.wake();
+    return bye;
+  }
+
+  #check(bye: OwedBye): void {
+    const { mesh, pacer, ways } = this.#parts;
+    const { dialog, key, leg } = bye;
+    if (this.#ageOf(bye) >= LONGEST_OUTAGE_MS || mesh.hasEnded(dialog.shard, key)) {
+      this.#settle(bye);
+      return;
+    }
+    this.#share(bye);
+    if (bye.isBusy || ways.isCutOff(leg) || !(this.#needsNoLease(bye) || ways.mayRefresh(dialog))) return;
+    const run = (): Turn => {
+      if (!this.#owed.has(key)) return 'needless';
+      this.#attempt(bye);
+      return 'sent';
+    };
+    bye.isBusy = true;
+    pacer.add({ priority: 'hangUp', peers: [leg.peer], run });
+  }
+
+  /** Gives a BYE to the standbys, or to the pod that owns its shard by now. */
+  #share(bye: OwedBye): void {
+    const { mesh, peers } = this.#parts;
+    const { dialog, key } = bye;
+    const { epoch, shard, version } = dialog;
+    const owner = mesh.ownerOf(shard);
+    if (!owner || bye.isPrivate || bye.sharedIn === owner.epoch || !this.#owed.has(key)) return;
+    if (owner.pod === mesh.pod) {
+      // The former owner may have made further attempts.
+      takeOverRecord(dialog, owner.epoch, false);
+      if (mesh.put(shard, key, ++dialog.version, false) !== undefined) bye.sharedIn = owner.epoch;
+    } else if (mesh.isAlive(owner.pod) && !peers.isOutdated(owner.pod, ADOPTING_LEVEL)) {
+      const record = { shard, id: key, epoch, version, bytes: encodeRecord(dialog) };
+      if (peers.send(owner.pod, { kind: 'adopt', record })) bye.sharedIn = owner.epoch;
+    }
+  }
+
+  #needsNoLease({ dialog, isPrivate }: OwedBye): boolean {
+    return isPrivate || !this.#parts.mesh.owns(dialog.shard);
+  }
+
+  #attempt(bye: OwedBye, tried?: () => void): void {
+    bye.isBusy = true;
+    this.#parts.reconnections.follow(bye.leg);
+    const connection = connectionOf(bye.leg);
+    this.#send(bye.dialog, this.#needsNoLease(bye), (failure) => {
+      tried?.();
+      if (failure) this.#failed(bye, failure, connection);
+      else this.#settle(bye);
+    });
+  }
+
+  #failed(bye: OwedBye, failure: ByeFailure, connection: string): void {
+    const { absent, monotonicMs } = this.#parts;
+    const { bytes, leg } = bye;
+    const over = (isBack: boolean): void => {
+      bye.isBusy = false;
+      if (isBack) this.#check(bye);
+      else if (!this.#isInDoubt(bye)) this.#settle(bye);
+    };
+    const untilMs = monotonicMs() + ABSENT_MS - this.#ageOf(bye);
+    const awaitsConnection = absent.isAway(leg, failure) && !this.#isInDoubt(bye);
+    bye.isBusy = true;
+    if (!awaitsConnection || !absent.hold(leg, { bytes, connection, untilMs, over })) over(false);
+  }
+
+  /** Whether the cluster may be to blame for a failure. */
+  #isInDoubt(bye: OwedBye): boolean {
+    const { mesh, ways } = this.#parts;
+    const lacksLease = !bye.isPrivate && !mesh.mayAct(bye.dialog.shard);
+    if (ways.isAwaited(bye.leg) || (lacksLease && !this.#needsNoLease(bye))) return true;
+    return this.#ageOf(bye) < DOUBT_MS && (lacksLease || ways.hasOutage || ways.to(bye.leg) !== 'send');
+  }
+
+  #ageOf({ dialog }: OwedBye): number {
+    return this.#parts.runtime.wallMs() - dialog.hangUp.atMs;
+  }
+
+  #settle({ bytes, dialog, key, settled, sharedIn }: OwedBye): void {
+    if (!this.#owed.delete(key)) return;
+    this.#bytes -= bytes;
+    this.#over.add(key);
+    if (sharedIn !== undefined) this.#parts.mesh.end(dialog.shard, key);
+    settled?.();
+  }
+}
+
+/** What a BYE needs of a record. */
+function endedDialog(record: DialogRecord, hangUp: HangUp): EndedDialog {
+  const bare = (leg: Leg): Leg => ({ ...leg, sdpOriginal: '', sdpReceived: '', sdpSent: '' });
+  const legs: DialogRecord['legs'] = [bare(record.legs[0]), bare(record.legs[1])];
+  return { ...record, state: 'ended', hangUp, legs, open: [] };
+}
