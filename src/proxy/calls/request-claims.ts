@@ -1,21 +1,32 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import { clientKey } from '../../sip/index.ts';
+import { clientKey, flat, serverKey, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
 import type { MediaLayer } from '../media/layer.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
+import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 
-/** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
-export const LATE_INVITE_MS = 250;
 /** How often pods that have not answered are asked again, in ms. */
 const ROUND_MS = 250;
 /** A lease that holds for this long was renewed after the claim began, so nobody has taken the shard over, in ms. */
 const LEASE_PROOF_MS = 1_000;
-/** After this time a request stays with the pod that has asked, in ms. */
 const LIMIT_MS = 60_000;
+/** A pod that has gone on with a new call answers within this time as a rule, also over a WAN, in ms. */
+const SHORT_LIMIT_MS = 1_000;
+/** A refusal must stay cheap, so beyond this number of open claims, it is sent without asking. */
+const MAX_CLAIMS_TO_REFUSE = 50;
+/** So many refusals are remembered, for as long as their INVITEs may be repeated. */
+const MAX_REFUSALS = 10_000;
 /** Beyond this number of open claims, a request stays without asking. */
 const MAX_CLAIMS = 2_000;
+
+/** The response with which a pod has refused an INVITE. */
+interface KeptRefusal {
+  readonly status: number;
+  readonly phrase?: string | undefined;
+  readonly headers?: readonly HeaderLine[];
+}
 
 /** What a pod wants to go on with. */
 export interface RequestClaim {
@@ -25,9 +36,14 @@ export interface RequestClaim {
   readonly ringsIn: string | undefined;
   /** Pods that counted as dead before this time cannot have got the request; by default, any can. */
   readonly sinceMs?: number;
-  /** Whether no pod of another site can have the request, except `via`, which has forwarded it. By default, any can. */
+  /** Whether no pod beyond a WAN can have taken the ringing call over. By default, any can. */
   readonly isLocal?: () => boolean;
+  /** The pod that has forwarded the request. */
   readonly via?: string | undefined;
+  /** Whether this is an INVITE that no callee has got. Its caller waits only briefly for pods beyond a WAN. */
+  readonly isNew?: boolean;
+  /** After this time the request stays with the pod that has asked, in ms. */
+  readonly limitMs?: number;
   /** Gets the pod that goes on with the request instead, or has finished it; undefined if there is none. */
   readonly done: (winner: string | undefined) => void;
 }
@@ -35,7 +51,7 @@ export interface RequestClaim {
 interface OpenClaim extends RequestClaim {
   /** The pods that have said that they do not have the request. */
   readonly agreed: Set<string>;
-  leftMs: number;
+  ageMs: number;
 }
 
 /**
@@ -48,21 +64,42 @@ export class RequestClaims {
   readonly #open = new Map<string, OpenClaim>();
   /** INVITEs whose final response another pod was about to pass on when it claimed them. */
   readonly #finishing = new RecentIds(MAX_CLAIMS);
+  /** Apart from the reserved requests, since anyone can cause any number of refusals. */
+  readonly #refusals: BoundedMap<string, KeptRefusal>;
   readonly #rounds: RepeatedTask;
 
   constructor(runtime: Runtime, parts: MediaLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#refusals = new BoundedMap({
+      count: MAX_REFUSALS,
+      age: { ms: SENDER_TIMEOUT_MS, nowMs: runtime.monotonicMs },
+    });
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => {
       for (const claim of [...this.#open.values()]) this.#ask(claim);
       return this.#open.size > 0;
     });
   }
 
-  /** Whether the caller of an INVITE that was read at `readMs` may have repeated it by now. */
-  isLate(readMs: number): boolean {
-    const { lag, monotonicMs } = this.#runtime;
-    return lag.behindMs + monotonicMs() - readMs >= LATE_INVITE_MS || this.#parts.mesh.hasJustWoken();
+  /** No copy of this INVITE may begin a call any more, here or at a pod that claims it. */
+  refused(invite: SipMessage, refusal: KeptRefusal): void {
+    const key = serverKey(invite);
+    if (key !== undefined && key.length <= MAX_KEY_LENGTH) this.#refusals.set(flat(key), refusal);
+  }
+
+  refusalOf(invite: SipMessage): KeptRefusal | undefined {
+    return this.#refusals.size === 0 ? undefined : this.#refusals.get(serverKey(invite) ?? '');
+  }
+
+  /** Refuses a late INVITE, unless another pod has gone on with it. */
+  beforeRefusing(server: ServerHandle, refuse: () => void): void {
+    const { key } = server;
+    const done = (winner: string | undefined): void => {
+      if (winner === undefined) refuse();
+      else this.giveWay(server);
+    };
+    if (this.#open.has(key) || this.#open.size >= MAX_CLAIMS_TO_REFUSE) refuse();
+    else this.claim({ key, ringsIn: undefined, limitMs: SHORT_LIMIT_MS, done });
   }
 
   /** A second claim to the same request, for a retransmission, is never answered. */
@@ -77,7 +114,7 @@ export class RequestClaims {
       claim.done(undefined);
       return;
     }
-    const open = { ...claim, agreed: new Set<string>(), leftMs: LIMIT_MS };
+    const open = { ...claim, agreed: new Set<string>(), ageMs: 0 };
     this.#open.set(claim.key, open);
     this.#rounds.wake();
     this.#ask(open);
@@ -114,7 +151,8 @@ export class RequestClaims {
     const own = this.#open.get(key);
     const ringsHere = own?.ringsIn !== undefined;
     const yields = own !== undefined && (isRinging === ringsHere ? from < mesh.pod : isRinging);
-    const isTaken = remote.podOf(key) === mesh.pod || (transactions.hasServer(key) && !yields);
+    const isFinished = remote.podOf(key) === mesh.pod || this.#refusals.has(key);
+    const isTaken = isFinished || (transactions.hasServer(key) && !yields);
     peers.send(from, { kind: 'claimed', key, isTaken });
     if (isTaken) return;
     if (isRinging) this.#finishing.add(key);
@@ -131,8 +169,8 @@ export class RequestClaims {
   }
 
   #ask(claim: OpenClaim): void {
-    claim.leftMs -= ROUND_MS;
-    if (claim.leftMs <= 0 || this.#isWon(claim)) {
+    claim.ageMs += ROUND_MS;
+    if (claim.ageMs > (claim.limitMs ?? LIMIT_MS) || this.#isWon(claim)) {
       this.#settle(claim, undefined);
       return;
     }
@@ -144,9 +182,9 @@ export class RequestClaims {
   /** A pod that is cut off from most others cannot know whether one of them has taken its ringing call over. */
   #isWon(claim: OpenClaim): boolean {
     const { mesh } = this.#parts;
-    const { leftMs, ringsIn } = claim;
+    const { ageMs, ringsIn } = claim;
     const hasLease = ringsIn !== undefined && mesh.mayAct(ringsIn);
-    if (this.#awaited(claim).length > 0) return hasLease && LIMIT_MS - leftMs > LEASE_PROOF_MS;
+    if (this.#awaited(claim).length > 0) return hasLease && ageMs > LEASE_PROOF_MS;
     if (ringsIn === undefined || hasLease) return true;
     return (
       this.#concerned(claim, mesh.silentPods()).length <= this.#concerned(claim, mesh.alivePods()).length
@@ -162,12 +200,12 @@ export class RequestClaims {
     );
   }
 
-  /** Setting up a call does not wait for another site (protocol §11). */
-  #concerned({ isLocal, via }: OpenClaim, pods: string[]): string[] {
-    const { sites } = this.#parts;
-    return sites.exist && isLocal?.() === true
-      ? pods.filter((pod) => pod === via || sites.isLocal(pod))
-      : pods;
+  /** Setting up a call does not wait for a WAN that has failed (protocol §11). */
+  #concerned({ ageMs, isLocal, isNew, via }: OpenClaim, pods: string[]): string[] {
+    const { mesh, ways } = this.#parts;
+    if (isNew !== true && isLocal?.() !== true) return pods;
+    const asksAfar = isNew === true && ageMs <= SHORT_LIMIT_MS;
+    return pods.filter((pod) => pod === via || ways.isNear(pod) || (asksAfar && mesh.isAlive(pod)));
   }
 
   #settle({ done, key }: OpenClaim, winner: string | undefined): void {

@@ -7,12 +7,10 @@ import type { Call } from '../calls/call.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { RequestLimits } from './request-limits.ts';
-import type { RequestMarks } from './request-marks.ts';
 
 /** Dependencies of `CallRequests`. */
 export interface CallRequestParts extends ProxyingLayer {
   readonly limits: RequestLimits;
-  readonly marks: RequestMarks;
 }
 
 /** How a request gets another turn. */

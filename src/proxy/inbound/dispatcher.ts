@@ -2,12 +2,12 @@ import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { H, identifyingPart, parseMessage, SipMessage, clientKey, serverKey } from '../../sip/index.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
+import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
-import { acknowledgesStateless } from '../proxying/responder.ts';
+import { acknowledgesStateless, type Answer } from '../proxying/responder.ts';
 import type { ServerEntry } from '../transactions/handles.ts';
 import { acceptsInvite, isValidResponse } from '../transactions/responses.ts';
 import { responseFlow, type Flow } from '../transport/flow.ts';
-import type { Answers } from './answers.ts';
 import { type CallRequestParts, CallRequests } from './call-requests.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import type { Forwarder } from './forwarder.ts';
@@ -15,12 +15,12 @@ import type { HeldRequests } from './held-requests.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
-import { mayBeInCall, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
+import { canGoElsewhere, type PendingRequest } from './pending-request.ts';
+import { mayBeInCall, overloaded, RESUMABLE, TAKEN, type RequestLocation } from './request-location.ts';
 import type { StunKeepAlives } from './stun-keep-alives.ts';
 
 /** Dependencies of `Dispatcher`. */
 export interface DispatcherParts extends CallRequestParts {
-  readonly answers: Answers;
   readonly forwarded: ForwardedRequests;
   readonly forwarder: Forwarder;
   readonly held: HeldRequests;
@@ -113,7 +113,7 @@ export class Dispatcher {
     const nowMs = this.#runtime.monotonicMs();
     const released: (() => void)[] = [];
     for (const held of this.#parts.held.take(shard, nowMs))
-      if (held.request.toTag === '') this.#retry(held.request, held.flow);
+      if (held.request.toTag === '') this.#retryNew(held, nowMs);
       else if (isBlocked) this.#parts.held.hold(shard, held, nowMs);
       else released.push(this.#dispatch.bind(this, held.request, held.flow));
     this.#parts.backlog.prepend(released);
@@ -121,9 +121,7 @@ export class Dispatcher {
 
   /** Locates again what was forwarded to a pod that counted as dead. If it `isBack`, it gets the requests again, since its stream may have broken. */
   retryForwarded(pod: string, isBack: boolean): void {
-    const { forwarded } = this.#parts;
-    const requests = isBack ? forwarded.unansweredAt(pod) : forwarded.take(pod, this.#runtime.monotonicMs());
-    for (const { request, flow } of requests) {
+    for (const { request, flow } of this.#parts.forwarder.leftOpenBy(pod, isBack)) {
       this.#parts.marks.add(request, { isLate: true, isResumed: !isBack });
       this.#retry(request, flow);
     }
@@ -140,6 +138,7 @@ export class Dispatcher {
     if (location.kind === 'transaction') return true;
     if (RESUMABLE.has(location.kind) && (flow.transport === 'UDP' || this.#parts.mesh.isUp(flow.via))) {
       this.#parts.marks.add(request, { isResumed: true });
+      this.#parts.marks.admitted.add(request);
       this.#act(location, request, flow);
       return true;
     }
@@ -168,6 +167,11 @@ export class Dispatcher {
     } catch (error) {
       reportFailure(this.#runtime, 'MESSAGE_FAILED', error);
     }
+  }
+
+  #retryNew({ flow, request }: PendingRequest, nowMs: number): void {
+    this.#parts.marks.checkLate(request, this.#parts.held.waitedMs(request, nowMs));
+    this.#retry(request, flow);
   }
 
   #retry(message: SipMessage, flow: Flow): void {
@@ -200,7 +204,12 @@ export class Dispatcher {
 
   #receiveRequest(request: SipMessage, flow: Flow): void {
     const location = this.#parts.locator.locate(request, flow);
-    if (mayBeInCall(location, request) || this.#isAdmitted(request, flow)) this.#act(location, request, flow);
+    if (mayBeInCall(location, request)) this.#act(location, request, flow);
+    else if (
+      this.#isAdmitted(request, flow) &&
+      (location.kind === 'refuse' || !this.#parts.responder.repeatRefusal(request, flow))
+    )
+      this.#act(location, request, flow);
   }
 
   /** Counts a request outside calls once, at the pod that it reached. False if its source is banned. */
@@ -227,9 +236,7 @@ export class Dispatcher {
         this.#forward(location, request, flow);
         return;
       case 'hold':
-        if (!this.#parts.held.wasHeld(request)) this.#parts.notes.held(request, location);
-        this.#hold(location.shard, request, flow, location.isUnknown);
-        this.#parts.flowProbes.start(location.lost);
+        this.#wait(location, request, flow);
         return;
       case 'newCall':
       case 'standalone':
@@ -241,11 +248,11 @@ export class Dispatcher {
       case 'respond':
         if (location.limit) this.#parts.limitReports.add(location.limit, flow.address);
         this.#parts.refreshes.flowFailed(location.failed);
-        this.#parts.answers.answer(request, flow, location.answer);
+        this.#answer(request, flow, location.answer);
         return;
       case 'routeAnswer':
         this.#runtime.metrics.routeAnswers.inc({ status: String(location.answer.status) });
-        this.#parts.answers.answer(request, flow, location.answer);
+        this.#answer(request, flow, location.answer);
         return;
       case 'refuse':
         this.#refuse(location, request, flow);
@@ -265,6 +272,22 @@ export class Dispatcher {
     transactions.receiveAgain(server, request);
     if (via !== undefined && (via !== server.flow.via || server.tx.state === 'accepted'))
       peers.send(via, { kind: 'copied', key: clientKey(request) ?? '' });
+  }
+
+  #answer(request: SipMessage, flow: Flow, answer: Answer): void {
+    this.#parts.responder.answer(request, flow, answer, this.#parts.held.wasHeld(request));
+  }
+
+  /** The sender of a new request can try elsewhere, so it is not left to time out. */
+  #wait(location: RequestLocation & { kind: 'hold' }, request: SipMessage, flow: Flow): void {
+    const { flowProbes, held, notes } = this.#parts;
+    if (canGoElsewhere(request) && held.waitedMs(request, this.#runtime.monotonicMs()) > PHONE_WAIT_MS) {
+      this.#answer(request, flow, overloaded('unavailable'));
+      return;
+    }
+    if (!held.wasHeld(request)) notes.held(request, location);
+    this.#hold(location.shard, request, flow, location.isUnknown);
+    flowProbes.start(location.lost);
   }
 
   #hold(shard: string, request: SipMessage, flow: Flow, isUnknown = false): void {
@@ -311,10 +334,10 @@ export class Dispatcher {
   }
 
   #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
-    const { forwarded, forwarder, marks } = this.#parts;
+    const { forwarded, forwarder } = this.#parts;
     for (const earlier of forwarded.takeOverdue(request, to.pod, this.#runtime.monotonicMs()))
-      forwarder.forward(to, earlier, marks.of(earlier.request));
-    const isSent = forwarder.forward(to, { request, flow }, marks.of(request));
+      forwarder.forward(to, earlier);
+    const isSent = forwarder.forward(to, { request, flow });
     if (isSent) this.#parts.notes.forwarded(request, to.pod);
     else this.#act(to.otherwise, request, flow);
   }
@@ -329,8 +352,8 @@ export class Dispatcher {
     const server = transactions.openServer(request, flow);
     // A call counts until it ends, any other request only towards the rate.
     if (!server || location.kind === 'standalone') left();
-    const { isLate, isResumed } = this.#parts.marks.of(request);
-    if (server) newRequests.begin(routed, server, { isLate, isResumed, left });
+    const isResumed = this.#parts.marks.isResumed(request);
+    if (server) newRequests.begin(routed, server, { isResumed, left });
   }
 }
 

@@ -148,6 +148,11 @@ export class ForwardedRequests {
     return this.#returnedBy.has(request);
   }
 
+  /** This pod answers the request itself. */
+  giveUp(request: SipMessage): void {
+    this.#forget(clientKey(request) ?? '');
+  }
+
   /** The request is not handled again if its pod dies: standbys have a copy of its ringing call, or this was only a retransmission. */
   copied(key: string): void {
     const forwarded = this.#byKey.get(key);
@@ -160,7 +165,7 @@ export class ForwardedRequests {
   }
 
   /** Removes and returns what was forwarded to a pod. */
-  take(pod: string, nowMs: number): PendingRequest[] {
+  take(pod: string, nowMs: number): ForwardedRequest[] {
     this.#dropOld(nowMs);
     const taken = [...this.#byKey].filter(([, request]) => request.pod === pod);
     for (const [key] of taken) this.#forget(key);

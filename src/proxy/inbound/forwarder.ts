@@ -1,26 +1,23 @@
 import { buildResponse, serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
 import { copyOf } from '../calls/call-writer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { encodeBinding } from '../phones/binding.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';
-import type { Flow } from '../transport/flow.ts';
-import type { Answers } from './answers.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
-import type { PendingRequest } from './pending-request.ts';
+import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import { type RequestLocation, overloaded } from './request-location.ts';
-import type { Marks } from './request-marks.ts';
 
 /** When an INVITE is first forwarded again in place of its caller, in ms. The interval doubles, as that of timer A (RFC 3261 §17.1.1.2). */
 const FIRST_REPEAT_MS = 500;
-/** After an interval of this length, the caller gets 503, in ms. It has waited twice as long by then. */
-const LAST_INTERVAL_MS = 16_000;
+/** After this time the caller gets 503 in any case, in ms. No pod holds a new request for so long. */
+const LONGEST_WAIT_MS = 15_500;
 
 type Handle = PodMessage & { kind: 'handle' };
 
 /** Dependencies of `Forwarder`. */
 export interface ForwarderParts extends ProxyingLayer {
-  readonly answers: Answers;
   readonly forwarded: ForwardedRequests;
 }
 
@@ -28,6 +25,8 @@ export interface ForwarderParts extends ProxyingLayer {
 export class Forwarder {
   readonly #runtime: Runtime;
   readonly #parts: ForwarderParts;
+  /** The process that has last got each request. */
+  readonly #boots = new WeakMap<SipMessage, string>();
 
   constructor(runtime: Runtime, parts: ForwarderParts) {
     this.#runtime = runtime;
@@ -35,58 +34,84 @@ export class Forwarder {
   }
 
   /** False if the pod cannot be reached now. */
-  forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest, marks: Marks): boolean {
-    const { addresses, claims, forwarded, peers } = this.#parts;
+  forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
+    const { addresses, claims, forwarded, marks, mesh, peers } = this.#parts;
     const { binding, call, pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
+    const former = forwarded.podOf(request);
+    // A process that was only cut off knows best whether it has carried the request out.
+    const isResumed = marks.isResumed(request) && this.#boots.get(request) !== mesh.bootOf(pod);
+    const isWatched = flow.via === undefined && former !== pod && canGoElsewhere(request);
     const message: Handle = {
       kind: 'handle',
       flow,
       text: request.text,
       ...(call && { record: copyOf(call) }),
       ...(binding && { binding: encodeBinding(binding) }),
-      ...(marks.isResumed && { isResumed: true }),
-      ...(marks.isLate && { isLate: true }),
+      ...(isResumed && { isResumed: true }),
+      ...((former !== undefined || marks.checkLate(request)) && { isLate: true }),
     };
-    if (this.#mayBeRepeatedElsewhere(request, flow)) this.#sendForCaller(pod, request, message);
+    if (isWatched && request.method === 'INVITE' && flow.transport === 'UDP')
+      this.#sendForCaller(pod, request, message);
     else if (!peers.send(pod, message)) return false;
     this.#runtime.metrics.forwardedMessages.inc();
-    if (marks.isResumed) claims.passOn(serverKey(request) ?? '', pod);
+    if (isResumed) claims.passOn(serverKey(request) ?? '', pod);
+    else this.#boots.set(request, mesh.bootOf(pod));
+    if (isWatched) this.#watch(pod, request, message);
     // If the owner dies, only the pod that the request reached first handles it again.
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
     return true;
   }
 
-  /** Whether this is a new INVITE whose retransmission would start a second call, if a Service led it to another pod. */
-  #mayBeRepeatedElsewhere(request: SipMessage, { transport, via }: Flow): boolean {
-    if (request.method !== 'INVITE' || request.toTag !== '' || transport !== 'UDP') return false;
-    return via === undefined && this.#parts.forwarded.podOf(request) === undefined;
+  /**
+   * The requests to locate again, because a pod that counted as dead `isBack` or is given up. If this one is cut off instead, the other one
+   * most likely goes on with what it has begun, and answers from its own socket where it can.
+   */
+  leftOpenBy(pod: string, isBack: boolean): PendingRequest[] {
+    const { forwarded, mesh, ways } = this.#parts;
+    if (isBack) return forwarded.unansweredAt(pod);
+    const open = forwarded.take(pod, this.#runtime.monotonicMs());
+    if (open.length === 0 || !mesh.silentPods().includes(pod) || mesh.hearsMajority()) return open;
+    return open.filter(
+      ({ flow, hasProvisional }) =>
+        !hasProvisional || flow.transport !== 'UDP' || !ways.isSameHost(flow.address, mesh.pod, pod),
+    );
   }
 
-  /** Stops the caller's retransmissions with a 100, and repeats the INVITE in its place, since a stream of the mesh may break. */
+  /** Stops the caller's retransmissions with a 100: one would start a second call, if a Service led it to another pod. */
   #sendForCaller(pod: string, invite: SipMessage, message: Handle): void {
-    const { claims, peers, wire } = this.#parts;
+    const { marks, peers, wire } = this.#parts;
     const readMs = this.#runtime.monotonicMs();
     wire.send(message.flow, buildResponse(invite, 100));
     wire.afterSending(() => {
-      if (claims.isLate(readMs)) message.isLate = true;
+      if (marks.checkLate(invite, this.#runtime.monotonicMs() - readMs)) message.isLate = true;
       peers.send(pod, message);
     });
-    this.#repeatLater(pod, { request: invite, flow: message.flow }, message, FIRST_REPEAT_MS);
   }
 
-  /** The caller has no timer left, so it must get a final response even if the INVITE gets nowhere. */
-  #repeatLater(pod: string, invite: PendingRequest, message: Handle, afterMs: number): void {
-    const { answers, forwarded, peers } = this.#parts;
-    this.#runtime.wheel.set(afterMs, () => {
-      if (!forwarded.isUnanswered(invite.request, pod)) return;
-      if (afterMs < LAST_INTERVAL_MS) {
-        peers.send(pod, { ...message, isLate: true });
-        this.#repeatLater(pod, invite, message, 2 * afterMs);
-      } else {
-        answers.answer(invite.request, invite.flow, overloaded('unavailable'), true);
+  /**
+   * Repeats an INVITE in place of its caller, since a stream of the mesh may break, and answers a request that gets nowhere. A pod that
+   * hears this one may be holding it, and gets more time.
+   */
+  #watch(pod: string, request: SipMessage, message: Handle): void {
+    const { forwarded, peers, responder, stalled } = this.#parts;
+    let limitMs = POD_WAIT_MS;
+    const check = (waitedMs: number): void => {
+      if (!forwarded.isUnanswered(request, pod)) return;
+      if (waitedMs >= limitMs) {
+        forwarded.giveUp(request);
+        responder.answer(request, message.flow, overloaded('unavailable'), true);
+        return;
       }
-    });
+      if (waitedMs === FIRST_REPEAT_MS)
+        stalled.wait(pod, (hasAnswered) => {
+          if (hasAnswered) limitMs = LONGEST_WAIT_MS;
+        });
+      if (request.method === 'INVITE') peers.send(pod, { ...message, isLate: true });
+      const intervalMs = waitedMs + FIRST_REPEAT_MS;
+      new SilenceTimer(this.#runtime, intervalMs, check.bind(undefined, waitedMs + intervalMs));
+    };
+    this.#runtime.wheel.set(FIRST_REPEAT_MS, check, FIRST_REPEAT_MS);
   }
 }

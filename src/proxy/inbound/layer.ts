@@ -1,5 +1,4 @@
 import type { ProxyingLayer } from '../proxying/layer.ts';
-import { Answers } from './answers.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { emit } from './emit.ts';
 import { ForwardedRequests } from './forwarded-requests.ts';
@@ -9,7 +8,6 @@ import { RequestLocator } from './locate-request.ts';
 import { LocationNotes } from './location-notes.ts';
 import { MisroutedResponses } from './misrouted-responses.ts';
 import { RequestLimits } from './request-limits.ts';
-import { RequestMarks } from './request-marks.ts';
 import { StunKeepAlives } from './stun-keep-alives.ts';
 
 /** Takes every SIP message that reaches the pod, and decides whom it belongs to. */
@@ -33,13 +31,12 @@ export function newInboundLayer(below: ProxyingLayer): InboundLayer {
     forwarded.limit = limits.heldMessages;
     held.limit = limits.heldMessages;
   });
-  const parts = { ...below, answers: new Answers({ ...below, held }), forwarded, held };
+  const parts = { ...below, forwarded, held };
   const dispatcher = new Dispatcher(runtime, {
     ...parts,
     forwarder: new Forwarder(runtime, parts),
     limits: new RequestLimits(parts),
     locator: new RequestLocator(parts, monotonicMs),
-    marks: new RequestMarks(held, monotonicMs),
     misrouted: new MisroutedResponses(runtime, parts),
     notes: new LocationNotes(runtime.decisions),
     stun: new StunKeepAlives(parts, monotonicMs),

@@ -14,7 +14,7 @@ import type { Addressee } from '../routes/destinations.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { HeldRequests } from './held-requests.ts';
-import type { PodLocator } from './locate-pod.ts';
+import { UNKNOWN_FOR_NOW, type PodLocator } from './locate-pod.ts';
 import { beyond, NOT_ALLOWED, UNAVAILABLE, type RequestLocation } from './request-location.ts';
 
 /** Dependencies of `PhoneLocator`. */
@@ -135,7 +135,11 @@ export class PhoneLocator {
     const probeMs = lost.flow.transport === 'UDP' ? PROBE_WAIT_MS : 0;
     const waitMs = isForFlow(request) ? probeMs : PHONE_WAIT_MS;
     const hasWaited = this.#parts.held.waitedMs(request, this.#monotonicMs()) >= waitMs;
-    return hasWaited ? unreachable(request, lost) : { kind: 'hold', shard, lost };
+    if (!hasWaited) return { kind: 'hold', shard, lost };
+    // Beyond a failed WAN, the phone most likely still has its flow.
+    return this.#parts.ways.isNear(lost.pod) || isForFlow(request)
+      ? unreachable(request, lost)
+      : UNKNOWN_FOR_NOW;
   }
 
   #atPhone(request: SipMessage, flow: Flow, binding: Binding): RequestLocation {

@@ -24,6 +24,12 @@ const LATE_CALL_WAIT_MS = 8_000;
 /** How long a request waits for the number table of its route, in ms. */
 const TABLE_WAIT_MS = 8_000;
 
+/** Without a Retry-After, which would keep the sender's other requests away, too. */
+export const UNKNOWN_FOR_NOW: RequestLocation = {
+  kind: 'respond',
+  answer: { status: 503, rule: 'unavailable' },
+};
+
 /** Over UDP, the sender repeats the request, or the pod that forwarded it does. */
 const POD_STALLED: RequestLocation = { kind: 'drop', reason: 'pod_stalled' };
 
@@ -55,13 +61,16 @@ export class PodLocator {
     return owner !== undefined && mesh.isAlive(owner);
   }
 
-  /** The request of an unknown call or phone is held, because the former owner of its shard may have the record, and not have told this pod yet. */
+  /**
+   * The request of an unknown call or phone is held while another pod may have the record: a former owner that has not told this pod yet,
+   * or a pod that this one does not hear. If that lasts, the request gets 503, which unlike a 481 ends no call (RFC 5057 §5.1).
+   */
   untilGiven(request: SipMessage, shard: string, id: string, longestMs: number): RequestLocation | undefined {
-    const { held, mesh, stalled } = this.#parts;
-    if (!stalled.mayStillFinish(shard, longestMs) || mesh.hasEnded(shard, id)) return undefined;
-    return held.waitedMs(request, this.#monotonicMs()) < LATE_CALL_WAIT_MS
-      ? { kind: 'hold', shard }
-      : undefined;
+    const { held, mesh, stalled, ways } = this.#parts;
+    const isApart = !mesh.mayAct(shard) || ways.hasOutage;
+    if (!(isApart || stalled.mayStillFinish(shard, longestMs)) || mesh.hasEnded(shard, id)) return undefined;
+    if (held.waitedMs(request, this.#monotonicMs()) < LATE_CALL_WAIT_MS) return { kind: 'hold', shard };
+    return isApart && request.method !== 'ACK' ? UNKNOWN_FOR_NOW : undefined;
   }
 
   /** The owner of the shard has to handle the request. It also gets this pod's record of `call`. */

@@ -17,3 +17,8 @@ export const POD_WAIT_MS = 7_500;
 export function senderOf({ callId, fromTag, requestUri, toTag }: SipMessage): string | undefined {
   return toTag === '' ? undefined : `${requestUri} ${callId} ${fromTag} ${toTag}`;
 }
+
+/** Whether the sender of a request tries another server after a 503. */
+export function canGoElsewhere({ method, toTag }: SipMessage): boolean {
+  return toTag === '' && (method === 'INVITE' || method === 'REGISTER');
+}

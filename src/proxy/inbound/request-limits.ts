@@ -4,13 +4,7 @@ import type { Call } from '../calls/call.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';
 import type { Addressee } from '../routes/destinations.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Answers } from './answers.ts';
 import { overloaded } from './request-location.ts';
-
-/** Dependencies of `RequestLimits`. */
-export interface RequestLimitParts extends ProxyingLayer {
-  readonly answers: Answers;
-}
 
 /** A call that is within its limits. */
 export interface Entered {
@@ -21,20 +15,20 @@ export interface Entered {
 
 /** Applies the limits of the pod to a request, and answers it with 503 if there is no room for it. */
 export class RequestLimits {
-  readonly #parts: RequestLimitParts;
+  readonly #parts: ProxyingLayer;
 
-  constructor(parts: RequestLimitParts) {
+  constructor(parts: ProxyingLayer) {
     this.#parts = parts;
   }
 
   /** Whether there is room for the transaction of a request. If not, the request gets 503. */
   admits(request: SipMessage, flow: Flow, call?: Call): boolean {
-    const { answers, limitReports, transactionLimits } = this.#parts;
+    const { limitReports, responder, transactionLimits } = this.#parts;
     // An endpoint can hang up, whatever the other one does.
     const bytesOfCall = request.method === 'BYE' && call?.phase.name === 'up' ? 0 : call?.transactions.bytes;
     if (request.method === 'ACK' || transactionLimits.hasRoom(bytesOfCall)) return true;
     limitReports.add('transaction_limit', flow.address);
-    answers.answer(request, flow, overloaded('transaction_limit'));
+    responder.answer(request, flow, overloaded('transaction_limit'));
     return false;
   }
 
@@ -43,7 +37,8 @@ export class RequestLimits {
    * for it, and the request gets 503.
    */
   enter(addressee: Addressee, request: SipMessage, flow: Flow): Entered | false {
-    const { answers, callLimits, limitReports, subscriptionLimits } = this.#parts;
+    const { callLimits, limitReports, marks, responder, subscriptionLimits } = this.#parts;
+    if (marks.admitted.has(request)) return { addressee, left: () => undefined };
     const route = addressee.kind === 'route' ? addressee.route : undefined;
     const limits = beginsSubscription(request) ? subscriptionLimits : callLimits;
     const left = limits.enter(request.method, flow, route?.meters ?? []);
@@ -53,7 +48,7 @@ export class RequestLimits {
       if (route.next) return this.enter({ kind: 'route', route: route.next }, request, flow);
     }
     limitReports.add(left, flow.address);
-    answers.answer(request, flow, overloaded(left), left === 'overload');
+    responder.answer(request, flow, overloaded(left), left === 'overload');
     return false;
   }
 }

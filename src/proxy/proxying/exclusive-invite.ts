@@ -1,5 +1,4 @@
 import type { SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
@@ -7,6 +6,7 @@ import type { RequestClaim } from '../calls/request-claims.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { STALL_LIMIT_MS } from '../../mesh/protocol/index.ts';
+import type { ResponderParts } from './responder.ts';
 
 /** By then, a pod that has taken a ringing call over has ended the callee's first dialog, in ms. */
 const UNDECIDED_LIMIT_MS = STALL_LIMIT_MS + 3_000;
@@ -22,15 +22,17 @@ export interface ExclusiveStart {
 /** Keeps one INVITE from becoming two calls: after a stall, the outbox of its call waits until no other pod has it (design §4). */
 export class ExclusiveInvite {
   readonly #runtime: Runtime;
-  readonly #parts: AskingLayer;
+  readonly #parts: ResponderParts;
   readonly #start: ExclusiveStart;
   #isClaiming = false;
-  /** Set when a 2xx has waited for so long that it may be outdated. If it is not, the callee repeats it. */
-  #onRepeat: (() => void) | undefined;
+  /** Each lets the outbox go on; undefined unless it waits for the claim. */
+  #holds: (() => void)[] | undefined;
+  /** A 2xx has waited for so long that it may be outdated. If it is not, the callee repeats it. */
+  #awaitsRepeat = false;
   /** The pod that goes on with the INVITE instead of this one. */
   #winner: string | undefined;
 
-  constructor(runtime: Runtime, parts: AskingLayer, start: ExclusiveStart) {
+  constructor(runtime: Runtime, parts: ResponderParts, start: ExclusiveStart) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;
@@ -41,13 +43,16 @@ export class ExclusiveInvite {
   }
 
   /** Calls the callee. Until the caller has the 100 it repeats its INVITE, so the delay is judged after that has left. */
-  beforeCalling(wasLate: boolean, run: () => void): void {
-    const { claims, wire } = this.#parts;
-    const readMs = this.#runtime.monotonicMs();
+  beforeCalling(run: () => void): void {
+    const { marks, wire } = this.#parts;
+    const { lag, monotonicMs } = this.#runtime;
+    const { request } = this.#start.server;
+    const readMs = monotonicMs();
     wire.afterSending(() => {
       // How long the INVITE has waited at another pod is not known here.
-      const sinceMs = wasLate ? -Infinity : readMs - this.#runtime.lag.behindMs;
-      if (wasLate || claims.isLate(readMs)) this.#claim({ ringsIn: undefined, sinceMs }, false);
+      const sinceMs = marks.wasLate(request) ? -Infinity : readMs - lag.behindMs;
+      if (marks.checkLate(request, monotonicMs() - readMs))
+        this.#claim({ ringsIn: undefined, isNew: true, sinceMs }, false);
       this.#afterClaim(run);
     });
   }
@@ -56,7 +61,7 @@ export class ExclusiveInvite {
   beforeFinal({ status }: SipMessage, run: () => void): void {
     const { call, copy, server } = this.#start;
     const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
-    this.#onRepeat?.();
+    if (this.#awaitsRepeat) this.#release();
     if (call.phase.name === 'ringing' && isKnownElsewhere && !this.#parts.mesh.mayAct(copy.shard))
       this.#claim({ ringsIn: copy.shard }, status < 300);
     this.#afterClaim(run);
@@ -65,7 +70,9 @@ export class ExclusiveInvite {
   /** No standby has the answer. Those that know the call as ringing would end its dialog if this pod were cut off from now on. */
   answeredUnprotected(): void {
     const { reach, shard } = this.#start.copy;
-    if (reach !== 'none') this.#claim({ ringsIn: shard }, true);
+    // The answer may have been in the outbox before the claim began.
+    if (this.#isClaiming) this.#hold();
+    else if (reach !== 'none') this.#claim({ ringsIn: shard }, true);
   }
 
   /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */
@@ -81,31 +88,40 @@ export class ExclusiveInvite {
     else run();
   }
 
-  #claim(claim: Pick<RequestClaim, 'ringsIn' | 'sinceMs'>, isAnswered: boolean): void {
+  #claim(claim: Pick<RequestClaim, 'isNew' | 'ringsIn' | 'sinceMs'>, isAnswered: boolean): void {
     if (this.#isClaiming) return;
-    const { call, server } = this.#start;
-    const isLocal = (): boolean => claim.ringsIn === undefined || !this.#mayRingAbroad();
-    const wait = (release: () => void): void => {
-      let isHeld = true;
-      const goOn = (): void => {
-        if (!isHeld) return;
-        isHeld = false;
-        release();
-      };
-      const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
-        if (isAnswered) this.#onRepeat = goOn;
-        else goOn();
-      });
-      const done = (winner: string | undefined): void => {
-        limit.stop();
-        this.#isClaiming = false;
-        if (winner !== undefined) this.#lose(winner);
-        goOn();
-      };
-      this.#parts.claims.claim({ ...claim, key: server.key, isLocal, via: server.flow.via, done });
+    const { flow, key } = this.#start.server;
+    const isLocal = (): boolean => !this.#mayRingAbroad();
+    const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
+      if (isAnswered) this.#awaitsRepeat = true;
+      else this.#release();
+    });
+    const done = (winner: string | undefined): void => {
+      limit.stop();
+      this.#isClaiming = false;
+      if (winner !== undefined) this.#lose(winner);
+      this.#release();
     };
     this.#isClaiming = true;
-    call.outbox.after(wait, () => (this.#onRepeat = undefined));
+    this.#holds = [];
+    this.#parts.claims.claim({ ...claim, key, isLocal, via: flow.via, done });
+    this.#hold();
+  }
+
+  #hold(): void {
+    const holds = this.#holds;
+    if (holds)
+      this.#start.call.outbox.after(
+        (release) => holds.push(release),
+        () => undefined,
+      );
+  }
+
+  #release(): void {
+    const holds = this.#holds ?? [];
+    this.#holds = undefined;
+    this.#awaitsRepeat = false;
+    for (const release of holds) release();
   }
 
   #lose(winner: string): void {

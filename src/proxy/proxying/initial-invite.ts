@@ -6,7 +6,6 @@ import type { LegHop } from '../../dialog/hop.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { H, sdpOf, type SipMessage } from '../../sip/index.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Setup } from '../calls/call-phase.ts';
@@ -24,10 +23,10 @@ import { LateAnswers } from './late-answers.ts';
 import { newRecord, type NewCall } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 import type { RequestTargets } from './request-targets.ts';
-import { RETRY_AFTER, type Responder } from './responder.ts';
+import { RETRY_AFTER, type Responder, type ResponderParts } from './responder.ts';
 
 /** Dependencies of `InitialInvite`. */
-export interface InitialInviteParts extends CalleeChanges, AskingLayer {
+export interface InitialInviteParts extends CalleeChanges, ResponderParts {
   readonly reconnected: ReconnectedCallers;
   readonly responder: Responder;
 }
@@ -75,15 +74,16 @@ export class InitialInvite implements SearchUser, Setup {
     this.#call.left = this.#release.bind(this);
   }
 
-  /** Sends the INVITE to the first target. Only over UDP does a caller repeat it. */
-  start({ isLate, isResumed }: NewCall): void {
+  /** Sends the INVITE to the first target. */
+  start(): void {
     this.#parts.responder.respond(this.#server, TRYING);
     this.#parts.reconnected.watch(this.#call, 0, this.#server);
     this.#server.cancel = (cancel) => {
       this.#exclusive.beforeCancelling(cancel, this.#cancel.bind(this, cancel));
     };
-    if (isResumed || this.#server.flow.transport !== 'UDP') this.#begin();
-    else this.#exclusive.beforeCalling(isLate, this.#begin.bind(this));
+    if (this.#parts.marks.mayHaveRival(this.#invite, this.#server.flow))
+      this.#exclusive.beforeCalling(this.#begin.bind(this));
+    else this.#begin();
   }
 
   #begin(): void {

@@ -3,6 +3,7 @@ import type { CalleeChanges } from './callee-changes.ts';
 import { InDialogRequests } from './in-dialog.ts';
 import { NewRequests } from './new-requests.ts';
 import { ReconnectedCallers } from './reconnected-callers.ts';
+import { RequestMarks } from './request-marks.ts';
 import { Responder } from './responder.ts';
 import { TargetChoices } from './target-choices.ts';
 
@@ -10,20 +11,22 @@ import { TargetChoices } from './target-choices.ts';
 export interface ProxyingLayer extends AskingLayer {
   readonly choices: TargetChoices;
   readonly inDialog: InDialogRequests;
+  readonly marks: RequestMarks;
   readonly newRequests: NewRequests;
   readonly responder: Responder;
 }
 
 export function newProxyingLayer(below: AskingLayer, { consents, formerLegs }: CalleeChanges): ProxyingLayer {
   const { runtime } = below;
-  const { decisions, random } = runtime;
-  const responder = new Responder({ ...below, decisions, random });
-  const choices = new TargetChoices(runtime, { ...below, responder });
+  const marks = new RequestMarks(below);
+  const responder = new Responder({ ...below, marks });
+  const choices = new TargetChoices(runtime, { ...below, marks, responder });
   const parts = {
     ...below,
     choices,
     consents,
     formerLegs,
+    marks,
     reconnected: new ReconnectedCallers(below),
     responder,
   };
@@ -31,6 +34,7 @@ export function newProxyingLayer(below: AskingLayer, { consents, formerLegs }: C
     ...below,
     choices,
     inDialog: new InDialogRequests(runtime, parts),
+    marks,
     newRequests: new NewRequests(runtime, parts),
     responder,
   };

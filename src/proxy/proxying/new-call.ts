@@ -21,8 +21,6 @@ export interface NewCall {
   callerHop: LegHop;
   /** The callee may have had an INVITE with this Call-ID from a pod that died, and would reject another one (RFC 3261 §8.2.2.2). */
   isResumed: boolean;
-  /** The INVITE has waited at this pod or another, so its caller may have repeated it to a third. */
-  isLate: boolean;
   /** Called when the call has ended, or has moved to another pod. */
   left: () => void;
 }

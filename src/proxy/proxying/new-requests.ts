@@ -32,7 +32,7 @@ export type NewRequest =
   | { kind: 'standalone'; addressee: Addressee; register?: Registering };
 
 /** How a new call has entered the pod. */
-type Entry = Pick<NewCall, 'isLate' | 'isResumed' | 'left'>;
+type Entry = Pick<NewCall, 'isResumed' | 'left'>;
 
 /** Dependencies of `NewRequests`. */
 export type NewRequestParts = InitialInviteParts &
@@ -60,16 +60,15 @@ export class NewRequests {
     }
   }
 
-  #choose(start: NewRequest, server: ServerHandle, given: Entry, route: Route): void {
-    const { choices, claims, mesh } = this.#parts;
-    let entry = given;
+  #choose(start: NewRequest, server: ServerHandle, entry: Entry, route: Route): void {
+    const { choices, marks, mesh } = this.#parts;
     const epoch = start.kind === 'newCall' ? epochOf(start.shard, mesh) : undefined;
     choices.choose({
       route,
       server,
       waits: () => {
         // After the wait, nothing shows any more that the request was late.
-        if (claims.isLate(this.#runtime.monotonicMs())) entry = { ...given, isLate: true };
+        marks.checkLate(server.request);
         return start.kind === 'newCall' ? this.#copy(server, start.shard, route) : undefined;
       },
       use: (chosen) => {
@@ -100,7 +99,7 @@ export class NewRequests {
     route: Route,
     epoch: number | undefined,
   ): NewRequest | undefined {
-    const { choices, mesh, placement, room } = this.#parts;
+    const { mesh, placement, responder, room } = this.#parts;
     const addressee: Addressee = { kind: 'route', route };
     if (start.kind === 'newCall') {
       const isUsable = mesh.isReady(start.shard) && !placement.isClosed;
@@ -112,7 +111,7 @@ export class NewRequests {
     } else if (!start.register || mesh.isReady(start.register.shard)) {
       return { ...start, addressee };
     }
-    choices.refuse(server, { status: 503, rule: 'unavailable' });
+    responder.refuse(server, { status: 503, rule: 'unavailable' });
     return undefined;
   }
 
@@ -126,7 +125,7 @@ export class NewRequests {
       server.cancel = (): void => {
         if (isCancelled) return;
         isCancelled = true;
-        parts.choices.refuse(server, { status: 487 });
+        parts.responder.refuse(server, { status: 487 });
         entry.left();
       };
     parts.destinations.find(addressee, request, (destination) => {
@@ -141,7 +140,7 @@ export class NewRequests {
         const { shard, callerHop, epoch } = start;
         const call: NewCall = { targets, shard, epoch, id: this.#newToken(shard), callerHop, ...entry };
         if (beginsSubscription(request)) new InitialSubscribe(this.#runtime, parts, server, call).start();
-        else new InitialInvite(this.#runtime, parts, server, call).start(call);
+        else new InitialInvite(this.#runtime, parts, server, call).start();
       } else if (start.register) {
         // A registrar tells the bindings of a phone apart by their Call-IDs, so these are never masked.
         const translation = this.#register(server, start.register);

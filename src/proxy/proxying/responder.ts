@@ -1,12 +1,11 @@
 import { ALLOW } from '../../dialog/allow.ts';
 import { buildResponse, H, reasonPhrase, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
-import type { Decisions } from '../base/decisions.ts';
 import { REFUSAL_RULES, type RefusalRule } from '../base/refusal-rules.ts';
-import type { RandomSource } from '../base/runtime.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { RequestMarks } from './request-marks.ts';
 
 /** Tells a caller after how many seconds it may try again, if there is no room for its call now. */
 export const RETRY_AFTER: HeaderLine = [H.RetryAfter, '5'];
@@ -27,8 +26,7 @@ export interface Answer {
 
 /** Dependencies of `Responder`. */
 export interface ResponderParts extends AskingLayer {
-  readonly decisions: Decisions;
-  readonly random: RandomSource;
+  readonly marks: RequestMarks;
 }
 
 /** Answers requests with responses of the pod's own. */
@@ -41,7 +39,7 @@ export class Responder {
 
   /** Does nothing if a final response was sent before. */
   respond(server: ServerHandle, status: number, headers: readonly HeaderLine[] = [], phrase?: string): void {
-    const newTag = (): string => this.#parts.random.hex(HASH_DIGITS);
+    const newTag = (): string => this.#parts.runtime.random.hex(HASH_DIGITS);
     const text = writeAnswer(server.request, { status, phrase, headers }, newTag);
     this.#parts.transactions.respond(server, status, text);
   }
@@ -51,22 +49,72 @@ export class Responder {
     if (server) this.respond(server, status);
   }
 
+  /**
+   * Answers a request that the pod does not pass on. It keeps a transaction only if the request `hasWaited`, or another pod has forwarded
+   * an INVITE: after its 100, the caller does not ask again for a response that is lost.
+   */
+  answer(request: SipMessage, flow: Flow, answer: Answer, hasWaited = false): void {
+    const { marks, transactionLimits, transactions } = this.#parts;
+    const mayKeep = beginsCall(request) && answer.rule !== 'source_call_limit' && transactionLimits.hasRoom();
+    const isKept = hasWaited || (mayKeep && flow.via !== undefined && flow.transport === 'UDP');
+    const isClaimed = mayKeep && answer.status === 503 && marks.checkLate(request);
+    const server = isKept || isClaimed ? transactions.openServer(request, flow) : undefined;
+    const once = (): void => {
+      if (server) transactions.abandon(server);
+      this.#remember(request, answer);
+      this.respondStateless(request, flow, answer);
+    };
+    if (!server) once();
+    else if (isKept) this.refuse(server, answer);
+    else this.#unlessTaken(server, once);
+  }
+
+  /** Answers a request that has a transaction, and goes to no target. */
+  refuse(server: ServerHandle, answer: Answer): void {
+    this.#unlessTaken(server, () => {
+      this.#remember(server.request, answer);
+      this.#noteRefusal(server.request, server.flow, answer);
+      this.respond(server, answer.status, answer.headers, answer.phrase);
+    });
+  }
+
+  #unlessTaken(server: ServerHandle, refuse: () => void): void {
+    const { claims, marks } = this.#parts;
+    const { flow, isCancelled, request } = server;
+    const isInDoubt = beginsCall(request) && marks.mayHaveRival(request, flow) && marks.checkLate(request);
+    if (isInDoubt && !isCancelled) claims.beforeRefusing(server, refuse);
+    else refuse();
+  }
+
+  /** What a service has written may be long. Its caller gets that from the transaction. */
+  #remember(request: SipMessage, { headers = [], phrase, rule, status }: Answer): void {
+    if (!beginsCall(request) || status < 400) return;
+    this.#parts.claims.refused(request, rule === 'service_reject' ? { status } : { status, phrase, headers });
+  }
+
+  /** Gives a copy of a refused INVITE the same response; false if it has not been refused. */
+  repeatRefusal(request: SipMessage, flow: Flow): boolean {
+    const refusal = beginsCall(request) && this.#parts.claims.refusalOf(request);
+    if (refusal) this.#parts.send(flow, writeAnswer(request, refusal, requestHash));
+    return Boolean(refusal);
+  }
+
   /** Responds without a transaction (RFC 3261 §8.2.7); an ACK is never answered. */
   respondStateless(request: SipMessage, flow: Flow, answer: Answer): void {
     if (request.method === 'ACK') return;
-    this.noteRefusal(request, flow, answer);
+    this.#noteRefusal(request, flow, answer);
     this.#parts.send(flow, writeAnswer(request, answer, requestHash));
   }
 
   /** Tells the trace and the CDRs why a request gets this answer. */
-  noteRefusal(request: SipMessage, flow: Flow, answer: Answer): void {
-    const { decisions, refusedCalls } = this.#parts;
+  #noteRefusal(request: SipMessage, flow: Flow, answer: Answer): void {
+    const { refusedCalls, runtime } = this.#parts;
     const { rule, chosenBy, reason = chosenBy } = answer;
     refusedCalls.add(request, flow, answer);
     if (rule === undefined) return;
     const refused = `${request.method} ${request.requestUri} from ${flow.address} on listener ${flow.listener}`;
     const why = `${REFUSAL_RULES[rule]} (${reason === undefined ? rule : `${rule}: ${reason}`})`;
-    decisions.aboutRequest(request, 'refused', `refuses ${refused}: ${why}`);
+    runtime.decisions.aboutRequest(request, 'refused', `refuses ${refused}: ${why}`);
   }
 }
 
@@ -74,6 +122,11 @@ export class Responder {
 export function acknowledgesStateless(request: SipMessage): boolean {
   if (request.method !== 'ACK' || request.toTag.length !== HASH_DIGITS) return false;
   return request.toTag === requestHash(request);
+}
+
+/** Whether a request is the INVITE of a new call. */
+function beginsCall({ method, toTag }: SipMessage): boolean {
+  return method === 'INVITE' && toTag === '';
 }
 
 function writeAnswer(

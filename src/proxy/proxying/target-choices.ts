@@ -1,17 +1,16 @@
 import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
-import type { AskingLayer } from '../asking/layer.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
 import type { Route } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Responder, Answer } from './responder.ts';
+import type { Responder, ResponderParts } from './responder.ts';
 
 /** How long a choice may take, in ms: more than a hook and a redirect server together, and less than the transaction of the sender. */
 export const CHOICE_LIMIT_MS: number = 2.5 * MAX_SERVICE_TIMEOUT_MS;
 
 /** Dependencies of `TargetChoices`. */
-export interface TargetChoiceParts extends AskingLayer {
+export interface TargetChoiceParts extends ResponderParts {
   readonly responder: Responder;
 }
 
@@ -51,12 +50,6 @@ export class TargetChoices {
     });
     if (choice) start.use(this.#follow(start, choice));
     else chosenLater = this.#wait(start, stop);
-  }
-
-  /** Answers a request that goes to no target. */
-  refuse(server: ServerHandle, answer: Answer): void {
-    this.#parts.responder.noteRefusal(server.request, server.flow, answer);
-    this.#parts.responder.respond(server, answer.status, answer.headers, answer.phrase);
   }
 
   #ask({ route, server }: ChoiceStart, chosen: (choice: TargetChoice) => void): StopChoice | undefined {
@@ -107,13 +100,13 @@ export class TargetChoices {
   /** The route to the first chosen target that has room. The route's own target has counted the request already. */
   #follow({ route, server }: ChoiceStart, choice: TargetChoice): Route | undefined {
     if (choice.kind === 'refusal') {
-      this.refuse(server, choice.answer);
+      this.#parts.responder.refuse(server, choice.answer);
       return undefined;
     }
-    const { callLimits } = this.#parts;
+    const { callLimits, marks } = this.#parts;
     const { request } = server;
     for (let next: Route | undefined = choice.route; next; next = next.next) {
-      if (!callLimits.stillHasRoom(request.method, next.meters)) continue;
+      if (!callLimits.stillHasRoom(request.method, next.meters) && !marks.admitted.has(request)) continue;
       if (next.target !== route.target && !callLimits.enterFurther(request.method, next.meters)) continue;
       if (next !== route)
         this.#runtime.decisions.aboutRequest(
@@ -123,7 +116,11 @@ export class TargetChoices {
         );
       return next;
     }
-    this.refuse(server, { status: 503, rule: 'target_call_limit', chosenBy: choice.route.chosenBy });
+    this.#parts.responder.refuse(server, {
+      status: 503,
+      rule: 'target_call_limit',
+      chosenBy: choice.route.chosenBy,
+    });
     return undefined;
   }
 }

@@ -16,6 +16,9 @@ export function newSend(parts: SendParts): Send {
     const isBeyondReach = gateways.isBeyondReach(flow);
     // A datagram need not wait for a pod that has stalled.
     const isThrough = via !== mesh.pod && !(transport === 'UDP' && stalled.has(via));
+    // That pod would handle its request again unless it sees the final response.
+    if (via !== mesh.pod && !isThrough && !isBeyondReach && /^SIP\/2.0 [2-6]/.test(text))
+      peers.emit(via, flow, text);
     if (isBeyondReach ? sendThroughGateway(parts, flow, text) : isThrough && peers.emit(via, flow, text))
       return;
     // An ACK has no transaction that would repeat it.

@@ -44,6 +44,7 @@ describe.each([
     expect(await pod.metric(`rehome_drops_total{reason="${what}_call_limit"}`)).toBe(1);
     sent--;
     cancelLast();
+    sent++;
     expect([call(), call()]).toEqual(['100', '503']);
   });
 });

@@ -65,7 +65,7 @@ describe('an INVITE', () => {
     expect(pod.pod.calls.size).toBe(0);
   });
 
-  test('is held until the pod with a shard can be reached, and gets 503 after 2 s', () => {
+  test('is held until the pod with a shard can be reached, and gets 503 after 2 s and an unanswered claim', () => {
     const { held } = pod.pod;
     pod.mesh.setAlive('b');
     pod.mesh.lose(SHARD, 'b');
@@ -81,7 +81,7 @@ describe('an INVITE', () => {
 
     pod.mesh.isLinked = false;
     pod.receive(requestText('INVITE', OWN_URI, { branch: 'other' }));
-    pod.clock.advance(2_200);
+    pod.clock.advance(3_300);
     expect(pod.finalStatuses).toEqual(['503']);
   });
 });
@@ -131,7 +131,7 @@ describe('a request that the pod rejects', () => {
     pod.receive(requestText('INVITE', OWN_URI));
     pod.clock.advance(1_000);
     pod.receive(requestText('INVITE', OWN_URI));
-    pod.clock.advance(1_500);
+    pod.clock.advance(2_500);
     pod.mesh.own();
     pod.clock.advance(RETRIED_MS);
     expect(new Set(pod.finalStatuses)).toEqual(new Set(['503']));

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { FloodGuard } from '../../../../src/proxy/admission/flood-guard.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
-import { buildResponse } from '../../../../src/sip/index.ts';
+import { buildResponse, serverKey } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD } from '../fakes.ts';
 import { CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';
 
@@ -38,11 +38,38 @@ test.each([180, 486])('a pod answers a forwarded INVITE with 100, and repeats it
   expect(timesForwarded()).toBe(3);
 });
 
-test('a forwarded INVITE that gets nowhere is answered with 503, since its caller has stopped repeating it', () => {
+test.each(['UDP', 'TCP'])(
+  'an INVITE over %s gets 503 within seconds if the other pod does not hear this one',
+  (transport) => {
+    pod.receive(INVITE, { ...CALLER, transport });
+    pod.clock.advance(7_000);
+    expect([timesForwarded(), pod.finalStatuses]).toEqual([4, []]);
+    pod.clock.advance(1_700);
+    expect(pod.finalStatuses[0]).toBe('503');
+    // Its copies may still arrive there.
+    pod.clock.advance(10_000);
+    receiveFromPod({ kind: 'claim', key: serverKey(message(INVITE)), isRinging: false });
+    expect(pod.mesh.sent.at(-1).message).toMatchObject({ kind: 'claimed', isTaken: true });
+  },
+);
+
+test('a pod that hears this one may hold a forwarded INVITE for longer', () => {
   pod.receive(INVITE);
-  pod.clock.advance(31_000);
-  expect([timesForwarded(), pod.finalStatuses]).toEqual([6, []]);
-  pod.clock.advance(900);
+  pod.clock.advance(1_000);
+  receiveFromPod({ kind: 'caughtUp', question: 1_000 });
+  pod.clock.advance(14_000);
+  expect(pod.finalStatuses).toEqual([]);
+  pod.clock.advance(1_800);
+  expect(pod.finalStatuses[0]).toBe('503');
+});
+
+test('a REGISTER gets 503 if its shard stays without an owner', () => {
+  pod = new TestPod(
+    proxyConfig({ routes: [{ from: 'public', to: 'pbx', via: 'trunk', match: { methods: ['REGISTER'] } }] }),
+  );
+  pod.mesh.lose(SHARD, 'b');
+  pod.receive(requestText('REGISTER', 'sip:203.0.113.1'));
+  pod.clock.advance(10_300);
   expect(pod.finalStatuses).toEqual(['503']);
 });
 

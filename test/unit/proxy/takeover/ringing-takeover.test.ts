@@ -72,6 +72,17 @@ describe('a call that rang when its pod died', () => {
     expect(await next.metric('rehome_ringing_calls_resumed_total')).toBe(1);
   });
 
+  test('is not refused by a limit on new calls', () => {
+    next = new TestPod(proxyConfig({ routes: [{ from: 'public', to: 'pbx', via: 'trunk', maxCalls: 1 }] }));
+    // Both pods of the test draw the same ids.
+    next.runtime.random.hex(8);
+    next.receive(requestText('INVITE', OWN_URI, { branch: 'other' }).replace('Call-ID: x', 'Call-ID: other'));
+    ring();
+    takeOver();
+    cancelled();
+    expect([statuses(), next.pod.calls.size]).toEqual([[100, 100], 2]);
+  });
+
   test('has another Call-ID and From tag for the callee, who would take a second INVITE for a loop', () => {
     ring();
     takeOver();

@@ -10,14 +10,12 @@ import {
   ACK,
   CDR,
   CUTS,
-  DEATHS,
   HALF_CALL,
   LOST_CALL,
   momentOf,
   ORDER,
   OUTCOME,
   podOf,
-  STALLS,
   TWO_CALLS,
   type Explanation,
   type Facts,
@@ -49,16 +47,6 @@ export const SETUP_FAULTS = {
     windows: placedAfterRefusal,
     rate: 9,
   },
-  'a pod that is not heard holds a new call': {
-    rules: [
-      'a new call rings or is refused within seconds',
-      OUTCOME,
-      'a request is answered',
-      'a call has one CDR',
-    ],
-    windows: heldInvite,
-    rate: 20,
-  },
   'an outdated copy of a ringing call is taken over': {
     rules: [...TWO_CALLS, ...LOST_CALL, ACK],
     windows: staleRingingCopy,
@@ -69,19 +57,9 @@ export const SETUP_FAULTS = {
     windows: lonePodRestarted,
     rate: 0.3,
   },
-  'a pod that wakes up misses that the INVITE was repeated to another one': {
-    rules: TWO_CALLS,
-    windows: missedRepeat,
-    rate: 2,
-  },
   'a ringing call that is taken over is refused like a new one': {
     rules: [OUTCOME, ...CDR],
     windows: refusedAtTakeover,
-    rate: 2,
-  },
-  'a call to a phone hangs while a cut hides its binding': {
-    rules: [OUTCOME, 'a call has one CDR', 'a new call rings or is refused within seconds'],
-    windows: bindingCutOff,
     rate: 2,
   },
 } satisfies Record<string, Explanation>;
@@ -126,16 +104,6 @@ function placedAfterRefusal(facts: Facts): Window[] {
     : [];
 }
 
-/** It forwards the INVITE, or a REGISTER, across a cut, again and again, or drops it. */
-function heldInvite(facts: Facts): Window[] {
-  const { entry, text } = facts.violation;
-  if (!text.startsWith('waited') && facts.history.rings.length + facts.history.cdrs.length > 0) return [];
-  return facts
-    .faultsOnWayOf(entry, CUTS)
-    .filter(({ untilMs }) => untilMs > entry.atMs + 5_000)
-    .map(({ pod }) => momentOf(entry, pod));
-}
-
 /** The first pod has finished the INVITE while it was silent, or just before it died. Another one cancels or refuses it all the same. */
 function staleRingingCopy(facts: Facts): Window[] {
   const { cdrs, invites, tap } = facts.history;
@@ -167,32 +135,9 @@ function lonePodRestarted(facts: Facts): Window[] {
     .map(({ pod }) => facts.wholeCall(pod));
 }
 
-/** The two are in different sites, or the second one has had a fault, too. */
-function missedRepeat(facts: Facts): Window[] {
-  const { invite, rings, tap } = facts.history;
-  const copies = tap.filter((each) => each.isSent && isSameTransaction(each, invite));
-  const [first, second] = new Set(copies.map(podOf));
-  if (!second || rings.length < 2) return [];
-  const faultsOf = (pod: string) =>
-    facts.faultsAt(pod, [...STALLS, ...DEATHS, ...CUTS], invite.atMs, rings[1].atMs);
-  const areApart = facts.siteOf(first) !== facts.siteOf(second) || faultsOf(second).length > 0;
-  return areApart && faultsOf(first).some(({ kind }) => STALLS.includes(kind))
-    ? [facts.wholeCall(first)]
-    : [];
-}
-
 function refusedAtTakeover(facts: Facts): Window[] {
   const cancel = facts.history.tap.find(isTakeover);
   return cancel && facts.history.cdrs.some(({ cause }) => cause === 'refused')
     ? [facts.wholeCall(podOf(cancel))]
     : [];
-}
-
-function bindingCutOff(facts: Facts): Window[] {
-  const { entry, text } = facts.violation;
-  if (facts.history.received.length > 0 && !/waited|480/.test(text)) return [];
-  const { registrations } = facts;
-  return (registrations.length > 0 ? [...registrations, entry] : [])
-    .flatMap((each) => facts.faultsAt(podOf(each), [...CUTS, 'siteDeath'], entry.atMs, entry.atMs + 1_000))
-    .map(({ pod }) => momentOf(entry, pod));
 }

@@ -1,0 +1,58 @@
+import { serverKey, type SipMessage } from '../../sip/index.ts';
+import type { AskingLayer } from '../asking/layer.ts';
+import { RecentIds } from '../base/recent-ids.ts';
+import { MAX_KEY_LENGTH } from '../cluster/remote-transactions.ts';
+import type { Flow } from '../transport/flow.ts';
+
+/** An INVITE that has waited this long at a pod may have been repeated, in ms: half of T1, since not all of the wait shows. */
+const LATE_INVITE_MS = 250;
+/** Number of postponed requests whose retransmissions are recognised. */
+const MAX_POSTPONED = 2_000;
+
+/** What is known of the way that requests have come, while they are held, located again or forwarded; see `PodMessage`. */
+export class RequestMarks {
+  readonly #parts: AskingLayer;
+  /** INVITEs that were within the limits on calls at a pod that has died. */
+  readonly admitted: WeakSet<SipMessage> = new WeakSet();
+  readonly #resumed = new WeakSet<SipMessage>();
+  readonly #late = new WeakSet<SipMessage>();
+  /** By key, because a retransmission may get to the owner first. */
+  readonly #postponed = new RecentIds(MAX_POSTPONED);
+
+  constructor(parts: AskingLayer) {
+    this.#parts = parts;
+  }
+
+  add(request: SipMessage, { isLate, isResumed }: { isLate?: boolean; isResumed?: boolean }): void {
+    if (isResumed === true) this.#resumed.add(request);
+    if (isLate === true) this.#late.add(request);
+  }
+
+  /** The other endpoint has rejected the CSeq with which this pod passed a request on. */
+  postpone(request: SipMessage): void {
+    const key = serverKey(request) ?? '';
+    this.#resumed.add(request);
+    if (key.length <= MAX_KEY_LENGTH) this.#postponed.add(key);
+  }
+
+  isResumed(request: SipMessage): boolean {
+    return this.#resumed.has(request) || this.#postponed.has(serverKey(request) ?? '');
+  }
+
+  /** Whether a request has waited before this turn, here or at another pod. */
+  wasLate(request: SipMessage): boolean {
+    return this.#late.has(request);
+  }
+
+  /** Whether the sender may have repeated a request by now, which this pod has read `waitedMs` ago. That is remembered. */
+  checkLate(request: SipMessage, waitedMs = 0): boolean {
+    const { mesh, runtime } = this.#parts;
+    if (runtime.lag.behindMs + waitedMs >= LATE_INVITE_MS || mesh.hasJustWoken()) this.#late.add(request);
+    return this.#late.has(request);
+  }
+
+  /** Whether another pod may have answered a late INVITE: one that got its retransmission, or the one that has forwarded it. */
+  mayHaveRival(request: SipMessage, { transport, via }: Flow): boolean {
+    return (transport === 'UDP' || via !== undefined) && !this.#resumed.has(request);
+  }
+}
