@@ -15,9 +15,11 @@ const LONG = [
   'sipp/upgrade',
   'sipp/warm-up',
   'sipp/sites-kills',
-  'sim/calls/all/seeds',
+  'groups/pods',
+  'groups/operator',
+  'groups/proxy',
   'integration/command-line',
-  'sim/operator/operator-seeds',
+  'groups/mesh',
   'integration/operator/operator',
   'integration/operator/chaos',
   'integration/workbench/local',
@@ -25,7 +27,6 @@ const LONG = [
   'integration/operator/stop',
   'integration/operator/orphans',
   'integration/operator/pod-link',
-  'sim/seeds',
 ];
 /** Checks the requests that all others have made. */
 const LAST = 'cluster/rbac';
@@ -53,7 +54,7 @@ export default class LongFirst {
 }
 
 function place(path) {
-  const name = path.replace(/^.*\/test\//, '').replace(/\.test\.ts$/, '');
+  const name = path.replace(/^.*\/test\//, '').replace(/\.(?:test|group)\.ts$/, '');
   if (name === LAST) return Infinity;
   const index = LONG.indexOf(name);
   return index < 0 ? LONG.length : index;

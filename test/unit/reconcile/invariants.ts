@@ -31,6 +31,7 @@ function oneVoterAtATime({ status }: SimulatedCluster, { steps }: Plan): void {
 
 function onlyIdlePodsAreDeleted(cluster: SimulatedCluster, { steps }: Plan): void {
   const deleted = steps.flatMap((step) => (step.type === 'deletePod' ? [step.name] : []));
+  if (deleted.length === 0) return;
   // A pod without calls has nothing to hand over while no other pod is ready.
   const hasReceiver = cluster.pods.some(({ metadata, ready }) => ready && !deleted.includes(metadata.name));
   if (hasReceiver) for (const name of deleted) expect(cluster.owned()[name]).toEqual([]);
@@ -45,6 +46,7 @@ function onlyIdlePodsAreDeleted(cluster: SimulatedCluster, { steps }: Plan): voi
 
 function receiversHoldEverything(cluster: SimulatedCluster, { steps }: Plan): void {
   const asked = steps.flatMap((step) => (step.type === 'sendState' ? step.state.handOver : []));
+  if (asked.length === 0) return;
   for (const { shard, to } of asked) expect(cluster.ownership.get(shard)?.inSync).toContain(to);
   expect(new Set(asked.map((each) => each.shard)).size).toBe(asked.length);
 }

@@ -1,10 +1,15 @@
 import { checkPlan } from './invariants.ts';
 import { SimulatedCluster } from './world.ts';
 
+/** The same start leads to the same plans, which need to be checked only once. */
+const checkedStarts = new Set<string>();
+
 /** A cluster at rest. */
 export function settled(written: Record<string, unknown> = {}, nodes?: readonly string[]): SimulatedCluster {
   const cluster = new SimulatedCluster(written, nodes);
-  cluster.settle(300, checkPlan);
+  const start = JSON.stringify([written, nodes]);
+  cluster.settle(300, checkedStarts.has(start) ? undefined : checkPlan);
+  checkedStarts.add(start);
   return cluster;
 }
 
