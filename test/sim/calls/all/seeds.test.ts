@@ -4,7 +4,7 @@ import { sourcesWith } from './planted-search.ts';
 import { playSeeds } from './seeds.ts';
 
 /** `.ci/run` and `.ci/nightly` play more. */
-const SEEDS = Array.from({ length: 16 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: 4 }, (_, index) => index + 1);
 
 describe('calls through real pods, with features, endpoints and faults drawn at random,', () => {
   it('meet nothing but stated limits and known faults', async () => {

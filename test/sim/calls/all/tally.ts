@@ -11,7 +11,7 @@ const CALL_RATES = {
 /** One outage harms several calls, so their number varies more than that of runs. */
 const CALLS_AT_ONCE = 5;
 /** A known fault counts as gone if so many runs should have had it, and none did. */
-const SURELY_SEEN = 10;
+const SURELY_SEEN = 6;
 /** So many seeds are named for each stated limit and known fault. */
 const EXAMPLES = 6;
 
