@@ -1,6 +1,6 @@
 import { emptyOpenRequest } from '../dialog/empty-record.ts';
 import { isBusy } from '../dialog/open-request.ts';
-import type { DialogRecord, LegIndex, OpenRequest } from '../dialog/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex, type OpenRequest } from '../dialog/record.ts';
 import { transactionLifeMs, type RehomePolicy } from './policy.ts';
 
 /**
@@ -51,11 +51,12 @@ export function inheritedOf(record: DialogRecord, policy: RehomePolicy, nowMs: n
 }
 
 /**
- * INVITEs that the dead owner may have relayed just before its death, so that the copy does not have them: one to each leg, with the
- * number that was next. An ACK that belongs to no INVITE is ignored.
+ * INVITEs of the dead owner whose 2xx may lack its ACK: the copy does not have them, or the ACK was lost.
+ * An ACK that belongs to no INVITE is ignored.
  */
 export function uncopiedInvites(
-  [callers, callees]: readonly [number, number],
+  record: DialogRecord,
+  formerCSeqs: readonly (readonly number[])[],
   { t1Ms }: RehomePolicy,
   nowMs: number,
 ): Inherited[] {
@@ -70,7 +71,14 @@ export function uncopiedInvites(
       holdsMs: nowMs,
     };
   };
-  return [ack(1, callers), ack(0, callees)];
+  return ([1, 0] as const).flatMap((from) => {
+    const former = formerCSeqs[otherLeg(from)] ?? [];
+    const known = former.length === 0 ? [] : record.open.filter((open) => open.from === from);
+    const cseqs = new Set([...known.map(({ cseqOut }) => cseqOut), ...former]);
+    // These ACKs need an answer, or are still to come.
+    for (const { acked, cseqOut, lateOffer } of known) if (lateOffer || !acked) cseqs.delete(cseqOut);
+    return [...cseqs].filter((cseq) => cseq > 0).map((cseq) => ack(from, cseq));
+  });
 }
 
 /** Whether the ACK must carry the answer to a late offer. */

@@ -92,8 +92,8 @@ export interface RehomeJob {
   postponed: OpenRequest[];
   /** Whether there were any at the start; the job answers them at once. */
   readonly hasInherited: boolean;
-  /** For each leg, the CSeq number that the former owner would have used next; undefined once it does not matter any more. */
-  formerCSeqs: readonly [number, number] | undefined;
+  /** For each leg, the last CSeq number in the copy and the one that the former owner would have used next; undefined once they do not matter. */
+  formerCSeqs: readonly (readonly number[])[] | undefined;
   /** How often a changed answer was offered to the other leg. */
   rounds: number;
   state: 'active' | 'done' | 'over';
@@ -117,9 +117,11 @@ export function createJob(
   policy: RehomePolicy,
   nowMs: number,
 ): RehomeJob {
-  const { epoch, legs } = record;
-  const formerCSeqs =
-    epoch < owner.epoch ? ([nextCSeq(legs[0], epoch), nextCSeq(legs[1], epoch)] as const) : undefined;
+  const formerCSeqs = record.legs.map((leg) =>
+    owner.homeSince > 0 && leg.localCSeqEpoch < owner.epoch
+      ? [leg.localCSeq, nextCSeq(leg, owner.epoch - 1)]
+      : [],
+  );
   takeOverRecord(record, owner.epoch, owner.inSync);
   const away = legsAway(record, owner);
   const inherited = inheritedOf(record, policy, nowMs);

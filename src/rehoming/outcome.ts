@@ -47,7 +47,7 @@ export function failAttempt(
 
 /** An INVITE is pending there. The dead owner may have relayed it, and the other endpoint may still wait for the ACK of its 2xx. */
 function acknowledgeUncopied(job: RehomeJob, nowMs: number): void {
-  if (job.formerCSeqs) job.inherited.push(...uncopiedInvites(job.formerCSeqs, job.policy, nowMs));
+  if (job.formerCSeqs) job.inherited.push(...uncopiedInvites(job.record, job.formerCSeqs, job.policy, nowMs));
   job.formerCSeqs = undefined;
 }
 

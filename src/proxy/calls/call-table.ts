@@ -169,7 +169,7 @@ export class CallTable {
   }
 
   /** The call of an in-dialog request without a token, by Call-ID and both tags (RFC 3261 §12.2.2). */
-  findByTags(request: SipMessage): Call | undefined {
+  findByTags(request: DialogId): Call | undefined {
     const found = this.#byCallId.get(request.callId);
     if (!found) return undefined;
     return asList(found).find((call) => hasTags(call, request));
@@ -256,7 +256,9 @@ function asList(calls: Call | Call[]): Call[] {
   return Array.isArray(calls) ? calls : [calls];
 }
 
-function hasTags(call: Call, request: SipMessage): boolean {
+type DialogId = Pick<SipMessage, 'callId' | 'fromTag' | 'toTag'>;
+
+function hasTags(call: Call, request: DialogId): boolean {
   return call.record.legs.some(
     (leg) =>
       leg.callId === request.callId && leg.remoteTag === request.fromTag && leg.localTag === request.toTag,

@@ -89,6 +89,8 @@ export class Call implements MediaCall {
    * lease. Set by `InDialogExchange`, and cleared by the next request.
    */
   needsLease = false;
+  /** This pod has last lost the call without a handover, so the next owner does not wait for it. */
+  isTakenOver = false;
   /** The routes and targets towards whose limits the call does not count. Written by `CallTable`. */
   exemptFrom: readonly string[] | undefined;
   /** When a network partition last explained why a session was not refreshed, by the wall clock. */

@@ -1,25 +1,51 @@
 import { legOfRequest } from '../../dialog/in-dialog-check.ts';
+import { findOpen } from '../../dialog/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { MediaLayer } from '../media/layer.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import { Outbox } from '../transactions/outbox.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Call, Repeats } from './call.ts';
+import type { OwnRequests } from './own-requests.ts';
 
 /** For how long after the answer the requests of a callee wait for the caller's ACK, in ms: half of what their sender waits. */
 const FIRST_ACK_MS = 16_000;
 
+/** Dependencies of `OwedAnswers`. */
+export interface OwedAnswerParts extends MediaLayer {
+  readonly requests: OwnRequests;
+}
+
 /** Repeats a 2xx until its ACK comes, wherever its sender cannot be relied on for that (RFC 3261 §13.3.1.4). */
 export class OwedAnswers {
-  readonly #parts: MediaLayer;
+  readonly #parts: OwedAnswerParts;
 
-  constructor(parts: MediaLayer) {
+  constructor(parts: OwedAnswerParts) {
     this.#parts = parts;
   }
 
   /** A 2xx has left along `flow` for leg `to`. Many endpoints repeat theirs only over UDP. */
   sent(call: Call, to: LegIndex, flow: Flow): void {
     if (flow.transport === 'UDP' && call.record.legs[otherLeg(to)].transport !== 'UDP') this.repeat(call);
+  }
+
+  /**
+   * Takes a repeat of the 2xx to an INVITE of leg `from`; false if it is to be passed on like the first one. The pod acknowledges it
+   * if the endpoint's ACK may reach a record that does not have the INVITE.
+   */
+  takeRepeat(call: Call, from: LegIndex, server: ServerHandle, success: SipMessage): boolean {
+    const { mesh, requests, transactions } = this.#parts;
+    const { record } = call;
+    const open = findOpen(record, from, 'INVITE', server.request.cseq);
+    const isAcked = (open?.answer ?? '') === '';
+    const isKnown = open !== undefined && mesh.mayAct(record.shard);
+    // A relay must not get its description a second time.
+    if (open && !isAcked) transactions.respond(server, success.status, open.answer);
+    if (isKnown) return !isAcked;
+    requests.acknowledgeInstead(record, otherLeg(from), success);
+    this.repeat(call);
+    return true;
   }
 
   /** Repeats each 2xx of a call that has no ACK. */

@@ -71,6 +71,13 @@ export class OwnRequests {
     });
   }
 
+  /** Acknowledges a 2xx in place of the other endpoint, unless that still has to answer the offer in it. */
+  acknowledgeInstead(record: DialogRecord, leg: LegIndex, { cseq }: SipMessage): void {
+    const open = record.open.find(({ cseqOut, from }) => from !== leg && cseqOut === cseq);
+    if (open?.lateOffer !== true) this.acknowledge(record, leg, { cseq });
+    else if (open.settled) this.acknowledge(record, leg, { cseq, sdp: record.legs[leg].sdpSent });
+  }
+
   /** Answers each further 2xx to the INVITE with this branch with the same ACK, instead of reporting it (RFC 3261 §13.2.2.4). */
   acknowledgeRepeats(record: DialogRecord, leg: LegIndex, branch: string, ack: string): void {
     this.#parts.transactions.handOn(branch, new RepeatedAck(this, record, leg, ack));

@@ -49,7 +49,7 @@ export class SharedConnections {
   /** Sends a request for another pod, and reports to that pod if this fails. */
   send(pod: string, flow: Flow, request: SipMessage, { text = request.text, mayConnect = false } = {}): void {
     const { connections, peers, wire } = this.#parts;
-    const key = request.method === 'ACK' ? undefined : clientKey(request);
+    const key = clientKey(request);
     const failed = (): void => {
       if (key !== undefined) peers.send(pod, { kind: 'unsent', key });
     };
@@ -58,7 +58,7 @@ export class SharedConnections {
       failed();
       return;
     }
-    if (key !== undefined) this.#open.set(key, pod);
+    if (key !== undefined && request.method !== 'ACK') this.#open.set(key, pod);
     wire.send(flow, text, failed);
   }
 

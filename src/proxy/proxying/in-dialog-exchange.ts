@@ -3,7 +3,7 @@ import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../di
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { viaOver, type LegHop } from '../../dialog/hop.ts';
-import { isReplacedCallee, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { isReplacedCallee, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
@@ -20,7 +20,7 @@ import { acceptsInvite } from '../transactions/responses.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
-import { saveChanges, mustNotRepeat } from './save-changes.ts';
+import { needsCopy, saveChanges, sayTrying } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
 import { judgeUnknown } from './unknown-dialog.ts';
 
@@ -117,7 +117,7 @@ export class InDialogExchange implements WaitingRequest {
     const referTo = this.#referTo;
     const text = referTo === undefined ? forwarded.text : withHeader(forwarded.text, H.ReferTo, referTo);
     const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
-    if (mustNotRepeat(call, server)) this.#parts.writer.save(call, 'request', deliver);
+    if (needsCopy(call, server)) this.#parts.writer.save(call, 'request', deliver);
     else saveChanges(this.#parts.writer, call, applied, deliver);
   }
 
@@ -144,13 +144,33 @@ export class InDialogExchange implements WaitingRequest {
     };
     const { absent, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
-    const request = { text: sent.text, method, branch: sent.branch, flow, account: call.transactions };
+    const mayAct = makesOffer(server.request) ? this.#mayOffer.bind(this) : undefined;
+    const request = {
+      text: sent.text,
+      method,
+      branch: sent.branch,
+      flow,
+      account: call.transactions,
+      mayAct,
+    };
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
+    if (invite) sayTrying(this.#parts.responder, server);
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
+    if (mayAct?.() === false) return;
     if (server.isCancelled) this.#failed('transport');
     else if (absent.isHolding(receiver)) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);
+  }
+
+  /** The Contact of a pod that has lost the call would undo its re-home. The sender tries again at the next owner. */
+  #mayOffer(): boolean {
+    const { isTakenOver, phase } = this.#start.call;
+    if (!isTakenOver || phase.name !== 'finishing') return true;
+    this.#runtime.wheel.set(0, () => {
+      if (this.#start.server.tx.state !== 'accepted') this.interrupt();
+    });
+    return false;
   }
 
   /** Keeps a request that could not be sent until its receiver has connected again. False if it cannot be kept. */
@@ -185,7 +205,10 @@ export class InDialogExchange implements WaitingRequest {
 
   #receiveResponse(response: SipMessage, sent: SentRequest): void {
     const { call, from, server } = this.#start;
-    if (this.#isInterrupted) return;
+    if (this.#isInterrupted) {
+      if (!isReplacedCallee(call.record, response) || from === 1) this.#acceptLate(response);
+      return;
+    }
     call.noteHeard(otherLeg(from));
     if (response.status === 100) return;
     if (call.outbox.isWaiting) {
@@ -201,7 +224,10 @@ export class InDialogExchange implements WaitingRequest {
   }
 
   #take(response: SipMessage, sent: SentRequest): void {
-    if (response.status >= 200) this.#start.call.waitingRequests?.delete(this);
+    const { call, from, server } = this.#start;
+    if (server.tx.state === 'accepted' && this.#parts.owedAnswers.takeRepeat(call, from, server, response))
+      return;
+    if (response.status >= 200) call.waitingRequests?.delete(this);
     if (response.status === 500 && this.#mendOrder()) return;
     const step = this.#logIn.next(response, sent);
     if (step === 'relay') this.#passOn(response, sent.flow);
@@ -244,7 +270,7 @@ export class InDialogExchange implements WaitingRequest {
     }
   }
 
-  /** Acknowledges a 2xx to a re-INVITE after the call has ended: the ACK of the sender no longer finds the call (RFC 3261 §13.2.2.4). */
+  /** Acknowledges a 2xx to a re-INVITE whose sender will not, or whose call has ended (RFC 3261 §13.2.2.4). */
   #acceptLate(response: SipMessage): void {
     const { call, from } = this.#start;
     if (acceptsInvite(response)) this.#parts.requests.acknowledge(call.record, otherLeg(from), response);

@@ -12,9 +12,12 @@ import { sourceOf, type Flow } from '../transport/flow.ts';
 import type { CalleeChanges } from './callee-changes.ts';
 import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
-import { saveChanges } from './save-changes.ts';
+import { saveChanges, sayTrying } from './save-changes.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 import type { UndeliveredByeParts } from './undelivered-bye.ts';
+
+/** A re-INVITE gets its 100 when it is passed on, or after this time, in ms (RFC 3261 §17.2.1). */
+const TRYING_MS = 200;
 
 /** Dependencies of `InDialogRequests`. */
 export interface InDialogParts extends UndeliveredByeParts, CalleeChanges {
@@ -53,7 +56,7 @@ export class InDialogRequests {
     const { consents, listeners, responder } = this.#parts;
     const { request } = server;
     if (request.method === 'INVITE') {
-      responder.respond(server, 100);
+      this.#runtime.wheel.set(TRYING_MS, sayTrying.bind(undefined, responder, server));
       this.#parts.reconnected.watch(call, from, server);
     }
     const refusal = statusOfRefusal(call, from, request) ?? call.slot.refusal(from, request);

@@ -196,6 +196,8 @@ export class InitialInvite implements SearchUser, Setup {
       this.#forks.end(this.#call.record, response);
       return;
     }
+    const isRepeat = this.#server.tx.state === 'accepted';
+    if (isRepeat && this.#parts.owedAnswers.takeRepeat(call, 0, this.#server, response)) return;
     // The relay may have the description of another branch.
     if (this.early.length > 1) this.#parts.media.restore(call);
     this.#parts.media.translate(call, 1, response, (translated) => {

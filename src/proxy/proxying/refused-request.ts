@@ -1,6 +1,6 @@
 import { makesOffer, refusalOf } from '../../dialog/in-dialog-check.ts';
-import { hasRoomFor } from '../../dialog/open-request.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import { findOpen, hasRoomFor } from '../../dialog/open-request.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { isSkipped } from '../../dialog/skipped-cseqs.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
@@ -11,9 +11,16 @@ export function statusOfRefusal(call: Call, from: LegIndex, request: SipMessage)
   const outOfOrder = refusalOf(call.record.legs[from], request);
   if (outOfOrder && !isSkipped(call.record.legs[from], request.cseq)) return outOfOrder.status;
   if (outOfOrder && makesOffer(request)) return 491;
+  if (request.method === 'INVITE' && wasRefused(call.record, from, request)) return 491;
   if (!entersDialog(call, from, request)) return 481;
   // RFC 3261 §14.1: no second INVITE before the first one has its final response.
   if (request.method === 'INVITE' && call.phase.name === 'ringing') return 491;
 
   return hasRoomFor(call.record, request) ? undefined : 491;
+}
+
+/** Whether this repeats an INVITE that was refused without a transaction here: by a former owner, or as inherited from one. */
+function wasRefused(record: DialogRecord, from: LegIndex, { cseq }: SipMessage): boolean {
+  const isRepeat = cseq > 0 && cseq === record.legs[from].remoteCSeq;
+  return isRepeat && record.formerPods.length > 0 && !findOpen(record, from, 'INVITE', cseq);
 }

@@ -2,6 +2,7 @@ import type { Applied } from '../../dialog/apply.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { Responder } from './responder.ts';
 
 /** Replicates what a message changed and delivers it: after the acknowledgement, if it completes an offer and answer. */
 export function saveChanges(writer: CallWriter, call: Call, applied: Applied, deliver: () => void): void {
@@ -16,8 +17,16 @@ export function saveChanges(writer: CallWriter, call: Call, applied: Applied, de
 /** Requests that would do harm twice, such as digits or the result of a transfer. */
 const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'REFER']);
 
-/** Whether a request waits until a standby has its CSeq: the next owner would take its retransmission for a new request. */
-export function mustNotRepeat({ phase, record }: Call, { flow, request }: ServerHandle): boolean {
+/**
+ * Whether a request waits until a standby has it. The next owner would take its retransmission for a new request, or could not finish
+ * the INVITE.
+ */
+export function needsCopy({ phase, record }: Call, { flow, request }: ServerHandle): boolean {
   if (phase.name !== 'up' || record.subscription) return false;
-  return flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method);
+  return request.method === 'INVITE' || (flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method));
+}
+
+/** Stops the retransmissions of a re-INVITE. Until a standby has it, only they would bring it to the next owner. */
+export function sayTrying(responder: Responder, server: ServerHandle): void {
+  if (server.tx.state === 'proceeding' && server.tx.response === '') responder.respond(server, 100);
 }

@@ -51,7 +51,8 @@ export class CallRecords implements RecordKind {
       ({ phase, record }) => record.shard === shard && phase.name !== 'ringing',
     );
     const epoch = this.#handedOver.get(shard) ?? -1;
-    if (lost.some(({ record }) => record.epoch > epoch)) this.#parts.carried.lost(shard, lost);
+    for (const call of lost) call.isTakenOver = call.record.epoch > epoch;
+    if (lost.some(({ isTakenOver }) => isTakenOver)) this.#parts.carried.lost(shard, lost);
     callTakeover.forget(lost);
     callRelease.release(shard, lost);
   }

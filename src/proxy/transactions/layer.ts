@@ -3,6 +3,7 @@ import type { TimerConfig } from '../../sip/index.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Send } from '../transport/flow.ts';
 import { ConfirmedSources } from './confirmed-sources.ts';
+import { EmittedAcks } from './emitted-acks.ts';
 import { LargeRequests } from './large-requests.ts';
 import { PausedServers } from './paused-servers.ts';
 import { newSend } from './send.ts';
@@ -19,6 +20,7 @@ export interface TransactionsLayer extends ClusterLayer {
 export function newTransactionsLayer(below: ClusterLayer): TransactionsLayer {
   const { backlog, config, inbox, live, named, names, runtime, targetHosts } = below;
   const send = newSend({ ...below, metrics: runtime.metrics });
+  const acks = new EmittedAcks(send);
   const paused = new PausedServers(runtime, targetHosts);
   const largeRequests = new LargeRequests(runtime, { ...below, send });
   const transactions = new Transactions(runtime, {
@@ -38,13 +40,16 @@ export function newTransactionsLayer(below: ClusterLayer): TransactionsLayer {
     // Messages of that pod may wait in the backlog, and this must not overtake them.
     backlog.append(() => {
       transactions.unsent(key);
+      acks.unsent(key);
     });
   });
   return {
     ...below,
     paused,
     send: (flow, text, failed) => {
-      if (flow.transport === 'UDP' && text.startsWith('ACK ')) largeRequests.acknowledge(flow, text);
+      const isAck = text.startsWith('ACK ');
+      if (isAck && flow.otherwise) acks.add(flow, text);
+      if (isAck && flow.transport === 'UDP') largeRequests.acknowledge(flow, text);
       else send(flow, text, failed);
     },
     transactions,

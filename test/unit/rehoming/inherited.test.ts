@@ -219,7 +219,10 @@ describe('an INVITE that the dead owner relayed just before its death', () => {
     expect(call.acks(1)).toEqual([]);
     call.answer(0, '491 Request Pending');
     call.runUntil(0);
-    expect(call.acks(1).map(({ cseq, body }) => [cseq, body])).toEqual([[unknown, '']]);
+    expect(call.acks(1).map(({ cseq, body }) => [cseq, body])).toEqual([
+      [unknown - 1, ''],
+      [unknown, ''],
+    ]);
   });
 
   test('is not looked for in a call that the pod had before', () => {

@@ -142,5 +142,5 @@ test('a pod that stays cut off passes an answer on only if the callee still repe
   pod.clock.advance(9_000);
   expect(pod.finalStatuses).toEqual([]);
   pod.answer(invite, 200);
-  expect(pod.finalStatuses).toEqual(['200']);
+  expect(pod.finalStatuses).toEqual(['200', '200']);
 });

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { proxyConfig } from '../fakes.ts';
+import { clientKey } from '../../../../src/sip/index.ts';
+import { proxyConfig, SHARD } from '../fakes.ts';
 import { CALLER, message } from '../test-pod.ts';
 import { CALLEE, TwoPhones } from '../two-phones.ts';
 
@@ -100,4 +101,39 @@ describe.each(['BYE', 'UPDATE'])('a %s of the callee directly after its 200 (RFC
     phones.clock.advance(21_000);
     expect(phones.sentTo(CALLER.address, method)).toHaveLength(1);
   });
+});
+
+test('the ACK for a connection that another pod no longer has goes the other way', () => {
+  const phones = new TwoPhones();
+  const { call } = phones.talk();
+  phones.mesh.setAlive('b');
+  Object.assign(call.record.legs[1], { transport: 'TCP', connectedTo: 'b' });
+  phones.pod.requests.acknowledge(call.record, 1, { cseq: 7 });
+  const { text } = phones.mesh.sent.findLast((sent) => sent.message.kind === 'emit').message;
+  phones.pod.inbox.deliver('b', { kind: 'unsent', key: clientKey(message(text)) });
+  phones.clock.advance(10);
+  expect(phones.atCallee('ACK').cseq).toBe(7);
+});
+
+test('a re-INVITE that a former owner has refused is not passed on when it is repeated', () => {
+  const phones = new TwoPhones();
+  const { answer, call } = phones.talk();
+  call.record.formerPods = ['b'];
+  call.record.legs[0].remoteCSeq = 2;
+  phones.callerSends('INVITE', 2, answer, { sdp: 'hold' });
+  expect(phones.finalStatuses).toEqual(['200', '491']);
+});
+
+test('a pod whose call was taken over stops repeating a re-INVITE, refuses it, and acknowledges a late 2xx', () => {
+  const phones = new TwoPhones();
+  const { answer } = phones.talk();
+  phones.callerSends('INVITE', 2, answer, { sdp: 'hold' });
+  const invite = phones.atCallee('INVITE');
+  phones.mesh.lose(SHARD, 'b');
+  phones.pod.records.of('').lost(SHARD);
+  phones.sent.length = 0;
+  phones.clock.advance(700);
+  expect(phones.lines).toEqual(['SIP/2.0 491 Request Pending']);
+  phones.calleeAnswers(invite, 200, { sdp: 'held' });
+  expect(phones.atCallee('ACK').cseq).toBe(invite.cseq);
 });
