@@ -61,6 +61,7 @@ export class Dispatch {
         membership.receiveResponse(peer, message);
         break;
       case 'voteRequest':
+        if (membership.isOutOfTouch(peer)) break;
         claims.yieldToRival(peer, message);
         voter.receiveRequest(peer, message);
         break;

@@ -47,11 +47,26 @@ export class Membership {
     this.#parts.waits.watchMajority();
   }
 
+  /**
+   * Whether a peer in another site has stopped answering. What it sends counts as lost until it answers again, so that a cut in one
+   * direction is a full one for both sides (protocol §11).
+   */
+  isOutOfTouch({ askedAtAwakeMs, pod }: Peer): boolean {
+    const { awakeMs, settings } = this.#core;
+    return awakeMs - askedAtAwakeMs >= settings.suspectAfterMs && this.#core.isRemote(pod);
+  }
+
   /** Answers a probe. */
   receiveProbe(peer: Peer, message: Probe): void {
     if (peer.oldBoots.has(message.boot)) return;
-    if (peer.boot === '') this.#adoptBoot(peer, message.boot);
     const { ownership, prober } = this.#parts;
+    if (this.isOutOfTouch(peer)) {
+      // After a full cut, each side waits for an answer of the other.
+      prober.probeSoon(peer);
+      this.answerStranger(peer.pod, message);
+      return;
+    }
+    if (peer.boot === '') this.#adoptBoot(peer, message.boot);
     if (peer.boot === message.boot) this.#recordContact(peer, message);
     else prober.probeSoon(peer);
     prober.probedBy(peer);

@@ -57,6 +57,8 @@ export interface Peer {
   rosterDigest: number;
   /** Awake time at which its last datagram arrived. */
   heardAtAwakeMs: number;
+  /** Awake time of the first probe since its last answer; Infinity if there is none. */
+  askedAtAwakeMs: number;
   /** When the peer closed its stream; -Infinity if it did not, or if there is a new stream. */
   closedAtMs: number;
   /** When a refused connection proved that its process had ended; -Infinity without such proof. */
@@ -98,6 +100,7 @@ export function newPeer(pod: string, role: Role, awakeMs: number): Peer {
     roster: 0,
     rosterDigest: 0,
     heardAtAwakeMs: awakeMs,
+    askedAtAwakeMs: Infinity,
     closedAtMs: -Infinity,
     exitedAtMs: -Infinity,
     refusedAtMs: -Infinity,

@@ -100,6 +100,7 @@ export class Prober {
 
   /** A peer has answered a probe. That calls off the repetition, so that a pod at rest need not wake up for it. */
   answered(peer: Peer, { owned }: SentProbe): void {
+    peer.askedAtAwakeMs = Infinity;
     for (const { shard } of owned) peer.unansweredShards.delete(shard);
     if (peer.unansweredShards.size === 0) this.#repeatAt(peer, Infinity);
   }
@@ -205,6 +206,7 @@ export class Prober {
     const isAlive = this.#parts.evidence.peerDeath(peer) === undefined;
     peer.repeatAtMs = isAlive ? nowMs + this.#repeatAfterMs(peer) : Infinity;
     peer.probedAtMs = nowMs;
+    peer.askedAtAwakeMs = Math.min(peer.askedAtAwakeMs, this.#core.awakeMs);
     peer.unansweredShards.clear();
     for (const part of parts) for (const { shard } of part) peer.unansweredShards.add(shard);
     this.#spared.delete(peer);

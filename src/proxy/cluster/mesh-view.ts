@@ -37,6 +37,8 @@ export class MeshView {
   /** Resolves when the cluster has given this pod up. */
   readonly removed: Promise<void>;
   #isRemoved = false;
+  #isolations = 0;
+  #isIsolated = false;
   #resolveRemoved: () => void = () => undefined;
 
   constructor(pod: string, mesh: ViewedMesh) {
@@ -187,6 +189,11 @@ export class MeshView {
     return this.#mesh.report().majorityAlive;
   }
 
+  /** How often this pod has regained a majority. What it has sent before may have been lost on its own side. */
+  get isolations(): number {
+    return this.#isolations;
+  }
+
   /** Pods that are not heard and not proven to have ended: they may still act for calls. */
   silentPods(): string[] {
     return this.#mesh.silentMembers();
@@ -243,19 +250,17 @@ export class MeshView {
   }
 
   #updateMember(pod: string, isAlive: boolean): void {
+    const { majorityAlive, members } = this.#mesh.report();
+    if (this.#isIsolated && majorityAlive) this.#isolations++;
+    this.#isIsolated = !majorityAlive;
     if (this.#alive.delete(pod) && !isAlive) {
       this.#deaths.set(pod, this.deathsOf(pod) + 1);
       for (const listener of this.#deathListeners) listener(pod);
     }
-    if (!isAlive || !this.#carriesCalls(pod)) return;
+    // Witnesses are members, but take no messages of endpoints.
+    if (!isAlive || members.find((member) => member.pod === pod)?.role !== 'proxy') return;
     this.#alive.add(pod);
     this.#everAlive.add(pod);
     for (const listener of this.#aliveListeners) listener();
-  }
-
-  /** Witnesses are members, but take no messages of endpoints. */
-  #carriesCalls(pod: string): boolean {
-    const { members }: MeshReport = this.#mesh.report();
-    return members.find((member) => member.pod === pod)?.role === 'proxy';
   }
 }

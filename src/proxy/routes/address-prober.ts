@@ -106,6 +106,8 @@ export class AddressProber {
     const { address, calls, target, via } = this.#probed;
     const text = writeProbe(address, calls, hop, this.#runtime.random);
     const { stalledMs } = this.#runtime.lag;
+    const { mesh } = this.#parts;
+    const { isolations } = mesh;
     return this.#parts.transactions.openClient(
       { text, method: 'OPTIONS', branch: hop.branch, flow: { listener: via, ...address, target } },
       {
@@ -118,7 +120,8 @@ export class AddressProber {
           const isUnsent = cause === 'transport' && address.transport === 'UDP';
           const hasStalled =
             this.#runtime.lag.stalledMs - stalledMs > this.#probed.probe.timeoutSeconds * 500;
-          const result = isUnsent || hasStalled || !this.#parts.mesh.hearsMajority() ? 'doubtful' : 'silent';
+          const wasCutOff = mesh.isolations !== isolations || !mesh.hearsMajority();
+          const result = isUnsent || hasStalled || wasCutOff ? 'doubtful' : 'silent';
           this.#settle(probe, result, false, cause === 'timeout' ? 'no answer' : 'cannot be reached');
         },
       },

@@ -80,7 +80,7 @@ describe('Trace 54: a site is lost, and another one takes over after takeoverAft
     const world = settledSites('2+2+witness');
     for (const site of ['b', 'c'])
       for (const [from, to] of world.network.pairs(site, 'a')) world.network.cut(from, to);
-    world.run(7000);
+    world.run(6000);
     expect(world.owners()).toEqual(UNCHANGED);
     world.run(5000);
     expect(world.actor()).toMatch(/^B/);

@@ -341,3 +341,28 @@ describe('Trace 62: a site is cut off, and the cut heals', () => {
     },
   );
 });
+
+describe.each(['receives nothing', 'is not heard'])('a site that %s counts as cut off', (fault) => {
+  it(
+    'and keeps the calls of its private PBX, and takes new ones',
+    async () => {
+      const run = await SiteWorld.start();
+      const { network } = run.calls.world;
+      const before = await run.call('A');
+      for (const [far, near] of [...network.pairs('ams', 'fra'), ...network.pairs('par', 'fra')])
+        if (fault === 'receives nothing') network.cut(far, near);
+        else network.cut(near, far);
+      await run.run(25_000);
+      const during = await run.call('A');
+      const statuses: number[] = [];
+      for (const { caller } of [before, during]) caller?.send('INFO', [], (status) => statuses.push(status));
+      await run.run(1_000);
+      expect(statuses).toEqual([200, 200]);
+      expect(sitesOf(run, before).slice(0, 2)).toEqual(['fra', 'fra']);
+      run.heal();
+      await run.run(HEALED_MS);
+      await expectUnharmed(run, before, during);
+    },
+    SLOW_TEST_MS,
+  );
+});
