@@ -5,6 +5,7 @@ import type { CallsLayer } from '../calls/layer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { ServerNote } from '../cluster/server-messages.ts';
 import { DRAIN_CAUSES, type DrainCause, type Server, type ServerPath } from '../routes/server.ts';
+import type { Servers } from '../routes/servers.ts';
 
 /** Delay before a pod sends changes to the others, in ms. */
 const ROUND_MS = 100;
@@ -108,8 +109,12 @@ export class ServerNews {
     const { mesh, serverCalls, servers, sites } = this.#parts;
     // Other sites cannot find out the state of these by themselves.
     const troubled = sites.exist ? [...servers.troubled].filter(({ site }) => site === sites.own) : [];
-    const noted = new Set([...serverCalls.busy, ...servers.unanswering, ...troubled]);
-    const notes = [...noted].map((server) => noteOf(server, servers.unanswering.has(server)));
+    // Nor can they tell the death of these from the loss of their own uplink.
+    const common = sites.exist
+      ? [...this.#counted].filter(({ otherCalls, site }) => site === NO_SITE && otherCalls > 0)
+      : [];
+    const noted = new Set([...serverCalls.busy, ...servers.unanswering, ...troubled, ...common]);
+    const notes = [...noted].map((server) => noteOf(server, servers));
     return { kind: 'servers', notes, shards: [...mesh.ownedShards()] };
   }
 
@@ -149,12 +154,16 @@ export class ServerNews {
     return shards.length > 0 && shards.every((shard) => mesh.ownerOf(shard)?.pod === pod);
   }
 
-  /** A server that another pod of this site or of its own still hears is not lost: the fault is on the way from this one. */
+  /** A server that another pod still hears is not lost: the fault is on the way from this one. */
   #answersOthers(server: Server): boolean {
-    const { mesh, peers, sites } = this.#parts;
-    const isNear = (pod: string): boolean => sites.isLocal(pod) || sites.siteOf(pod) === server.site;
-    const hears = (pod: string): boolean => this.#heard.get(pod)?.notes.get(server)?.isUnanswered !== true;
-    return mesh.alivePods().some((pod) => isNear(pod) && !peers.isOutdated(pod) && hears(pod));
+    const { mesh, peers, ways } = this.#parts;
+    return mesh.alivePods().some((pod) => {
+      const note = this.#heard.get(pod)?.notes.get(server);
+      if (ways.isNear(pod) || ways.isAt(server, pod))
+        return !peers.isOutdated(pod) && note?.isUnanswered !== true;
+      // Another site has its own config, and may not probe the server at all.
+      return server.site === NO_SITE && note?.isAnswering === true;
+    });
   }
 
   #forgetIdle(): void {
@@ -171,7 +180,8 @@ export class ServerNews {
   }
 }
 
-function noteOf(server: Server, isUnanswered: boolean): ServerNote {
+function noteOf(server: Server, servers: Servers): ServerNote {
+  const isUnanswered = servers.unanswering.has(server);
   const { address, hasAnswered, ownCalls: calls, paths, port, site, target } = server;
   const { via = '', address: reached } = paths[0] ?? {};
   const { serverName = '', transport = 'UDP' } = reached ?? {};
@@ -185,6 +195,7 @@ function noteOf(server: Server, isUnanswered: boolean): ServerNote {
     serverName,
     calls,
     isUnanswered,
+    isAnswering: servers.isProbed(server) && !isUnanswered,
     hasAnswered,
     site,
     isLost: isAtHome && server.isLost,

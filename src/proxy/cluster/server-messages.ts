@@ -14,6 +14,8 @@ export interface ServerNote {
   calls: number;
   /** Whether the last probe of the pod has had no answer. */
   isUnanswered: boolean;
+  /** Whether the pod probes it, and has had an answer to the last probe. Pods before 0.4 never say so. */
+  isAnswering: boolean;
   /** Whether it has ever answered one. */
   hasAnswered: boolean;
   /** '' if it has none. */
@@ -94,6 +96,7 @@ export const serverNote: FieldType<ServerNote> = struct<ServerNote>({
   site: [10, ownText],
   isLost: [11, flag],
   drainCause: [12, ownText],
+  isAnswering: [13, flag],
 });
 
 export const serverSelector: FieldType<ServerSelector> = struct<ServerSelector>({

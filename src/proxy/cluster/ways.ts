@@ -159,6 +159,11 @@ export class Ways {
     return this.hasOutage && !this.#mesh.mayAct(shard) && this.#outagesAfter(answeredMs).length > 0;
   }
 
+  /** Whether a call that the owner of its shard does not know may have begun in the shard's home site, during a network partition. */
+  mayBeUnreported(shard: string, id: string): boolean {
+    return this.isAwaited({ site: this.#parts.sites.homeOf(shard) }) && !this.#mesh.hasEnded(shard, id);
+  }
+
   /** Whether a pod beyond a cut has taken a call over so long ago that it may have forgotten its end. */
   mayHaveEnded(record: DialogRecord): boolean {
     if (this.#parts.config.sites?.remoteCopies === 0 || this.isBoundHere(record)) return false;

@@ -67,7 +67,9 @@ export class CallMoves {
     call.slot.begin('podMove', operation);
     moved.offer(shard, next);
     const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
-    copies.hold(call, { sequence }, (outcome) => {
+    // A site that took the shard over without knowing of the move could move the call a second time.
+    const isRemote = (mesh.remoteCopies(shard)?.inSync ?? 0) > 0;
+    copies.hold(call, { sequence, isRemote }, (outcome) => {
       const isOffered = moved.withdraw(shard, id);
       const isUnchanged = call.slot.end(operation) && call.isFreeFor('podMove') && record.version === version;
       if (outcome === 'copied' && isOffered && isUnchanged && this.#mayLeave(call, pod, to)) {

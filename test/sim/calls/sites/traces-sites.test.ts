@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { IS_NIGHTLY, nightlyTest } from '../../../nightly.ts';
 import { describeViolations } from '../judge.ts';
 import type { CallEnds } from '../endpoints/people.ts';
-import { PHONES } from '../sip-network.ts';
+import { addressOf, PHONES } from '../sip-network.ts';
 import { SITE_OF, SiteWorld } from './site-world.ts';
 
 const TAKEN_OVER_MS = 7_000;
@@ -342,7 +342,7 @@ describe('Trace 62: a site is cut off, and the cut heals', () => {
   );
 });
 
-describe.each(['receives nothing', 'is not heard'])('a site that %s counts as cut off', (fault) => {
+describe.each(['receives nothing', 'is not heard'])('Trace 66: a site that %s counts as cut off', (fault) => {
   it(
     'and keeps the calls of its private PBX, and takes new ones',
     async () => {
@@ -365,4 +365,42 @@ describe.each(['receives nothing', 'is not heard'])('a site that %s counts as cu
     },
     SLOW_TEST_MS,
   );
+});
+
+it('Trace 67: a call does not leave its shard before the site that would take the shard over knows of it', async () => {
+  const run = await SiteWorld.start({ pbx: 'public' });
+  const call = await run.call('A');
+  run.cut('fra');
+  expect(run.calls.move(call, 'B')).toBe('A');
+  await run.run(2_000);
+  expect(run.podsOf(call).slice(0, 2)).toEqual(['A', 'A']);
+});
+
+it('Trace 68: a site gives no 481 for a call that has begun beyond a partition, but does for one that has ended', async () => {
+  const run = await SiteWorld.start({ pbx: 'public' });
+  const ended = await run.call('A');
+  ended.caller.hangUp();
+  await run.run(1_000);
+  run.cut('fra');
+  await run.run(TAKEN_OVER_MS);
+  const statuses: number[] = [];
+  for (const { caller } of [await run.call('A'), ended]) {
+    caller.state.nextHop = addressOf('C', PHONES);
+    caller.send('INFO', [], (status) => statuses.push(status));
+    await run.run(3_000);
+  }
+  expect(statuses).toEqual([503, 481]);
+});
+
+it('Trace 69: a server outside all sites is lost only when no site hears it', async () => {
+  const probe = { intervalSeconds: 1, timeoutSeconds: 1, failureThreshold: 1 };
+  const targets = [{ name: 'pbx', addresses: ['198.51.100.9:5060'], probe, whenServerLost: 'HangUp' }];
+  const run = await SiteWorld.start({ pbx: 'public', settings: { targets } });
+  const call = await run.call('A');
+  run.calls.sip.offline.add('fra');
+  await run.run(5_000);
+  expect(run.calls.actors(call)).toEqual(['A']);
+  run.calls.sip.offline.add('ams').add('par');
+  await run.run(5_000);
+  expect(run.calls.actors(call)).toEqual([]);
 });

@@ -1,18 +1,9 @@
+import { isRequest, isSameDialog, once, type WireEntry } from '../../rules/history.ts';
 import {
-  idOf,
-  isRequest,
-  isSameDialog,
-  isSameTransaction,
-  once,
-  type WireEntry,
-} from '../../rules/history.ts';
-import {
-  ACK,
   CDR,
   CUTS,
   during,
   HALF_CALL,
-  LOST_CALL,
   momentOf,
   podOf,
   type Explanation,
@@ -28,7 +19,7 @@ export const SITE_FAULTS = {
     rate: 32,
   },
   'a deaf site loses calls that no other site can serve': {
-    rules: [ACK, 'a request is answered', 'a session is refreshed in time', ...HALF_CALL],
+    rules: ['a request is answered'],
     windows: deafSiteLostCall,
     rate: 12,
   },
@@ -36,16 +27,6 @@ export const SITE_FAULTS = {
     rules: [...HALF_CALL, 'a session is refreshed in time', 'a request is answered'],
     windows: byeGivenUp,
     rate: 8,
-  },
-  'a site without a copy says 481 for a call of a silent site': {
-    rules: LOST_CALL,
-    windows: deniedElsewhere,
-    rate: 9,
-  },
-  'a site that reaches nobody takes its servers for lost': {
-    rules: LOST_CALL,
-    windows: serverOnlyOutOfReach,
-    rate: 1,
   },
   'a call that has ended comes back with a site that restarts during a cut': {
     rules: ['a call has one CDR'],
@@ -97,39 +78,6 @@ function byeGivenUp(facts: Facts): Window[] {
         .filter(({ atMs }) => atMs <= cause.atMs + 4_000),
     )
     .map(({ pod }) => facts.wholeCall(pod));
-}
-
-/** A pod has said that by itself during a cut. The call was answered during one, or its site has died. */
-function deniedElsewhere(facts: Facts): Window[] {
-  const {
-    history: { answer, call, tap },
-    run: { faults, scenario },
-  } = facts;
-  const requests = once(tap.filter((each) => idOf(each) !== '' && each.atMs > answer?.atMs));
-  const denial = tap.find(
-    (each) => each.message.status === 481 && requests.some((request) => isSameTransaction(request, each)),
-  );
-  if (!denial || denial.isSent || !scenario.traits.has('sites') || facts.history.isOverAt(denial.atMs))
-    return [];
-  const deaths = faults.filter(
-    ({ atMs, calls, kind }) => kind === 'siteDeath' && calls.includes(call) && atMs < denial.atMs,
-  );
-  const isApartAt = (nowMs: number): boolean =>
-    faults.some(
-      ({ atMs, kind, untilMs }) => CUTS.includes(kind) && atMs <= nowMs + 200 && nowMs <= untilMs + 1_000,
-    );
-  return isApartAt(denial.atMs) && (deaths.length > 0 || isApartAt(answer.atMs))
-    ? [facts.wholeCall(podOf(denial))]
-    : [];
-}
-
-function serverOnlyOutOfReach(facts: Facts): Window[] {
-  const bye = facts.history.tap.find(({ message }) => message.get('Reason').includes('Server lost'));
-  return bye
-    ? facts
-        .faultsAt(podOf(bye), ['offline'], bye.atMs - 2_000, bye.atMs)
-        .map(({ pod }) => facts.wholeCall(pod))
-    : [];
 }
 
 function cameBack(facts: Facts): Window[] {
