@@ -64,6 +64,8 @@ export class RequestClaims {
   readonly #open = new Map<string, OpenClaim>();
   /** INVITEs whose final response another pod was about to pass on when it claimed them. */
   readonly #finishing = new RecentIds(MAX_CLAIMS);
+  /** The claims that this pod has rejected. It must not yield to a repeat of one, whose sender has given way by then. */
+  readonly #rejected = new RecentIds(MAX_CLAIMS);
   /** Apart from the reserved requests, since anyone can cause any number of refusals. */
   readonly #refusals: BoundedMap<string, KeptRefusal>;
   readonly #rounds: RepeatedTask;
@@ -150,11 +152,16 @@ export class RequestClaims {
     const { mesh, peers, remote, transactions } = this.#parts;
     const own = this.#open.get(key);
     const ringsHere = own?.ringsIn !== undefined;
-    const yields = own !== undefined && (isRinging === ringsHere ? from < mesh.pod : isRinging);
+    const id = `${from} ${key}`;
+    const isWeaker = own !== undefined && (isRinging === ringsHere ? from < mesh.pod : isRinging);
+    const yields = isWeaker && !this.#rejected.has(id);
     const isFinished = remote.podOf(key) === mesh.pod || this.#refusals.has(key);
     const isTaken = isFinished || (transactions.hasServer(key) && !yields);
     peers.send(from, { kind: 'claimed', key, isTaken });
-    if (isTaken) return;
+    if (isTaken) {
+      this.#rejected.add(id);
+      return;
+    }
     if (isRinging) this.#finishing.add(key);
     if (own) this.#settle(own, from);
     else remote.add(key, from);

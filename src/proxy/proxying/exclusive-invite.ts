@@ -67,12 +67,12 @@ export class ExclusiveInvite {
     this.#afterClaim(run);
   }
 
-  /** No standby has the answer. Those that know the call as ringing would end its dialog if this pod were cut off from now on. */
-  answeredUnprotected(): void {
+  /** Unless the answer `isSafe`, standbys that know the call as ringing would end its dialog if this pod were cut off from now on. */
+  beforeAnswering(isSafe: boolean): void {
     const { reach, shard } = this.#start.copy;
     // The answer may have been in the outbox before the claim began.
     if (this.#isClaiming) this.#hold();
-    else if (reach !== 'none') this.#claim({ ringsIn: shard }, true);
+    else if (!isSafe && reach !== 'none') this.#claim({ ringsIn: shard }, true);
   }
 
   /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */

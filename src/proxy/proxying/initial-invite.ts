@@ -230,7 +230,7 @@ export class InitialInvite implements SearchUser, Setup {
     });
     const { owedAnswers, writer, ringing } = this.#parts;
     writer.answered(call, (isSafe) => {
-      if (!isSafe) this.#exclusive.answeredUnprotected();
+      this.#exclusive.beforeAnswering(isSafe);
       call.outbox.add(() => {
         deliver();
         owedAnswers.sent(call, 0, this.#server.flow);

@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeRingingCall, encodeRingingCall } from '../../../../src/proxy/calls/ringing-call.ts';
+import { serverKey } from '../../../../src/sip/index.ts';
 import { SHARD, takenOver } from '../fakes.ts';
-import { CALLER, requestText } from '../test-pod.ts';
+import { CALLER, message, requestText } from '../test-pod.ts';
 import { AskingPod, HOOK, PBX } from './asking-pod.ts';
 
 const INVITE = requestText('INVITE', 'sip:c@203.0.113.1');
@@ -81,5 +82,16 @@ test('a call that comes during a lapse of the lease is copied, too, and goes on 
   first.receive(INVITE);
   expect(first.mesh.records).toEqual([expect.stringMatching(/^put ringing:/)]);
   first.posted[0].answer({});
+  expect(first.inviteAt(PBX)).toBeDefined();
+});
+
+test('a pod that has kept a waiting INVITE does not yield to a repeat of the same claim', () => {
+  const claim = { kind: 'claim', key: serverKey(message(INVITE)), isRinging: false };
+  first.mesh.setAlive('A');
+  first.pod.inbox.deliver('A', { kind: 'handle', flow: CALLER, text: INVITE, isLate: true });
+  first.pod.inbox.deliver('A', claim);
+  first.posted[0].answer({});
+  first.pod.inbox.deliver('A', claim);
+  first.grantClaims();
   expect(first.inviteAt(PBX)).toBeDefined();
 });
