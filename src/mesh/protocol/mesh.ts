@@ -168,7 +168,7 @@ export class Mesh {
     const state = this.#core.shard(record.shard);
     if (state === undefined) return false;
     const item = { ...record, ended: false, keepMs: 0, doubtful: false };
-    if (state.store.isEmpty && state.tenure === undefined) this.#parts.ownership.announceCopy(state);
+    if (state.store.size === 0 && state.tenure === undefined) this.#parts.ownership.announceCopy(state);
     if (state.store.merge(item, nowMs) !== 'newer') return false;
     if (state.tenure !== undefined) logChange(this.#core, state.tenure, record.key, false);
     this.#dirty.add(state);
