@@ -28,7 +28,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
     beyond: 'Further shards wait.',
   },
   {
-    what: 'ends of calls that a pod [keeps for a silent site](../protocol.md#legs-that-belong-to-a-site), in two hours',
+    what: 'ends of calls that a pod [keeps for a silent site](../protocol.md#during-a-partition-the-majority), in two hours',
     constant: ['proxy/cluster/record-ends.ts', 'MAX_PROLONGED_ENDS'],
     beyond: 'Further ends are forgotten after ten minutes, so a longer cut can bring their calls back.',
   },
