@@ -52,13 +52,13 @@ const REFUSAL = [INVITE, 'got 503', 'a new call gets its true outcome'] as const
 const NO_RESPONSE = [DIGIT, 'got no final response', 'a request is answered'] as const;
 
 const HARMS: Record<keyof typeof EXCUSES, Harm> = {
-  'a pod died before a ringing call had a copy': { shows: NO_CDR, fault: ['crash', INVITE, 200] },
+  'a pod died before a ringing call had a copy': { shows: TWO_CDRS, fault: ['crash', INVITE, 200] },
   'a ringing call ended with its connection, or with all pods': {
     shows: REFUSAL,
     fault: ['crash', INVITE, 1_000],
     change: (wire) => refused(overTcp(wire)),
   },
-  'a pod died before an answer had a copy': { shows: NO_CDR, fault: ['crash', 'PBX > 200 to INVITE 1', 1] },
+  'a pod died before an answer had a copy': { shows: TWO_CDRS, fault: ['crash', 'PBX > 200 to INVITE 1', 1] },
   'a pod died with a request': {
     shows: [DIGIT, 'got 500', 'a request is answered'],
     fault: ['crash', DIGIT, 1],
@@ -68,6 +68,20 @@ const HARMS: Record<keyof typeof EXCUSES, Harm> = {
     fault: ['crash', 'PBX > 200 to INVITE 3', 1],
   },
   'a pod died as a call ended': { shows: NO_CDR, fault: ['crash', BYE, 10] },
+  'a pod died before the copy of a ringing call knew of its refusal': {
+    shows: ['phone < 503 to INVITE 1', 'came after a 486', 'an INVITE has one final response'],
+    fault: ['crash', 'phone < 503 to INVITE 1', 0],
+    change: refused,
+  },
+  'a pod died with a message that was repeated after a later one': {
+    shows: ['phone > INVITE 3', 'overtook the INFO 2', 'the messages of an endpoint keep their order'],
+    fault: ['crash', DIGIT, 1],
+    change: (wire) => [...wire, { ...wire.find((entry) => nameOf(entry) === DIGIT), atMs: wire.at(-1).atMs }],
+  },
+  'a pod died with the only knowledge of a relay session': {
+    shows: [INVITE, 'still has a session at the relay', 'no pod keeps an ended call'],
+    fault: ['crash', INVITE, 200],
+  },
   'a pod died with the flow or the binding of a phone': {
     shows: REFUSAL,
     fault: ['crash', INVITE, -500],
@@ -132,15 +146,10 @@ beforeAll(async () => {
 /** The pod that an excuse names for its harm, if the cause hits this pod and call, so much later. */
 function blamedFor(
   name: string,
-  { call = 'call0', laterMs = 0, pod = 'A', rule = HARMS[name].shows[2] } = {},
+  { call = 'call0', laterMs = 0, pod = 'A', shows = HARMS[name].shows, rule = shows[2] } = {},
 ): string | undefined {
-  const {
-    change,
-    fault,
-    hasSites,
-    lost,
-    shows: [shown, text],
-  } = HARMS[name] as Harm;
+  const { change, fault, hasSites, lost } = HARMS[name] as Harm;
+  const [shown, text] = shows;
   const wire = change?.(run.sip.wire) ?? run.sip.wire;
   const find = (message: string) => wire.find((entry) => nameOf(entry) === message);
   const faultOf = ([kind, message, afterMs]: Harm['fault']): Fault => {
@@ -177,6 +186,23 @@ describe.each(Object.keys(EXCUSES))('the excuse that %s', (name) => {
   it('does not cover another rule', () => {
     expect(blamedFor(name, { rule: 'no CSeq is used twice' })).toBeUndefined();
   });
+});
+
+const LATER_ACK = ['PBX > 200 to INVITE 3', 'got no ACK', 'every 2xx to an INVITE is acknowledged'];
+const WRONG_CAUSE = [ANSWER, 'has the cause lost', 'a CDR has the true cause'];
+const wrongTime = (field: string) => [ANSWER, `has its ${field} at 0 ms`, 'a CDR has the true times'];
+
+it.each([
+  ['a pod died before a ringing call had a copy', [NO_CDR, LATER_ACK, WRONG_CAUSE, wrongTime('end')]],
+  ['a ringing call ended with its connection, or with all pods', [LATER_ACK]],
+  ['a ringing call over TCP met a silence of more than 5 s', [LATER_ACK]],
+  ['a call rang when its site was cut off', [NO_CDR, WRONG_CAUSE, wrongTime('end')]],
+  ['a request was repeated to another pod, after a lost response or across a cut', [NO_CDR]],
+  ['a pod died before an answer had a copy', [LATER_ACK, NO_RESPONSE]],
+  ['a pod died as a call ended', [wrongTime('start'), wrongTime('answer')]],
+  ['a BYE was lost', [wrongTime('start'), wrongTime('answer')]],
+])('the excuse that %s covers no other harm to its victim', (name, harms) => {
+  expect(harms.filter((shows) => blamedFor(name, { shows }))).toEqual([]);
 });
 
 it.each(Object.keys(HARMS).filter((name) => HARMS[name].fault))(

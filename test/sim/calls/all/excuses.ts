@@ -1,6 +1,7 @@
 import type { Rule } from '../judge.ts';
 import { finalTo, idOf, isRequest, isSameTransaction, once, type WireEntry } from '../rules/history.ts';
 import { originOf } from '../rules/server-rules.ts';
+import { brokenEnd, brokenSetUp, doubled, lostCall } from './consequences.ts';
 import {
   ACK,
   CDR,
@@ -8,6 +9,7 @@ import {
   DEATHS,
   LOST_CALL,
   momentOf,
+  ORDER,
   OUTCOME,
   podOf,
   REQUEST,
@@ -17,6 +19,7 @@ import {
   type Facts,
   type Window,
 } from './explanation.ts';
+import type { Fault } from './stage.ts';
 
 const LONGEST_STALL_MS = 5_000;
 /** What a request gets that does not get through. */
@@ -51,6 +54,21 @@ export const EXCUSES = {
     rate: 5,
   },
   'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 26 },
+  'a pod died before the copy of a ringing call knew of its refusal': {
+    rules: ['an INVITE has one final response'],
+    windows: diedAfterRefusal,
+    rate: 5,
+  },
+  'a pod died with a message that was repeated after a later one': {
+    rules: [ORDER],
+    windows: diedWithEarlier,
+    rate: 30,
+  },
+  'a pod died with the only knowledge of a relay session': {
+    rules: ['no pod keeps an ended call'],
+    windows: diedWithSession,
+    rate: 10,
+  },
   'a pod died with the flow or the binding of a phone': {
     rules: [OUTCOME, ACK, 'a CDR has the true cause'],
     windows: diedWithPhone,
@@ -113,7 +131,7 @@ function diedWhileRinging(facts: Facts): Window[] {
       (death.calls.includes(facts.history.call) ? death.atMs : invite.atMs);
     const isYoung = ringMs + RINGING_COPY_MS >= facts.uncopiedFromMs(death);
     const upsets = facts.faultsAt(death.pod, ['handover', ...STALLS, ...CUTS], invite.atMs, death.atMs);
-    return isYoung || upsets.length > 0 ? facts.wholeCall(death.pod) : [];
+    return isYoung || upsets.length > 0 ? brokenSetUp(facts, death.pod, death.atMs) : [];
   });
 }
 
@@ -125,7 +143,7 @@ function couldNotRingOn(facts: Facts): Window[] {
       (death) =>
         !answer && (facts.isOfAllPods(death) || (invite.message.isOverTcp && podOf(invite) === death.pod)),
     )
-    .map(({ pod }) => facts.wholeCall(pod));
+    .flatMap(({ atMs, pod }) => brokenSetUp(facts, pod, atMs));
 }
 
 function diedWithAnswer(facts: Facts): Window[] {
@@ -142,7 +160,7 @@ function diedWithAnswer(facts: Facts): Window[] {
       (death) =>
         attempts.every(({ atMs }) => atMs > death.atMs) || death.kind !== 'crash' || facts.isOfAllPods(death),
     )
-    .map(({ pod }) => facts.wholeCall(pod));
+    .flatMap(({ atMs, pod }) => lostCall(facts, pod, atMs));
 }
 
 /** The next owner cannot know whether the other end has had it. Over TCP, nobody repeats it. */
@@ -170,11 +188,48 @@ function diedBeforeAck(facts: Facts): Window[] {
 
 /** The pod had not written the CDR, or had not told the standbys that it had. */
 function diedAtEnd(facts: Facts): Window[] {
+  return deathsAtEnd(facts).flatMap(({ pod }) => brokenEnd(facts, pod));
+}
+
+function deathsAtEnd(facts: Facts): Fault[] {
   const { invite, tap } = facts.history;
   const isRefusal = (entry: WireEntry): boolean =>
     entry.message.status >= 300 && entry.message.cseq === invite?.message.cseq;
   const ends = tap.filter((entry) => ['BYE', 'CANCEL'].includes(entry.message.method) || isRefusal(entry));
-  return facts.deathsWith(ends).map(({ pod }) => facts.wholeCall(pod));
+  return facts.deathsWith(ends);
+}
+
+/** The next owner ends the call once more. */
+function diedAfterRefusal(facts: Facts): Window[] {
+  const { entry } = facts.violation;
+  if (facts.history.answer || entry.message.status !== 503) return [];
+  return deathsAtEnd(facts)
+    .filter(({ atMs }) => atMs <= entry.atMs)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** That is like a lost datagram: the next process has got the later message first. */
+function diedWithEarlier(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  const arrivals = facts.history.tap.filter(({ endpoint, isSent }) => isSent && endpoint === entry.endpoint);
+  const earlier = arrivals.filter(({ message }) => text === `overtook the ${String(message)}`);
+  const isLaterFirst = ({ atMs }: Fault): boolean =>
+    arrivals.find((each) => each.atMs > atMs && (earlier.includes(each) || isSameTransaction(each, entry)))
+      ?.message.text === entry.message.text;
+  if (earlier.length < 2) return [];
+  return facts
+    .faultsAt(podOf(earlier[0]), DEATHS, earlier[0].atMs, earlier.at(-1).atMs)
+    .filter(isLaterFirst)
+    .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The relay ends it after a timeout. */
+function diedWithSession(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!text.includes('session at the relay')) return [];
+  return [...facts.deathsDuringSetUp(), ...facts.deathsWith(facts.history.legs), ...deathsAtEnd(facts)].map(
+    ({ pod }) => momentOf(entry, pod),
+  );
 }
 
 function diedWithPhone(facts: Facts): Window[] {
@@ -191,7 +246,7 @@ function wasSilentTooLong(facts: Facts): Window[] {
   if (!invite?.message.isOverTcp || outcome?.message.status !== 503) return [];
   const silences = facts.faultsAt(podOf(invite), [...STALLS, ...CUTS], invite.atMs, outcome.atMs);
   const silentMs = silences.reduce((sum, { atMs, untilMs }) => sum + untilMs - atMs, 0);
-  return silentMs > LONGEST_STALL_MS ? [facts.wholeCall(podOf(invite))] : [];
+  return silentMs > LONGEST_STALL_MS ? brokenSetUp(facts, podOf(invite), silences[0].atMs) : [];
 }
 
 /** Its last copy did not arrive, or for one that came through late, the copy before. */
@@ -266,7 +321,8 @@ function wasRepeatedElsewhere(facts: Facts): Window[] {
     const cause =
       lost.find((each) => !each.isSent && isSameTransaction(each, request)) ??
       copies.find((copy) => facts.faultsAt(podOf(copy), CUTS, copy.atMs).length > 0);
-    return cause && new Set(copies.map(podOf)).size > 1 ? facts.wholeCall(podOf(cause)) : [];
+    if (!cause || new Set(copies.map(podOf)).size < 2) return [];
+    return doubled(facts, podOf(cause));
   });
 }
 
@@ -277,13 +333,14 @@ function rangAtCut(facts: Facts): Window[] {
   return facts
     .faultsOnWayOf(invite, CUTS)
     .filter(({ atMs }) => atMs >= invite.atMs)
-    .map(({ pod }) => facts.wholeCall(pod));
+    .flatMap(({ atMs, pod }) => brokenSetUp(facts, pod, atMs));
 }
 
 /** The CDR then says only that the endpoint has left, and when the pod learnt that. */
-function wasByeLost({ history, lost, violation: { entry } }: Facts): Window[] {
+function wasByeLost(facts: Facts): Window[] {
+  const { history, lost } = facts;
   const bye = lost.find((each) => each.isSent && isRequest(each, 'BYE'));
-  return bye && history.cdrs.some(({ cause }) => cause === 'left') ? [momentOf(entry, podOf(bye))] : [];
+  return bye && history.cdrs.some(({ cause }) => cause === 'left') ? brokenEnd(facts, podOf(bye)) : [];
 }
 
 /** The description with the same version came from a former owner, which was dying, stalled or cut off at that time. */

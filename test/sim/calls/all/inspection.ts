@@ -23,6 +23,27 @@ export function leftovers({ run }: Stage): Remark[] {
   return kept.length > 0 ? kept : run.pods.flatMap((pod) => countsAt(run, pod));
 }
 
+/** Transactions outlive their calls by half a minute. */
+export function transactions({ run }: Stage): Remark[] {
+  return run.pods.flatMap((pod) => {
+    const { bytes, count } = run.proxy(pod).pod.transactions;
+    return count === 0 && bytes === 0
+      ? []
+      : { call: '', text: `${pod} still has ${count} transactions of ${bytes} bytes` };
+  });
+}
+
+export function relaySessions({ relays, run }: Stage): Remark[] {
+  const callOf = (offerer = ''): string =>
+    run.sip.wire.find(({ message }) => message.body.includes(`o=${offerer} `))?.message.call ?? '';
+  return [...relays.values()].flatMap(({ mediaAddress, offerers, sessions }) =>
+    [...sessions].map((id) => ({
+      call: callOf(offerers.get(id)),
+      text: `still has a session at the relay ${mediaAddress}`,
+    })),
+  );
+}
+
 function callsAt(run: CallWorld, pod: string): Remark[] {
   const calls = [...run.proxy(pod).pod.calls.values()];
   return calls.map(({ phase, record }) => ({

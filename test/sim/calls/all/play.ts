@@ -1,9 +1,9 @@
 import { SESSION_SECONDS } from '../endpoints/session-timer.ts';
-import type { Observations, WireEntry } from '../rules/history.ts';
+import type { Observations, Remark, WireEntry } from '../rules/history.ts';
 import { STATE } from '../servers/agent.ts';
 import { addressOf, PHONES } from '../sip-network.ts';
 import { CUTS } from './explanation.ts';
-import { awayFromOwner, leftovers } from './inspection.ts';
+import { awayFromOwner, leftovers, relaySessions, transactions } from './inspection.ts';
 import { ENDINGS, OUTAGES } from './outages.ts';
 import type { Outage, Scenario } from './scenario.ts';
 import { Servers } from './servers.ts';
@@ -66,6 +66,7 @@ class Play {
     const busyRelays = [...relays.values()].filter(({ sessions }) => sessions.size > 0);
     await this.#tryCalls();
     await this.#endCalls();
+    const kept = await this.#findLeftovers();
     const { lost, strays, tap, wire } = run.sip;
     return {
       scenario,
@@ -81,7 +82,7 @@ class Play {
       epochMs: 0,
       deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),
       relays: busyRelays.map(({ mediaAddress }) => mediaAddress),
-      leftovers: leftovers(this.#stage),
+      leftovers: kept,
     };
   }
 
@@ -176,6 +177,23 @@ class Play {
     for (const dialog of people.phones.liveDialogs) dialog.hangUp();
     // A call whose callee has fallen silent may ring for more than three minutes.
     await this.#until(() => this.#isQuiet && leftovers(this.#stage).length === 0, 2 * PATIENCE_MS);
+  }
+
+  /** A call that is kept has a session and memory too, so each look is taken only if the one before shows nothing. */
+  async #findLeftovers(): Promise<Remark[]> {
+    const stage = this.#stage;
+    const kept = leftovers(stage);
+    if (kept.length > 0 || !stage.scenario.traits.has('aftermath')) return kept;
+    // Probes are transactions, too.
+    for (const pod of stage.run.pods) stage.run.proxy(pod).pod.targets.stop();
+    await this.#until(() => transactions(stage).length === 0, 2 * PATIENCE_MS);
+    if (transactions(stage).length > 0) return transactions(stage);
+    let remembered = await stage.memory.kept();
+    if (remembered.length > 0) {
+      await stage.run.run(2 * PATIENCE_MS);
+      remembered = await stage.memory.kept();
+    }
+    return [...remembered, ...relaySessions(stage)];
   }
 
   /** Whether no endpoint waits for anything, or is about to repeat a re-INVITE. */

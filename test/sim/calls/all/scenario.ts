@@ -52,10 +52,12 @@ const OUTAGES = {
   siteDrain: 0.2,
   offline: 0.15,
 };
+/** One of so many runs goes on until the pods should have forgotten all, which makes it half as long again. */
+const AFTERMATH_EVERY = 8;
 
 export type Trouble = keyof typeof TROUBLES;
 export type Outage = keyof typeof OUTAGES;
-export type Trait = keyof typeof FEATURES | keyof typeof HABITS | Trouble | Outage;
+export type Trait = keyof typeof FEATURES | keyof typeof HABITS | Trouble | Outage | 'aftermath';
 
 const NEEDS: Partial<Record<Trait, Trait>> = {
   relayDeath: 'relays',
@@ -102,6 +104,7 @@ export function drawScenario(seed: number): Scenario {
   if (traits.has('replacement')) traits.add(pick(['serverDeath', 'serverDrain'], random()));
   // Without its files, nothing is promised for a cluster that is down as a whole.
   if (pods === 1 || traits.has('crashAll')) traits.add('callFile');
+  if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   return {
     seed,
     pods,

@@ -9,6 +9,7 @@ import { pick } from '../endpoints/pick.ts';
 import { PHONES } from '../sip-network.ts';
 import { SimRelay } from '../sites/sim-relay.ts';
 import { SteeredWorld } from '../steered-world.ts';
+import { CallMemory } from './call-memory.ts';
 import type { Outage, Scenario, Trouble } from './scenario.ts';
 import { habitsOf, RELAYS, settingsOf, SITE_OF, sitesOf } from './setup.ts';
 
@@ -41,6 +42,7 @@ export class Stage {
   /** The pods to which others have forwarded each request of an endpoint, by its id. */
   readonly forwards = new Map<string, Set<string>>();
   readonly draining = new Set<string>();
+  readonly memory = new CallMemory();
   readonly #withoutTable = new Set<string>();
   readonly #files = new Map<string, SimCallFile>();
 
@@ -120,6 +122,7 @@ export class Stage {
 
   #equip(pod: string): void {
     const { traits } = this.scenario;
+    if (traits.has('aftermath')) this.memory.watch(pod, this.run.proxy(pod));
     if (traits.has('callFile'))
       this.#files.set(pod, useCallFile(this.run.world.node(pod), this.network, this.#files.get(pod)?.pieces));
     if (traits.has('steering')) void this.steered.steer(pod);

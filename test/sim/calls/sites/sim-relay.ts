@@ -4,6 +4,8 @@ import { decode, encode } from '../../../../src/proxy/media/engines/bencode.ts';
 export class SimRelay {
   readonly mediaAddress: string;
   readonly sessions: Set<string> = new Set();
+  /** The `o=` name in the last offer of each session, also of former ones. */
+  readonly offerers: Map<string, string> = new Map();
   /** The offers and answers that it has got. */
   descriptions = 0;
   isRunning = true;
@@ -17,7 +19,10 @@ export class SimRelay {
     if (!this.isRunning) return undefined;
     const { command, 'call-id': id = '', sdp = '' } = decode(text) as Record<string, string>;
     if (command === 'ping') return encode({ result: 'pong' });
-    if (command === 'offer') this.sessions.add(id);
+    if (command === 'offer') {
+      this.sessions.add(id);
+      this.offerers.set(id, /^o=(\S+)/m.exec(sdp)?.[1] ?? '');
+    }
     if (!this.sessions.has(id)) return encode({ result: 'error', 'error-reason': 'Unknown call-id' });
     if (command === 'delete') this.sessions.delete(id);
     if (sdp !== '') this.descriptions++;
