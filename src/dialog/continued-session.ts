@@ -8,7 +8,13 @@ import {
   versionOf,
   withoutTypes,
 } from '../sip/index.ts';
-import type { ContinuedSession, DialogRecord, LegIndex, PayloadType } from './record.ts';
+import {
+  otherLeg,
+  type ContinuedSession,
+  type DialogRecord,
+  type LegIndex,
+  type PayloadType,
+} from './record.ts';
 
 /*
  * After a server has been replaced, the caller goes on with the session that it had with the first one, and the new server has a session
@@ -59,13 +65,18 @@ export function descriptionFor({ continuedSession, legs }: DialogRecord, leg: Le
 
 /** Notes an offer that the endpoint of a leg has got: even if it refuses, no other description may have that version. */
 export function noteUsedVersion(
-  { continuedSession, replacement }: DialogRecord,
+  { continuedSession, legs, media, replacement }: DialogRecord,
   leg: LegIndex,
   offer: string,
 ): void {
   if (offer === '') return;
   if (continuedSession) continuedSession[versionKeyOf(leg)] = versionOf(offer);
   else if (replacement && leg === 0) replacement.offeredVersion = versionOf(offer);
+  if (continuedSession || !media) return;
+  // With a relay the pod counts the versions, from that of the description in force.
+  const { sdpSent } = legs[leg];
+  const following = followingDescription(sdpSent, sdpSent, versionOf(offer));
+  legs[leg].sdpSent = legs[otherLeg(leg)].sdpReceived = following;
 }
 
 function versionKeyOf(leg: LegIndex): 'callerVersion' | 'calleeVersion' {
