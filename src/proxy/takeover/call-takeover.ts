@@ -1,7 +1,7 @@
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import { noteFormerPods } from '../../dialog/former-pods.ts';
 import { isBusy } from '../../dialog/open-request.ts';
-import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import type { DialogRecord, Leg, OpenRequest } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import { isNewer, type ReplicatedRecord as MeshCopy } from '../../mesh/protocol/index.ts';
@@ -150,7 +150,7 @@ export class CallTakeover {
   #expire(): void {
     const nowMs = this.#runtime.monotonicMs();
     for (const [call, untilMs] of this.#unfinished)
-      if (untilMs <= nowMs || !isBusy(call.record)) this.#finish(call);
+      if (untilMs <= nowMs || !this.#hasOwnExchange(call)) this.#finish(call);
     this.#resume(({ phase }) => phase.name === 'awaited' && phase.untilMs <= nowMs);
   }
 
@@ -165,6 +165,14 @@ export class CallTakeover {
     } else {
       this.#parts.closer.forget(call);
     }
+  }
+
+  /** The newer record of another pod has exchanges that only a re-home can finish. */
+  #hasOwnExchange({ outbox, record }: Call): boolean {
+    const { transactions } = this.#parts;
+    const isOwn = ({ branchOut, method }: OpenRequest): boolean =>
+      outbox.isWaiting || transactions.hasClient(branchOut, method);
+    return record.open.some((open) => !open.acked && isOwn(open));
   }
 
   #leaveUnfinished(call: Call): void {

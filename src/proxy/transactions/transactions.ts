@@ -119,6 +119,10 @@ export class Transactions {
     return this.#servers.has(key);
   }
 
+  hasClient(branch: string, method: string): boolean {
+    return this.#clients.has(clientKeyOf(branch, method));
+  }
+
   /** Gives a request to the transaction that {@link find} named. */
   receiveAgain(server: ServerEntry, request: SipMessage): void {
     const running = this.#runningOf(server);
@@ -152,7 +156,8 @@ export class Transactions {
     if (!running) return;
     this.#apply(running, { type: 'respond', status, text });
     // Repeats need the response only. More 2xx may follow to an INVITE, and are made from the request.
-    if (status >= 200 && server.tx.state !== 'accepted') running.handle = withoutRequest(server);
+    if (status < 200 || server.tx.state === 'accepted') return;
+    running.handle = withoutRequest(server);
     this.#measure(running);
   }
 

@@ -6,7 +6,7 @@ import type { RecordCopy } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { OwnerChanges } from '../../../../src/proxy/takeover/owner-changes.ts';
 import { SAMPLE_ID, sampleWithOpenInvite } from '../../dialog/sample-record.ts';
 import { copyOfRecord, EPOCH, POD, SHARD, takenOver } from '../fakes.ts';
-import { ALICE, BOB, callersRequest, TestPod } from '../test-pod.ts';
+import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';
 
 const BUSY = { open: sampleWithOpenInvite().open };
 
@@ -189,7 +189,17 @@ describe('a shard that another pod gets', () => {
       regain();
     });
 
+    test('comes back with an exchange of the other pod, and the call is re-homed at once', () => {
+      pod.mesh.own();
+      takeOver([copy({ ...BUSY, version: 50 })]);
+      pod.clock.advance(EXPIRED_MS);
+      expect(isRehoming()).toBe(true);
+    });
+
     test('comes back without waiting for the other pod, and the call is re-homed after the exchange', () => {
+      const [{ branchOut: branch, method }] = BUSY.open;
+      const request = { text: requestText(method, 'sip:a@192.0.2.1'), method, branch, flow: CALLER };
+      pod.pod.transactions.openClient(request, { response: () => undefined, failed: () => undefined });
       takeOver([copy({ ...BUSY, version: 50 })]);
       pod.clock.advance(EXPIRED_MS);
       expect([theCall(), call.phase.name, isRehoming()]).toEqual([call, 'up', false]);
