@@ -11,6 +11,8 @@ import type { OwnRequests } from './own-requests.ts';
 
 /** For how long after the answer the requests of a callee wait for the caller's ACK, in ms: half of what their sender waits. */
 const FIRST_ACK_MS = 16_000;
+/** The same at a pod that no longer owns the call, which the ACK may never reach. */
+const FORMER_OWNER_ACK_MS = 2_000;
 
 /** Dependencies of `OwedAnswers`. */
 export interface OwedAnswerParts extends MediaLayer {
@@ -95,7 +97,8 @@ export class OwedAnswers {
       open: [first],
     } = call.record;
     if (first?.from !== 0 || first.answer === '' || !isHere(call)) return false;
-    return this.#parts.runtime.wallMs() - answeredMs < FIRST_ACK_MS;
+    const limitMs = call.phase.name === 'up' ? FIRST_ACK_MS : FORMER_OWNER_ACK_MS;
+    return this.#parts.runtime.wallMs() - answeredMs < limitMs;
   }
 
   #wait(call: Call, repeats: Repeats, intervalMs: number, leftMs: number): void {

@@ -4,12 +4,16 @@ import { isSkipped, skipAgain } from '../../dialog/skipped-cseqs.ts';
 import { serverKey, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import { entersDialog } from '../proxying/enter-dialog.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';
+import { LATE_ANSWER_MS, mayFollowAnswer } from '../proxying/unknown-dialog.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { HeldRequests } from './held-requests.ts';
 import type { RequestLimits } from './request-limits.ts';
 
 /** Dependencies of `CallRequests`. */
 export interface CallRequestParts extends ProxyingLayer {
+  readonly held: HeldRequests;
   readonly limits: RequestLimits;
 }
 
@@ -43,7 +47,16 @@ export class CallRequests {
     const retry = this.#later.retry.bind(undefined, request, flow);
     if (call.outbox.isWaiting) call.outbox.admit(retry);
     else if (owedAnswers.isEarly(call, request)) owedAnswers.hold(call, retry);
+    else if (this.#awaitsAnswer(call, request, flow)) this.#later.hold(call.record.shard, request, flow);
     else this.#pass(call, request, flow);
+  }
+
+  /** Whether a request makes sense only after a 2xx that has not come yet. A callee ends no early dialog by BYE (RFC 3261 §15). */
+  #awaitsAnswer(call: Call, request: SipMessage, flow: Flow): boolean {
+    if (!mayFollowAnswer(call, request, flow)) return false;
+    const { held, marks } = this.#parts;
+    if (held.waitedMs(request, this.#runtime.monotonicMs()) >= LATE_ANSWER_MS) return false;
+    return request.method === 'BYE' || marks.isResumed(request) || !entersDialog(call, 1, request);
   }
 
   #pass(call: Call, request: SipMessage, flow: Flow): void {

@@ -22,7 +22,7 @@ import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
 import { needsCopy, saveChanges, sayTrying } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
-import { judgeUnknown } from './unknown-dialog.ts';
+import { judgeUnknown, mayFollowAnswer } from './unknown-dialog.ts';
 
 /** A request inside a dialog that may pass. */
 export interface ExchangeStart {
@@ -33,7 +33,7 @@ export interface ExchangeStart {
   readonly request: SipMessage;
   /** This pod's address as the sender sees it. */
   readonly back: LegHop;
-  /** Has the request located again, once this pod has a lease or knows the new owner. */
+  /** Has the request located again, once this pod has a lease, knows the new owner, or has the callee's 2xx. */
   readonly postpone: () => void;
 }
 
@@ -69,6 +69,10 @@ export class InDialogExchange implements WaitingRequest {
   start(): void {
     const { call, request } = this.#start;
     const { replaced } = this.#parts;
+    if (request.method !== 'REFER') {
+      this.#withNextHop(this.#forward.bind(this));
+      return;
+    }
     call.outbox.after<string | undefined>(replaced.translate.bind(replaced, request), (referTo) => {
       this.#referTo = referTo;
       this.#withNextHop(this.#forward.bind(this));
@@ -128,11 +132,14 @@ export class InDialogExchange implements WaitingRequest {
     const receiver = call.record.legs[otherLeg(this.#start.from)];
     const connection = connectionOf(receiver);
     if (call.record.replacement && this.#start.from === 0) (call.waitingRequests ??= new Set()).add(this);
+    const mayBeEarly = mayFollowAnswer(call, server.request, server.flow);
     const user = {
       response: (message: SipMessage): void => {
         const answered = { text: sent.text, flow };
-        if (message.status === 481) this.#receiveUnknown(message, answered);
-        else this.#receiveResponse(message, answered);
+        if (message.status !== 481) this.#receiveResponse(message, answered);
+        else if (mayBeEarly && method !== 'BYE' && !this.#parts.marks.isResumed(server.request))
+          this.#postpone();
+        else this.#receiveUnknown(message, answered);
       },
       failed: (cause: 'timeout' | 'transport'): void => {
         if (this.#isInterrupted) return;
@@ -313,8 +320,8 @@ export class InDialogExchange implements WaitingRequest {
 
   /** Deals with a 500 that is due to the CSeq of this pod, not to the sender's request; false if there is no sign of that. */
   #mendOrder(): boolean {
-    const { call, from, postpone, server } = this.#start;
-    const { mesh, responder, transactions } = this.#parts;
+    const { call, from, server } = this.#start;
+    const { mesh, responder } = this.#parts;
     const sent = { from, request: server.request, cseq: this.#cseqOut, sendings: this.#sendings };
     const { id, shard } = call.record;
     const remedy = remedyFor500(call, sent, {
@@ -331,12 +338,17 @@ export class InDialogExchange implements WaitingRequest {
     } else if (remedy === 'repeat') {
       this.#sendAgain();
     } else {
-      transactions.abandon(server);
       if (server.request.method === 'BYE') this.#parts.closer.cancelEnd(call);
       call.needsLease = true;
-      postpone();
+      this.#postpone();
     }
     return true;
+  }
+
+  #postpone(): void {
+    this.#giveUp();
+    this.#parts.transactions.abandon(this.#start.server);
+    this.#start.postpone();
   }
 
   /** Makes an endpoint's response into the other one's, and applies it to the record. */

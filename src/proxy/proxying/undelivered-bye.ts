@@ -3,10 +3,12 @@ import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
+import type { RequestMarks } from './request-marks.ts';
 import type { Responder } from './responder.ts';
 
 /** Dependencies of `beginHangUp` and `finishUndelivered`. */
 export interface UndeliveredByeParts extends AskingLayer {
+  readonly marks: RequestMarks;
   readonly responder: Responder;
 }
 

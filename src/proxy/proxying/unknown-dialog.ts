@@ -1,11 +1,15 @@
-import { makesOffer } from '../../dialog/in-dialog-check.ts';
+import { legOfRequest, makesOffer } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
+import type { Flow } from '../transport/flow.ts';
 
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */
 const NEED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'INFO', 'MESSAGE', 'REFER']);
+
+/** How long a 481 to a ringing callee waits for its 2xx, in ms: until that has been repeated three times. */
+export const LATE_ANSWER_MS = 4_000;
 
 /** A 481 to a relayed request of leg `from`. */
 export interface UnknownDialog {
@@ -41,4 +45,9 @@ function goesOnElsewhere({ mesh, lostCalls }: AskingLayer, call: Call, { callId 
   if (phase.name === 'ended' || record.hangUp) return false;
   if (callId !== record.legs[1].callId || !mesh.mayAct(record.shard)) return true;
   return lostCalls.calleeGone(call, 'restarted');
+}
+
+/** Whether a request of a ringing callee may follow a 2xx that is late or lost. */
+export function mayFollowAnswer({ phase, record }: Call, request: SipMessage, { transport }: Flow): boolean {
+  return phase.name === 'ringing' && transport === 'UDP' && legOfRequest(record, request) === 1;
 }

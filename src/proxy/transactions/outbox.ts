@@ -44,7 +44,7 @@ export class Outbox {
       step.run = run.bind(undefined, result);
       if (this.#steps?.[0] === step) this.#drain();
     });
-    if (step.run) this.add(step.run);
+    if (step.run && !this.#steps) step.run();
     else (this.#steps ??= []).push(step);
   }
 

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { clientKey } from '../../../../src/sip/index.ts';
+import { clientKey, type SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD } from '../fakes.ts';
 import { CALLER, message } from '../test-pod.ts';
 import { CALLEE, TwoPhones } from '../two-phones.ts';
@@ -137,3 +137,38 @@ test('a pod whose call was taken over stops repeating a re-INVITE, refuses it, a
   phones.calleeAnswers(invite, 200, { sdp: 'held' });
   expect(phones.atCallee('ACK').cseq).toBe(invite.cseq);
 });
+
+describe.each([100, 180])(
+  'an UPDATE of a callee that has sent %i, in a dialog that the caller does not know,',
+  (status) => {
+    let phones: TwoPhones;
+    let invite: SipMessage;
+
+    beforeEach(() => {
+      phones = new TwoPhones();
+      invite = phones.invite({ sdp: 'offer' });
+      phones.calleeAnswers(invite, status);
+      phones.calleeSends('UPDATE', 1, invite);
+      refuseUpdates();
+      phones.clock.advance(500);
+    });
+
+    function refuseUpdates(): void {
+      for (const update of phones.sentTo(CALLER.address, 'UPDATE')) phones.callerAnswers(update, 481);
+    }
+
+    test('follows the 200 that it has overtaken', () => {
+      phones.calleeAnswers(invite, 200, { sdp: 'answer' });
+      phones.callerSends('ACK', 1, phones.atCaller('SIP/2.0 200'));
+      phones.clock.advance(200);
+      phones.callerAnswers(phones.atCaller('UPDATE'), 200);
+      expect(phones.finalStatuses).toEqual(['200', '200']);
+    });
+
+    test('gets 481 if no 200 comes', () => {
+      phones.clock.advance(4_000);
+      refuseUpdates();
+      expect(phones.finalStatuses).toEqual(['481']);
+    });
+  },
+);
