@@ -8,6 +8,12 @@ export const FORMER_OWNER_MS = 32_000;
 export class FormerCalls {
   readonly #byShard = new Map<string, { calls: Set<Call>; untilMs: number }>();
 
+  readonly #listeners: (() => void)[] = [];
+
+  onAdded(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
   get isEmpty(): boolean {
     return this.#byShard.size === 0;
   }
@@ -18,6 +24,7 @@ export class FormerCalls {
     const relayed = this.#byShard.get(shard)?.calls ?? new Set();
     for (const call of calls) relayed.add(call);
     this.#byShard.set(shard, { calls: relayed, untilMs: nowMs + FORMER_OWNER_MS });
+    for (const listener of this.#listeners) listener();
   }
 
   /** A call has moved to another shard. It is kept for as long as it lasts, because its token names this one. */

@@ -16,12 +16,12 @@ export interface CallReleaseParts extends Features {
 export class CallRelease {
   readonly #runtime: Runtime;
   readonly #parts: CallReleaseParts;
-  readonly #expiry: RepeatedTask;
 
   constructor(runtime: Runtime, parts: CallReleaseParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => this.#expire());
+    const expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => this.#expire());
+    parts.formerCalls.onAdded(expiry.wake.bind(expiry));
   }
 
   /** A handover begins. The next owner must not get calls that are about to end. */
@@ -36,7 +36,7 @@ export class CallRelease {
 
     formerCalls.add(shard, calls, this.#runtime.monotonicMs());
     moved.ownerChanged(shard);
-    this.#expiry.wake();
+
     copies.releaseAll(shard);
   }
 

@@ -348,3 +348,11 @@ test('log lines name a call without the secret part of its token', () => {
   expect(named.length).toBeGreaterThanOrEqual(3);
   expect(named.filter((line) => line.includes(SAMPLE_ID))).toEqual([]);
 });
+
+test('a call that is answered long after its shard has left is forgotten, too', () => {
+  pod.mesh.lose(SHARD, 'b');
+  pod.pod.writer.save(pod.addCall());
+  expect(theCall().phase.name).toBe('relayed');
+  pod.clock.advance(33_000);
+  expect(pod.pod.calls.size).toBe(0);
+});
