@@ -14,7 +14,7 @@ const KEYS_PER_MESSAGE = 256;
 /** Beyond this number of keys from other pods, new ones are ignored. */
 const MAX_HEARD = 100_000;
 
-/** Tells the pods beyond the WAN where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
+/** Tells the remote pods where the calls with each shared key are. No turn waits for them, so they go by what they have heard. */
 export class KeyNews {
   readonly #runtime: Runtime;
   readonly #parts: CallsLayer;
@@ -29,7 +29,6 @@ export class KeyNews {
     this.#parts = parts;
     this.#sends = new RepeatedTask(runtime.wheel, SEND_MS, () => this.#send());
     this.#repeats = new RepeatedTask(runtime.wheel, REPEAT_MS, () => this.#repeat());
-    if (!parts.ways.crossWan) return;
     parts.keyPlaces.onChange(this.#note.bind(this));
     parts.mesh.onAlive(() => this.#repeat());
   }
@@ -48,14 +47,14 @@ export class KeyNews {
     this.#repeats.wake();
   }
 
-  /** Where the living pods beyond the WAN have a key. */
+  /** Where the living remote pods have a key. */
   placesOf(key: string): KeyPlace[] {
     const heard = [...(this.#heard.get(key) ?? [])];
     return heard.flatMap(([pod, { places }]) => (this.#parts.mesh.isAlive(pod) ? places : []));
   }
 
   #note(key: string): void {
-    if (!isShared(key)) return;
+    if (!isShared(key) || this.#parts.ways.remotePods().length === 0) return;
     this.#changed.add(key);
     this.#sends.wake();
     this.#repeats.wake();
@@ -63,14 +62,14 @@ export class KeyNews {
 
   /** Returns whether more keys have changed. */
   #send(): boolean {
-    const { keyPlaces, mesh, peers, ways } = this.#parts;
+    const { keyPlaces, peers, ways } = this.#parts;
     const keys: string[] = [];
     for (const key of this.#changed) {
       this.#changed.delete(key);
       if (keys.push(key) === KEYS_PER_MESSAGE) break;
     }
     const own = keys.flatMap((key) => keyPlaces.own(key)).filter(({ calls }) => calls > 0);
-    for (const pod of mesh.alivePods().filter((each) => !ways.isNear(each))) {
+    for (const pod of ways.remotePods()) {
       const places = own.filter((place) => ways.isAt(place, pod) || !ways.isConfined(place));
       peers.send(pod, { kind: 'keyPlaces', keys, places });
     }

@@ -56,11 +56,11 @@ export class ServerNews {
     const { mesh, servers } = this.#parts;
     const known = new Map<Server, ServerNote>();
     for (const note of notes) {
-      const { calls, hasAnswered, site, target } = note;
+      const { calls, hasAnswered, target } = note;
       const server =
         calls > 0 && this.#concernsSite(pod, note)
-          ? servers.ofCall(target, note, () => pathIn(note), site)
-          : servers.get(target, note, site);
+          ? servers.ofCall(target, note, () => pathIn(note), note)
+          : servers.get(target, note, note);
       if (!server) continue;
       server.hasAnswered ||= hasAnswered;
       known.set(server, note);
@@ -182,14 +182,12 @@ export class ServerNews {
 
 function noteOf(server: Server, servers: Servers): ServerNote {
   const isUnanswered = servers.unanswering.has(server);
-  const { address, hasAnswered, ownCalls: calls, paths, port, site, target } = server;
+  const { hasAnswered, identity, ownCalls: calls, paths, site } = server;
   const { via = '', address: reached } = paths[0] ?? {};
   const { serverName = '', transport = 'UDP' } = reached ?? {};
   const isAtHome = site !== NO_SITE && !server.isAbroad;
   return {
-    target,
-    address,
-    port,
+    ...identity,
     via,
     transport,
     serverName,
@@ -197,7 +195,6 @@ function noteOf(server: Server, servers: Servers): ServerNote {
     isUnanswered,
     isAnswering: servers.isProbed(server) && !isUnanswered,
     hasAnswered,
-    site,
     isLost: isAtHome && server.isLost,
     drainCause: isAtHome ? (server.drainCause ?? '') : '',
   };

@@ -4,7 +4,7 @@ import { printable } from '../../common/printable.ts';
 import { configWarnings } from '../../compat/stored/warnings.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import { formatTarget, type ProxyConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
-import { siteRisks } from './site-risks.ts';
+import { siteRisks } from '../../schema/config/site-risks.ts';
 
 /** Most addresses that one warning names. */
 const MAX_NAMED = 3;

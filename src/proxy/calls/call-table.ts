@@ -81,7 +81,7 @@ export class CallTable {
     return this.#counts.countOf(key) - this.#exemptCounts.countOf(key);
   }
 
-  /** Whether neither endpoint of a call gets anything, because a pod beyond a cut may still carry it (protocol §11). */
+  /** Whether neither endpoint of a call gets anything, because a pod beyond a network partition may still carry it (protocol §11). */
   isLeftAlone(call: Call): boolean {
     return call.exemptFrom !== undefined;
   }

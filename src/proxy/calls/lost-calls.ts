@@ -89,7 +89,7 @@ export class LostCalls {
     return true;
   }
 
-  /** Whether a server may be silent only because it is beyond a cut. Its call may go on there, and must not be ended (protocol §11). */
+  /** Whether a server may be silent only because it is beyond a network partition. Its call may go on there, and must not be ended (protocol §11). */
   isInDoubt({ record }: Call, { cause, leg, server }: Loss): boolean {
     const { ways } = this.#parts;
     return cause === 'silent' && ways.isCutOff(ways.placeOfServer(record.legs[leg], server));

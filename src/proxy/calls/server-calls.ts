@@ -61,15 +61,15 @@ export class ServerCalls {
     const address = (leg.server ??= this.#find(record, index));
     if (!address) return undefined;
     const known = servers[index];
-    if (known && isServerOf(leg, address, known)) return known;
-    return this.#servers.ofCall(leg.target, address, () => pathOf(leg, address), leg.site);
+    if (known?.isOf(leg)) return known;
+    return this.#servers.ofCall(leg.target, address, () => pathOf(leg, address), leg);
   }
 
   /** The new server that is being called, or the old one until the caller has accepted the new one. */
   #otherServerOf({ replacement, target }: DialogRecord): Server | undefined {
     if (replacement?.calling) return this.#servers.get(target, replacement.calling.server.peer);
     const former = replacement?.switched?.former?.leg;
-    return former?.server && this.#servers.get(target, former.server, former.site);
+    return former?.server && this.#servers.get(target, former.server, former);
   }
 
   /** The server of a leg that does not name it: the caller of a new call, or either endpoint in a record of 35dc2ae6. */
@@ -77,9 +77,8 @@ export class ServerCalls {
     const leg = legs[index];
     const source = leg.firstPeer ?? leg.peer;
     if (index === 1 && target !== '') return state === 'confirmed' ? source : undefined;
-    const server = this.#senderAt(source, leg);
-    if (server) leg.site ||= server.site;
-    return server && { address: server.address, port: server.port };
+    this.#senderAt(source, leg)?.assignTo(leg);
+    return leg.server;
   }
 
   #senderAt(source: PeerAddress, leg: Leg): Server | undefined {
@@ -117,12 +116,6 @@ export class ServerCalls {
  */
 function isAloneAt({ address, paths }: Server, { listener }: Leg): boolean {
   return scopeOf(address) !== 'local' && (paths.length === 0 || paths.some(({ via }) => via === listener));
-}
-
-/** A server of this site may have replaced one at the same address in another. */
-function isServerOf({ site, target }: Leg, { address, port }: PeerAddress, server: Server): boolean {
-  const isThere = server.target === target && server.address === address && server.port === port;
-  return isThere && (site === server.site || (site === '' && server.isReached));
 }
 
 function pathOf({ listener, serverName, stableContact, transport }: Leg, server: PeerAddress): ServerPath {

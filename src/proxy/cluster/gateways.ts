@@ -1,3 +1,4 @@
+import type { LegStart } from '../../dialog/call-start.ts';
 import type { Leg } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { NO_SITE, type Sites } from '../base/sites.ts';
@@ -24,20 +25,31 @@ export class Gateways {
   }
 
   /** The site of the far end of a flow, as far as the flow says it. */
-  siteOf({ address, site, via = this.#parts.mesh.pod }: Flow): string {
+  #siteOf({ address, site, via = this.#parts.mesh.pod }: Flow): string {
     return site ?? this.#parts.sites.siteAt(address, via);
+  }
+
+  /** The endpoint of a leg is at the far end of this flow. */
+  locate(leg: LegStart, flow: Flow): void {
+    leg.site = this.#siteOf(flow);
+  }
+
+  /** The flow to a next hop of a leg. A private one of an endpoint without a site is in the site of the pod where its call began. */
+  toNextHop(leg: Leg, flow: Flow, firstPod: string | undefined): Flow {
+    const site = leg.site || (firstPod === undefined ? NO_SITE : this.#siteOf({ ...flow, via: firstPod }));
+    return site === NO_SITE ? flow : { ...flow, site };
   }
 
   /** Whether only a pod of another site may send along this flow. */
   isBeyondReach(flow: Flow): boolean {
     const { sites } = this.#parts;
-    return sites.exist && flow.address !== '' && !sites.reaches(this.siteOf(flow), flow.address);
+    return sites.exist && flow.address !== '' && !sites.reaches(this.#siteOf(flow), flow.address);
   }
 
   /** The flow through a gateway, if it needs one and one is alive. The endpoint of `leg` keeps the pod that it sends to. */
   route(flow: Flow, leg?: Leg): Flow {
     if (!this.isBeyondReach(flow)) return flow;
-    const site = this.siteOf(flow);
+    const site = this.#siteOf(flow);
     // No other pod has that connection, or is let in by that NAT.
     if (flow.otherwise !== undefined || this.#isIn(site, flow.via)) return flow;
     const via = this.#choose(site, leg);
@@ -47,7 +59,7 @@ export class Gateways {
   /** Gives the leg of a callee its site and its gateway, and returns the flow of the first request to it. */
   toCallee(leg: Leg): Flow {
     const flow = this.route(flowTo(leg), leg);
-    leg.site = this.siteOf(flow);
+    leg.site = this.#siteOf(flow);
     leg.gateway = this.of(flow);
     return flow;
   }
@@ -75,7 +87,7 @@ export class Gateways {
   /** The endpoint of a leg has sent a request along this flow. To be called before the leg takes its address. */
   noteRequest(leg: Leg, flow: Flow): void {
     if (!this.#parts.sites.exist || flow.address === leg.peer.address) return;
-    const site = this.siteOf(flow);
+    const site = this.#siteOf(flow);
     // A server belongs to its site, from whichever address it sends.
     const isKept = leg.server !== undefined && leg.site !== NO_SITE;
     if (!isKept) leg.site = site;

@@ -5,7 +5,6 @@ import { Gateways } from './gateways.ts';
 import { LeavingPods } from './leaving-pods.ts';
 import type { MeshView } from './mesh-view.ts';
 import { MissingTables } from './missing-tables.ts';
-import { OtherSites } from './other-sites.ts';
 import { Peers } from './peers.ts';
 import { NewCallPlacement, ShardTable, NO_GROUP } from './placement.ts';
 import { PodInbox } from './pod-inbox.ts';
@@ -28,7 +27,6 @@ export interface ClusterLayer extends TransportLayer {
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
-  readonly otherSites: OtherSites;
   readonly peers: Peers;
   readonly placement: NewCallPlacement;
   readonly reconnections: Reconnections;
@@ -43,7 +41,7 @@ export interface ClusterLayer extends TransportLayer {
 }
 
 export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterLayer {
-  const { config, live, monotonicMs, runtime, sites } = below;
+  const { config, live, monotonicMs, runtime } = below;
   const peers = new Peers(mesh, runtime.wheel);
   const shards = new ShardTable(groupedShards(config));
   live.onChange(['shards', 'shardGroups'], (changed) => {
@@ -55,19 +53,19 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
     missingTables.follow(routes);
   });
   const ways = new Ways(below, mesh);
+  const gateways = new Gateways({ ...below, leaving, mesh });
   const layer: ClusterLayer = {
     ...below,
     addresses: new ClusterAddresses(runtime, { ...below, peers, ways }),
     ends: new RecordEnds({ mesh, monotonicMs, ways }),
-    gateways: new Gateways({ leaving, mesh, sites }),
+    gateways,
     inbox: new PodInbox(runtime),
     leaving,
     mesh,
     missingTables,
-    otherSites: new OtherSites(runtime, { mesh, ways }),
     peers,
-    placement: new NewCallPlacement({ mesh, missingTables, shards, sites }, monotonicMs),
-    reconnections: new Reconnections({ mesh, peers, sites }, monotonicMs),
+    placement: new NewCallPlacement({ ...below, mesh, missingTables, shards }, monotonicMs),
+    reconnections: new Reconnections({ gateways, mesh, peers }, monotonicMs),
     records: new RecordKinds(),
     registered: new RegisteredServers({ mesh, monotonicMs, peers }),
     remote: new RemoteTransactions(monotonicMs),

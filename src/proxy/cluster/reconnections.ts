@@ -1,8 +1,8 @@
 import { Tally } from '../../common/tally.ts';
 import type { Leg } from '../../dialog/record.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
-import type { Sites } from '../base/sites.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
+import type { Gateways } from './gateways.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { Peers } from './peers.ts';
 
@@ -27,7 +27,7 @@ export interface Reconnection {
 export class Reconnections {
   readonly #mesh: MeshView;
   readonly #peers: Peers;
-  readonly #sites: Sites;
+  readonly #gateways: Gateways;
   readonly #monotonicMs: () => number;
   /** By the old connection; the oldest come first. */
   readonly #known = new Map<string, { aor: string; from: Flow; to: Flow; untilMs: number }>();
@@ -35,12 +35,12 @@ export class Reconnections {
   readonly #byAddress = new Tally();
 
   constructor(
-    { mesh, peers, sites }: { mesh: MeshView; peers: Peers; sites: Sites },
+    { gateways, mesh, peers }: { gateways: Gateways; mesh: MeshView; peers: Peers },
     monotonicMs: () => number,
   ) {
     this.#mesh = mesh;
     this.#peers = peers;
-    this.#sites = sites;
+    this.#gateways = gateways;
     this.#monotonicMs = monotonicMs;
   }
 
@@ -74,7 +74,7 @@ export class Reconnections {
       if (next === undefined) return changes > 0;
       const { address, port, transport, via = '' } = next;
       if (address !== leg.peer.address || port !== leg.peer.port) leg.firstPeer ??= leg.peer;
-      leg.site = this.#sites.siteAt(address, via);
+      this.#gateways.locate(leg, next);
       Object.assign(leg, { connectedTo: via, peer: { address, port }, transport } satisfies Partial<Leg>);
     }
     return true;

@@ -13,7 +13,7 @@ export interface RecordEndParts {
   readonly ways: Pick<Ways, 'awaitedFor'>;
 }
 
-/** Ends the records of dialogs. A pod beyond a cut may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
+/** Ends the records of dialogs. A pod beyond a network partition may still have one, so its end is remembered for as long as that pod is waited for (protocol §11). */
 export class RecordEnds {
   readonly #parts: RecordEndParts;
   #prolonged = { count: 0, sinceMs: -Infinity };

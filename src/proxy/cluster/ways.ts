@@ -1,5 +1,6 @@
 import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
 import { LONGEST_OUTAGE_MS, TAKEOVER_AFTER_MS } from '../../mesh/protocol/index.ts';
+import { distanceOf } from '../../sites/distance.ts';
 import { contactIn, whenHeard, whenSilent, type Outage } from '../../sites/outage.ts';
 import * as rules from '../../sites/rules.ts';
 import { NO_SITE, type Contact, type Place, type Receiver, type SiteView } from '../../sites/view.ts';
@@ -13,8 +14,6 @@ export type { Place };
  * silence means (protocol §11). Without sites, everything is near and nothing is cut off.
  */
 export class Ways {
-  /** Whether some pods may be beyond a WAN. */
-  readonly crossWan: boolean;
   readonly #parts: BaseLayer;
   readonly #mesh: MeshView;
   readonly #view: SiteView;
@@ -25,7 +24,6 @@ export class Ways {
 
   constructor(parts: BaseLayer, mesh: MeshView) {
     const { live, sites } = parts;
-    this.crossWan = sites.exist;
     this.#parts = parts;
     this.#mesh = mesh;
     this.#view = {
@@ -45,6 +43,26 @@ export class Ways {
   /** Whether a pod is in the same site as `other`, by default this one. */
   isNear(pod: string, other: string = this.#mesh.pod): boolean {
     return this.#view.siteOf(pod) === this.#view.siteOf(other);
+  }
+
+  /** Whether a shard belongs to the site of a pod. Elsewhere it stays only until it can return. */
+  isHome(shard: string, pod: string): boolean {
+    return this.isAt({ site: this.#parts.sites.homeOf(shard) }, pod);
+  }
+
+  /** The living pods of other sites. */
+  remotePods(): string[] {
+    return this.#mesh.alivePods().filter((pod) => !this.isNear(pod));
+  }
+
+  /** Calls `listener` when the config may have changed which addresses this pod reaches. */
+  onChange(listener: () => void): void {
+    this.#parts.live.onChange(['sites'], listener);
+  }
+
+  /** Of two addresses, calls prefer the one with the lower number. */
+  distanceTo(place: Place): number {
+    return distanceOf(place, this.#view.own);
   }
 
   /** Whether a place is in the site of a pod, by default this one. */
@@ -133,7 +151,7 @@ export class Ways {
     return this.hasOutage && legs.some((leg) => rules.isGivenUp(this.#view, leg));
   }
 
-  /** Whether only the pods near this one reach one of the endpoints. All others leave such a call alone during a cut. */
+  /** Whether only the pods near this one reach one of the endpoints. All others leave such a call alone during a network partition. */
   isBoundHere({ legs }: DialogRecord): boolean {
     return legs.some((leg) => this.#isOnlyHere(leg));
   }
@@ -154,7 +172,7 @@ export class Ways {
     return (isNew || this.#isOnlyHere(record.legs[leg])) && this.#isWholeSiteCutOff(record.shard);
   }
 
-  /** Whether a pod beyond a cut may have a call by now, without this one hearing of it. */
+  /** Whether another site may have a call by now, without this one hearing of it. */
   mayBeTakenOver({ answeredMs, shard }: DialogRecord): boolean {
     return this.hasOutage && !this.#mesh.mayAct(shard) && this.#outagesAfter(answeredMs).length > 0;
   }
@@ -164,13 +182,18 @@ export class Ways {
     return this.isAwaited({ site: this.#parts.sites.homeOf(shard) }) && !this.#mesh.hasEnded(shard, id);
   }
 
-  /** Whether a pod beyond a cut has taken a call over so long ago that it may have forgotten its end. */
+  /** Whether a remote claim may have taken a shard, which the local standbys would not notice during a network partition. */
+  mayHaveLost(shard: string): boolean {
+    return this.#parts.sites.exist && !this.#mesh.mayAct(shard);
+  }
+
+  /** Whether another site has taken a call over so long ago that it may have forgotten its end. */
   mayHaveEnded(record: DialogRecord): boolean {
     if (this.#parts.config.sites?.remoteCopies === 0 || this.isBoundHere(record)) return false;
     return this.#outagesAfter(record.answeredMs).some((ms) => ms >= LONGEST_OUTAGE_MS);
   }
 
-  /** For how much longer a pod beyond a cut may turn up with a call from this time of the wall clock, in ms. */
+  /** For how much longer another site may turn up with a call from this time of the wall clock, in ms. */
   awaitedFor(wallMs: number): number {
     return this.hasOutage
       ? Math.max(0, ...this.#outagesAfter(wallMs).map((ms) => LONGEST_OUTAGE_MS - ms))

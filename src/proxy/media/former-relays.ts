@@ -1,6 +1,6 @@
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
-import type { RelayAddress } from './relay-address.ts';
+import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
 const FORMER_MS = 5_000;

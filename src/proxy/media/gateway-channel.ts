@@ -3,7 +3,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { RelayCommand, RelayReply } from '../cluster/relay-messages.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
-import type { RelayAddress } from './relay-address.ts';
+import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** How long to wait for the other pod, in ms: it waits a second for the relay. */
 const REPLY_MS = 1_500;

@@ -23,9 +23,11 @@ export function newMediaLayer(below: RoutesLayer, direct: RelayChannel): MediaLa
     abroad.learn(from, notes);
   });
   const relays = new MediaRelays(runtime, { ...below, abroad, client });
-  live.onChange(['sites', 'targets'], ({ targets }) => {
-    relays.replace(targets);
-  });
+  const replace = (): void => {
+    relays.replace(live.current.targets);
+  };
+  live.onChange(['targets'], replace);
+  below.ways.onChange(replace);
   const media = new MediaSessions(runtime, { ...below, relays });
   return { ...below, media, newServers: new NewServers(media, relays), relays };
 }

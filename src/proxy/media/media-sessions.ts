@@ -13,7 +13,7 @@ import {
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type { Description } from './engines/relay-engine.ts';
-import { relayOf, type RelayAddress } from './relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';

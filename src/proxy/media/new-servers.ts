@@ -2,10 +2,10 @@ import { descriptionFor, fittedToCaller, sessionToContinue } from '../../dialog/
 import type { DialogRecord, Leg, MediaSession } from '../../dialog/record.ts';
 import { asCallerWants, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike } from '../../sip/index.ts';
-import type { Place } from '../../sites/view.ts';
+import type { Place } from '../cluster/ways.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
-import { relayOf } from './relay-address.ts';
+import { relayOf } from '../../dialog/relay-address.ts';
 import type { MediaRelays } from './relays.ts';
 
 /** The session descriptions of the leg to a new server. The caller needs an offer if `sdpReceived` is not what it has got last. */

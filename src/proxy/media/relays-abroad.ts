@@ -1,16 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RelayNote } from '../cluster/relay-messages.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
-import type { RelayAddress } from './relay-address.ts';
+import type { RelayAddress } from '../../dialog/relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */
 const REPEAT_ROUNDS = 4;
+/** Commands that wait for a silent site: how many are kept, and how many its pods get in one round. */
+const POSTPONED = { most: 20_000, perRound: 100 };
 
 /** Which media relays of other sites work. Only the pods there can tell that from a fault of the WAN, so each site tells the others. */
 export class RelaysAbroad {
   readonly #parts: RoutesLayer;
   /** By pod. */
   readonly #heard = new Map<string, readonly RelayNote[]>();
+  /** By site. */
+  readonly #postponed = new Map<string, (() => void)[]>();
   #sent: readonly RelayNote[] = [];
   #rounds = 0;
   #changes = 0;
@@ -31,6 +35,13 @@ export class RelaysAbroad {
     this.#heard.set(pod, notes);
   }
 
+  /** Calls `command` when the silent site of a relay is heard again. */
+  postpone({ site = '' }: RelayAddress, command: () => void): void {
+    const commands = this.#postponed.get(site) ?? [];
+    if (commands.length < POSTPONED.most) commands.push(command);
+    this.#postponed.set(site, commands);
+  }
+
   /** To be called after each round of pings, with the working relays of this site. */
   round(notes: RelayNote[]): void {
     const { mesh, peers, sites, ways } = this.#parts;
@@ -38,9 +49,10 @@ export class RelaysAbroad {
     if (states !== this.#states) this.#changes++;
     this.#states = states;
     for (const pod of this.#heard.keys()) if (!mesh.isAlive(pod)) this.#heard.delete(pod);
+    this.#catchUp();
     if (this.#rounds++ % REPEAT_ROUNDS !== 0 && isDeepStrictEqual(notes, this.#sent)) return;
     this.#sent = notes;
-    for (const pod of mesh.alivePods()) if (!sites.isLocal(pod)) peers.send(pod, { kind: 'relays', notes });
+    for (const pod of ways.remotePods()) peers.send(pod, { kind: 'relays', notes });
   }
 
   /** Whether a relay of another site works. A short silence of the site changes nothing; undefined if no pod there can say it. */
@@ -60,6 +72,15 @@ export class RelaysAbroad {
   in(site: string, target: string): RelayAddress[] {
     const relays = this.#notesOf(site, target).map(({ address, port }) => ({ address, port, site }));
     return [...new Map(relays.map((relay) => [`${relay.address} ${String(relay.port)}`, relay])).values()];
+  }
+
+  /** The notes of a pod show that its stream is open again. */
+  #catchUp(): void {
+    for (const [site, commands] of this.#postponed) {
+      if (!this.#parts.ways.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;
+      for (const command of commands.splice(0, POSTPONED.perRound)) command();
+      if (commands.length === 0) this.#postponed.delete(site);
+    }
   }
 
   #notesOf(site: string, target: string): RelayNote[] {

@@ -2,17 +2,17 @@ import { fnv1a } from '../../common/fnv.ts';
 import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/record.ts';
 import type { RelayReport } from '../../schema/reports/pod-report.ts';
 import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/config/proxy-config.ts';
+import { ABROAD, distanceOf, nearestFirst } from '../../sites/distance.ts';
 import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/relay-messages.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
-import { ABROAD, distanceOf, nearestFirst } from '../routes/server-order.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';
 import { Rtpengine } from './engines/rtpengine.ts';
 import { RtpProxy } from './engines/rtpproxy.ts';
-import { relayOf, type RelayAddress } from './relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { RelaysAbroad } from './relays-abroad.ts';
 
@@ -224,9 +224,8 @@ export class MediaRelays {
   }
 
   /** Calls `action` when the site of a relay is heard again, if it is silent now. */
-  afterSilence({ site = NO_SITE }: RelayAddress, action: () => void): void {
-    const { otherSites } = this.#parts;
-    if (otherSites.isSilent(site)) otherSites.whenHeard(site, action);
+  afterSilence(relay: RelayAddress, action: () => void): void {
+    if (this.#parts.ways.isCutOff(relay)) this.#parts.abroad.postpone(relay, action);
   }
 
   /** The external address of a relay's node; undefined if there is none. */

@@ -11,7 +11,7 @@ import type {
   RelaySession,
   RelaySide,
 } from './engines/relay-engine.ts';
-import { relayOf, type RelayAddress } from './relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
 import { SuspectDescriptions } from './suspect-descriptions.ts';
@@ -76,7 +76,7 @@ export class SessionCommands {
     });
   }
 
-  /** Ends the session that a relay has for a call. If its site is silent, it gets the command again when that is heard. */
+  /** Ends the session that a relay has for a call. One that is cut off gets the command again after the network partition. */
   end(
     record: DialogRecord,
     relay: RelayAddress,

@@ -287,7 +287,7 @@ export class InDialogExchange implements WaitingRequest {
     const { call, server } = this.#start;
     if (response.status >= 300) this.#noteRefusal();
     const { text, applied } = this.#translate(response);
-    if (applied.completesOfferAnswer && this.#parts.ways.crossWan)
+    if (applied.completesOfferAnswer && this.#parts.sites.exist)
       this.#parts.writer.change(call, (record) => (record.negotiatedMs = this.#runtime.wallMs()), 'local');
     const deliver = (): void => {
       this.#parts.transactions.respond(server, response.status, text);

@@ -46,7 +46,7 @@ export function newRecord(
   const callerLeg = legAt(flow, mesh.pod);
   callerLeg.target = knownTargets.senderOf(request, flow)?.name ?? '';
   callerLeg.serverName = flow.serverName ?? '';
-  callerLeg.site = gateways.siteOf(flow);
+  gateways.locate(callerLeg, flow);
   // Without a From tag (RFC 2543) the callee's requests would have no To tag to be told apart by.
   const isMasked = config.topologyHiding.callId === 'mask' || request.fromTag === '' || isResumed;
   const record = startCall({

@@ -139,7 +139,7 @@ export class CallOffers implements OwnOffers {
   #review(): boolean {
     const { calls, ways } = this.#parts;
     const { legs, record, state } = this.#job;
-    if (!ways.crossWan || state !== 'active') return false;
+    if (state !== 'active') return false;
     const isReplacing = this.#call.slot.current?.kind === 'replacement';
     let hasChanged = false;
     for (const progress of legs) {

@@ -1,5 +1,5 @@
 import type { Call } from '../calls/call.ts';
-import { relayOf } from '../media/relay-address.ts';
+import { relayOf } from '../../dialog/relay-address.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 
 /** Number of calls whose sessions each check asks for: normally, and after a lost one, because then the relay has probably restarted. */

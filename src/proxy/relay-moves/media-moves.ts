@@ -5,7 +5,7 @@ import type { Runtime } from '../base/runtime.ts';
 import { type Call, BOTH_LEGS } from '../calls/call.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { leaveRelay, leaveRelayLater } from '../media/former-relays.ts';
-import { relayOf, type RelayAddress } from '../media/relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
 import { nameOfRelay } from '../media/relay-client.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';

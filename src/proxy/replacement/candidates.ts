@@ -50,18 +50,10 @@ export class Candidates {
       { target, via: listener, settings, key, mayJoin, former: own },
       inOrder,
     );
-    return servers.map(({ address, port, routeSet, serverName = '', transport, uriHost }) => {
+    return servers.map((server) => {
+      const { address, port, routeSet, uriHost } = server;
       const requestUri = uriAtNewServer(record, hosts, uriHost ?? formatHostPort(address, port));
-      return {
-        listener,
-        transport,
-        peer: { address, port },
-        target,
-        serverName,
-        site: targets.servers.siteOf(target, { address, port }),
-        requestUri,
-        routeSet,
-      };
+      return { ...targets.servers.legTo(target, listener, server), requestUri, routeSet };
     });
   }
 

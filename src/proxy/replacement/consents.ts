@@ -44,7 +44,7 @@ export class Consents {
     return request.method === 'INFO' && request.named(STATE_HEADER) !== undefined;
   }
 
-  /** Takes such a request. It gets 200 only if the next owner of the call would know of it, also one beyond the WAN that has a copy. */
+  /** Takes such a request. It gets 200 only if the next owner of the call would know of it, also a remote one that has a copy. */
   receive(call: Call, info: SipMessage, respond: (status: number) => void): void {
     const { record } = call;
     if (hasToWait(record, info)) {
@@ -61,9 +61,9 @@ export class Consents {
     });
   }
 
-  /** A local standby still acknowledges, but a pod beyond a cut may have the call by now. */
+  /** A local standby still acknowledges, but a pod beyond a network partition may have the call by now. */
   #isCutOff({ record }: Call): boolean {
-    const { mesh, ways } = this.#parts;
-    return ways.crossWan && !mesh.mayAct(record.shard);
+    const { ways } = this.#parts;
+    return ways.mayHaveLost(record.shard);
   }
 }

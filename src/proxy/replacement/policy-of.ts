@@ -1,8 +1,7 @@
 import type { ReplacementPolicy } from '../../replacement/policy.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
-import type { Place } from '../../sites/view.ts';
 import type { Call } from '../calls/call.ts';
-import type { Ways } from '../cluster/ways.ts';
+import type { Place, Ways } from '../cluster/ways.ts';
 
 const DEFAULTS: ReplacementPolicy = {
   calls: 'WithState',

@@ -17,7 +17,7 @@ import type { Call } from '../calls/call.ts';
 import type { Turn } from '../calls/pacer.ts';
 import { leaveRelay } from '../media/former-relays.ts';
 import type { NextRelay, ServerDescriptions } from '../media/new-servers.ts';
-import { relayOf } from '../media/relay-address.ts';
+import { relayOf } from '../../dialog/relay-address.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import { dependsOnCalls } from '../routes/balance-key.ts';
 import type { Candidates } from './candidates.ts';

@@ -11,7 +11,7 @@ import {
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import { leaveRelayLater } from '../media/former-relays.ts';
-import { relayOf } from '../media/relay-address.ts';
+import { relayOf } from '../../dialog/relay-address.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { FormerLegs } from './former-legs.ts';

@@ -17,7 +17,7 @@ export interface StrandedCallParts extends RehomingLayer {
 }
 
 /**
- * Has the calls of servers beyond a lasting cut replaced, if `whenServerLost` says so. They may still work there, so a call that gets
+ * Has the calls of servers beyond a lasting network partition replaced, if `whenServerLost` says so. They may still work there, so a call that gets
  * no new server stays as it is (protocol §11).
  */
 export class StrandedCalls {
@@ -28,9 +28,9 @@ export class StrandedCalls {
   constructor(runtime: Runtime, parts: StrandedCallParts) {
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
-    if (!parts.ways.crossWan) return;
+    parts.mesh.onDeath(this.#rounds.wake.bind(this.#rounds));
     parts.serverCalls.onChange((server) => {
-      if (!isReplaced(server)) return;
+      if (!isReplaced(server) || !parts.ways.hasOutage) return;
       if (!server.isReached) this.#roundsToWait = 0;
       this.#rounds.wake();
     });
@@ -39,6 +39,7 @@ export class StrandedCalls {
   /** Returns whether there are calls whose servers may be replaced. */
   #round(): boolean {
     const { serverCalls, ways } = this.#parts;
+    if (!ways.hasOutage) return false;
     const watched = [...serverCalls.busy].filter(isReplaced);
     const silent = watched.filter(isSilent);
     if (silent.length === 0 || !ways.isAnyGone) return watched.length > 0;

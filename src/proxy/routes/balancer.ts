@@ -1,10 +1,9 @@
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
-import type { Sites } from '../base/sites.ts';
+import type { Ways } from '../cluster/ways.ts';
 import type { PausedServers } from '../transactions/paused-servers.ts';
 import { isShared } from './balance-key.ts';
 import type { KeyPlaces } from './key-places.ts';
-import { distanceOf } from './server-order.ts';
 import type { Server } from './server.ts';
 import type { Servers } from './servers.ts';
 import type { RoutedServer } from './targets.ts';
@@ -14,7 +13,7 @@ export interface BalancerParts {
   readonly keyPlaces: KeyPlaces;
   readonly paused: PausedServers;
   readonly servers: Servers;
-  readonly sites: Pick<Sites, 'own'>;
+  readonly ways: Ways;
 }
 
 /** A call that needs a server of a target. */
@@ -116,7 +115,7 @@ export class Balancer {
 
   /** Half a call is added so that few calls are shared fairly, too (the method of Sainte-Laguë). Equals keep their order. */
   #byLoad({ target }: BalancedCall, inOrder: readonly RoutedServer[]): RoutedServer[] {
-    const { paused, servers, sites } = this.#parts;
+    const { paused, servers, ways } = this.#parts;
     return inOrder
       .map((server) => {
         const { weight = 1 } = server;
@@ -128,7 +127,7 @@ export class Balancer {
           server,
           trouble,
           isReserve: Number(weight === 0),
-          distance: distanceOf(server, sites.own),
+          distance: ways.distanceTo(server),
           load,
         };
       })

@@ -46,8 +46,7 @@ export class KeyPlaces {
 
   /** Keeps the key of a call at its server for a while, although the call does not count on this pod. */
   remember({ balanceKey: key, legs: [, callee] }: DialogRecord): void {
-    const server =
-      key !== '' && callee.server && this.#servers.get(callee.target, callee.server, callee.site);
+    const server = key !== '' && callee.server && this.#servers.get(callee.target, callee.server, callee);
     if (server) this.#remembered.set(key, server);
   }
 
@@ -56,14 +55,7 @@ export class KeyPlaces {
     const counts = [...(this.#own.get(key) ?? [])];
     const remembered = this.#remembered.get(key);
     if (remembered) counts.push([remembered, 0]);
-    return counts.map(([{ address, port, site, target }, calls]) => ({
-      key,
-      target,
-      address,
-      port,
-      site,
-      calls,
-    }));
+    return counts.map(([{ identity }, calls]) => ({ ...identity, key, calls }));
   }
 
   /** Replaces what the other pods have said. */
@@ -75,8 +67,7 @@ export class KeyPlaces {
   at(target: string, key: string): Map<Server, number> {
     const counts = new Map<Server, number>();
     for (const place of [...this.own(key), ...this.#ofOthers]) {
-      const server =
-        place.key === key && place.target === target && this.#servers.get(target, place, place.site);
+      const server = place.key === key && place.target === target && this.#servers.get(target, place, place);
       if (server) counts.set(server, (counts.get(server) ?? 0) + place.calls);
     }
     return counts;

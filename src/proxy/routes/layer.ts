@@ -61,9 +61,11 @@ function followConfig(layer: RoutesLayer): void {
   live.onChange(['routes', 'targets'], (routing) => {
     slices.add(replaceRouting(routing));
   });
-  live.onChange(['servers', 'sites'], () => {
+  const relist = (): void => {
     targets.replace(live.current);
-  });
+  };
+  live.onChange(['servers'], relist);
+  layer.ways.onChange(relist);
   live.follow(['servers'], ({ servers }) => {
     targets.servers.setCordoned(servers?.cordoned ?? []);
   });

@@ -82,17 +82,15 @@ export class NextHops {
     });
   }
 
-  /** A connection of this pod to the same address in its own site leads to another host. */
+  /** A connection of this pod to an address that is beyond its reach leads to another host. */
   #isOpenHere(flow: Flow): boolean {
     const { connections, gateways } = this.#parts;
     return !gateways.isBeyondReach(flow) && (flow.transport === 'UDP' || connections.hasConnection(flow));
   }
 
-  /** A private next hop of an endpoint without a site is in the site where its call began. */
   #wayTo(found: Flow, { formerPods: [first], id }: DialogRecord, leg: Leg): Flow {
     const { addresses, gateways } = this.#parts;
-    const site = leg.site || (first === undefined ? '' : gateways.siteOf({ ...found, via: first }));
-    const flow = site === '' ? found : { ...found, site };
+    const flow = gateways.toNextHop(leg, found, first);
     if (gateways.isBeyondReach(flow)) return gateways.route(flow, leg);
     const isLoop = addresses.has(flow.address, flow.port) && !addresses.isOtherCall(leg.remoteTarget, id);
     return isLoop ? { ...flow, address: '' } : flow;

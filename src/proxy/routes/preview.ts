@@ -13,6 +13,7 @@ import {
   type TargetConfig,
 } from '../../schema/config/proxy-config.ts';
 import { buildResponse, HeaderFilter, parseMessage, reasonPhrase, SipMessage } from '../../sip/index.ts';
+import { nearestFirst } from '../../sites/distance.ts';
 import { isSharedAddress, NO_SITE } from '../base/sites.ts';
 import { withoutServers } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -20,7 +21,7 @@ import { previewText } from './balance-reasons.ts';
 import { Destinations } from './destinations.ts';
 import type { RouteAnswer } from './route-answer.ts';
 import { RouteTable, type Route } from './routes.ts';
-import { byHash, isHashed, nearestFirst } from './server-order.ts';
+import { byHash, isHashed } from './server-order.ts';
 import type { TargetChoice } from './target-chooser.ts';
 
 /** A pod that does not exist yet. */

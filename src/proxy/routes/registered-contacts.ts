@@ -1,15 +1,6 @@
 import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
-import {
-  H,
-  isSameDestination,
-  parseUri,
-  uriOf,
-  uriParam,
-  uriPort,
-  type SipMessage,
-} from '../../sip/index.ts';
-import type { Sites } from '../base/sites.ts';
+import { H, isSameDestination, parseUri, uriOf, uriPort, type SipMessage } from '../../sip/index.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import { listedWithUri } from '../phones/listed-contact.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -18,7 +9,6 @@ import type { Listeners } from '../transport/listeners.ts';
 export interface KnownAddresses {
   readonly addresses: ClusterAddresses;
   readonly listeners: Listeners;
-  readonly sites: Sites;
 }
 
 /** What the 2xx to a REGISTER of the pod lists. */
@@ -29,20 +19,18 @@ export interface RegisteredContacts {
   stale: string[];
 }
 
-/** Reads the response to a REGISTER for the URI `contact` (RFC 3261 §10.2.4). The Contacts of `otherSites` are not stale. */
+/** Reads the response to a REGISTER for the URI `contact` (RFC 3261 §10.2.4). `isInUse`: another pod maintains a Contact, which leads to `pod`. */
 export function registeredContacts(
   response: SipMessage,
   contact: string,
-  { addresses, listeners, sites }: KnownAddresses,
-  otherSites: readonly string[],
+  { addresses, listeners }: KnownAddresses,
+  isInUse: (uri: string, pod: string) => boolean,
 ): RegisteredContacts {
   // A Contact with a token leads to a phone that has the same account.
   const ofPods = response.list(H.Contact).filter((each) => tokenOfUri(uriOf(each)) === undefined);
   const values = ofPods.filter((value) => {
     const { host = '', port = 0 } = splitHostPort(addressOf(value)) ?? {};
-    // Some registrars drop the parameters of a Contact.
-    const site = uriParam(uriOf(value), 'site') ?? sites.siteOf(addresses.podAt(host, port) ?? '');
-    return !otherSites.includes(site);
+    return !isInUse(uriOf(value), addresses.podAt(host, port) ?? '');
   });
   const isOfThisPod = (value: string): boolean => listeners.addresses.has(addressOf(value));
   const listed = listedWithUri(values, contact);

@@ -19,24 +19,6 @@ export function byHash(addresses: readonly TargetAddress[], key: string): readon
   return inOrder.sort((one, other) => Number(one.weight === 0) - Number(other.weight === 0));
 }
 
-/** The distance of an address in another site. */
-export const ABROAD = 2;
-
-/** 0 for an address of the pod's own site, 1 for one without a site, 2 for one of another site. */
-export function distanceOf({ site }: { readonly site?: string | undefined }, own: string): number {
-  if (site === undefined) return 1;
-  return site === own ? 0 : ABROAD;
-}
-
-/** The addresses with the nearest first, and otherwise in their order. Those of weight 0 stay last. */
-export function nearestFirst(addresses: readonly TargetAddress[], own: string): readonly TargetAddress[] {
-  if (own === '') return addresses;
-  return addresses.toSorted(
-    (one, other) =>
-      Number(one.weight === 0) - Number(other.weight === 0) || distanceOf(one, own) - distanceOf(other, own),
-  );
-}
-
 /** The servers with those at this address and port first, and otherwise in their order. */
 export function beginningWith<T extends PeerAddress>(
   first: PeerAddress | undefined,

@@ -1,5 +1,5 @@
 import { hostPortKey } from '../../common/host-port.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { Leg, PeerAddress } from '../../dialog/record.ts';
 import type { ServerState } from '../../schema/reports/pod-report.ts';
 import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
@@ -75,6 +75,29 @@ export class Server implements PeerAddress {
     this.address = address;
     this.port = port;
     this.name = hostPortKey(address, port);
+  }
+
+  /** `name` with its site. */
+  get fullName(): string {
+    return withSite(this.name, this.site);
+  }
+
+  /** How messages between pods name it. */
+  get identity(): Pick<Server, 'address' | 'port' | 'site' | 'target'> {
+    const { address, port, site, target } = this;
+    return { target, address, port, site };
+  }
+
+  /** Whether a leg names this server. One of this site may have replaced one at the same address in another. */
+  isOf({ server, site, target }: Leg): boolean {
+    const isThere = this.target === target && this.address === server?.address && this.port === server.port;
+    return isThere && (site === this.site || (site === '' && this.isReached));
+  }
+
+  /** Has a leg name this server. */
+  assignTo(leg: Leg): void {
+    leg.server = { address: this.address, port: this.port };
+    leg.site ||= this.site;
   }
 
   /** What users may call it: `name`, and the host names that lead to it, each with its port. Only with its site do they name one that is not reached. */

@@ -1,8 +1,10 @@
 import { hostPortKey } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
+import type { LegStart } from '../../dialog/call-start.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { ServerState } from '../../schema/reports/pod-report.ts';
-import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { NO_SITE, type Sites } from '../base/sites.ts';
 import type { PhonesLayer } from '../phones/layer.ts';
@@ -74,9 +76,9 @@ export class Servers {
     return this.#all.values();
   }
 
-  /** The server at an address of `site`; by default, the one that this pod reaches. */
-  get(target: string, address: PeerAddress, site: string = NO_SITE): Server | undefined {
-    return this.#byKey.get(keyOf(target, address))?.find((each) => this.#isIn(site, each));
+  /** The server at an address in the site of `place`; by default, the one that this pod reaches. */
+  get(target: string, address: PeerAddress, place?: Place): Server | undefined {
+    return this.#byKey.get(keyOf(target, address))?.find((each) => this.#isIn(place?.site ?? NO_SITE, each));
   }
 
   /** The servers at an IP address of `site`, of all targets; by default, those that this pod reaches. */
@@ -85,10 +87,11 @@ export class Servers {
     return this.#sites.exist ? there.filter((each) => this.#isIn(site, each)) : there;
   }
 
-  /** The site of the server at an address that this pod sends to; '' for none. */
-  siteOf(target: string, address: PeerAddress): string {
-    if (!this.#sites.exist) return NO_SITE;
-    return this.get(target, address)?.site ?? this.#sites.impliedBy(address.address);
+  /** The callee's side of a call to a server that this pod sends to. */
+  legTo(target: string, listener: string, server: TargetServer): LegStart {
+    const { address, port, serverName = '', transport } = server;
+    const site = this.get(target, server)?.site ?? this.#sites.impliedBy(address);
+    return { listener, transport, peer: { address, port }, target, serverName, site };
   }
 
   #isIn(site: string, server: Server): boolean {
@@ -119,8 +122,8 @@ export class Servers {
   }
 
   /** The server at which a call is, listed or not. `pathOfCall` is used if no route leads there. */
-  ofCall(target: string, address: PeerAddress, pathOfCall: () => ServerPath, site: string = NO_SITE): Server {
-    const server = this.get(target, address, site) ?? this.#add(target, address, site);
+  ofCall(target: string, address: PeerAddress, pathOfCall: () => ServerPath, place?: Place): Server {
+    const server = this.get(target, address, place) ?? this.#add(target, address, place?.site);
     if (server.paths.length > 0) return server;
     server.paths = [pathOfCall()];
     this.#probes.follow(server);
@@ -134,7 +137,7 @@ export class Servers {
     const entries = new Map<Server, ListedServer[]>();
     for (const server of this.#all) this.#place(server, server.site);
     for (const each of listed) {
-      const server = this.get(each.target, each, each.site) ?? this.#add(each.target, each, each.site);
+      const server = this.get(each.target, each, each) ?? this.#add(each.target, each, each.site);
       if (entries.get(server)?.push(each) === undefined) entries.set(server, [each]);
     }
     for (const server of this.#all) this.#list(server, entries.get(server) ?? []);
@@ -255,7 +258,7 @@ export class Servers {
   #log(server: Server, former: ServerState, formerCause: DrainCause | undefined): void {
     const { log } = this.#runtime;
     const { calls, drainCause, state, target } = server;
-    const address = withSite(server.name, server.isAbroad ? server.site : NO_SITE);
+    const address = server.isAbroad ? server.fullName : server.name;
     if (state === 'lost' && former !== 'lost')
       log.warn('server lost', { code: 'SERVER_LOST', target, address, calls });
     if (drainCause === formerCause) return;

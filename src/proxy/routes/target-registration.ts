@@ -4,7 +4,7 @@ import type { Hop } from '../../dialog/hop.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { rewriteOwnRequest } from '../../dialog/rewrite.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
+import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseDeltaSeconds, reasonPhrase, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { TargetAccount } from '../cluster/registered-servers.ts';
@@ -17,7 +17,7 @@ import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
 import { registeredContacts, type KnownAddresses } from './registered-contacts.ts';
-import { beginningWith, nearestFirst } from './server-order.ts';
+import { beginningWith } from './server-order.ts';
 import { serviceRouteIn } from './service-route.ts';
 
 /** A target that wants a REGISTER. */
@@ -32,8 +32,10 @@ export interface RegistrationParts extends PhonesLayer, KnownAddresses {
 export interface RegistrationUser {
   /** Whether this pod may still speak for the cluster. */
   mayAct(): boolean;
-  /** The other sites that register there, whose Contacts stay. */
-  readonly otherSites: readonly string[];
+  /** Tells the Contact of this pod from those of others that register there at the same time. */
+  readonly mark: (contact: string) => string;
+  /** Whether one of those maintains a Contact, which leads to `pod`. */
+  readonly isInUse: (contact: string, pod: string) => boolean;
   changed(): void;
 }
 
@@ -168,20 +170,20 @@ export class TargetRegistration {
   }
 
   #servers(): readonly TargetServer[] {
-    const { listeners, sites, targetHosts } = this.#parts;
+    const { listeners, targetHosts } = this.#parts;
     const { addresses, register } = this.#target;
     const allows = (transport: Transport): boolean => listeners.has(register.via, transport);
     const choice = { callId: this.#ids.callId, allows, family: listeners.familyOf(register.via) };
     return beginningWith(
       this.#server,
-      nearestFirst(addresses, sites.own).flatMap((each) => targetHosts.serversAt(each, choice)),
+      addresses.flatMap((each) => targetHosts.serversAt(each, choice)),
     );
   }
 
   #write(hop: Hop, { logIn, removed }: Attempt): Pick<Sent, 'contact' | 'text'> {
     const { register, rewrite } = this.#target;
     const { address } = register;
-    const contact = withSite(contactOfPod(address, hop), this.#parts.sites.own);
+    const contact = this.#user.mark(contactOfPod(address, hop));
     const expiresSeconds = this.#expiresSeconds;
     const request = { ...this.#ids, address, contact, cseq: ++this.#cseq, expiresSeconds, removed };
     const text = writeRegister({ ...hop, credentials: logIn.credentials }, request);
@@ -224,7 +226,7 @@ export class TargetRegistration {
   }
 
   #accepted(response: SipMessage, { attempt, contact, flow }: Sent): void {
-    const { own, stale } = registeredContacts(response, contact, this.#parts, this.#user.otherSites);
+    const { own, stale } = registeredContacts(response, contact, this.#parts, this.#user.isInUse);
     const seconds = expiresIn(own ?? '', response) ?? this.#expiresSeconds;
     const grantedMs = 1_000 * Math.min(LONGEST_S, Math.max(SHORTEST_S, seconds));
     // Some registrars never list Contacts.

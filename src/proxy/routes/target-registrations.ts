@@ -1,7 +1,9 @@
 import { shardHash } from '../../dialog/token.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TargetRegistrationStatus } from '../../schema/reports/pod-report.ts';
-import type { TargetConfig } from '../../schema/config/proxy-config.ts';
+import { withSite, type TargetConfig } from '../../schema/config/proxy-config.ts';
+import { uriParam } from '../../sip/index.ts';
+import { nearestFirst } from '../../sites/distance.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { TargetRegistration, type RegisteringTarget, type RegistrationParts } from './target-registration.ts';
 
@@ -56,9 +58,12 @@ export class TargetRegistrations {
     }
     for (const [key, { shard, target }] of wanted) {
       if (this.#active.has(key)) continue;
-      const registration = new TargetRegistration(this.#runtime, this.#parts, target, {
+      const inOrder = { ...target, addresses: [...nearestFirst(target.addresses, sites.own)] };
+      const registration = new TargetRegistration(this.#runtime, this.#parts, inOrder, {
         mayAct: () => this.#parts.mesh.mayAct(shard),
-        otherSites: others,
+        mark: (contact) => withSite(contact, sites.own),
+        // Some registrars drop the parameters of a Contact.
+        isInUse: (contact, pod) => others.includes(uriParam(contact, 'site') ?? sites.siteOf(pod)),
         changed: this.#parts.touchReport,
       });
       this.#active.set(key, { target: target.name, registration });

@@ -11,10 +11,11 @@ import {
   type TargetConfig,
 } from '../../schema/config/proxy-config.ts';
 import { isSips, type SipMessage } from '../../sip/index.ts';
+import { nearestFirst } from '../../sites/distance.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { ServerChoice, TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, type Server } from './server.ts';
-import { beginningWith, byHash, isHashed, nearestFirst } from './server-order.ts';
+import { beginningWith, byHash, isHashed } from './server-order.ts';
 import { Servers, type ListedServer, type ServerParts } from './servers.ts';
 
 /** The probes follow changes in DNS at most this often, in ms. */

@@ -1,4 +1,3 @@
-import { withSite } from '../../schema/config/proxy-config.ts';
 import type { ProxyMetrics } from '../base/metrics.ts';
 import type { Servers } from '../routes/servers.ts';
 
@@ -6,8 +5,7 @@ import type { Servers } from '../routes/servers.ts';
 export function sampleServers({ serverCalls, serverState }: ProxyMetrics, servers: Servers): void {
   serverCalls.reset();
   serverState.reset();
-  for (const { name, ownCalls, site, state, target } of servers.values()) {
-    const address = withSite(name, site);
+  for (const { fullName: address, ownCalls, state, target } of servers.values()) {
     serverCalls.set({ target, address }, ownCalls);
     serverState.set({ target, address, state }, 1);
   }

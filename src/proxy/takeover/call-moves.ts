@@ -1,5 +1,4 @@
 import { changeShard } from '../../dialog/epoch-cseq.ts';
-import { bindingOf } from '../../dialog/site-binding.ts';
 import type { Call } from '../calls/call.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import type { Features } from './features.ts';
@@ -33,23 +32,14 @@ export class CallMoves {
     return isReady && this.#shardsAt(pod, shard).length > 0;
   }
 
-  /** One of `pods` with a shard for the call whose home is the site of that pod. Calls spread evenly over them. */
+  /** One of `pods` with a shard for the call that is at home there. Calls spread evenly over them. */
   homePodFor(call: Call, pods: readonly string[]): string | undefined {
-    const { sites } = this.#parts;
+    const { ways } = this.#parts;
     const able = pods.filter((pod) => {
       const shard = this.#shardFor(call, pod);
-      return shard !== undefined && sites.homeOf(shard) === sites.siteOf(pod);
+      return shard !== undefined && ways.isHome(shard, pod);
     });
     return able[parseInt(call.record.id.slice(-6, -3), 16) % able.length];
-  }
-
-  /** Why the pods of another site cannot have a call; undefined if they can. */
-  whyNotTo({ record }: Call, site: string): string | undefined {
-    const { sites } = this.#parts;
-    const bound = site === sites.own ? undefined : bindingOf(record, site, sites);
-    // Commands reach a relay through a pod of its site.
-    if (bound === undefined || bound.part === 'relay') return undefined;
-    return `its ${bound.part} has a private address in ${bound.site}, which ${site} cannot reach`;
   }
 
   /** Moves a call that may move. */
@@ -67,7 +57,7 @@ export class CallMoves {
     call.slot.begin('podMove', operation);
     moved.offer(shard, next);
     const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
-    // A site that took the shard over without knowing of the move could move the call a second time.
+    // A remote standby that took the shard over without knowing of the move could move the call a second time.
     const isRemote = (mesh.remoteCopies(shard)?.inSync ?? 0) > 0;
     copies.hold(call, { sequence, isRemote }, (outcome) => {
       const isOffered = moved.withdraw(shard, id);
@@ -96,11 +86,11 @@ export class CallMoves {
     return free[parseInt(id.slice(-4), 16) % free.length];
   }
 
-  /** The pod's shards of the same group. A shard of another site would take the call along when it returns, so it is the last choice. */
+  /** The pod's shards of the same group. A shard that is not at home there would take the call along when it returns, so it is the last choice. */
   #shardsAt(pod: string, shard: string): string[] {
-    const { mesh, shards, sites } = this.#parts;
+    const { mesh, shards, ways } = this.#parts;
     const all = shards.inGroup(shards.groupOf(shard)).filter((each) => mesh.ownerOf(each)?.pod === pod);
-    const atHome = all.filter((each) => sites.homeOf(each) === sites.siteOf(pod));
-    return atHome.length > 0 || !sites.isLocal(pod) ? atHome : all;
+    const atHome = all.filter((each) => ways.isHome(each, pod));
+    return atHome.length > 0 || !ways.isNear(pod) ? atHome : all;
   }
 }

@@ -247,7 +247,7 @@ export class CallTakeover {
     this.#parts.replacements.resume(call, doubtful);
   }
 
-  /** The last owner has written nothing, so the record may still lack what a pod beyond a cut has sent (protocol §11). */
+  /** The last owner has written nothing, so the record may still lack what a pod beyond a network partition has sent (protocol §11). */
   #wasLeftAlone(record: DialogRecord, { previous }: OwnedShard): boolean {
     const { ways } = this.#parts;
     const isAbroad = ({ home }: Leg): boolean => !ways.isNear(home.pod, previous);

@@ -29,7 +29,7 @@ export interface CarriedCallParts extends Features {
 }
 
 /**
- * Reports the calls that this pod has carried during a cut to the owner of their shard, until that confirms each (protocol §11).
+ * Reports the calls that this pod has carried during a network partition to the owner of their shard, until that confirms each (protocol §11).
  * The mesh would let the higher epoch win, and drops what was out of touch for minutes.
  */
 export class CarriedCalls {

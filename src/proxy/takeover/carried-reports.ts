@@ -13,7 +13,7 @@ export interface CarriedReportParts extends Features {
   readonly owners: OwnerChanges;
 }
 
-/** Takes the records of calls that a former owner has carried during a cut (protocol §11). */
+/** Takes the records of calls that a former owner has carried during a network partition (protocol §11). */
 export class CarriedReports {
   readonly #runtime: Runtime;
   readonly #parts: CarriedReportParts;
@@ -63,7 +63,7 @@ export class CarriedReports {
     }
   }
 
-  /** The call has ended here, and no BYE could reach an endpoint beyond the cut. */
+  /** The call has ended here, and no BYE could reach an endpoint beyond the partition. */
   #endConfined(carried: DialogRecord): void {
     const { mesh, requests, ways } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;

@@ -1,6 +1,7 @@
 import { splitHostPort } from '../../common/host-port.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
+import { bindingOf } from '../../dialog/site-binding.ts';
 import { FAILURES } from '../../replacement/policy.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import {
@@ -237,9 +238,15 @@ function toPod(
     },
     move: (call, settled) => {
       const pod = podFor(call) ?? '';
-      const problem = callMoves.whyNotTo(call, sites.siteOf(pod));
-      if (problem === undefined) callMoves.move(call, pod, settled);
-      else settled('failed', problem);
+      const site = sites.siteOf(pod);
+      const bound = site === sites.own ? undefined : bindingOf(call.record, site, sites);
+      // Commands reach a relay through a pod of its site.
+      if (bound === undefined || bound.part === 'relay') callMoves.move(call, pod, settled);
+      else
+        settled(
+          'failed',
+          `its ${bound.part} has a private address in ${bound.site}, which ${site} cannot reach`,
+        );
     },
   };
 }

@@ -24,9 +24,8 @@ export function fallbackOf(flow: Flow, request: string): { flow: Flow; text: str
   const [next, ...others] = flow.others ?? [];
   if (next) return { flow: { ...flow, ...next, others }, text: request };
   if (flow.orUdp !== true) return undefined;
-  const { listener, address, port, site, target = '' } = flow;
   return {
-    flow: flowTo({ listener, transport: 'UDP', peer: { address, port }, site, target }),
+    flow: flowTo({ ...flow, transport: 'UDP', peer: flow, serverName: '' }),
     text: viaOver(request, 'UDP'),
   };
 }

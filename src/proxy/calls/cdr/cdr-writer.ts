@@ -130,7 +130,7 @@ export class CdrWriter {
     this.#parts.recentCdrs.write(line);
   }
 
-  /** `isCutOff`: a pod beyond a cut may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
+  /** `isCutOff`: a pod beyond a network partition may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */
   #wait(cdr: AnsweredCdr, isCutOff = false): void {
     const untilMs = this.#runtime.monotonicMs() + (isCutOff ? LONGEST_OUTAGE_MS : MAX_WAIT_MS);
     const waiting = { cdr, untilMs, sentTo: undefined };

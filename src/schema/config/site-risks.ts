@@ -1,4 +1,4 @@
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { ProxyConfig } from './proxy-config.ts';
 import { misspeltSites } from './misspelt-sites.ts';
 
 /** From this on, the last heartbeat of an owner may have expired when its death is noticed (protocol §6). */

@@ -1,4 +1,4 @@
-import type { MediaSession, PeerAddress } from '../../dialog/record.ts';
+import type { MediaSession, PeerAddress } from './record.ts';
 
 /** The control port of a media relay. A private address may be that of one relay in each site. */
 export interface RelayAddress extends PeerAddress {

@@ -1,5 +1,5 @@
-import { isOneTypoApart } from '../../schema/base/did-you-mean.ts';
-import type { MemberConfig } from '../../schema/config/proxy-config-schema.ts';
+import { isOneTypoApart } from '../base/did-you-mean.ts';
+import type { MemberConfig } from './proxy-config-schema.ts';
 
 type Member = Pick<MemberConfig, 'pod' | 'site'>;
 
