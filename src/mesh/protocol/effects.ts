@@ -91,7 +91,7 @@ export type MeshEffect =
   /** This process was given up: for `by`, which has the newest roster or list, it is neither a member nor a peer. */
   | { kind: 'removed'; by: string; roster: number }
   /** A peer is alive or dead in this pod's view. */
-  | { kind: 'member'; pod: string; alive: boolean; reason: string }
+  | { kind: 'member'; pod: string; alive: boolean; reason: string; isIsolated?: boolean }
   /** Something to log and count. */
   | { kind: 'note'; code: NoteCode; shard: string; pod: string; text: string };
 

@@ -70,6 +70,11 @@ export class Evidence {
     );
   }
 
+  /** Whether anything has come from enough voters lately. Answers that come too late for a lease count, too. */
+  hearsMajority({ majority, members }: { majority: number; members: readonly { pod: string }[] }): boolean {
+    return members.filter(({ pod }) => this.alive(pod)).length >= majority;
+  }
+
   /** Whether a peer is silent without proof that its process has ended, so that it may still carry calls. */
   isSilent(pod: string): boolean {
     return !this.alive(pod) && this.#core.peers.get(pod)?.exitedAtMs === -Infinity;

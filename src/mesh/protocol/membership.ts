@@ -159,7 +159,8 @@ export class Membership {
     peer.reportedAlive = alive;
     peer.reportedAtMs = this.#core.nowMs;
     const reason = death ?? `${peer.pod} responds`;
-    this.#core.emit({ kind: 'member', pod: peer.pod, alive, reason });
+    const isIsolated = !this.#parts.evidence.hearsMajority(this.#parts.roster);
+    this.#core.emit({ kind: 'member', pod: peer.pod, alive, reason, isIsolated });
   }
 
   #recordContact(peer: Peer, message: Probe | ProbeResponse): void {

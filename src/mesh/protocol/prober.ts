@@ -231,7 +231,7 @@ export class Prober {
 
   /** The shards for which this pod needs a lease. */
   #owned(): OwnedShard[] {
-    const hears = this.#hearsMajority();
+    const hears = this.#parts.evidence.hearsMajority(this.#parts.roster);
     const owned: OwnedShard[] = [];
     for (const state of this.#core.shards.values()) {
       const { shard, tenure } = state;
@@ -241,12 +241,6 @@ export class Prober {
       owned.push({ shard, epoch: tenure.epoch, deaf });
     }
     return owned;
-  }
-
-  /** Whether anything has come from enough voters lately. Answers that come too late for a lease count, too. */
-  #hearsMajority(): boolean {
-    const { evidence, roster } = this.#parts;
-    return roster.members.filter(({ pod }) => evidence.alive(pod)).length >= roster.majority;
   }
 
   /** Probes the members that a reset left out. They may know no pod of the new roster, so they cannot ask. */

@@ -47,8 +47,7 @@ export class SiteWaits {
    */
   watchMajority(): number {
     if (this.#core.site === '') return -Infinity;
-    const { majority, members } = this.#roster;
-    const isHeard = members.filter(({ pod }) => this.#evidence.alive(pod)).length >= majority;
+    const isHeard = this.#evidence.hearsMajority(this.#roster);
     this.#majoritySinceMs = isHeard ? Math.min(this.#majoritySinceMs, this.#core.nowMs) : Infinity;
     return this.#majoritySinceMs;
   }

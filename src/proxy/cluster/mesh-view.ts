@@ -76,6 +76,8 @@ export class MeshView {
         this.#standbys.set(effect.shard, effect.inSync);
         return;
       case 'member':
+        if (this.#isIsolated && effect.isIsolated !== true) this.#isolations++;
+        this.#isIsolated = effect.isIsolated === true;
         this.#updateMember(effect.pod, effect.alive);
         return;
       case 'removed':
@@ -250,15 +252,13 @@ export class MeshView {
   }
 
   #updateMember(pod: string, isAlive: boolean): void {
-    const { majorityAlive, members } = this.#mesh.report();
-    if (this.#isIsolated && majorityAlive) this.#isolations++;
-    this.#isIsolated = !majorityAlive;
     if (this.#alive.delete(pod) && !isAlive) {
       this.#deaths.set(pod, this.deathsOf(pod) + 1);
       for (const listener of this.#deathListeners) listener(pod);
     }
     // Witnesses are members, but take no messages of endpoints.
-    if (!isAlive || members.find((member) => member.pod === pod)?.role !== 'proxy') return;
+    if (!isAlive || this.#mesh.report().members.find((member) => member.pod === pod)?.role !== 'proxy')
+      return;
     this.#alive.add(pod);
     this.#everAlive.add(pod);
     for (const listener of this.#aliveListeners) listener();

@@ -177,11 +177,6 @@ export class Ways {
     return this.hasOutage && !this.#mesh.mayAct(shard) && this.#outagesAfter(answeredMs).length > 0;
   }
 
-  /** Whether a call that the owner of its shard does not know may have begun in the shard's home site, during a network partition. */
-  mayBeUnreported(shard: string, id: string): boolean {
-    return this.isAwaited({ site: this.#parts.sites.homeOf(shard) }) && !this.#mesh.hasEnded(shard, id);
-  }
-
   /** Whether a remote claim may have taken a shard, which the local standbys would not notice during a network partition. */
   mayHaveLost(shard: string): boolean {
     return this.#parts.sites.exist && !this.#mesh.mayAct(shard);

@@ -196,18 +196,14 @@ export class RequestLocator {
 
   /** A request whose call this pod does not know. */
   #byToken(request: SipMessage, flow: Flow, { id, shardHash }: ParsedToken): RequestLocation {
-    const { lateByes, mesh, shards, tokens, ways } = this.#parts;
+    const { lateByes, mesh, shards, tokens } = this.#parts;
     // No pod of this cluster has made the token.
     if (tokens.keyOf(id) === undefined) return unknownDialog(request);
     const shard = shards.find(shardHash);
     if (shard === undefined) return this.#unknownHere(request, flow);
     if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
     if (request.method === 'BYE' && lateByes.isExpected(id)) return HUNG_UP;
-    const mayExist = request.method !== 'ACK' && ways.mayBeUnreported(shard, id);
-    return (
-      this.#pods.untilGiven(request, shard, id, TIMER_C_MS) ??
-      (mayExist ? UNAVAILABLE : unknownDialog(request))
-    );
+    return this.#pods.untilGiven(request, shard, id, TIMER_C_MS) ?? unknownDialog(request);
   }
 
   /** A call must not outgrow the memory by long session descriptions after it was accepted. */

@@ -52,7 +52,7 @@ export function newRoutesLayer(below: PhonesLayer): RoutesLayer {
 }
 
 function followConfig(layer: RoutesLayer): void {
-  const { credentials, live, routes, runtime, targetRegistrations, targets } = layer;
+  const { credentials, live, routes, runtime, targetRegistrations, targets, ways } = layer;
   const slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
   function* replaceRouting(routing: Pick<ProxyConfig, 'routes' | 'servers' | 'targets'>): Steps<void> {
     yield* routes.replaceInSteps(routing);
@@ -65,7 +65,7 @@ function followConfig(layer: RoutesLayer): void {
     targets.replace(live.current);
   };
   live.onChange(['servers'], relist);
-  layer.ways.onChange(relist);
+  ways.onChange(relist);
   live.follow(['servers'], ({ servers }) => {
     targets.servers.setCordoned(servers?.cordoned ?? []);
   });

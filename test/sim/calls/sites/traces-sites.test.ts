@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { IS_NIGHTLY, nightlyTest } from '../../../nightly.ts';
 import { describeViolations } from '../judge.ts';
 import type { CallEnds } from '../endpoints/people.ts';
-import { addressOf, PHONES } from '../sip-network.ts';
+import { PHONES } from '../sip-network.ts';
 import { SITE_OF, SiteWorld } from './site-world.ts';
 
 const TAKEN_OVER_MS = 7_000;
@@ -376,23 +376,7 @@ it('Trace 67: a call does not leave its shard before the site that would take th
   expect(run.podsOf(call).slice(0, 2)).toEqual(['A', 'A']);
 });
 
-it('Trace 68: a site gives no 481 for a call that has begun beyond a partition, but does for one that has ended', async () => {
-  const run = await SiteWorld.start({ pbx: 'public' });
-  const ended = await run.call('A');
-  ended.caller.hangUp();
-  await run.run(1_000);
-  run.cut('fra');
-  await run.run(TAKEN_OVER_MS);
-  const statuses: number[] = [];
-  for (const { caller } of [await run.call('A'), ended]) {
-    caller.state.nextHop = addressOf('C', PHONES);
-    caller.send('INFO', [], (status) => statuses.push(status));
-    await run.run(3_000);
-  }
-  expect(statuses).toEqual([503, 481]);
-});
-
-it('Trace 69: a server outside all sites is lost only when no site hears it', async () => {
+it('Trace 68: a server outside all sites is lost only when no site hears it', async () => {
   const probe = { intervalSeconds: 1, timeoutSeconds: 1, failureThreshold: 1 };
   const targets = [{ name: 'pbx', addresses: ['198.51.100.9:5060'], probe, whenServerLost: 'HangUp' }];
   const run = await SiteWorld.start({ pbx: 'public', settings: { targets } });

@@ -147,11 +147,9 @@ describe('a server is not lost', () => {
 
   test('for a probe that was sent during a cut, and has failed after it', () => {
     const farm = withCalls(1, { ...HANG_UP, probe: { failureThreshold: 1 } });
-    const report = jest.spyOn(farm.mesh, 'report').mockReturnValue(meshReport({ majorityAlive: false }));
-    farm.mesh.setAlive('witness', false);
+    farm.mesh.view.update({ kind: 'member', pod: 'witness', alive: false, reason: '', isIsolated: true });
     farm.behaviours.set(ONE, DEAD);
     while (farm.sentTo(ONE, 'OPTIONS').filter(({ toTag }) => toTag === '').length < 2) farm.run(20);
-    report.mockRestore();
     farm.mesh.setAlive('witness');
     farm.run(4_400);
     expect([farm.shown[ONE], farm.byes]).toEqual(['unready 1', []]);
