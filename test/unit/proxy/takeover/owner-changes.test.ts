@@ -351,8 +351,9 @@ test('log lines name a call without the secret part of its token', () => {
 
 test('a call that is answered long after its shard has left is forgotten, too', () => {
   pod.mesh.lose(SHARD, 'b');
-  pod.pod.writer.save(pod.addCall());
-  expect(theCall().phase.name).toBe('relayed');
+  const call = pod.addCall();
+  pod.pod.writer.save(call);
+  expect(call.phase.name).toBe('relayed');
   pod.clock.advance(33_000);
   expect(pod.pod.calls.size).toBe(0);
 });
