@@ -1,3 +1,6 @@
+import { sortedBy } from './order.ts';
+import { Tally } from './tally.ts';
+
 /** The part of a static config that decides where its shards belong. */
 export interface PlacedConfig {
   readonly placement: Readonly<Record<string, string>>;
@@ -24,28 +27,24 @@ interface Placed {
  */
 export function firstOwners(config: PlacedConfig): Map<string, Placed> {
   const { placement, roster, shardGroups = {}, shards } = config;
-  const proxies = roster.members
-    .flatMap(({ pod, role, site }) => (role === 'proxy' && site !== undefined ? [{ pod, site }] : []))
-    .sort((left, right) => (`${left.site} ${left.pod}` < `${right.site} ${right.pod}` ? -1 : 1));
-  const counts = new Map<string, number>();
+  const members = roster.members.flatMap(({ pod, role, site }) =>
+    role === 'proxy' && site !== undefined ? [{ pod, site }] : [],
+  );
+  const proxies = sortedBy(members, ({ pod, site }) => [site, pod]);
+  const counts = new Tally();
   const keysOf = ({ group, pod, site }: Placed): string[] =>
     [site, `${site} ${pod}`].flatMap((place) => [`${place}\n${group}`, place]);
-  const isEmptier = (one: Placed, other: Placed): boolean => {
-    const theirs = keysOf(other).map((key) => counts.get(key) ?? 0);
-    const differences = keysOf(one).map((key, index) => (counts.get(key) ?? 0) - (theirs[index] ?? 0));
-    return (differences.find((each) => each !== 0) ?? 0) < 0;
-  };
   const placed = new Map<string, Placed>();
-  const isPinned = (shard: string): number => Number(proxies.some(({ pod }) => pod === placement[shard]));
-  for (const shard of shards.toSorted().sort((left, right) => isPinned(right) - isPinned(left))) {
+  const isPinned = (shard: string): boolean => proxies.some(({ pod }) => pod === placement[shard]);
+  for (const shard of sortedBy(shards, (each) => [!isPinned(each), each])) {
     const group = shardGroups[shard] ?? '';
-    const [first, ...others] = proxies
-      .filter(({ pod }) => isPinned(shard) === 0 || pod === placement[shard])
+    const places = proxies
+      .filter(({ pod }) => !isPinned(shard) || pod === placement[shard])
       .map((proxy) => ({ ...proxy, group }));
-    if (first === undefined) break;
-    const best = others.reduce((one, other) => (isEmptier(other, one) ? other : one), first);
+    const [best] = sortedBy(places, (place) => keysOf(place).map((key) => counts.countOf(key)));
+    if (best === undefined) break;
     placed.set(shard, best);
-    for (const key of keysOf(best)) counts.set(key, (counts.get(key) ?? 0) + 1);
+    for (const key of keysOf(best)) counts.add(key, 1);
   }
   return placed;
 }

@@ -1,13 +1,18 @@
 /** Counts by key. Keys with a count of 0 take no memory. */
-export class Tally {
-  readonly #counts = new Map<string, number>();
+export class Tally<Key = string> {
+  readonly #counts = new Map<Key, number>();
 
-  countOf(key: string): number {
+  /** Counts each of these keys once. */
+  constructor(keys: Iterable<Key> = []) {
+    for (const key of keys) this.add(key, 1);
+  }
+
+  countOf(key: Key): number {
     return this.#counts.get(key) ?? 0;
   }
 
   /** `change` may be negative. */
-  add(key: string, change: number): void {
+  add(key: Key, change: number): void {
     const count = this.countOf(key) + change;
     if (count === 0) this.#counts.delete(key);
     else this.#counts.set(key, count);

@@ -11,7 +11,7 @@ import { withFormerNames } from './network/former-names.ts';
 import { foreignObjects } from './views/foreign-objects.ts';
 import type { Assignment, AssignablePods } from './shards/assignment.ts';
 import { networkSteps } from './network/network.ts';
-import { compareText } from './order.ts';
+import { compareText } from '../common/order.ts';
 import { ownedMetadata } from './owner.ts';
 import { isInMinority } from './sites/site-reports.ts';
 import { possibleStandbys } from './shards/standbys.ts';

@@ -1,3 +1,6 @@
+import { sortedBy } from '../../common/order.ts';
+import { Tally } from '../../common/tally.ts';
+
 /** A shard, and where it is. */
 export interface HeldShard {
   readonly shard: string;
@@ -20,11 +23,10 @@ export interface ShardMove {
  * Each move lowers the sum of the squares of the shares in its group, or keeps that and lowers that of all groups together, so the moves end.
  */
 export function nextMoves(shards: readonly HeldShard[], pods: readonly string[], count: number): ShardMove[] {
-  const sortedPods = pods.toSorted();
-  let planned = shards.toSorted((left, right) => (left.shard < right.shard ? -1 : 1));
+  let planned = sortedBy(shards, ({ shard }) => [shard]);
   const moves: ShardMove[] = [];
   while (moves.length < count) {
-    const move = moveHome(planned) ?? bestMove(planned, sortedPods);
+    const move = moveHome(planned) ?? bestMove(planned, pods);
     if (move === undefined || moves.some(({ shard }) => shard === move.shard)) break;
     moves.push(move);
     planned = planned.map((each) => (each.shard === move.shard ? { ...each, owner: move.to } : each));
@@ -43,9 +45,7 @@ function bestMove(shards: readonly HeldShard[], pods: readonly string[]): ShardM
   const gains = [...new Set(shards.map(({ group }) => group))].flatMap((group) => {
     const members = shards.filter((each) => each.group === group);
     const share = sharesOf(members);
-    const [to = ''] = pods.toSorted(
-      (left, right) => share(left) - share(right) || total(left) - total(right),
-    );
+    const [to = ''] = sortedBy(pods, (pod) => [share(pod), total(pod), pod]);
     return members
       .filter(({ home }) => home === undefined)
       .map(({ shard, owner }) => ({
@@ -55,12 +55,11 @@ function bestMove(shards: readonly HeldShard[], pods: readonly string[]): ShardM
       }));
   });
   const useful = gains.filter(({ inGroup, inAll }) => inGroup > 1 || (inGroup === 1 && inAll > 1));
-  return useful.sort((left, right) => right.inGroup - left.inGroup || right.inAll - left.inAll)[0]?.move;
+  return sortedBy(useful, ({ inGroup, inAll }) => [-inGroup, -inAll])[0]?.move;
 }
 
 /** How many of these shards a pod has. */
 function sharesOf(shards: readonly HeldShard[]): (pod: string) => number {
-  const shares = new Map<string, number>();
-  for (const { counts, owner } of shards) if (counts) shares.set(owner, (shares.get(owner) ?? 0) + 1);
-  return (pod) => shares.get(pod) ?? 0;
+  const shares = new Tally(shards.filter(({ counts }) => counts).map(({ owner }) => owner));
+  return (pod) => shares.countOf(pod);
 }

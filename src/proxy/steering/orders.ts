@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { sortedBy } from '../../common/order.ts';
 import type { Order } from '../../schema/reports/orders.ts';
 
 /** Room for an order about every shard, and about hundreds of pods and servers. */
@@ -73,8 +74,7 @@ export class Orders {
   #dropSurplus(): void {
     const surplus = this.#orders.size - MAX_ORDERS;
     if (surplus <= 0) return;
-    const rank = ({ value }: Order): number => Number(value !== undefined);
-    const sorted = this.all.sort((left, right) => rank(left) - rank(right) || left.version - right.version);
+    const sorted = sortedBy(this.all, ({ value, version }) => [value !== undefined, version]);
     for (const order of sorted.slice(0, surplus)) this.#orders.delete(keyOf(order));
   }
 }

@@ -1,3 +1,5 @@
+import { sortedBy } from '../../common/order.ts';
+import { Tally } from '../../common/tally.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import { nextMoves, type HeldShard } from './even-shares.ts';
@@ -126,16 +128,14 @@ export class ShardMoves {
   #heirOf(shard: string, pods: readonly string[], failed: string | undefined): string | undefined {
     const { list, mesh, shards } = this.#parts;
     const { home } = this.#held(shard, pods);
-    const owners = shards.all.map((each) => list.nextOwnerOf(each));
+    const owners = new Tally(shards.all.map((each) => list.nextOwnerOf(each)));
     const inSync = mesh.standbysInSync(shard);
-    const share = (pod: string): number => owners.filter((owner) => owner === pod).length;
-    return pods.toSorted(
-      (left, right) =>
-        Number(left === failed) - Number(right === failed) ||
-        Number(inSync.includes(right)) - Number(inSync.includes(left)) ||
-        Number(right === home) - Number(left === home) ||
-        share(left) - share(right),
-    )[0];
+    return sortedBy(pods, (pod) => [
+      pod === failed,
+      !inSync.includes(pod),
+      pod !== home,
+      owners.countOf(pod),
+    ])[0];
   }
 
   #add(move: PlannedMove & { to: string }): void {

@@ -1,4 +1,6 @@
-/** A shard that goes to a site, or is there. */
+import { sortedBy } from '../../common/order.ts';
+
+/** A shard that goes to one of several pods, or is at one of them. */
 export interface SpreadShard {
   readonly shard: string;
   /** Shards of one kind are spread evenly. */
@@ -15,15 +17,10 @@ export interface SpreadShard {
  * plans. So shards are dealt out in a fixed order as far as possible, which does not depend on those that have arrived.
  */
 export function spread(shards: readonly SpreadShard[], pods: readonly string[]): Map<string, string> {
-  const keyOf = ({ kind, shard }: SpreadShard): string => `${kind}\n${shard}`;
-  const sorted = shards.toSorted((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
+  const sorted = sortedBy(shards, ({ kind, shard }) => [kind, shard]);
   const dealt = new Map(sorted.map(({ shard }, index) => [shard, pods[index % pods.length]]));
-  const plan = new Map<string, string>();
-  for (const kind of new Set(sorted.map((each) => each.kind))) {
-    const members = sorted.filter((each) => each.kind === kind);
-    for (const [shard, pod] of spreadKind(members, pods, dealt)) plan.set(shard, pod);
-  }
-  return plan;
+  const kinds = [...Map.groupBy(sorted, ({ kind }) => kind).values()];
+  return new Map(kinds.flatMap((members) => [...spreadKind(members, pods, dealt)]));
 }
 
 function spreadKind(
@@ -40,10 +37,7 @@ function spreadKind(
     ({ pinnedTo }) => below(Infinity, pinnedTo),
     ({ formerOwner }) => below(Math.ceil(share), formerOwner),
     ({ shard }) => below(Math.floor(share), dealt.get(shard)),
-    ({ shard }) => {
-      const isDealt = (pod: string): number => Number(pod === dealt.get(shard));
-      return pods.toSorted((left, right) => load(left) - load(right) || isDealt(right) - isDealt(left))[0];
-    },
+    ({ shard }) => sortedBy(pods, (pod) => [load(pod), pod !== dealt.get(shard)])[0],
   ];
   for (const choose of choices)
     for (const each of shards) {

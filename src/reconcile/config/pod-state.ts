@@ -12,7 +12,7 @@ import { settingsOfPods } from './pod-settings.ts';
 import { makesUnready, type MoveReason } from '../pods/pods-to-drain.ts';
 import { startedCallMove } from '../shards/call-move.ts';
 import type { Move } from '../shards/moves.ts';
-import { compareText } from '../order.ts';
+import { compareText } from '../../common/order.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { numberSiteList } from '../sites/site-list.ts';
 import type { OwnerAndStandbys } from '../shards/standbys.ts';

@@ -7,7 +7,7 @@ import { credentialsOfPods, targetTlsOfPods } from './config-map.ts';
 import { cordonedServers } from './cordoned-servers.ts';
 import { drainReason } from '../pods/node-drain.ts';
 import type { ObservedEndpoint, ObservedService } from '../views/observed.ts';
-import { compareText } from '../order.ts';
+import { compareText } from '../../common/order.ts';
 import { withContactAddress } from '../network/service-contact.ts';
 import type { World } from '../views/world.ts';
 

@@ -1,6 +1,6 @@
+import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause } from '../../schema/resources/dialog-shard.ts';
 import { drainReason } from './node-drain.ts';
-import { compareLists } from '../order.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { dialogsOn, type World } from '../views/world.ts';
 
@@ -9,33 +9,32 @@ import { dialogsOn, type World } from '../views/world.ts';
  * node or zone with most others, those with few dialogs, and high ordinals.
  */
 export function inRemovalOrder(world: World, pods: readonly PodView[]): PodView[] {
-  const keys = new Map(pods.map((pod) => [pod, removalKey(pod, world)]));
   const staying = new Set(world.pods.filter((pod) => !pod.dead && !pod.terminating));
-  const left = new Set(pods);
+  const left = new Map(pods.map((pod) => [pod, removalKey(pod, world)]));
   const order: PodView[] = [];
   // Every removal changes which node is the fullest.
-  while (left.size > 0) {
-    const fullest = [...left].map((pod) => {
-      const { state = [], load = [] } = keys.get(pod) ?? {};
-      const shares = [countWhere(staying, 'node', pod), countWhere(staying, 'zone', pod)];
-      return { pod, key: [...state, ...shares.map((count) => -count), ...load] };
-    });
-    const next = fullest.reduce((best, each) => (compareLists(each.key, best.key) < 0 ? each : best));
-    order.push(next.pod);
-    left.delete(next.pod);
-    staying.delete(next.pod);
+  for (;;) {
+    const [next] = sortedBy(left, ([pod, { state, load }]) => [
+      ...state,
+      -countWhere(staying, 'node', pod),
+      -countWhere(staying, 'zone', pod),
+      ...load,
+    ]).map(([pod]) => pod);
+    if (next === undefined) return order;
+    order.push(next);
+    left.delete(next);
+    staying.delete(next);
   }
-  return order;
 }
 
 /** What decides before and after the number of pods on the same node; the lowest goes first. */
-function removalKey(pod: PodView, world: World): { state: number[]; load: number[] } {
+function removalKey(pod: PodView, world: World): { state: Rank; load: Rank } {
   const { status } = world.observed.cluster;
   const before = status?.pods.find(({ uid }) => uid === pod.uid)?.cause;
   const isGoing = before !== undefined && SURPLUS_CAUSES.includes(before);
   const isVoter = status?.roster?.members.some((member) => member.pod === pod.member) === true;
-  const state = [!isGoing, drainReason(pod, world) === undefined, pod.ready, isVoter].map(Number);
-  return { state, load: [dialogsOn(pod, world), -Math.min(pod.ordinal, Number.MAX_SAFE_INTEGER)] };
+  const state = [!isGoing, drainReason(pod, world) === undefined, pod.ready, isVoter];
+  return { state, load: [dialogsOn(pod, world), -pod.ordinal] };
 }
 
 /** Causes of a removal that is not finished yet. */

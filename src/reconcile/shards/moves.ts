@@ -1,6 +1,6 @@
+import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
-import { compareLists, compareText } from '../order.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import { isLeavingSite } from '../sites/site-reports.ts';
@@ -42,7 +42,7 @@ export function planMoves(
   const needed = desired.filter(isNeeded);
   if (!mayRebalance(world, candidates)) return needed;
   const begun = needed.filter((move) => move.cause === 'Rebalance').length + unsettled(world).length;
-  const others = desired.filter((move) => !isNeeded(move)).sort(byProgress);
+  const others = sortedBy(desired, progressOf).filter((move) => !isNeeded(move));
   return [...needed, ...others.slice(0, Math.max(0, world.spec.rebalance.maxShardsInFlight - begun))];
 }
 
@@ -113,9 +113,8 @@ function hasStarted({ shard, to }: Pick<Move, 'shard' | 'to'>): boolean {
 }
 
 /** First the moves that can be requested now, then those with the fewest dialogs. */
-function byProgress(left: Move, right: Move): number {
-  const key = ({ shard, requested }: Move): number[] => [requested ? 0 : 1, shard.dialogs];
-  return compareLists(key(left), key(right)) || compareText(left.shard.name, right.shard.name);
+function progressOf({ requested, shard }: Move): Rank {
+  return [!requested, shard.dialogs, shard.name];
 }
 
 /** The entry in the status for a move in progress, or for a request that cannot be fulfilled. */

@@ -4,7 +4,7 @@ import { drainReason } from '../pods/node-drain.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
 import { lastMove } from '../status/last-move.ts';
 import type { MoveReason } from '../pods/pods-to-drain.ts';
-import { compareText } from '../order.ts';
+import { compareText } from '../../common/order.ts';
 import type { PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import { Spread } from './spread.ts';

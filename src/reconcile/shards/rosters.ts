@@ -2,7 +2,7 @@ import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { RosterMember, RosterStatus } from '../../schema/resources/sip-cluster.ts';
 import { MAX_RESETS, resetsOf } from '../../common/epoch.ts';
 import { countsAsReplica, type MoveReason } from '../pods/pods-to-drain.ts';
-import { compareText } from '../order.ts';
+import { compareText, sortedBy } from '../../common/order.ts';
 import type { PodView } from '../views/pod-view.ts';
 import {
   adoptedSinceMs,
@@ -87,13 +87,14 @@ function changeOne(
   { members }: RosterStatus,
   target: readonly RosterMember[],
 ): { members: RosterMember[]; reason: string } | undefined {
-  const missing = without(target, members).sort(witnessFirst);
-  const [added] = missing;
+  const [added] = sortedBy(without(target, members), ({ pod, role }) => [role !== 'witness', pod]);
   if (added !== undefined) return { members: [...members, added], reason: `adding ${nameOf(added)}` };
-  const surplus = without(members, target).sort(
-    (left, right) => deadFirst(world, left, right) || witnessFirst(right, left),
-  );
-  const [removed] = surplus;
+  const surplus = without(members, target);
+  const removed = sortedBy(surplus, (each) => [
+    !isPresent(world, each),
+    each.role !== 'witness',
+    each.pod,
+  ]).at(-1);
   if (removed === undefined) return undefined;
   return {
     members: members.filter((member) => member !== removed),
@@ -103,16 +104,6 @@ function changeOne(
 
 function without(members: readonly RosterMember[], others: readonly RosterMember[]): RosterMember[] {
   return members.filter((member) => !others.some((other) => other.pod === member.pod));
-}
-
-function witnessFirst(left: RosterMember, right: RosterMember): number {
-  const order = Number(right.role === 'witness') - Number(left.role === 'witness');
-  return order || compareText(left.pod, right.pod);
-}
-
-function deadFirst(world: World, left: RosterMember, right: RosterMember): number {
-  const isDead = (member: RosterMember): number => Number(!isPresent(world, member));
-  return isDead(right) - isDead(left);
 }
 
 function nameOf({ pod, role }: RosterMember): string {
@@ -256,8 +247,7 @@ export function needsWitness(pods: number): boolean {
 /** Members that are drained or dead keep their place until a new pod replaces them; living ones first. */
 function placeholders(world: World, present: readonly RosterMember[]): RosterMember[] {
   const proxies = present.filter((member) => member.role === 'proxy');
-  const isLiving = (member: RosterMember): boolean => isPresent(world, member);
-  return [...proxies.filter(isLiving), ...proxies.filter((member) => !isLiving(member))];
+  return sortedBy(proxies, (member) => [!isPresent(world, member)]);
 }
 
 function ownsShards(world: World, member: RosterMember): boolean {

@@ -1,6 +1,7 @@
+import { sortedBy, type Rank } from '../../common/order.ts';
+import { Tally } from '../../common/tally.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
-import { compareLists, compareText } from '../order.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import type { World } from '../views/world.ts';
@@ -12,7 +13,8 @@ const SYNC_TIMEOUT_MS = 5000;
 export class Spread {
   readonly #world: World;
   readonly #candidates: AssignablePods;
-  readonly #total = new Map<PodView, { shards: number; dialogs: number }>();
+  readonly #shards = new Tally<PodView>();
+  readonly #dialogs = new Tally<PodView>();
 
   constructor(world: World, candidates: AssignablePods) {
     this.#world = world;
@@ -21,8 +23,8 @@ export class Spread {
 
   /** Counts a shard that stays with its owner. */
   count(shard: ShardView, owner: PodView): void {
-    const { shards, dialogs } = this.#load(owner);
-    this.#total.set(owner, { shards: shards + 1, dialogs: dialogs + shard.dialogs });
+    this.#shards.add(owner, 1);
+    this.#dialogs.add(owner, shard.dialogs);
   }
 
   /** Distributes the shards of one group evenly: the numbers of shards differ by at most one, and as few shards as possible move. */
@@ -45,10 +47,7 @@ export class Spread {
 
   /** The number of shards for each pod. If it cannot be equal, pods with more shards keep one more. */
   #quotas(kept: ReadonlyMap<PodView, readonly ShardView[]>, count: number): Map<PodView, number> {
-    const pods = [...kept.keys()].sort((left, right) => {
-      const had = (kept.get(right)?.length ?? 0) - (kept.get(left)?.length ?? 0);
-      return had || this.#byLoad(left, right);
-    });
+    const pods = sortedBy(kept, ([pod, own]) => [-own.length, ...this.#loadRank(pod)]).map(([pod]) => pod);
     const floor = Math.floor(count / Math.max(1, pods.length));
     const more = count - floor * pods.length;
     return new Map(pods.map((pod, index) => [pod, index < more ? floor + 1 : floor]));
@@ -56,10 +55,7 @@ export class Spread {
 
   /** Assigns shards without an owner to pods with room, those with the most dialogs first. */
   #assignAll(shards: readonly ShardView[], room: Map<PodView, number>): Assignment[] {
-    const heaviestFirst = [...shards].sort(
-      (left, right) => right.dialogs - left.dialogs || compareText(left.name, right.name),
-    );
-    return heaviestFirst.map((shard) => {
+    return sortedBy(shards, ({ dialogs, name }) => [-dialogs, name]).map((shard) => {
       const pod = this.#bestPod(shard, room);
       if (pod === undefined) return { shard, owner: shard.owner, move: undefined, refused: undefined };
       room.set(pod, (room.get(pod) ?? 0) - 1);
@@ -73,20 +69,13 @@ export class Spread {
     const mustMoveNow = shard.owner !== undefined && draining.has(shard.owner.name);
     const pods = mustMoveNow ? receivers : eligible;
     const isLate = mustMoveNow && isHeldUp(shard, this.#world.nowMs);
-    const keys = new Map(
-      pods.map((pod) => {
-        const isLacking = shard.standbysInSync.includes(pod.member) ? 0 : 1;
-        const isElsewhere = shard.resource.status?.pendingMove?.to === pod.name ? 0 : 1;
-        const isGoing = mustMoveNow && isLacking + isElsewhere === 0;
-        const left = room.get(pod) ?? 0;
-        const lack = left > 0 ? 0 : 1 - left;
-        return [pod, [isGoing ? 0 : 1, isLate ? isLacking : 0, lack, isElsewhere, isLacking]];
-      }),
-    );
-    const [best] = [...pods].sort(
-      (left, right) => compareLists(keys.get(left) ?? [], keys.get(right) ?? []) || this.#byLoad(left, right),
-    );
-    return best;
+    return sortedBy(pods, (pod) => {
+      const hasCopy = shard.standbysInSync.includes(pod.member);
+      const isDestination = shard.resource.status?.pendingMove?.to === pod.name;
+      const isGoing = mustMoveNow && hasCopy && isDestination;
+      const lack = Math.max(0, 1 - (room.get(pod) ?? 0));
+      return [!isGoing, isLate && !hasCopy, lack, !isDestination, !hasCopy, ...this.#loadRank(pod)];
+    })[0];
   }
 
   #whyMove({ owner }: ShardView, to: PodView): Assignment['move'] {
@@ -101,15 +90,8 @@ export class Spread {
     return { shard, owner, move, refused: undefined };
   }
 
-  #load(pod: PodView): { shards: number; dialogs: number } {
-    return this.#total.get(pod) ?? { shards: 0, dialogs: 0 };
-  }
-
-  #byLoad(left: PodView, right: PodView): number {
-    const [first, second] = [this.#load(left), this.#load(right)];
-    return (
-      first.shards - second.shards || first.dialogs - second.dialogs || compareText(left.name, right.name)
-    );
+  #loadRank(pod: PodView): Rank {
+    return [this.#shards.countOf(pod), this.#dialogs.countOf(pod), pod.name];
   }
 }
 
@@ -126,11 +108,9 @@ function ownedIn(assignments: readonly Assignment[], pod: PodView): number {
 
 /** The order in which shards leave a pod with too many: first those that are moving already, then those with the fewest dialogs. */
 function releaseOrder(shards: readonly ShardView[]): ShardView[] {
-  const key = (shard: ShardView): number[] => [
-    shard.resource.status?.pendingMove?.cause === 'Rebalance' ? 0 : 1,
-    shard.dialogs,
-  ];
-  return [...shards].sort(
-    (left, right) => compareLists(key(left), key(right)) || compareText(left.name, right.name),
-  );
+  return sortedBy(shards, ({ dialogs, name, resource }) => [
+    resource.status?.pendingMove?.cause !== 'Rebalance',
+    dialogs,
+    name,
+  ]);
 }

@@ -1,6 +1,7 @@
+import { sortedBy, type Rank } from '../../common/order.ts';
+import { Tally } from '../../common/tally.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
 import { countsAsReplica } from '../pods/pods-to-drain.ts';
-import { compareLists } from '../order.ts';
 import type { PodView } from '../views/pod-view.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import type { World } from '../views/world.ts';
@@ -25,13 +26,13 @@ export function placeStandbys(
   receiverOf: (shard: ShardView) => PodView | undefined,
 ): OwnerAndStandbys[] {
   const holders = world.pods.filter((pod) => mayHold(pod, candidates));
-  const held = new Map<PodView, number>();
-  const successorsOf = new Map<PodView, Map<PodView, number>>();
+  const held = new Tally<PodView>();
+  const successorsOf = new Map<PodView, Tally<PodView>>();
   return assignments.map((assignment) => {
     const { shard } = assignment;
     const owner = shard.owner ?? assignment.owner;
     if (owner === undefined) return { shard, owner, standbys: [] };
-    const successors = successorsOf.get(owner) ?? new Map<PodView, number>();
+    const successors = successorsOf.get(owner) ?? new Tally<PodView>();
     const standbys = chooseFor(
       { world, candidates, holders, held, successors },
       shard,
@@ -39,8 +40,9 @@ export function placeStandbys(
       receiverOf(shard),
     );
     const [first] = standbys;
-    if (first !== undefined) successorsOf.set(owner, successors.set(first, (successors.get(first) ?? 0) + 1));
-    for (const pod of standbys) held.set(pod, (held.get(pod) ?? 0) + 1);
+    if (first !== undefined) successors.add(first, 1);
+    successorsOf.set(owner, successors);
+    for (const pod of standbys) held.add(pod, 1);
     return { shard, owner, standbys };
   });
 }
@@ -56,9 +58,9 @@ interface Choice {
   candidates: AssignablePods;
   holders: readonly PodView[];
   /** Number of copies that each pod has got so far. */
-  held: ReadonlyMap<PodView, number>;
+  held: Tally<PodView>;
   /** Of how many of the owner's shards each pod is the first standby so far. */
-  successors: ReadonlyMap<PodView, number>;
+  successors: Tally<PodView>;
 }
 
 /** A cordoned pod comes back, so it can have copies if no other pod can. */
@@ -77,7 +79,7 @@ function chooseFor(
   if (receiver !== undefined && receiver !== owner) chosen.push(receiver);
   while (chosen.length < count) {
     const rest = choice.holders.filter((pod) => pod !== owner && !chosen.includes(pod));
-    const best = leastBy(rest, (pod) => costs(choice, pod, shard, [owner, ...chosen]));
+    const [best] = sortedBy(rest, (pod) => costs(choice, pod, shard, [owner, ...chosen]));
     if (best === undefined) break;
     chosen.push(best);
   }
@@ -90,33 +92,24 @@ function costs(
   pod: PodView,
   { standbys }: ShardView,
   copies: readonly PodView[],
-): number[] {
+): Rank {
   const [owner] = copies;
   const index = standbys.indexOf(pod.member);
   return [
     // A pod that waits for its address cannot re-home a call.
-    pod.report?.status.advertised?.length === 0 ? 1 : 0,
-    candidates.draining.has(pod.name) ? 1 : 0,
-    owner !== undefined && isSame(pod.node, owner.node) ? 1 : 0,
+    pod.report?.status.advertised?.length === 0,
+    candidates.draining.has(pod.name),
+    owner !== undefined && isSame(pod.node, owner.node),
     copies.filter((copy) => isSame(pod.node, copy.node)).length,
-    copies.filter((copy) => isSame(pod.zone, copy.zone)).length === copies.length ? 1 : 0,
-    index < 0 ? 1 : 0,
-    copies.length === 1 ? (successors.get(pod) ?? 0) : 0,
+    copies.filter((copy) => isSame(pod.zone, copy.zone)).length === copies.length,
+    index < 0,
+    copies.length === 1 ? successors.countOf(pod) : 0,
     index,
-    held.get(pod) ?? 0,
+    held.countOf(pod),
   ];
 }
 
 /** Whether both are known and equal. */
 function isSame(left: string, right: string): boolean {
   return left !== '' && left === right;
-}
-
-function leastBy(pods: readonly PodView[], costsOf: (pod: PodView) => number[]): PodView | undefined {
-  let best: { pod: PodView; costs: number[] } | undefined;
-  for (const pod of pods) {
-    const found = costsOf(pod);
-    if (best === undefined || compareLists(found, best.costs) < 0) best = { pod, costs: found };
-  }
-  return best?.pod;
 }

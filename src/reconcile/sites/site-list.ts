@@ -1,7 +1,7 @@
+import { compareRanks } from '../../common/order.ts';
 import type { ControlState } from '../../schema/reports/control.ts';
 import { digest } from '../digest.ts';
 import type { IssuedList } from '../views/observed.ts';
-import { compareLists } from '../order.ts';
 import { answering } from './site-reports.ts';
 import type { World } from '../views/world.ts';
 
@@ -17,7 +17,7 @@ export function numberSiteList(world: World, content: Content): NonNullable<Cont
   const origin = cluster.metadata.uid ?? '';
   const { term, revision, digest: issued } = operator.siteList ?? { term: operator.term, revision: 0 };
   const higher = heldOrders(world).filter(
-    (held) => compareLists([held.term, held.revision], [term, revision]) > 0,
+    (held) => compareRanks([held.term, held.revision], [term, revision]) > 0,
   );
   if (higher.length > 0)
     return { origin, term: Math.max(...higher.map((held) => held.term)) + 1, revision: 1 };

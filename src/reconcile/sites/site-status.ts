@@ -1,7 +1,7 @@
 import { siteOfVoter, voterOf } from '../../common/voter-names.ts';
 import type { MemberStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import type { SiteStatus } from '../../schema/status/site-status-schema.ts';
-import { compareText } from '../order.ts';
+import { compareText } from '../../common/order.ts';
 import { answering, knownMembers } from './site-reports.ts';
 import type { World } from '../views/world.ts';
 

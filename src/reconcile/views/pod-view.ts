@@ -1,5 +1,6 @@
+import { byName } from '../../common/by-name.ts';
+import { sortedBy } from '../../common/order.ts';
 import { namePrefix, type ClusterSites } from '../../schema/resources/cluster-sites.ts';
-import { compareText } from '../order.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import { memberId } from '../../schema/base/member-id.ts';
 import { MESH_PORT } from '../../schema/resources/pod-ports.ts';
@@ -49,19 +50,14 @@ export function viewPods(
   nodes: readonly ObservedNode[],
   sites?: ClusterSites,
 ): PodView[] {
-  const byName = new Map<string, PodView>();
-  for (const pod of pods) {
-    const view = viewPod(cluster, pod, nodes, sites);
-    const other = byName.get(view.name);
-    if (other === undefined || isBetter(view, other)) byName.set(view.name, view);
-  }
-  return [...byName.values()].sort(byOrdinal);
-}
-
-/** Sorts by ordinal, then by name. */
-export function byOrdinal(left: PodView, right: PodView): number {
-  if (left.ordinal !== right.ordinal) return left.ordinal < right.ordinal ? -1 : 1;
-  return compareText(left.name, right.name);
+  const views = pods.map((pod) => viewPod(cluster, pod, nodes, sites));
+  const bestFirst = sortedBy(views, ({ createdAtMs, dead, name, ordinal }) => [
+    ordinal,
+    name,
+    dead,
+    -createdAtMs,
+  ]);
+  return [...byName(bestFirst).values()];
 }
 
 /** Why a pod does not run, as the scheduler or its kubelet reports it; undefined if it answers. */
@@ -78,11 +74,6 @@ export function isUnschedulable({ object }: PodView): boolean {
 export function timeOf(text: string | undefined): number {
   const time = text === undefined ? Number.NaN : Date.parse(text);
   return Number.isNaN(time) ? 0 : time;
-}
-
-function isBetter(view: PodView, other: PodView): boolean {
-  if (view.dead !== other.dead) return !view.dead;
-  return view.createdAtMs > other.createdAtMs;
 }
 
 function viewPod(

@@ -2,7 +2,7 @@ import type { TakeoverReport } from '../../schema/reports/control.ts';
 import type { DialogShardSpec } from '../../schema/resources/dialog-shard.ts';
 import type { MemberStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import type { ObservedShard } from './observed.ts';
-import { compareText } from '../order.ts';
+import { compareText } from '../../common/order.ts';
 import type { PodView } from './pod-view.ts';
 import { knownMembers } from '../sites/site-reports.ts';
 
