@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { maskSecrets } from '../dialog/mask-secrets.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
+import { TUNED_SECTIONS } from '../mesh/node/mesh-config.ts';
 import { MeshNode } from '../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { VoterFile } from '../mesh/node/voter-file.ts';
@@ -32,7 +33,6 @@ import { withState } from './control/state-config.ts';
 import { RelayClient } from './media/relay-client.ts';
 import { openNumbersLayer, type NumbersLayer } from './numbers/layer.ts';
 import { newPod, type Pod } from './pod.ts';
-import { hasOperator } from './steering/has-operator.ts';
 import { TargetHosts } from './transport/dns/target-hosts.ts';
 import { AddressAssignment } from './transport/listeners.ts';
 import { followNetworkSettings, newTransports, type PodNetwork } from './transport/pod-network.ts';
@@ -109,14 +109,12 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   return mesh.isRemoved ? EXIT_REMOVED : 0;
 }
 
-/** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
 async function startSteering({ admin, control, pod }: ProxyProcess): Promise<void> {
   const { config } = pod;
   const { readiness, reports } = admin;
   if (config.role === 'witness') return;
   const store = new VoterFile(join(config.dataDir, ORDERS_FILE));
-  if (!hasOperator(config)) await pod.steering.start({ readiness, reports, store });
-  pod.siteLoop.start({ readiness, reports, isPaused: () => control?.isPaused === true });
+  await pod.startSteering({ readiness, reports, store, isPaused: () => control?.isPaused === true });
 }
 
 async function drainAndStop(built: ProxyProcess): Promise<void> {
@@ -124,12 +122,11 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   admin.readiness.isDraining = true;
   pod.drainWaits.stop();
   feed.touch();
-  await pod.siteLoop.leave(control ? () => control.plannedMoves : pod.steering.leave()).run();
+  await pod.leave(control && (() => control.plannedMoves));
   configWatch.stop();
   keys.stop();
   await control?.stop();
   await saved.close();
-  await pod.steering.saved;
   await numbers.stop();
   await pod.stop();
   await hep.stop();
@@ -241,7 +238,7 @@ function followSettings(
   live.onChange(['control', 'mesh', 'tokens'], (config) => {
     keys.replace(config);
   });
-  live.onChange(['failover', 'replication', 'sites'], (config) => {
+  live.onChange(TUNED_SECTIONS, (config) => {
     node.tune(config);
   });
 }

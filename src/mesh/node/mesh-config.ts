@@ -11,7 +11,8 @@ export type MeshConfig = Pick<
   Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone' | 'shardGroups' | 'site' | 'sites'>>;
 
 /** The sections with settings that a running mesh takes. */
-export type TunedConfig = Pick<MeshConfig, 'failover' | 'replication' | 'sites'>;
+export const TUNED_SECTIONS = ['failover', 'replication', 'sites'] as const;
+export type TunedConfig = Pick<MeshConfig, (typeof TUNED_SECTIONS)[number]>;
 
 /** The options of the protocol for a process with this config. */
 export function optionsOf(config: MeshConfig, bootId: string, source: RecordSource): MeshOptions {

@@ -1,5 +1,5 @@
+import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
-import { BoundCalls } from './bound-calls.ts';
 import { CallMoveOrder } from './call-move-order.ts';
 import { hasOperator } from './has-operator.ts';
 import { MoveList } from './move-list.ts';
@@ -9,23 +9,22 @@ import { Orders } from './orders.ts';
 import { ShardMoves } from './shard-moves.ts';
 import { SiteDrain } from './site-drain.ts';
 import { SiteMoves } from './site-moves.ts';
-import { SiteStandings } from './site-standings.ts';
-import { SiteSteering } from './site-steering.ts';
+import { poolOfSite, SiteStandings } from './site-standings.ts';
+import { SiteSteering, type SiteProcess } from './site-steering.ts';
 import { Standings } from './standings.ts';
 import { Steadiness } from './steadiness.ts';
-import { SteadyPods } from './steady-pods.ts';
-import { Steering } from './steering.ts';
+import { Steering, type SteeredProcess } from './steering.ts';
 
 /** What takes the place of the operator in static mode: cordons, requested moves and rebalancing. In both modes, the moves between sites. */
 export interface SteeringLayer extends TakeoverLayer {
   readonly callMove: CallMoveOrder;
   readonly desk: OrderDesk;
-  /** Does nothing until it is started. */
-  readonly steering: Steering;
   readonly orders: Orders;
   readonly siteDrain: SiteDrain;
-  /** Does nothing until it is started. */
-  readonly siteLoop: SiteSteering;
+  /** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
+  startSteering(process: SteeredProcess & SiteProcess): Promise<void>;
+  /** Resolves when a pod that shuts down has handed over its calls. `planned` returns the moves of its operator, if it has one. */
+  leave(planned: (() => readonly PlannedMove[]) | undefined): Promise<void>;
 }
 
 export function newSteeringLayer(below: TakeoverLayer): SteeringLayer {
@@ -37,8 +36,9 @@ export function newSteeringLayer(below: TakeoverLayer): SteeringLayer {
   const standings = new Standings({ ...below, orders }, monotonicMs);
   const list = new MoveList(mesh, monotonicMs);
   const { siteDrain, siteLoop, siteStandings } = buildSiteSteering(below, list, orders);
-  const steadiness = new Steadiness({ ...below, orders, siteStandings }, monotonicMs);
-  const parts = { ...below, list, orders, siteDrain, siteStandings, standings, steadiness };
+  const pool = poolOfSite(below, siteStandings);
+  const steadiness = new Steadiness({ ...below, orders, pool }, monotonicMs);
+  const parts = { ...below, list, orders, pool, siteDrain, siteStandings, standings, steadiness };
   const callMove = new CallMoveOrder(parts);
   const steering = new Steering(runtime, { ...parts, callMove, moves: new ShardMoves(parts, monotonicMs) });
   const desk = new OrderDesk(runtime, { ...parts, callMove, checks: new OrderChecks(parts), steering });
@@ -49,7 +49,21 @@ export function newSteeringLayer(below: TakeoverLayer): SteeringLayer {
     // Under an operator, no pod may give orders to another (decision 0014).
     if (!hasOperator(config)) orders.merge(message.orders);
   });
-  return { ...below, callMove, desk, orders, siteDrain, siteLoop, steering };
+  return {
+    ...below,
+    callMove,
+    desk,
+    orders,
+    siteDrain,
+    startSteering: async (process) => {
+      if (!hasOperator(config)) await steering.start(process);
+      siteLoop.start(process);
+    },
+    leave: async (planned) => {
+      await siteLoop.leave(planned ?? steering.leave()).run();
+      await steering.saved;
+    },
+  };
 }
 
 /** Builds what moves shards and calls between sites. */
@@ -58,12 +72,11 @@ function buildSiteSteering(
   list: MoveList,
   orders: Orders,
 ): { siteDrain: SiteDrain; siteLoop: SiteSteering; siteStandings: SiteStandings } {
-  const { inbox, monotonicMs, runtime, ways } = below;
+  const { inbox, runtime, ways } = below;
   const standings = new SiteStandings(below);
-  const steady = new SteadyPods({ ...below, standings }, monotonicMs);
-  const parts = { ...below, list, orders, standings, steady };
+  const parts = { ...below, list, orders, standings };
   const drain = new SiteDrain(parts);
-  const moves = new SiteMoves({ ...parts, bound: new BoundCalls(parts), drain }, monotonicMs);
+  const moves = new SiteMoves({ ...parts, drain });
   ways.followDrains((site) => standings.isDrained(site));
   inbox.on('siteStanding', (from, standing) => {
     standings.learn(from, standing);

@@ -7,8 +7,8 @@ export const MOVE_LIMIT_MS = 30_000;
 /** Why shards move. */
 export type MoveReason = Pick<PlannedMove, 'cause' | 'reason'>;
 
-/** Who has planned a move: `ShardMoves` or `SiteMoves`. */
-type Planner = 'shares' | 'sites';
+/** Who has planned a move. */
+type Planner = symbol;
 
 /** A move that has been planned, and has not ended. */
 export interface Move extends PlannedMove {

@@ -1,19 +1,24 @@
+import type { Problem } from '../../schema/base/problem.ts';
 import type { StartedCallMove } from '../../schema/reports/control.ts';
 import { didYouMean } from '../../schema/base/did-you-mean.ts';
 import { isPodName } from '../../schema/base/member-id.ts';
-import { parseSiteCordon, type OrderRequest } from '../../schema/reports/orders.ts';
+import { parseSiteCordon, type OrderReceipt, type OrderRequest } from '../../schema/reports/orders.ts';
 import { withSite } from '../../schema/config/proxy-config.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { Orders } from './orders.ts';
+import type { SiteDrain } from './site-drain.ts';
 import type { SiteStandings } from './site-standings.ts';
+import type { Steadiness } from './steadiness.ts';
 
 /** Dependencies of `OrderChecks`. */
 export interface OrderCheckParts extends TakeoverLayer {
   readonly orders: Orders;
+  readonly siteDrain: SiteDrain;
   readonly siteStandings: SiteStandings;
+  readonly steadiness: Steadiness;
 }
 
-/** Says why an order cannot be carried out. Each method returns undefined if it can. */
+/** Says why an order cannot be carried out, or has no effect. Each method returns undefined if there is no such reason. */
 export class OrderChecks {
   readonly #parts: OrderCheckParts;
 
@@ -69,6 +74,47 @@ export class OrderChecks {
     if (server === true) return this.#parts.replacements.whyOff ?? this.#server(to);
     const addresses = relays.reports.map(({ address }) => address);
     return addresses.includes(to) ? outdated : unknown('media relay', to, addresses);
+  }
+
+  malformed({ kind, value }: OrderRequest): readonly Problem[] | undefined {
+    const cordon = kind === 'cordonSite' && value !== undefined && parseSiteCordon(value);
+    return cordon && !cordon.ok ? cordon.problems : undefined;
+  }
+
+  /** The receipt for an order that is in force already. A cordon keeps its first reason, and a move that is repeated is tried again. */
+  repeated({ kind, name, value }: OrderRequest): OrderReceipt | undefined {
+    const { orders, siteStandings } = this.#parts;
+    const before = orders.valueOf(kind, name);
+    if (kind === 'cordon' && (before === undefined) === (value === undefined)) return { changed: false };
+    if (kind !== 'cordonSite' || before !== value) return undefined;
+    if (value !== undefined || !siteStandings.isDrained(name)) return { changed: false };
+    return { changed: false, warning: `${name} stays drained while its config files have sites.drainTo` };
+  }
+
+  /** What is in the way of an order that was taken. */
+  obstacle({ kind, name, value }: OrderRequest): string | undefined {
+    const { mesh, siteStandings, steadiness } = this.#parts;
+    if (kind === 'cordonSite') return this.#obstacleToDrain(name, value);
+    if (kind !== 'cordon' || !isPodName(name)) return undefined;
+    if (!mesh.isUp(name)) return `${name} is down, and learns of this when it is back`;
+    if (
+      value === undefined ||
+      [...steadiness.receivers, ...siteStandings.takers()].some((pod) => pod !== name)
+    )
+      return undefined;
+    return 'no pod is left that could take the calls, so they stay where they are';
+  }
+
+  #obstacleToDrain(site: string, value = ''): string | undefined {
+    const cordon = parseSiteCordon(value);
+    if (!cordon.ok) return undefined;
+    const { to } = cordon.value;
+    const receiver = this.#parts.siteDrain.receiverOf(site, to);
+    if (receiver === undefined)
+      return `no other site takes calls now, so those of ${site} stay until one does`;
+    return to === undefined || to === receiver
+      ? undefined
+      : `${to} takes no calls now, so they go to ${receiver}`;
   }
 
   #site(name: string): string | undefined {

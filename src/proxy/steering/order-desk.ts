@@ -1,11 +1,5 @@
 import { parseCallMove } from '../../schema/reports/call-move.ts';
-import { isPodName } from '../../schema/base/member-id.ts';
-import {
-  parseOrderRequest,
-  parseSiteCordon,
-  type OrderReceipt,
-  type OrderRequest,
-} from '../../schema/reports/orders.ts';
+import { parseOrderRequest, type OrderReceipt, type OrderRequest } from '../../schema/reports/orders.ts';
 import type { Problem } from '../../schema/base/problem.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -14,10 +8,7 @@ import type { CallMoveOrder } from './call-move-order.ts';
 import { hasOperator } from './has-operator.ts';
 import type { OrderChecks } from './order-checks.ts';
 import type { Orders } from './orders.ts';
-import type { SiteDrain } from './site-drain.ts';
-import type { SiteStandings } from './site-standings.ts';
 import type { Standings } from './standings.ts';
-import type { Steadiness } from './steadiness.ts';
 import type { Steering } from './steering.ts';
 
 /** Why an order was not taken. With status 503, another pod may take it. */
@@ -33,10 +24,7 @@ export interface OrderDeskParts {
   readonly config: Pick<ProxyConfig, 'control' | 'managed' | 'role'>;
   readonly mesh: MeshView;
   readonly orders: Orders;
-  readonly siteDrain: SiteDrain;
-  readonly siteStandings: SiteStandings;
   readonly standings: Standings;
-  readonly steadiness: Steadiness;
   readonly steering: Steering;
 }
 
@@ -52,21 +40,18 @@ export class OrderDesk {
 
   /** `client` is the address that has sent `body`. Resolves when the order is on disk. */
   async take(body: string, client: string): Promise<OrderReceipt | OrderRefusal> {
-    const { orders, standings, steering } = this.#parts;
+    const { checks, orders, standings, steering } = this.#parts;
     const parsed = parseOrderRequest(body);
     if (!parsed.ok) return malformed(parsed.problems);
     const request = this.#refusalOfPod(parsed.value) ?? this.#checked(parsed.value);
     if ('problem' in request) return request;
-    const before = orders.valueOf(request.kind, request.name);
-    // A cordon keeps its first reason, and a move that is repeated is tried again.
-    const isSame = request.kind === 'cordon' && (before === undefined) === (request.value === undefined);
-    if (isSame) return { changed: false };
-    if (request.kind === 'cordonSite' && before === request.value) return this.#unchangedSite(request);
+    const repeated = checks.repeated(request);
+    if (repeated) return repeated;
     this.#runtime.log.info('order taken', { ...request, client });
     orders.merge([{ ...request, version: orders.nextVersion(this.#clusterMs()) }]);
     standings.spreadOrders();
     const error = await steering.saved;
-    const warning = error === '' ? this.#obstacle(request) : `this pod could not save the order: ${error}`;
+    const warning = error === '' ? checks.obstacle(request) : `this pod could not save the order: ${error}`;
     return { changed: true, ...(warning !== undefined && { warning }) };
   }
 
@@ -81,10 +66,9 @@ export class OrderDesk {
   /** The request as it is stored. */
   #checked(request: OrderRequest): OrderRequest | OrderRefusal {
     if (request.kind === 'moveCalls') return this.#checkedCallMove(request.value);
-    const cordon =
-      request.kind === 'cordonSite' && request.value !== undefined && parseSiteCordon(request.value);
-    if (cordon && !cordon.ok) return malformed(cordon.problems);
     const { checks } = this.#parts;
+    const problems = checks.malformed(request);
+    if (problems) return malformed(problems);
     const stored = request.kind === 'cordon' ? { ...request, name: checks.cordonName(request) } : request;
     const problem = checks[request.kind](stored);
     return problem === undefined ? stored : conflict(problem);
@@ -109,36 +93,6 @@ export class OrderDesk {
     if (underWay?.id === move.id) return stored({ ...underWay, paused: move.paused, rate: move.rate });
     const problem = underWay ? 'another move is under way' : checks.moveCalls(move);
     return problem === undefined ? stored({ ...move, startedAtMs: this.#clusterMs() }) : conflict(problem);
-  }
-
-  #obstacle({ kind, name, value }: OrderRequest): string | undefined {
-    const { mesh, siteStandings, steadiness } = this.#parts;
-    if (kind === 'cordonSite') return this.#obstacleToDrain(name, value);
-    if (kind !== 'cordon' || !isPodName(name)) return undefined;
-    if (!mesh.isUp(name)) return `${name} is down, and learns of this when it is back`;
-    if (
-      value === undefined ||
-      [...steadiness.receivers, ...siteStandings.takers()].some((pod) => pod !== name)
-    )
-      return undefined;
-    return 'no pod is left that could take the calls, so they stay where they are';
-  }
-
-  #unchangedSite({ name, value }: OrderRequest): OrderReceipt {
-    if (value !== undefined || !this.#parts.siteStandings.isDrained(name)) return { changed: false };
-    return { changed: false, warning: `${name} stays drained while its config files have sites.drainTo` };
-  }
-
-  #obstacleToDrain(site: string, value = ''): string | undefined {
-    const cordon = parseSiteCordon(value);
-    if (!cordon.ok) return undefined;
-    const { to } = cordon.value;
-    const receiver = this.#parts.siteDrain.receiverOf(site, to);
-    if (receiver === undefined)
-      return `no other site takes calls now, so those of ${site} stay until one does`;
-    return to === undefined || to === receiver
-      ? undefined
-      : `${to} takes no calls now, so they go to ${receiver}`;
   }
 
   #clusterMs(): number {

@@ -6,17 +6,20 @@ import { nextMoves, type HeldShard } from './even-shares.ts';
 import { MOVE_LIMIT_MS, type Move, type MoveList, type MoveReason } from './move-list.ts';
 import type { Orders } from './orders.ts';
 import type { Standings } from './standings.ts';
-import type { Steadiness } from './steadiness.ts';
+import type { Pool, Steadiness } from './steadiness.ts';
+
+const PLANNER = Symbol('shares');
 
 /** Dependencies of `ShardMoves`. */
 export interface ShardMoveParts extends TakeoverLayer {
   readonly list: MoveList;
   readonly orders: Orders;
+  readonly pool: Pool;
   readonly standings: Standings;
   readonly steadiness: Steadiness;
 }
 
-/** Decides which shards this pod hands over, and to which pod of its site. */
+/** Decides which shards this pod hands over, and to which pod of its pool. */
 export class ShardMoves {
   readonly #parts: ShardMoveParts;
   readonly #monotonicMs: () => number;
@@ -31,7 +34,7 @@ export class ShardMoves {
   /** Whether this pod, for its part, lets a rebalance begin. */
   get mayRebalance(): boolean {
     const { config, list, steadiness } = this.#parts;
-    const isIdle = list.of('shares').length === 0 && this.#asked.size === 0;
+    const isIdle = list.of(PLANNER).length === 0 && this.#asked.size === 0;
     return config.rebalance.enabled && isIdle && steadiness.isSteady && steadiness.areShardsAtRest;
   }
 
@@ -46,10 +49,10 @@ export class ShardMoves {
     const { receivers } = steadiness;
     for (const { to } of this.#dropEnded(receivers)) steadiness.failed(to);
     // What is left of a cordon that has been withdrawn.
-    for (const move of list.of('shares')) if (move.cause === 'PodCordoned') list.drop(move);
+    for (const move of list.of(PLANNER)) if (move.cause === 'PodCordoned') list.drop(move);
     this.#addAsked(receivers);
     if (this.#isRebalanceDue(receivers)) this.#addRebalance(receivers);
-    return list.of('shares');
+    return list.of(PLANNER);
   }
 
   /** The moves that empty this pod. */
@@ -62,11 +65,11 @@ export class ShardMoves {
       const to = this.#heirOf(shard, others, failed.get(shard));
       if (to !== undefined) this.#add({ shard, to, ...why });
     }
-    return list.of('shares');
+    return list.of(PLANNER);
   }
 
   #dropEnded(receivers: readonly string[]): Move[] {
-    return this.#parts.list.dropEnded('shares', ({ to }) => receivers.includes(to));
+    return this.#parts.list.dropEnded(PLANNER, ({ to }) => receivers.includes(to));
   }
 
   #addAsked(receivers: readonly string[]): void {
@@ -74,7 +77,7 @@ export class ShardMoves {
     for (const [shard, sinceMs] of this.#asked) {
       const to = orders.valueOf('move', shard) ?? '';
       const planned = list.get(shard);
-      if (planned?.planner === 'shares' && planned.to !== to) list.drop(planned);
+      if (planned?.planner === PLANNER && planned.to !== to) list.drop(planned);
       const isThere = mesh.ownerOf(shard)?.pod === to && !planned;
       const isOver = this.#monotonicMs() - sinceMs > MOVE_LIMIT_MS || !receivers.includes(to);
       if (isThere || isOver) this.#asked.delete(shard);
@@ -88,16 +91,16 @@ export class ShardMoves {
     this.#add({ shard, to, cause: 'ByHand', reason: `a move to ${to} was requested` });
   }
 
-  /** Every receiver has to agree, and no other pod of the site may still have shards. None of the site's own may be about to return. */
+  /** Every receiver has to agree, and no other pod may still have shards of the pool. */
   #isRebalanceDue(receivers: readonly string[]): boolean {
-    const { mesh, standings, steadiness } = this.#parts;
+    const { mesh, pool, standings } = this.#parts;
     if (!this.mayRebalance || !receivers.every((pod) => standings.of(pod)?.mayRebalance)) return false;
-    return steadiness.shardsOfSite.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
+    return pool.shards.every((shard) => receivers.includes(mesh.ownerOf(shard)?.pod ?? ''));
   }
 
   #addRebalance(receivers: readonly string[]): void {
-    const { config, mesh, steadiness } = this.#parts;
-    const held = steadiness.shardsOfSite.map((shard) => this.#held(shard, receivers));
+    const { config, mesh, pool } = this.#parts;
+    const held = pool.shards.map((shard) => this.#held(shard, receivers));
     for (const { shard, to } of nextMoves(held, receivers, config.rebalance.maxShardsInFlight)) {
       if (!mesh.owns(shard)) continue;
       const isHome = this.#held(shard, receivers).home === to;
@@ -110,14 +113,13 @@ export class ShardMoves {
 
   /** A shard that a person has moved does not count, so that no other one goes back in its place. */
   #held(shard: string, receivers: readonly string[]): HeldShard {
-    const { config, list, orders, shards, sites } = this.#parts;
+    const { config, list, orders, pool } = this.#parts;
     const movedTo = orders.valueOf('move', shard);
     const wishes = [movedTo, config.placement[shard]];
     const home = wishes.find((pod) => pod !== undefined && receivers.includes(pod));
     return {
       shard,
-      // Each pod needs shards of its own site for new calls.
-      group: `${sites.homeOf(shard)} ${shards.groupOf(shard)}`,
+      group: pool.kindOf(shard),
       owner: list.nextOwnerOf(shard),
       home,
       counts: home === undefined || home !== movedTo,
@@ -139,6 +141,6 @@ export class ShardMoves {
   }
 
   #add(move: PlannedMove & { to: string }): void {
-    if (this.#parts.list.get(move.shard) === undefined) this.#parts.list.add('shares', move);
+    if (this.#parts.list.get(move.shard) === undefined) this.#parts.list.add(PLANNER, move);
   }
 }

@@ -1,27 +1,30 @@
+import type { DialogRecord } from '../../dialog/record.ts';
+import { bindingOf, boundSites } from '../../dialog/site-binding.ts';
+import { NO_SITE } from '../base/sites.ts';
+import type { Call } from '../calls/call.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import { MOVE_LIMIT_MS, type MoveList, type MoveReason } from './move-list.ts';
 import type { Orders } from './orders.ts';
-import type { BoundCalls } from './bound-calls.ts';
 import type { SiteDrain } from './site-drain.ts';
 import type { SiteStandings } from './site-standings.ts';
 import { spread } from './spread.ts';
-import type { SteadyPods } from './steady-pods.ts';
 
 /** Shards that a pod copies to other sites at once, unless it stops. */
 const MAX_IN_FLIGHT = 32;
 /** In each round, a pod returns one in this many shards of a site. */
 const RETURN_ROUNDS = 12;
 const RETURN_HOME = 'ReturnHome';
+const PLANNER = Symbol('sites');
+/** Calls that begin to move in one round. */
+const MOVES_PER_ROUND = 250;
 
 /** Dependencies of `SiteMoves`. */
 export interface SiteMoveParts extends TakeoverLayer {
-  readonly bound: BoundCalls;
   readonly drain: SiteDrain;
   readonly list: MoveList;
   readonly orders: Orders;
   readonly standings: SiteStandings;
-  readonly steady: SteadyPods;
 }
 
 /** Why all shards have to leave a pod. */
@@ -34,34 +37,34 @@ export interface Exit extends MoveReason {
 /** Decides which shards this pod hands to other sites, and where the shards of other sites go when it leaves (protocol §11). */
 export class SiteMoves {
   readonly #parts: SiteMoveParts;
-  readonly #monotonicMs: () => number;
+  readonly #bound: BoundCalls;
   /** The last owner of each shard in its home site. Endpoints that a cut has kept there still send to it. */
   readonly #homeOwners = new Map<string, string>();
   /** Since when each shard of this pod could have returned, but for its calls that are bound to this site. */
   #dueSince = new Map<string, number>();
 
-  constructor(parts: SiteMoveParts, monotonicMs: () => number) {
+  constructor(parts: SiteMoveParts) {
     this.#parts = parts;
-    this.#monotonicMs = monotonicMs;
+    this.#bound = new BoundCalls(parts);
   }
 
   /** The moves of a pod that stays: shards of other sites return. Only a round begins new ones, which paces them. */
   planReturns(isRound: boolean): PlannedMove[] {
-    const { bound, list, mesh, sites, steady } = this.#parts;
+    const { list, mesh, monotonicMs, sites, standings } = this.#parts;
     this.#dropEnded((cause) => cause === RETURN_HOME);
-    if (!isRound) return list.of('sites');
-    const nowMs = this.#monotonicMs();
+    if (!isRound) return list.of(PLANNER);
+    const nowMs = monotonicMs();
     const due = mesh.ownedShards().filter((shard) => {
       const home = sites.homeOf(shard);
-      return home !== sites.own && steady.of(home).length > 0;
+      return home !== sites.own && standings.steady(home).length > 0;
     });
     this.#dueSince = new Map(due.map((shard) => [shard, this.#dueSince.get(shard) ?? nowMs]));
-    const staying = bound.moveAway(new Set(due));
+    const staying = this.#bound.moveAway(new Set(due));
     const isFree = (shard: string): boolean =>
       !staying.has(shard) || nowMs - (this.#dueSince.get(shard) ?? nowMs) > MOVE_LIMIT_MS;
     const free = due.filter((shard) => list.get(shard) === undefined && isFree(shard));
     for (const home of new Set(free.map((shard) => sites.homeOf(shard)))) this.#addReturns(home, free);
-    return list.of('sites');
+    return list.of(PLANNER);
   }
 
   /** The moves that empty this pod, apart from those of the site's own shards within the site. */
@@ -78,7 +81,7 @@ export class SiteMoves {
       const to = plan.get(shard);
       if (to !== undefined && (isUrgent || this.#hasRoom())) this.#add(shard, to, why);
     }
-    return list.of('sites');
+    return list.of(PLANNER);
   }
 
   /** Ends all moves that have not begun. */
@@ -88,9 +91,9 @@ export class SiteMoves {
   }
 
   #addReturns(home: string, free: readonly string[]): void {
-    const { shards, sites, steady } = this.#parts;
+    const { shards, sites, standings } = this.#parts;
     const all = shards.all.filter((shard) => sites.homeOf(shard) === home);
-    const plan = [...this.#spread(all, steady.of(home))].filter(([shard]) => free.includes(shard));
+    const plan = [...this.#spread(all, standings.steady(home))].filter(([shard]) => free.includes(shard));
     for (const [shard, to] of plan.slice(0, Math.ceil(all.length / RETURN_ROUNDS)))
       if (this.#hasRoom())
         this.#add(shard, to, { cause: RETURN_HOME, reason: `the shard belongs to ${home}` });
@@ -135,7 +138,7 @@ export class SiteMoves {
   }
 
   #dropEnded(isWanted: (cause: string, to: string) => boolean): void {
-    const { list, mesh, shards, sites, standings, steady } = this.#parts;
+    const { list, mesh, shards, sites, standings } = this.#parts;
     for (const shard of shards.all) {
       const owner = mesh.ownerOf(shard)?.pod;
       if (owner !== undefined && sites.siteOf(owner) === sites.homeOf(shard))
@@ -143,17 +146,89 @@ export class SiteMoves {
     }
     const takers = standings.takers();
     for (const { to } of list.dropEnded(
-      'sites',
+      PLANNER,
       (move) => takers.includes(move.to) && isWanted(move.cause, move.to),
     ))
-      steady.failed(to);
+      standings.failed(to);
   }
 
   #hasRoom(): boolean {
-    return this.#parts.list.of('sites').length < MAX_IN_FLIGHT;
+    return this.#parts.list.of(PLANNER).length < MAX_IN_FLIGHT;
   }
 
   #add(shard: string, to: string, why: MoveReason): void {
-    this.#parts.list.add('sites', { shard, to, ...why, awaitsCopy: true });
+    this.#parts.list.add(PLANNER, { shard, to, ...why, awaitsCopy: true });
+  }
+}
+
+/** Moves each call that only one site can reach into a shard of that site (protocol §11). */
+class BoundCalls {
+  readonly #parts: SiteMoveParts;
+  /** Calls for which that site has no shard left. */
+  readonly #failed = new WeakSet<Call>();
+
+  constructor(parts: SiteMoveParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Begins the next moves. A call that is bound to this site moves only if its shard is among the `returning` ones. Returns those of them
+   * that still have such calls.
+   */
+  moveAway(returning: ReadonlySet<string>): Set<string> {
+    const { callMoves, calls, sites } = this.#parts;
+    const staying = new Set<string>();
+    const podsOf = this.#podsBySite();
+    let left = MOVES_PER_ROUND;
+    for (const call of [...calls.values()].filter((each) => this.#isMisplaced(each))) {
+      const { shard } = call.record;
+      const site = this.#siteOf(call.record) ?? '';
+      if (site === sites.own && !returning.has(shard)) continue;
+      if (left === 0 && (site !== sites.own || staying.has(shard))) continue;
+      const pod = this.#receiver(call, site, podsOf(site));
+      if (pod === undefined) continue;
+      if (site === sites.own) staying.add(shard);
+      if (left === 0 || !callMoves.mayMove(call, pod)) continue;
+      left--;
+      callMoves.move(call, pod, (result) => {
+        if (result === 'failed') this.#failed.add(call);
+      });
+    }
+    return staying;
+  }
+
+  /** The pods that may get calls in each site. */
+  #podsBySite(): (site: string) => readonly string[] {
+    const { mesh, sites, standings } = this.#parts;
+    const pods = new Map(sites.all.map((site) => [site, standings.steady(site)]));
+    // This pod first: the endpoints send to it already.
+    pods.set(sites.own, [mesh.pod, ...standings.trusted(sites.own)]);
+    return (site) => pods.get(site) ?? [];
+  }
+
+  #receiver(call: Call, site: string, pods: readonly string[]): string | undefined {
+    const { callMoves, mesh, sites } = this.#parts;
+    if (site === sites.own && callMoves.homePodFor(call, [mesh.pod]) !== undefined) return mesh.pod;
+    return callMoves.homePodFor(call, pods);
+  }
+
+  #isMisplaced(call: Call): boolean {
+    const { mesh, sites } = this.#parts;
+    const { phase, record } = call;
+    if (phase.name === 'relayed' || record.subscription) return false;
+    const home = sites.homeOf(record.shard);
+    const isElsewhere = (site = ''): boolean => site !== '' && site !== home;
+    const [caller, callee] = record.legs;
+    if (!isElsewhere(caller.site) && !isElsewhere(callee.site) && !isElsewhere(record.media?.site))
+      return false;
+    return isElsewhere(this.#siteOf(record)) && mesh.owns(record.shard) && !this.#failed.has(call);
+  }
+
+  /** Undefined if all sites reach the call, or none does. A relay only keeps a call where it is: other sites command it through a pod. */
+  #siteOf(record: DialogRecord): string | undefined {
+    const { sites } = this.#parts;
+    const [site, other] = boundSites(record, sites);
+    if (site !== undefined) return other === undefined ? site : undefined;
+    return bindingOf(record, NO_SITE, sites)?.site === sites.own ? sites.own : undefined;
   }
 }

@@ -1,13 +1,40 @@
+import { sortedBy } from '../../common/order.ts';
 import type { SiteStanding } from '../cluster/site-standing.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
+import { RecentFailures } from './recent-failures.ts';
+import { STEADY_MS, type Pool } from './steadiness.ts';
 
-/** What the living pods of a cluster with sites have last announced about themselves, this one included. */
+/** How long a pod must have been ready, in ms. After a cut or a drain, this is the whole wait: its process is known. */
+const READY_MS = 3_000;
+/** Pods of a site that fail within this time have one cause, in ms. */
+const SAME_FAILURE_MS = 2_000;
+/** How long the shards of a site that takes none stay with the pods that got them, in ms. Most outages end sooner. */
+const ABROAD_MS = 60_000;
+
+/** A pod that takes shards, and has been ready since it began to. */
+interface Taker {
+  readonly site: string;
+  readonly deaths: number;
+  readonly steadyAtMs: number;
+  /** Whether its site had failed lately when the pod turned ready. */
+  readonly isAfterFailure: boolean;
+}
+
+/**
+ * What the living pods of a cluster with sites have last announced about themselves, this one included, and which of them have been ready
+ * for long enough to get shards from another site (protocol §11).
+ */
 export class SiteStandings {
   readonly #parts: TakeoverLayer;
   readonly #heard = new Map<string, { standing: SiteStanding; deaths: number }>();
+  readonly #takers = new Map<string, Taker>();
+  /** When each process was first heard. A process that is cut off stays. */
+  readonly #processes = new Map<string, { boot: string; sinceMs: number }>();
+  readonly #failures: RecentFailures;
 
   constructor(parts: TakeoverLayer) {
     this.#parts = parts;
+    this.#failures = new RecentFailures(parts.monotonicMs);
   }
 
   /** Undefined if the pod has announced nothing since it was last dead. */
@@ -47,4 +74,95 @@ export class SiteStandings {
   learn(pod: string, standing: SiteStanding): void {
     this.#heard.set(pod, { standing, deaths: this.#parts.mesh.deathsOf(pod) });
   }
+
+  /** The steady pods of a site. None while another one is about to be, so that it gets its share. */
+  steady(site: string): string[] {
+    const nowMs = this.#parts.monotonicMs();
+    const takers = this.#takersIn(site);
+    const isSoon = takers.some(([, { steadyAtMs }]) => steadyAtMs > nowMs && steadyAtMs <= nowMs + READY_MS);
+    return isSoon ? [] : takers.filter(([, { steadyAtMs }]) => steadyAtMs <= nowMs).map(([pod]) => pod);
+  }
+
+  /** The ready pods of a site. They have to be steady only after a failure. */
+  trusted(site: string): string[] {
+    const nowMs = this.#parts.monotonicMs();
+    const takers = this.#takersIn(site);
+    return takers.filter(([, each]) => !each.isAfterFailure || each.steadyAtMs <= nowMs).map(([pod]) => pod);
+  }
+
+  /** Notes what has changed since the last look. */
+  look(): void {
+    const { mesh } = this.#parts;
+    const nowMs = this.#parts.monotonicMs();
+    for (const [pod, { deaths }] of this.#takers)
+      if (mesh.deathsOf(pod) > deaths) this.failed(pod);
+      else if (this.of(pod)?.takesShards !== true) this.#takers.delete(pod);
+    this.#noteProcesses(nowMs);
+    for (const pod of this.takers())
+      if (!this.#takers.has(pod) && this.of(pod)?.isReady === true) this.#add(pod, nowMs);
+  }
+
+  /** A pod has died, has been cut off, or has not taken a shard. */
+  failed(pod: string): void {
+    const site = this.#takers.get(pod)?.site;
+    if (site === undefined) return;
+    this.#takers.delete(pod);
+    if (this.#failures.countOf(site, SAME_FAILURE_MS) === 0) this.#failures.add(site);
+  }
+
+  #noteProcesses(nowMs: number): void {
+    const { mesh } = this.#parts;
+    const living = [mesh.pod, ...mesh.alivePods()];
+    for (const pod of this.#processes.keys())
+      if (!living.includes(pod) && mesh.bootOf(pod) === '') this.#processes.delete(pod);
+    for (const pod of living) {
+      const boot = mesh.bootOf(pod);
+      if (this.#processes.get(pod)?.boot !== boot) this.#processes.set(pod, { boot, sinceMs: nowMs });
+    }
+  }
+
+  #add(pod: string, nowMs: number): void {
+    const { mesh, sites } = this.#parts;
+    const site = sites.siteOf(pod);
+    const wait = (ms: number): number => this.#failures.waitMs(site, ms);
+    const heardMs = this.#processes.get(pod)?.sinceMs ?? nowMs;
+    const steadyAtMs = Math.max(heardMs + wait(STEADY_MS), nowMs + wait(READY_MS));
+    this.#takers.set(pod, {
+      site,
+      deaths: mesh.deathsOf(pod),
+      steadyAtMs,
+      isAfterFailure: this.#failures.countOf(site) > 0,
+    });
+  }
+
+  #takersIn(site: string): [string, Taker][] {
+    const takers = [...this.#takers].filter(([pod, each]) => each.site === site && this.of(pod)?.isReady);
+    return sortedBy(takers, ([pod]) => [pod]);
+  }
+}
+
+/** The pods of this site as a pool; without sites, all pods. */
+export function poolOfSite(
+  { mesh, monotonicMs, shards, sites }: TakeoverLayer,
+  standings: SiteStandings,
+): Pool {
+  /** When each site last had a pod that takes shards. */
+  const openAtMs = new Map<string, number>();
+  const isGone = (site: string): boolean => monotonicMs() - (openAtMs.get(site) ?? -Infinity) >= ABROAD_MS;
+  return {
+    /** The site's own, and those that it has of a site to which they have long been unable to return. */
+    get shards() {
+      return shards.all.filter((shard) => {
+        const home = sites.homeOf(shard);
+        const owner = mesh.ownerOf(shard)?.pod;
+        return home === sites.own || (owner !== undefined && sites.isLocal(owner) && isGone(home));
+      });
+    },
+    admits: (pod) => sites.isLocal(pod) && standings.of(pod)?.takesShards !== false,
+    // Each pod needs shards of its own site for new calls.
+    kindOf: (shard) => `${sites.homeOf(shard)} ${shards.groupOf(shard)}`,
+    look: () => {
+      for (const pod of standings.takers()) openAtMs.set(sites.siteOf(pod), monotonicMs());
+    },
+  };
 }

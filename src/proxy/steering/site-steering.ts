@@ -7,11 +7,9 @@ import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import { hasOperator } from './has-operator.ts';
 import type { Orders } from './orders.ts';
-import type { SiteDrain } from './site-drain.ts';
+import { countSiteNeeds, type SiteDrain } from './site-drain.ts';
 import type { SiteMoves } from './site-moves.ts';
-import { countSiteNeeds } from './site-needs.ts';
 import type { SiteStandings } from './site-standings.ts';
-import type { SteadyPods } from './steady-pods.ts';
 
 const ROUND_MS = 1_000;
 /** A pod that fetches the copy of a shard is unready for a moment. It still counts as ready for this long, in ms. */
@@ -25,7 +23,6 @@ export interface SiteSteeringParts extends TakeoverLayer {
   readonly moves: SiteMoves;
   readonly orders: Orders;
   readonly standings: SiteStandings;
-  readonly steady: SteadyPods;
 }
 
 /** What the steering of sites needs of the process around the pod. */
@@ -96,11 +93,11 @@ export class SiteSteering {
   }
 
   #steer(process: SiteProcess, isRound: boolean): void {
-    const { drain, handovers, standings, steady } = this.#parts;
+    const { drain, handovers, standings } = this.#parts;
     const nowMs = this.#runtime.monotonicMs();
     const isCordoned = process.readiness.cordon !== undefined;
     if (!isCordoned) this.#uncordonedAtMs = nowMs;
-    steady.look();
+    standings.look();
     this.#followDrain(process);
     standings.announce({
       ...this.#counts,

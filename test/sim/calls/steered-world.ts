@@ -56,7 +56,6 @@ export class SteeredWorld {
 
   /** Starts the loops of a new process. */
   async steer(pod: string): Promise<void> {
-    const { config, siteLoop, steering } = this.calls.proxy(pod).pod;
     const readiness = { cordon: undefined, siteDrain: undefined };
     this.readiness.set(pod, readiness);
     const reports = { unreadyReason: () => (this.unready.has(pod) ? 'no certificate' : '') };
@@ -64,8 +63,9 @@ export class SteeredWorld {
       read: () => Promise.resolve(this.files.get(pod)),
       write: (bytes: Uint8Array) => Promise.resolve(void this.files.set(pod, bytes)),
     };
-    if (!hasOperator(config)) await steering.start({ readiness, reports, store });
-    siteLoop.start({ readiness, reports, isPaused: () => this.paused.has(pod) });
+    await this.calls
+      .proxy(pod)
+      .pod.startSteering({ readiness, reports, store, isPaused: () => this.paused.has(pod) });
   }
 
   /** Kills a pod, and starts it again when the others have its shards. */
@@ -78,8 +78,8 @@ export class SteeredWorld {
 
   /** Resolves when a pod that has got SIGTERM may exit. */
   async drain(pod: string): Promise<void> {
-    const { config, siteLoop, steering } = this.calls.proxy(pod).pod;
-    await siteLoop.leave(hasOperator(config) ? () => [] : steering.leave()).run();
+    const { config, leave } = this.calls.proxy(pod).pod;
+    await leave(hasOperator(config) ? () => [] : undefined);
   }
 
   /** Stops a pod as SIGTERM does. */

@@ -1,0 +1,30 @@
+/** Each further failure within this time doubles a wait, in ms. */
+const COUNTS_MS = 600_000;
+const LONGEST_WAIT_MS = 240_000;
+
+/** What has failed lately, and so has to wait longer for shards. */
+export class RecentFailures {
+  readonly #nowMs: () => number;
+  #failures: { name: string; atMs: number }[] = [];
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  add(name: string): void {
+    const nowMs = this.#nowMs();
+    this.#failures = [
+      ...this.#failures.filter(({ atMs }) => nowMs - atMs < COUNTS_MS),
+      { name, atMs: nowMs },
+    ];
+  }
+
+  countOf(name: string, withinMs: number = COUNTS_MS): number {
+    return this.#failures.filter((each) => each.name === name && this.#nowMs() - each.atMs < withinMs).length;
+  }
+
+  /** The wait that is `usualMs` long up to the first failure. */
+  waitMs(name: string, usualMs: number): number {
+    return Math.min(LONGEST_WAIT_MS, usualMs * 2 ** Math.max(0, this.countOf(name) - 1));
+  }
+}
