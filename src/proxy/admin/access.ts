@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { areEqualSecrets } from '../../runtime/equal-secrets.ts';
-import { isFromBrowser, namesForeignHost } from './web-pages.ts';
+import { isFromBrowser, isFromPage, namesForeignHost } from './web-pages.ts';
 
 /** What a page needs to be protected from. */
 export interface Protection {
@@ -30,7 +30,7 @@ export function clientOf(request: IncomingMessage, given: string | null, token: 
 export function refusalOf({ changes, isPrivate }: Protection, client: Client): string | undefined {
   const { headers } = client.request;
   if (isPrivate && !client.hasAccess) return 'only for clients on the machine of the pod, or with its token';
-  if (changes && (headers.origin ?? headers['sec-fetch-site']) !== undefined) return 'not for web pages';
+  if (changes && isFromPage(headers)) return 'not for web pages';
   if (client.hasToken) return undefined;
   if (changes && isFromBrowser(headers))
     return 'not for web pages; a client with the headers of a browser needs the token';

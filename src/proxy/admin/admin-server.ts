@@ -37,8 +37,6 @@ export interface AdminSource {
   metrics(): Promise<string>;
   /** Counts and logs a client that was refused, or disconnected because of a limit. */
   limitReached(reason: string, address: string): void;
-  /** One of error, warn, info, debug. */
-  logLevel: string;
 }
 
 interface Answer {
@@ -64,7 +62,7 @@ export class AdminServer {
   constructor(source: AdminSource, log: Logger) {
     this.#source = source;
     this.#log = log;
-    this.#pages = pagesOf(source);
+    this.#pages = pagesOf(source, log);
     const listener: RequestListener = (request, response) => {
       this.#serve(request, response).catch((error: unknown) => {
         // The client has closed the connection.
@@ -121,7 +119,7 @@ export class AdminServer {
   }
 }
 
-function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
+function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
   const metrics = sharedWork(() => source.metrics(), METRICS_PAUSE_MS);
   return new Map<string, Page>([
     ['/livez', { method: 'GET', answer: () => text(200, 'ok') }],
@@ -147,7 +145,7 @@ function pagesOf(source: AdminSource): ReadonlyMap<string, Page> {
     ['/debug/trace/events', tracePage((query) => source.traces.events(query))],
     [
       '/log/level',
-      { method: 'PUT', isPrivate: true, changes: true, answer: (_query, body) => setLevel(source, body) },
+      { method: 'PUT', isPrivate: true, changes: true, answer: (_query, body) => setLevel(log, body) },
     ],
     [ORDERS_PAGE, ordersPage(source)],
     [
@@ -193,10 +191,10 @@ function ordersPage(source: AdminSource): Page {
   return { method: 'PUT', isPrivate: true, changes: true, answer };
 }
 
-function setLevel(source: AdminSource, body: string): Answer {
+function setLevel(log: Logger, body: string): Answer {
   const level = body.trim();
   if (!isLogLevel(level)) return text(400, `the body must be one of ${LOG_LEVELS.join(', ')}`);
-  source.logLevel = level;
+  log.level = level;
   return text(200, level);
 }
 

@@ -1,12 +1,13 @@
+import { defined, unlessEmpty } from '../../common/defined.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { LegIndex } from '../../dialog/record.ts';
+import { boundSites } from '../../dialog/site-binding.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../../schema/reports/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { boundSites } from '../../dialog/site-binding.ts';
 import type { Sites } from '../base/sites.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
@@ -45,8 +46,7 @@ function reportDialog(
   nowMs: number,
 ): DialogReport {
   const { record } = call;
-  const boundTo = boundSites(record, sites);
-  return {
+  return defined({
     id: publicPartOf(record.id),
     shard: record.shard,
     owner: mesh.ownerOf(record.shard)?.pod ?? '',
@@ -56,10 +56,10 @@ function reportDialog(
     ageSeconds: ageSeconds(record, nowMs),
     relay: relayOf(record),
     target: record.target,
-    ...(call.servers[1] && { server: call.servers[1].name }),
-    ...(boundTo.length > 0 && { boundTo }),
+    server: call.servers[1]?.name,
+    boundTo: unlessEmpty(boundSites(record, sites)),
     legs: [reportLeg(call, 0, absent, nowMs), reportLeg(call, 1, absent, nowMs)],
-  };
+  });
 }
 
 function reportLeg(call: Call, leg: LegIndex, absent: AbsentEndpoints, nowMs: number): LegReport {

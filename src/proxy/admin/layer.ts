@@ -3,9 +3,12 @@ import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { NumbersLayer } from '../numbers/layer.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
-import { AdminServer } from './admin-server.ts';
+import { AdminServer, type AdminSource } from './admin-server.ts';
+import { reportBindings } from './binding-reports.ts';
 import { DrainRequests } from './drain-requests.ts';
-import { Readiness, PodReports } from './pod-reports.ts';
+import { reportEndedCalls } from './ended-call-reports.ts';
+import { PodReports } from './pod-reports.ts';
+import { Readiness } from './readiness.ts';
 
 /** Health, metrics and reports over HTTP. */
 export interface AdminLayer {
@@ -26,12 +29,23 @@ export function newAdminLayer(
   below: SteeringLayer,
   { network, node, numbers: { tables }, voterFile }: ReportedProcess,
 ): AdminLayer {
-  const { config, drainWaits, live, runtime } = below;
+  const { config, desk, drainWaits, limitReports, live, recentCdrs, registrations, runtime, traces } = below;
   const parts = { ...below, ...network, node, tables, voterFile };
   const readiness = new Readiness(config.role, parts);
-  const drains = new DrainRequests({ ...below, waits: drainWaits });
-  const reports = new PodReports(runtime, { ...parts, drains, readiness });
-  const server = new AdminServer(reports, runtime.log);
+  const reports = new PodReports(runtime, { ...parts, readiness });
+  const source: AdminSource = {
+    unreadyReason: () => reports.unreadyReason(),
+    details: () => reports.details(),
+    dialogs: (filter) => reports.dialogs(filter),
+    endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),
+    bindings: (query) => reportBindings(config.pod, registrations.all, query, runtime.wallMs()),
+    traces,
+    desk,
+    drains: new DrainRequests({ ...below, waits: drainWaits }),
+    metrics: () => runtime.metrics.text(),
+    limitReached: limitReports.add.bind(limitReports),
+  };
+  const server = new AdminServer(source, runtime.log);
   live.follow(['http'], ({ http }) => {
     server.token = http.token;
   });

@@ -26,3 +26,8 @@ export function namesForeignHost(headers: IncomingHttpHeaders): boolean {
 function isFromNode(headers: IncomingHttpHeaders): boolean {
   return headers['sec-fetch-mode'] !== undefined && headers['sec-fetch-site'] === undefined;
 }
+
+/** Whether a request says itself that a web page has sent it. */
+export function isFromPage(headers: IncomingHttpHeaders): boolean {
+  return (headers.origin ?? headers['sec-fetch-site']) !== undefined;
+}

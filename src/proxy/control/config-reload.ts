@@ -7,6 +7,7 @@ import { warningsAbout } from '../base/config-warnings.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
+import { withListedShards } from './listed-shards.ts';
 
 /** A config, or one line for each of its problems. */
 export type ReadConfig = { ok: true; value: ProxyConfig } | { ok: false; problems: readonly string[] };
@@ -57,10 +58,7 @@ export class ConfigReload {
   #take(wanted: ProxyConfig): void {
     const { log } = this.#runtime;
     const { current } = this.#live;
-    const { shardGroups, shards, siteMap } = current;
-    // A fixed voter has these from the lists of the sites.
-    const complete = siteMap ? { ...wanted, shardGroups, shards, siteMap } : wanted;
-    const { live, waiting } = usablePart(current, complete);
+    const { live, waiting } = usablePart(current, withListedShards(wanted, current));
     this.#waiting = waiting;
     log.info('config reloaded', { sections: this.#live.replace(live) });
     for (const warning of warningsAbout(wanted)) log.warn(warning, { code: 'CONFIG_WARNING' });

@@ -1,9 +1,9 @@
+import { defined, unlessEmpty } from '../../common/defined.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
-import type { PodStatus } from '../../schema/reports/pod-report.ts';
 import { UNDERSTOOD_FIELDS } from '../../schema/reports/understanding.ts';
-import type { CallCounts } from '../admin/call-reports.ts';
+import type { PodReports } from '../admin/pod-reports.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 import type { TargetTls } from '../transport/target-tls.ts';
@@ -20,10 +20,7 @@ export interface ControlReportParts extends SteeringLayer {
   readonly desired: DesiredState;
   readonly keys: PodKeys;
   readonly node: { report(): MeshReport };
-  readonly reports: {
-    counts(maxAgeMs: number): CallCounts;
-    status(maxAgeMs: number): PodStatus;
-  };
+  readonly reports: PodReports;
   readonly tables: { readonly wanted: readonly string[] };
   readonly targetTls: TargetTls;
   readonly transports: Transports;
@@ -60,13 +57,10 @@ export class ControlReports {
   #write(version: string, countsMaxAgeMs: number): ControlReport {
     const { credentials, desired, handovers, history, keys, node, reports, requestedMoves } = this.#parts;
     const { tables, targetTls, transports } = this.#parts;
-    const callMove = requestedMoves.report(countsMaxAgeMs !== Infinity);
-    const { missing: missingCredentials } = credentials;
     const certificateProblems = [transports, targetTls].flatMap((each) => each.missingCertificates);
-    const missingCertificates = certificateProblems.map(({ directory }) => directory);
     const { voterId, settled, granted } = node.report();
     const { byShard, relayed, ringing, tokensInUse } = reports.counts(countsMaxAgeMs);
-    return {
+    return defined({
       version,
       term: desired.term,
       revision: desired.revision,
@@ -81,11 +75,12 @@ export class ControlReports {
       takeovers: history.reports(),
       refusedHandOvers: handovers.refused,
       keys: { mesh: keys.mesh.ids, tokens: keys.tokens.ids, tokensInUse },
-      ...(callMove && { callMove }),
-      ...(tables.wanted.length > 0 && { wantedTables: tables.wanted }),
-      ...(missingCredentials && { missingCredentials }),
-      ...(missingCertificates.length > 0 && { missingCertificates, certificateProblems }),
-    };
+      callMove: requestedMoves.report(countsMaxAgeMs !== Infinity),
+      wantedTables: unlessEmpty(tables.wanted),
+      missingCredentials: credentials.missing,
+      missingCertificates: unlessEmpty(certificateProblems.map(({ directory }) => directory)),
+      certificateProblems: unlessEmpty(certificateProblems),
+    });
   }
 }
 

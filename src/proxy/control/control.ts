@@ -26,7 +26,7 @@ const REFRESH_INTERVAL_MS = 1_000;
 /** Dependencies of `Control`. */
 export interface ControlParts {
   readonly applier: StateApplier;
-  readonly config: Pick<ProxyConfig, 'pod' | 'site'>;
+  readonly config: Pick<ProxyConfig, 'pod'>;
   readonly desired: DesiredState;
   readonly feed: ReportFeed;
   readonly keys: PodKeys;
@@ -109,9 +109,8 @@ export class Control {
       return new Refused(400, 'CONTROL_BODY', problems.join('; '));
     }
     const state = parsed.value;
-    const { site } = this.#parts.config;
-    if (state.paused !== true && (site === undefined) !== (state.siteList === undefined))
-      return new Refused(400, 'CONTROL_BODY', 'siteList: must be given if and only if the pod has a site');
+    const misfit = this.#parts.applier.misfit(state);
+    if (misfit !== undefined) return new Refused(400, 'CONTROL_BODY', misfit);
     await setImmediate();
     const outcome = this.#parts.desired.accept(state);
     if (outcome !== 'accepted') {

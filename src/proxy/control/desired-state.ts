@@ -1,20 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
-import type {
-  PeerConfig,
-  RosterConfig,
-  ShardConfig,
-  SiteList,
-  VoterAddress,
-} from '../../mesh/protocol/index.ts';
+import { without } from '../../common/without.ts';
+import type { MeshNode } from '../../mesh/node/mesh-node.ts';
+import type { SiteList } from '../../mesh/protocol/index.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import type { PodSettings } from '../../schema/config/pod-settings.ts';
+import { proxySchema } from '../../schema/config/proxy-config-schema.ts';
+import { sitedTargets, type ListenerConfig, type ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { splitChange } from '../../schema/config/restart-fields.ts';
 import type { ControlState } from '../../schema/reports/control.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
 import type { Handovers } from '../takeover/handovers.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
-import type { AddressAssignment, Listeners } from '../transport/listeners.ts';
-import { withState } from './state-config.ts';
+import { withAddresses, type AddressAssignment, type Listeners } from '../transport/listeners.ts';
 
 /** Far more than the leaders that an operator has in its lifetime. */
 const MAX_TERM_STEP = 1_000_000;
@@ -55,12 +54,7 @@ export interface ConfiguredPod {
   readonly listeners: Listeners;
   readonly live: LiveConfig;
   readonly handovers: Handovers;
-  readonly node: {
-    adoptRoster(roster: RosterConfig): void;
-    publishList(list: SiteList, voters: readonly VoterAddress[]): void;
-    setPeers(peers: readonly PeerConfig[]): void;
-    setShards(shards: readonly ShardConfig[]): void;
-  };
+  readonly node: Pick<MeshNode, 'adoptRoster' | 'publishList' | 'setPeers' | 'setShards'>;
   readonly placement: NewCallPlacement;
   readonly readiness: { cordon: string | undefined; readonly isDraining: boolean };
   readonly requestedMoves: RequestedMoves;
@@ -75,6 +69,12 @@ export class StateApplier {
   constructor(pod: ConfiguredPod, log: Logger) {
     this.#pod = pod;
     this.#log = log;
+  }
+
+  /** Why a state is not for this kind of pod; undefined if it is. */
+  misfit({ paused, siteList }: ControlState): string | undefined {
+    const fits = paused === true || (this.#pod.live.current.site === undefined) === (siteList === undefined);
+    return fits ? undefined : 'siteList: must be given if and only if the pod has a site';
   }
 
   apply(state: ControlState): void {
@@ -140,4 +140,49 @@ export class StateApplier {
     placement.isCordoned = cordoned;
     handovers.plan(handOver);
   }
+}
+
+/** The config with what an operator has set since it was written. */
+export function withState(config: ProxyConfig, state: ControlState | undefined): ProxyConfig {
+  if (state === undefined) return config;
+  const { shards, routes, targets, servers, rehoming, addresses = {}, capture } = state;
+  const grouped = shards.filter(({ group }) => group !== '');
+  const settled = withSettings(config, state);
+  return {
+    ...settled,
+    shards: shards.map(({ shard }) => shard),
+    shardGroups: Object.fromEntries(grouped.map(({ shard, group }) => [shard, group])),
+    routes,
+    targets: sitedTargets(targets, config.site),
+    servers,
+    rehoming,
+    ...(capture && { capture }),
+    listeners: withAddresses(settled.listeners, addresses),
+  };
+}
+
+/** Settings that take a restart keep their values: the operator replaces the pod for them. */
+function withSettings(config: ProxyConfig, { settings, renamedListeners = [] }: ControlState): ProxyConfig {
+  if (settings === undefined) return config;
+  const listeners = config.listeners.map((listener) => {
+    const renamed = renamedListeners.find(({ formerNames }) => formerNames.includes(listener.name));
+    const wanted = settings.listeners.find(({ name }) => name === (renamed ?? listener).name);
+    return wanted === undefined ? listener : withListenerSettings(listener, wanted);
+  });
+  return splitChange(proxySchema, config, { ...config, ...settings, listeners }).live;
+}
+
+function withListenerSettings(
+  running: ListenerConfig,
+  wanted: PodSettings['listeners'][number],
+): ListenerConfig {
+  const kept = without(running, 'origins', 'proxyProtocol', 'sources');
+  const { tls, ...others } = wanted;
+  // Other certificates are mounted only in new pods.
+  const isMounted = tls !== undefined && isDeepStrictEqual(directoriesOf(tls), directoriesOf(running.tls));
+  return { ...kept, ...others, ...(isMounted && { tls }), name: running.name };
+}
+
+function directoriesOf(tls: ListenerConfig['tls']): unknown {
+  return [tls?.directories, tls?.clients?.directory];
 }

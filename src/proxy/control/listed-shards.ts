@@ -2,6 +2,7 @@ import { siteOfVoter } from '../../common/voter-names.ts';
 import type { ProgramEffect } from '../../mesh/node/mesh-node.ts';
 import type { MeshReport, SiteList } from '../../mesh/protocol/index.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 
 /** The group of shards that no list names, but that still have calls. No route can name it, so they get no new ones. */
@@ -72,4 +73,12 @@ export class ListedShards {
     const former = [...this.#pods].filter(([pod, site]) => !listed.has(pod) && sites.has(site));
     return new Map([...former.slice(-MAX_FORMER_PODS), ...listed]);
   }
+}
+
+/** A config that was read again, with what the running one has from the lists of the sites, as that of a fixed voter does. */
+export function withListedShards(
+  read: ProxyConfig,
+  { shardGroups, shards, siteMap }: ProxyConfig,
+): ProxyConfig {
+  return siteMap ? { ...read, shardGroups, shards, siteMap } : read;
 }

@@ -4,7 +4,6 @@ import type { VoterStore } from '../../mesh/node/voter-store.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { NewestWrites } from '../../runtime/newest-writes.ts';
 import { controlStateText, parseControlState, type ControlState } from '../../schema/reports/control.ts';
-import type { CallState } from './state-config.ts';
 
 /**
  * The last desired state, on disk. Without the shards in it, a restarted process would refuse calls that others forward, and
@@ -22,7 +21,7 @@ export class SavedState {
   }
 
   /** Undefined if there is none, or if it cannot be read. */
-  async read(): Promise<CallState | undefined> {
+  async read(): Promise<ControlState | undefined> {
     try {
       const bytes = await this.#store.read();
       return bytes === undefined ? undefined : stateIn(bytes);
@@ -63,7 +62,7 @@ export class SavedState {
 }
 
 /** Throws if the bytes are not a state. */
-function stateIn(bytes: Uint8Array): CallState {
+function stateIn(bytes: Uint8Array): ControlState {
   const parsed = parseControlState(JSON.parse(Buffer.from(bytes).toString()));
   if (parsed.ok) return parsed.value;
   throw new Error(parsed.problems.map(({ path, message }) => `${path}: ${message}`).join('; '));

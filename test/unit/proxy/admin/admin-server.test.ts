@@ -16,6 +16,7 @@ describe('AdminServer', () => {
   let asked: DialogFilter[];
   let errors: string[];
   let source: AdminSource;
+  let log: Logger;
 
   beforeEach(async () => {
     reason = '';
@@ -37,9 +38,8 @@ describe('AdminServer', () => {
           Promise.resolve(body === '' ? { status: 400, problem: client } : { changed: true }),
       },
       metrics: () => Promise.resolve('rehome_timers 7\n'),
-      logLevel: 'info',
     };
-    const log = { error: (text: string) => errors.push(text) } as unknown as Logger;
+    log = { level: 'info', error: (text: string) => errors.push(text) } as unknown as Logger;
     server = new AdminServer(source, log);
     port = await freePort('127.0.0.1');
     url = `http://127.0.0.1:${String(port)}`;
@@ -118,12 +118,12 @@ describe('AdminServer', () => {
   test('/log/level accepts known levels by PUT only', async () => {
     const put = (body: string): Promise<Response> => fetch(`${url}/log/level`, { method: 'PUT', body });
     expect((await put('debug\n')).status).toBe(200);
-    expect(source.logLevel).toBe('debug');
+    expect(log.level).toBe('debug');
     expect((await put('loud')).status).toBe(400);
     expect((await put('x'.repeat(5000))).status).toBe(413);
     const got = await fetch(`${url}/log/level`);
     expect([got.status, got.headers.get('allow')]).toEqual([405, 'PUT']);
-    expect(source.logLevel).toBe('debug');
+    expect(log.level).toBe('debug');
   });
 
   test('answers HEAD without a body, names the pages after a 404, and the method after a 405', async () => {

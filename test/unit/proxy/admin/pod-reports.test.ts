@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { MeshReport, ShardReport } from '../../../../src/mesh/protocol/index.ts';
-import { PodReports, Readiness } from '../../../../src/proxy/admin/pod-reports.ts';
+import { PodReports } from '../../../../src/proxy/admin/pod-reports.ts';
+import { Readiness } from '../../../../src/proxy/admin/readiness.ts';
 import { UnwritablePods } from '../../../../src/proxy/cluster/unwritable-pods.ts';
 import { meshReport, POD, SHARD, shardReport } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
@@ -64,7 +65,7 @@ describe('PodReports', () => {
   });
 
   test('set the gauges when they are read', async () => {
-    const lines = (await reports.metrics()).split('\n');
+    const lines = (await pod.runtime.metrics.text()).split('\n');
     for (const line of [
       'rehome_dialogs{state="confirmed",role="owner"} 2',
       'rehome_dialogs{state="early",role="owner"} 1',
@@ -92,11 +93,6 @@ describe('PodReports', () => {
     pod.clock.advance(15_000);
     await lag();
     expect(await lag()).toBeLessThan(blocked);
-  });
-
-  test('change the level of the log', () => {
-    reports.logLevel = 'debug';
-    expect(pod.runtime.log.level).toBe('debug');
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { MemberReport, MeshReport, ShardReport } from '../../../../src/mesh/protocol/index.ts';
-import { Readiness } from '../../../../src/proxy/admin/pod-reports.ts';
+import { Readiness } from '../../../../src/proxy/admin/readiness.ts';
 import { meshReport, POD, shardReport } from '../fakes.ts';
 
 const isAbroad = (name: string): boolean => name.includes('ams') || name.includes('par');

@@ -3,10 +3,10 @@ import { LiveConfig } from '../../../../src/proxy/base/live-config.ts';
 import {
   DesiredState,
   StateApplier,
+  withState,
   type ConfiguredPod,
 } from '../../../../src/proxy/control/desired-state.ts';
 import { SavedState } from '../../../../src/proxy/control/saved-state.ts';
-import { withState } from '../../../../src/proxy/control/state-config.ts';
 import { settingsOfPods } from '../../../../src/reconcile/config/pod-settings.ts';
 import { newLogger, type Logger } from '../../../../src/runtime/logger.ts';
 import type { ControlState } from '../../../../src/schema/reports/control.ts';

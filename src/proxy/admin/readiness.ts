@@ -1,0 +1,131 @@
+import type { CheckedStore } from '../../mesh/node/voter-check.ts';
+import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import { CANNOT_VOTE, SITE_DRAINED } from '../../schema/reports/pod-report.ts';
+import type { Sites } from '../base/sites.ts';
+import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
+import type { NumberTables } from '../numbers/number-tables.ts';
+import type { AddressAssignment } from '../transport/listeners.ts';
+import type { Transports } from '../transport/transports.ts';
+
+/** What must be complete before a pod is ready. */
+export interface ReadinessParts {
+  readonly assignment: AddressAssignment;
+  readonly sites: Sites;
+  readonly tables: Pick<NumberTables, 'missing'>;
+  readonly transports: Transports;
+  readonly unwritable: UnwritablePods;
+  readonly voterFile: Pick<CheckedStore, 'hasWritten' | 'trouble'>;
+}
+
+/** What decides, besides the mesh, whether a pod is ready. */
+export class Readiness {
+  /** The pod is shutting down. */
+  isDraining = false;
+  /** Why the pod is cordoned; undefined if it is not. */
+  cordon: string | undefined;
+  /** Why its site is drained; undefined if it is not. */
+  siteDrain: string | undefined;
+  readonly #role: ProxyConfig['role'];
+  readonly #parts: ReadinessParts;
+
+  constructor(role: ProxyConfig['role'], parts: ReadinessParts) {
+    this.#role = role;
+    this.#parts = parts;
+  }
+
+  /** Why the pod is not ready (design §8); '' if it is. */
+  unreadyReason(report: MeshReport): string {
+    // The drain comes last, so that an operator can tell a drained pod from a broken one.
+    return (
+      this.#ownReason(report) || (this.siteDrain === undefined ? '' : `${SITE_DRAINED}: ${this.siteDrain}`)
+    );
+  }
+
+  #ownReason(report: MeshReport): string {
+    const { hasWritten, trouble } = this.#parts.voterFile;
+    if (this.isDraining) return 'draining: handing over shards';
+    if (this.cordon !== undefined) return `cordoned: ${this.cordon}`;
+    const reason = this.#whatIsMissing(report);
+    if (trouble === '') return reason || (hasWritten ? '' : 'starting: writing the voter file');
+    // Calls need no vote. If every pod were unready for this reason, the Service would have none to give them to.
+    const hasNoVote = this.#role === 'proxy' && report.lists !== undefined;
+    if (reason === '' && (hasNoVote || this.#parts.unwritable.areAll(report.members))) return '';
+    return `${CANNOT_VOTE}: the voter file in dataDir cannot be written: ${trouble}`;
+  }
+
+  #whatIsMissing(report: MeshReport): string {
+    const { missing } = this.#parts.assignment;
+    const { uncertified } = this.#parts.transports;
+    if (missing.length > 0) return `no address: waiting for the operator to assign ${missing.join(', ')}`;
+    if (uncertified.length > 0) return `no valid certificate for listener ${uncertified.join(', ')}`;
+    const [table] = this.#parts.tables.missing;
+    if (table) return `no number table: ${table.problem ?? `waiting for ${table.source}`}`;
+    return this.#meshReason(report);
+  }
+
+  #meshReason(report: MeshReport): string {
+    const { lists, members, roster } = report;
+    const { sites } = this.#parts;
+    const isProxy = this.#role === 'proxy';
+    if (roster.conflict) return `roster conflict: another list has number ${String(roster.number)}`;
+    if (!report.majorityAlive && isProxy && sites.exist && servesWithoutMajority(report, sites)) return '';
+    if (!report.majorityAlive)
+      return `isolated: hears ${aliveOf(members)}, a majority is ${String(roster.majority)}`;
+    if (isProxy && lists) return unlistedReason(lists, sites) || unsettledReason(report, sites);
+    if (!report.voter) return `not joined: no vote in roster ${String(roster.number)} yet`;
+    // A witness has no part in any shard.
+    return isProxy ? unsettledReason(report, sites) : '';
+  }
+}
+
+/** One unsettled shard is enough: a rollout waits for readiness before it removes the next pod. */
+function unsettledReason(report: MeshReport, sites: Sites): string {
+  if (report.shards.length === 0) return 'no shards: neither the config nor an operator names one';
+  const shards = sites.exist ? shardsOfSite(report, sites) : report.shards;
+  const orphans = shards.filter(({ owner }) => owner === undefined);
+  if (orphans.length > 0) return `no known owner of ${namesOf(orphans)}`;
+  const isolated = shards.filter(({ phase }) => phase === 'isolated');
+  if (isolated.length > 0) return `isolated: no lease for ${namesOf(isolated)}`;
+  const gathering = shards.filter(({ phase }) => phase === 'gathering');
+  if (gathering.length > 0) return `not in sync: fetching copies of ${namesOf(gathering)}`;
+  const behind = shards.filter(({ role, inSync }) => role === 'standby' && !inSync);
+  return behind.length > 0 ? `not in sync: incomplete copy of ${namesOf(behind)}` : '';
+}
+
+function namesOf(shards: MeshReport['shards']): string {
+  return shards.map(({ shard }) => shard).join(', ');
+}
+
+function aliveOf(members: MeshReport['members']): string {
+  const alive = members.filter((member) => member.alive).map(({ pod }) => pod);
+  return alive.length === 0 ? 'no other member' : `only ${alive.join(', ')}`;
+}
+
+/** Why the voters do not know this pod from its site's list; '' if they do. */
+function unlistedReason({ hasJoined, problems }: ListsReport, sites: Sites): string {
+  if (hasJoined) return '';
+  const problem = problems.find(({ kind, site }) => site === sites.own && kind !== 'timing');
+  return `not joined: ${problem?.why ?? `no voter has a list of ${sites.own} with this pod yet`}`;
+}
+
+/** Whether a pod that hears no majority should take new calls: it hears half of its site, and a pod there owns a shard. */
+function servesWithoutMajority({ members, pod, shards }: MeshReport, sites: Sites): boolean {
+  const others = members.filter((member) => sites.isLocal(member.pod));
+  const heard = new Set(others.filter(({ alive }) => alive).map((member) => member.pod));
+  if (2 * (heard.size + 1) < others.length + 1) return false;
+  return shards.some(({ owner, phase }) =>
+    owner?.pod === pod ? phase === 'active' || phase === 'isolated' : heard.has(owner?.pod ?? ''),
+  );
+}
+
+/**
+ * The shards that must be settled before a pod is ready: those of its site, unless they are in another one. A lease that is missing does not
+ * count, since a site that is being cut off loses its leases before it misses the voters.
+ */
+function shardsOfSite({ shards }: MeshReport, sites: Sites): ShardReport[] {
+  return shards.filter(
+    ({ owner, phase, shard }) =>
+      sites.homeOf(shard) === sites.own && sites.isLocal(owner?.pod ?? '') && phase !== 'isolated',
+  );
+}
