@@ -6,7 +6,7 @@ import { objectProblems } from './object-problems.ts';
 import { followsSettings, hasStartedWith } from '../pods/outdated-pods.ts';
 import { settingsOfPods } from '../config/pod-settings.ts';
 import type { PodView } from '../views/pod-view.ts';
-import { conditionIn, type Finding } from './status.ts';
+import { conditionIn, met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 /** How far the spec has come on its way to the pods. */
@@ -19,7 +19,7 @@ export interface Delivery {
 
 /** Whether all running pods have the settings, routes and targets of the current spec, and the tables and Secrets that it names. */
 export function appliedFinding(world: World, { behind, served }: Delivery, rejected: string): Finding {
-  if (rejected !== '') return notApplied('SpecInvalid', 'the pods keep the last valid spec');
+  if (rejected !== '') return unmet('SpecInvalid', 'the pods keep the last valid spec');
   if (behind.length > 0)
     return tooOld(behind, 'the former routes and targets stay in force; set image to a newer release');
   // A pod that has never answered gets its state before it is ready.
@@ -28,18 +28,14 @@ export function appliedFinding(world: World, { behind, served }: Delivery, rejec
   );
   const stale = running.filter((pod) => hasFormerSettings(pod, world));
   if (stale.length > 0)
-    return notApplied(
-      'RollingOut',
-      `these pods take settings only when they are replaced: ${namesOf(stale)}`,
-    );
+    return unmet('RollingOut', `these pods take settings only when they are replaced: ${namesOf(stale)}`);
   const ignoring = running.flatMap((pod) => ignoredBy(pod, world));
   if (ignoring.length > 0) return tooOld(ignoring, 'set image to a newer release');
   const problem = objectProblems(world).find(({ isSpecInForce }) => isSpecInForce !== true);
-  if (problem !== undefined) return notApplied(problem.reason, problem.message);
+  if (problem !== undefined) return unmet(problem.reason, problem.message);
   const awaited = awaitedTable(running, world) ?? awaitedChange(running, served, world);
-  if (awaited !== undefined) return notApplied('Applying', awaited);
-  const message = 'all pods have the current settings, routes, targets and number tables';
-  return { type: 'Applied', status: 'True', reason: 'AsDesired', message };
+  if (awaited !== undefined) return unmet('Applying', awaited);
+  return met('all pods have the current settings, routes, targets and number tables');
 }
 
 /** The versions of the ConfigMaps with number tables when the condition was last True; undefined if there were none. */
@@ -102,11 +98,7 @@ function ignoredBy(pod: PodView, { spec }: World): OldPod[] {
 
 function tooOld(pods: readonly OldPod[], advice: string): Finding {
   const fields = listed([...new Set(pods.flatMap(({ unknown }) => unknown))]);
-  return notApplied('PodsTooOld', `${namesOf(pods.map(({ pod }) => pod))} cannot take ${fields}: ${advice}`);
-}
-
-function notApplied(reason: Finding['reason'], message: string): Finding {
-  return { type: 'Applied', status: 'False', reason, message };
+  return unmet('PodsTooOld', `${namesOf(pods.map(({ pod }) => pod))} cannot take ${fields}: ${advice}`);
 }
 
 function namesOf(pods: readonly PodView[]): string {

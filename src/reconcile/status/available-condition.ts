@@ -1,17 +1,15 @@
 import type { PodView } from '../views/pod-view.ts';
 import { isLeavingSite } from '../sites/site-reports.ts';
-import type { Finding } from './status.ts';
+import { met, undecided, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 /** Whether any pod accepts new calls. Kubernetes keeps the pods of dead nodes ready for a while, so a pod must say so, too. */
 export function availableFinding({ pods }: World): Finding {
-  const type = 'Available';
   const ready = pods.filter((pod) => pod.ready && !pod.dead);
-  if (ready.some(saysReady))
-    return { type, status: 'True', reason: 'AsDesired', message: 'at least one pod is ready' };
+  if (ready.some(saysReady)) return met('at least one pod is ready');
   if (ready.some((pod) => !pod.reachable))
-    return { type, status: 'Unknown', reason: 'PodsSilent', message: 'no ready pod answers the operator' };
-  return { type, status: 'False', reason: 'NoPodReady', message: 'no pod accepts new calls' };
+    return undecided('PodsSilent', 'no ready pod answers the operator');
+  return unmet('NoPodReady', 'no pod accepts new calls');
 }
 
 function saysReady(pod: PodView): boolean {

@@ -5,8 +5,8 @@ import type { AssignablePods } from '../shards/assignment.ts';
 import { availableFinding } from './available-condition.ts';
 import { isServed } from '../views/lease-gap.ts';
 import { listed } from './listed.ts';
-import { loadBalancerFindings } from './load-balancers.ts';
 import { unsettled, type Move } from '../shards/moves.ts';
+import { loadBalancerFinding } from './load-balancers.ts';
 import { rejectionText } from './pod-status.ts';
 import { troubleOf, type PodView } from '../views/pod-view.ts';
 import type { Relocation } from '../pods/relocation.ts';
@@ -16,12 +16,12 @@ import { sharedNode } from '../pods/shared-node.ts';
 import { siteFindings, votersFinding } from '../sites/site-conditions.ts';
 import { answering, isLeavingSite } from '../sites/site-reports.ts';
 import { possibleStandbys } from '../shards/standbys.ts';
-import type { Finding } from './status.ts';
+import { met, undecided, unmet, type Finding, type Findings } from './status.ts';
 import { objectProblems } from './object-problems.ts';
 import { areTargetsPending, targetsOfPods, unreadyRelays } from '../config/target-addresses.ts';
 import { registeredFinding } from './target-registrations.ts';
-import { tlsFindings } from './target-tls.ts';
 import type { World } from '../views/world.ts';
+import { tlsFinding } from './target-tls.ts';
 
 /** What the conditions are derived from. */
 export interface ConditionView {
@@ -38,33 +38,33 @@ export interface ConditionView {
 }
 
 /** The conditions of a SipCluster with a valid spec. */
-export function clusterFindings(view: ConditionView): Finding[] {
-  return [
-    acceptedFinding(view),
-    readyFinding(view),
-    protectedFinding(view),
-    quorumFinding(view),
-    movingFinding(view),
-    nodesFinding(view),
-    referencesFinding(view),
-    evidenceFinding(view),
-    rolloutFinding(view.world),
-    appliedFinding(view.world, view.delivery, view.rejected),
-    spreadFinding(view.world, view.roster),
-    registeredFinding(view.world),
-    availableFinding(view.world),
-    ...tlsFindings(view.world),
-    ...mediaFindings(view.world),
-    ...loadBalancerFindings(view.world),
-    ...siteFindings(view.world),
-  ];
+export function clusterFindings(view: ConditionView): Findings {
+  const { delivery, rejected, roster, world } = view;
+  return {
+    Accepted: acceptedFinding(view),
+    Ready: readyFinding(view),
+    Protected: protectedFinding(view),
+    Quorum: quorumFinding(view),
+    Moving: movingFinding(view),
+    NodesVisible: nodesFinding(view),
+    ReferencesFound: referencesFinding(view),
+    EvidenceAgrees: evidenceFinding(view),
+    UpToDate: rolloutFinding(world),
+    Applied: appliedFinding(world, delivery, rejected),
+    Spread: spreadFinding(world, roster),
+    TargetsRegistered: registeredFinding(world),
+    Available: availableFinding(world),
+    TlsReady: tlsFinding(world),
+    MediaReady: mediaFinding(world),
+    LoadBalancersReady: loadBalancerFinding(world),
+    ...siteFindings(world),
+  };
 }
 
 /** Whether the current spec is in force. */
 export function acceptedFinding({ rejected }: Pick<ConditionView, 'rejected'>): Finding {
-  if (rejected === '')
-    return { type: 'Accepted', status: 'True', reason: 'AsDesired', message: 'the current spec is in force' };
-  return { type: 'Accepted', status: 'False', reason: 'SpecInvalid', message: rejected };
+  if (rejected === '') return met('the current spec is in force');
+  return unmet('SpecInvalid', rejected);
 }
 
 function readyFinding({ world }: ConditionView): Finding {
@@ -73,31 +73,22 @@ function readyFinding({ world }: ConditionView): Finding {
   const ready = living.filter((pod) => pod.ready && !isReadyButDead(pod, world)).length;
   const unowned = shards.filter((shard) => !isServed(shard, world)).map((shard) => shard.name);
   const counted = `${ready} of ${spec.replicas} pods are ready`;
-  const not = (reason: Finding['reason'], message: string): Finding => ({
-    type: 'Ready',
-    status: 'False',
-    reason,
-    message,
-  });
   const why = (texts: readonly string[]): string => (texts.length === 0 ? '' : `; ${listed(texts)}`);
   if (living.length < spec.replicas)
-    return not('PodsMissing', `${living.length} of ${spec.replicas} pods exist${why(absences(world))}`);
+    return unmet('PodsMissing', `${living.length} of ${spec.replicas} pods exist${why(absences(world))}`);
   if (ready < spec.replicas)
-    return not(
+    return unmet(
       living.some((pod) => !pod.joined) ? 'PodsStarting' : 'PodsUnready',
       `${counted}${why(living.flatMap(troubleText))}`,
     );
   if (unowned.length > 0 || shards.length === 0)
-    return not(
+    return unmet(
       'ShardsUnowned',
       unowned.length > 0 ? `no working owner: ${listed(unowned)}` : 'there are no shards yet',
     );
-  return {
-    type: 'Ready',
-    status: 'True',
-    reason: 'AsDesired',
-    message: `${spec.replicas} pods ${answering(pods).some(isLeavingSite) ? 'pass new calls to another site' : 'accept calls'}`,
-  };
+  return met(
+    `${spec.replicas} pods ${answering(pods).some(isLeavingSite) ? 'pass new calls to another site' : 'accept calls'}`,
+  );
 }
 
 /** Why pods are missing. */
@@ -119,79 +110,52 @@ function protectedFinding({ world, candidates }: ConditionView): Finding {
     desired === 0 &&
     world.spec.sites &&
     here.every((each) => each.standbysInSync.length > each.localCopies)
-  ) {
-    const message = 'every shard has a standby in another site';
-    return { type: 'Protected', status: 'True', reason: 'AsDesired', message };
-  }
-  if (desired === 0) {
-    const message = 'there is no second pod for copies, or replication.factor is 0';
-    return { type: 'Protected', status: 'False', reason: 'NoStandbyPossible', message };
-  }
+  )
+    return met('every shard has a standby in another site');
+  if (desired === 0)
+    return unmet('NoStandbyPossible', 'there is no second pod for copies, or replication.factor is 0');
   const short = here.filter((shard) => shard.localCopies < desired).map((shard) => shard.name);
-  if (short.length === 0) {
-    const message = `every shard has ${desired} standbys in sync`;
-    return { type: 'Protected', status: 'True', reason: 'AsDesired', message };
-  }
-  const message = `fewer than ${desired} standbys in sync: ${listed(short)}`;
-  return { type: 'Protected', status: 'False', reason: 'StandbysMissing', message };
+  if (short.length === 0) return met(`every shard has ${desired} standbys in sync`);
+  return unmet('StandbysMissing', `fewer than ${desired} standbys in sync: ${listed(short)}`);
 }
 
 function quorumFinding({ world, roster }: ConditionView): Finding {
   if (world.spec.sites !== undefined) return votersFinding(world, world.spec.sites);
-  if (roster === undefined)
-    return { type: 'Quorum', status: 'False', reason: 'RosterMissing', message: 'there is no roster yet' };
+  if (roster === undefined) return unmet('RosterMissing', 'there is no roster yet');
   const live = roster.members.filter((member) => isLive(world, member)).length;
   const message = `${live} of ${roster.members.length} voters of roster ${roster.number} are alive`;
-  if (live < majorityOf(roster.members))
-    return { type: 'Quorum', status: 'False', reason: 'MajorityLost', message };
-  if (roster.adoptedAt === undefined)
-    return { type: 'Quorum', status: 'Unknown', reason: 'RosterPending', message };
-  return { type: 'Quorum', status: 'True', reason: 'AsDesired', message };
+  if (live < majorityOf(roster.members)) return unmet('MajorityLost', message);
+  if (roster.adoptedAt === undefined) return undecided('RosterPending', message);
+  return met(message);
 }
 
 function movingFinding({ world, moves, paused }: ConditionView): Finding {
-  if (paused !== undefined) {
-    const message = `sip.rehome.dev/paused is set${paused === '' ? '' : `: ${paused}`}`;
-    return { type: 'Moving', status: 'Unknown', reason: 'OperatorPaused', message };
-  }
+  if (paused !== undefined)
+    return undecided('OperatorPaused', `sip.rehome.dev/paused is set${paused === '' ? '' : `: ${paused}`}`);
   if (moves.length > 0) {
     const message = listed(
       moves.map(({ shard, from, to }) => `${shard.name} from ${from.name} to ${to.name}`),
     );
-    return { type: 'Moving', status: 'True', reason: 'MovingShards', message };
+    return met(message, 'MovingShards');
   }
   const rehoming = unsettled(world).map((shard) => shard.name);
-  if (rehoming.length > 0)
-    return {
-      type: 'Moving',
-      status: 'True',
-      reason: 'RehomingCalls',
-      message: `re-homing calls of ${listed(rehoming)}`,
-    };
-  return { type: 'Moving', status: 'False', reason: 'NothingMoves', message: 'no shard is moving' };
+  if (rehoming.length > 0) return met(`re-homing calls of ${listed(rehoming)}`, 'RehomingCalls');
+  return unmet('NothingMoves', 'no shard is moving');
 }
 
 function nodesFinding({ world }: ConditionView): Finding {
   const { nodesHidden } = world.observed;
-  if (nodesHidden === undefined)
-    return {
-      type: 'NodesVisible',
-      status: 'True',
-      reason: 'AsDesired',
-      message: 'the operator can read nodes',
-    };
+  if (nodesHidden === undefined) return met('the operator can read nodes');
   const message = `the operator cannot read nodes and ignores their cordons, taints and health: ${nodesHidden}`;
-  return { type: 'NodesVisible', status: 'False', reason: 'NodesForbidden', message };
+  return unmet('NodesForbidden', message);
 }
 
 function referencesFinding({ world }: ConditionView): Finding {
   const problems = objectProblems(world);
   const [first] = problems;
-  const type = 'ReferencesFound';
-  if (first === undefined)
-    return { type, status: 'True', reason: 'AsDesired', message: 'all references exist' };
+  if (first === undefined) return met('all references exist');
   const message = listed(problems.map((each) => each.message));
-  return { type, status: 'False', reason: first.reason, message };
+  return unmet(first.reason, message);
 }
 
 function evidenceFinding({ world }: ConditionView): Finding {
@@ -202,46 +166,37 @@ function evidenceFinding({ world }: ConditionView): Finding {
   const gone = orphanedVoters(world).map(
     (member) => `${member}: its pod was deleted, but other pods consider it alive`,
   );
-  const type = 'EvidenceAgrees';
   if (doubts.length === 0 && gone.length > 0)
-    return { type, status: orphanStatus(world), reason: 'EvidenceDisagrees', message: listed(gone) };
-  if (doubts.length === 0)
-    return { type, status: 'True', reason: 'AsDesired', message: 'Kubernetes, the mesh and the pods agree' };
-  return { type, status: 'False', reason: 'EvidenceDisagrees', message: listed([...doubts, ...gone]) };
+    return { status: orphanStatus(world), reason: 'EvidenceDisagrees', message: listed(gone) };
+  if (doubts.length === 0) return met('Kubernetes, the mesh and the pods agree');
+  return unmet('EvidenceDisagrees', listed([...doubts, ...gone]));
 }
 
 /** Whether the media relays answer; nothing if the spec has none. */
-function mediaFindings(world: World): Finding[] {
+function mediaFinding(world: World): Finding | undefined {
   const groups = targetsOfPods(world).filter(({ mediaRelays }) => mediaRelays !== undefined);
-  if (groups.length === 0) return [];
-  const type = 'MediaReady';
+  if (groups.length === 0) return undefined;
   const empty = groups.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
-  if (empty.length > 0 && !areTargetsPending(world)) {
-    const message = `targets without a media relay: ${listed(empty)}`;
-    return [{ type, status: 'False', reason: 'ReferencesMissing', message }];
-  }
+  if (empty.length > 0 && !areTargetsPending(world))
+    return unmet('ReferencesMissing', `targets without a media relay: ${listed(empty)}`);
   const living = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
   const silent = [
     ...unreadyRelays(world),
     ...living.flatMap(({ report }) => report?.status.unavailableMediaRelays ?? []),
   ];
-  if (silent.length === 0)
-    return [{ type, status: 'True', reason: 'AsDesired', message: 'all media relays answer' }];
+  if (silent.length === 0) return met('all media relays answer');
   const message = `media relays that do not answer every pod: ${listed([...new Set(silent)].sort())}`;
-  return [{ type, status: 'False', reason: 'MediaRelayUnavailable', message }];
+  return unmet('MediaRelayUnavailable', message);
 }
 
 /** Whether the loss of any single node would leave a majority. Several pods can share a node, for example after a drain. */
 export function spreadFinding(world: World, roster: RosterStatus | undefined): Finding {
-  const type = 'Spread';
   const shared = sharedNode(world, roster);
   const hasSites = world.spec.sites !== undefined;
-  if (shared === undefined) {
-    const message = hasSites ? 'no node has all of several pods' : 'a majority survives the loss of any node';
-    return { type, status: 'True', reason: 'AsDesired', message };
-  }
+  if (shared === undefined)
+    return met(hasSites ? 'no node has all of several pods' : 'a majority survives the loss of any node');
   const { node, pods } = shared;
   const cost = hasSites ? 'send all calls to another site' : 'cost the majority of the voters';
   const message = `${pods.map(({ name }) => name).join(', ')} run on node ${node}: its loss would ${cost}`;
-  return { type, status: 'False', reason: 'NodeHasMajority', message };
+  return unmet('NodeHasMajority', message);
 }

@@ -6,7 +6,7 @@ import { isDisagreement } from '../views/evidence.ts';
 import { ALL_RESTARTED } from './full-restart.ts';
 import type { Observed } from '../views/observed.ts';
 import type { RosterPlan } from '../shards/rosters.ts';
-import { conditionIn, type Finding } from './status.ts';
+import { conditionIn, type ConditionType } from './status.ts';
 import type { EventSubject, Step } from '../step.ts';
 
 /** The Event for a new roster. */
@@ -101,7 +101,7 @@ const SITE_EVENTS = [
 ] as const;
 
 function siteEvents(about: EventSubject, before: SipClusterStatus | undefined, after: ClusterStatus): Step[] {
-  const conditions = (type: Finding['type']): (Condition | undefined)[] =>
+  const conditions = (type: ConditionType): (Condition | undefined)[] =>
     [before, after].map((each) => conditionIn(each?.conditions, type));
   const changes = SITE_EVENTS.flatMap(({ type, bad, good }) => {
     const [was, is] = conditions(type);

@@ -1,3 +1,5 @@
+import { defined, unlessEmpty } from '../../common/defined.ts';
+import { without } from '../../common/without.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
 import { appliedConfigMaps } from './applied-condition.ts';
@@ -10,7 +12,14 @@ import { callMoveStatus } from '../shards/call-move.ts';
 import { podStatuses } from './pod-status.ts';
 import { relocationStatus } from '../pods/relocation.ts';
 import { siteStatuses } from '../sites/site-status.ts';
-import { conditionIn, conditionsOf, decideWrite, type Finding, type WriteDecision } from './status.ts';
+import {
+  conditionIn,
+  conditionsOf,
+  decideWrite,
+  unmet,
+  type ConditionType,
+  type WriteDecision,
+} from './status.ts';
 import { targetRegistrations } from './target-registrations.ts';
 import type { SpecInForce } from '../views/world.ts';
 
@@ -26,8 +35,7 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
   const pods = podStatuses(world, candidates.draining, roster);
   const conditions = conditionsOf(clusterFindings(view), before?.conditions, generation, nowMs);
   const phase = phaseOf(conditions, before?.phase);
-  const configMaps = appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True');
-  return {
+  return defined({
     observedGeneration: generation,
     phase,
     message: (phase === 'Starting' ? '' : outageText(conditions)) + messageOf(conditions),
@@ -38,29 +46,16 @@ export function clusterStatus(view: ConditionView, inForce: SpecInForce): Cluste
     shards: shards.length,
     pods,
     specInForce: { generation: inForce.generation, json: inForce.json },
-    ...(configMaps !== undefined && { appliedConfigMaps: configMaps }),
-    ...optionalParts(view),
+    appliedConfigMaps: appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True'),
+    targetRegistrations: unlessEmpty(targetRegistrations(world)),
+    callMove: view.paused === undefined ? callMoveStatus(world) : before?.callMove,
+    callsLost: clusterLosses(world),
+    relocation: relocationStatus(world, view.relocation),
+    sites: siteStatuses(world),
     ...restartStatus(world),
     conditions,
     countedAt: new Date(nowMs).toISOString(),
-  };
-}
-
-function optionalParts(view: ConditionView): Partial<ClusterStatus> {
-  const { world } = view;
-  const relocation = relocationStatus(world, view.relocation);
-  const registrations = targetRegistrations(world);
-  const callMove =
-    view.paused === undefined ? callMoveStatus(world) : world.observed.cluster.status?.callMove;
-  const callsLost = clusterLosses(world);
-  const sites = siteStatuses(world);
-  return {
-    ...(registrations.length > 0 && { targetRegistrations: registrations }),
-    ...(callMove !== undefined && { callMove }),
-    ...(callsLost !== undefined && { callsLost }),
-    ...(relocation !== undefined && { relocation }),
-    ...(sites !== undefined && { sites }),
-  };
+  });
 }
 
 /** The status of a cluster that never had a valid spec. */
@@ -73,7 +68,12 @@ export function rejectedClusterStatus({ cluster }: Observed, rejected: string, n
     observedGeneration: generation,
     phase: 'Failed',
     message: rejected,
-    conditions: conditionsOf([acceptedFinding({ rejected })], status?.conditions, generation, nowMs),
+    conditions: conditionsOf(
+      { Accepted: acceptedFinding({ rejected }) },
+      status?.conditions,
+      generation,
+      nowMs,
+    ),
     countedAt: new Date(nowMs).toISOString(),
   };
 }
@@ -82,21 +82,15 @@ export function rejectedClusterStatus({ cluster }: Observed, rejected: string, n
 export function deletingStatus({ cluster }: Observed, nowMs: number): ClusterStatus {
   const { metadata, status } = cluster;
   const { generation = 0 } = metadata;
-  const finding: Finding = {
-    type: 'Ready',
-    status: 'False',
-    reason: 'Deleting',
-    message: 'the cluster is being deleted',
-  };
-  const own = { ...emptyStatus(metadata.name), ...status };
-  delete own.roster;
-  const others = own.conditions.filter((each) => each.type !== finding.type);
+  const finding = unmet('Deleting', 'the cluster is being deleted');
+  const own = without({ ...emptyStatus(metadata.name), ...status }, 'roster');
+  const others = own.conditions.filter((each) => each.type !== 'Ready');
   return {
     ...own,
     observedGeneration: generation,
     phase: 'Deleting',
     message: finding.message,
-    conditions: [...others, ...conditionsOf([finding], status?.conditions, generation, nowMs)],
+    conditions: [...others, ...conditionsOf({ Ready: finding }, status?.conditions, generation, nowMs)],
   };
 }
 
@@ -106,10 +100,7 @@ export function decideClusterWrite(
   desired: ClusterStatus,
   nowMs: number,
 ): WriteDecision {
-  if (before === undefined) return { due: true, againAtMs: Infinity };
-  const own = { ...before };
-  delete own.roster;
-  return decideWrite<ClusterStatus>(own, desired, withoutCounts, nowMs);
+  return decideWrite(before && without(before, 'roster'), desired, withoutCounts, nowMs);
 }
 
 function withoutCounts(status: ClusterStatus): unknown {
@@ -132,7 +123,7 @@ function emptyStatus(cluster: string): SipClusterStatus {
 }
 
 /** Conditions that need attention if they are False, the most urgent one first. */
-const URGENT: readonly Finding['type'][] = [
+const URGENT: readonly ConditionType[] = [
   'Accepted',
   'Quorum',
   'Ready',
@@ -176,7 +167,7 @@ function phaseOf(
   conditions: SipClusterStatus['conditions'],
   before: SipClusterStatus['phase'] | undefined,
 ): SipClusterStatus['phase'] {
-  const isTrue = (type: Finding['type']): boolean => conditionIn(conditions, type)?.status === 'True';
+  const isTrue = (type: ConditionType): boolean => conditionIn(conditions, type)?.status === 'True';
   const hasQuorum = conditionIn(conditions, 'Quorum')?.reason !== 'MajorityLost';
   if (isTrue('Moving') && hasQuorum) return 'Moving';
   if (isTrue('Ready') && hasQuorum) return 'Ready';

@@ -1,16 +1,15 @@
 import { listed } from './listed.ts';
 import { ownServices, wantedServices, type Service } from '../network/services.ts';
-import type { Finding } from './status.ts';
+import { met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 const MIXED =
   'it has UDP and TCP ports, which many providers refuse: give each protocol a Service (service.protocols, services)';
 
 /** Whether the load balancers have addresses; nothing if the spec has none. */
-export function loadBalancerFindings(world: World): Finding[] {
+export function loadBalancerFinding(world: World): Finding | undefined {
   const wanted = wantedServices(world).filter(({ spec }) => spec.type === 'LoadBalancer');
-  if (wanted.length === 0) return [];
-  const type = 'LoadBalancersReady';
+  if (wanted.length === 0) return undefined;
   const own = ownServices(world);
   const states = wanted.map((service) => {
     const { name } = service.metadata;
@@ -18,10 +17,8 @@ export function loadBalancerFindings(world: World): Finding[] {
     return { name, addresses: addressesOf(live), problem: problemOf(service, live, world) };
   });
   const problems = states.flatMap(({ problem }) => problem ?? []);
-  if (problems.length > 0)
-    return [{ type, status: 'False', reason: 'LoadBalancerPending', message: problems.join('. ') }];
-  const message = states.map(({ name, addresses }) => `Service ${name} has ${listed(addresses)}`).join('; ');
-  return [{ type, status: 'True', reason: 'AsDesired', message }];
+  if (problems.length > 0) return unmet('LoadBalancerPending', problems.join('. '));
+  return met(states.map(({ name, addresses }) => `Service ${name} has ${listed(addresses)}`).join('; '));
 }
 
 /** Whether a Service is a load balancer that does not work yet, or not on all ports. */

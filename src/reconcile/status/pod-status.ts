@@ -1,3 +1,4 @@
+import { defined, unlessEmpty } from '../../common/defined.ts';
 import type { ClusterPodStatus, RosterStatus } from '../../schema/resources/sip-cluster.ts';
 import { addressWait, advertisedStatus } from '../network/address-changes.ts';
 import { drainReason, reasonToWait } from '../pods/node-drain.ts';
@@ -17,22 +18,20 @@ export function podStatuses(
   return world.pods.map((pod) => {
     const found = draining.get(pod.name);
     const isOutdated = !pod.dead && world.outdated.has(pod);
-    const advertised = advertisedStatus(pod, world);
-    const version = pod.report?.status.version;
-    return {
+    return defined<ClusterPodStatus>({
       name: pod.name,
       uid: pod.uid,
       node: pod.node,
       address: pod.object.podIP,
-      ...(version !== undefined && { version }),
-      ...(advertised.length > 0 && { advertised }),
+      version: pod.report?.status.version,
+      advertised: unlessEmpty(advertisedStatus(pod, world)),
       ready: pod.ready && !pod.dead,
       ...(found === undefined ? phaseOf(pod, world, roster) : drainingPhase(found, isLost(pod, world))),
       ...(isOutdated ? { outdated: true } : {}),
       ...(hasFixedSettings(pod, world.spec) && { fixedSettings: true }),
       dialogs: dialogsOn(pod, world),
       shards: shardsOn(pod, world),
-    };
+    });
   });
 }
 

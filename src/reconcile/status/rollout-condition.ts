@@ -6,7 +6,7 @@ import { graceSeconds } from '../pods/pod-template.ts';
 import { troubleOf, type PodView } from '../views/pod-view.ts';
 import { inPlaceRollout } from '../pods/pods-to-drain.ts';
 import { isInMinority } from '../sites/site-reports.ts';
-import type { Finding } from './status.ts';
+import { met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 /** A new pod that is not ready after this time counts as stuck. */
@@ -16,9 +16,7 @@ const STUCK_MS = 60_000;
 export function rolloutFinding(world: World): Finding {
   const living = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
   const old = living.filter((pod) => world.outdated.has(pod));
-  const type = 'UpToDate';
-  if (old.length === 0)
-    return { type, status: 'True', reason: 'AsDesired', message: 'all pods have the current template' };
+  if (old.length === 0) return met('all pods have the current template');
   const refusal = rejectionText(world);
   const inPlace = inPlaceRollout(world);
   const starting = startingPods(world);
@@ -33,7 +31,7 @@ export function rolloutFinding(world: World): Finding {
     refusal,
   ];
   const message = parts.filter((part) => part !== undefined).join('; ');
-  return { type, status: 'False', reason: isStuck ? 'RolloutStuck' : 'RollingOut', message };
+  return unmet(isStuck ? 'RolloutStuck' : 'RollingOut', message);
 }
 
 /** When a new pod has waited long enough for a node, or counts as stuck; Infinity if none is starting. */

@@ -1,3 +1,5 @@
+import { defined } from '../../common/defined.ts';
+import { without } from '../../common/without.ts';
 import type { DialogShardStatus, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { Assignment, AssignablePods } from '../shards/assignment.ts';
@@ -7,7 +9,15 @@ import { countedDialogs, shardLoss } from './lost-calls.ts';
 import { isInTransit, pendingMove, unsettled, type Move } from '../shards/moves.ts';
 import { isServedAbroad, type ShardView } from '../views/shard-view.ts';
 import { possibleStandbys } from '../shards/standbys.ts';
-import { conditionsOf, decideWrite, type Finding, type WriteDecision } from './status.ts';
+import {
+  conditionsOf,
+  decideWrite,
+  met,
+  undecided,
+  unmet,
+  type Finding,
+  type WriteDecision,
+} from './status.ts';
 import type { RejectedShard, World } from '../views/world.ts';
 
 /** The part of the status that is written together; the vote is written separately. */
@@ -27,21 +37,22 @@ export function shardStatus(
   const pending =
     pendingMove(world, assignment, move) ??
     (isInTransit(shard, world.nowMs) ? status?.pendingMove : undefined);
-  const record = lastMove(shard, world, candidates.draining);
-  const loss = shardLoss(shard, world);
-  const findings = [ownedFinding(shard, world), protectedFinding(shard, possibleStandbys(world, candidates))];
-  return {
+  const findings = {
+    Owned: ownedFinding(shard, world),
+    Protected: protectedFinding(shard, possibleStandbys(world, candidates)),
+  };
+  return defined({
     observedGeneration: generation,
     phase: phaseOf(world, shard, pending),
     ...ownership(shard),
     standbys: shard.standbys.map(podNameOf),
     standbysInSync: shard.standbysInSync.map(podNameOf),
-    ...(record === undefined ? {} : { lastMove: record }),
-    ...(loss === undefined ? {} : { lastLoss: loss }),
-    ...(pending === undefined ? {} : { pendingMove: pending }),
+    lastMove: lastMove(shard, world, candidates.draining),
+    lastLoss: shardLoss(shard, world),
+    pendingMove: pending,
     conditions: conditionsOf(findings, status?.conditions, generation, world.nowMs),
     countedAt: new Date(world.nowMs).toISOString(),
-  };
+  });
 }
 
 function ownership(
@@ -63,7 +74,6 @@ export function rejectedStatus(
   nowMs: number,
 ): ShardStatusWithoutVote {
   const generation = shard.metadata.generation ?? 0;
-  const finding: Finding = { type: 'Owned', status: 'False', reason, message };
   return {
     observedGeneration: generation,
     phase: 'Pending',
@@ -73,7 +83,7 @@ export function rejectedStatus(
     standbys: [],
     standbysInSync: [],
     dialogs: 0,
-    conditions: conditionsOf([finding], shard.status?.conditions, generation, nowMs),
+    conditions: conditionsOf({ Owned: unmet(reason, message) }, shard.status?.conditions, generation, nowMs),
     countedAt: new Date(nowMs).toISOString(),
   };
 }
@@ -84,18 +94,7 @@ export function decideShardWrite(
   desired: ShardStatusWithoutVote,
   nowMs: number,
 ): WriteDecision {
-  return decideWrite<ShardStatusWithoutVote>(
-    before === undefined ? undefined : ownPart(before),
-    desired,
-    withoutCounts,
-    nowMs,
-  );
-}
-
-function ownPart(status: DialogShardStatus): ShardStatusWithoutVote {
-  const own = { ...status };
-  delete own.vote;
-  return own;
+  return decideWrite(before && without(before, 'vote'), desired, withoutCounts, nowMs);
 }
 
 function withoutCounts(status: ShardStatusWithoutVote): unknown {
@@ -127,45 +126,27 @@ function ownedFinding(shard: ShardView, world: World): Finding {
   if (abroad !== undefined) return abroadFinding(podNameOf(ownerMember), abroad);
   if (owner === undefined) {
     const message = ownerMember === '' ? 'no pod has claimed it' : `${podNameOf(ownerMember)} is dead`;
-    return { type: 'Owned', status: 'False', reason: 'NoOwner', message };
+    return unmet('NoOwner', message);
   }
-  if (ownerReport === undefined) {
-    const message = `${owner.name} does not answer the operator`;
-    return { type: 'Owned', status: 'Unknown', reason: 'OwnerSilent', message };
-  }
-  if (!isActing(shard, world)) {
-    const message = `${owner.name} cannot reach a majority of the voters`;
-    return { type: 'Owned', status: 'False', reason: 'LeaseLost', message };
-  }
-  return { type: 'Owned', status: 'True', reason: 'AsDesired', message: `${owner.name} is the owner` };
+  if (ownerReport === undefined)
+    return undecided('OwnerSilent', `${owner.name} does not answer the operator`);
+  if (!isActing(shard, world))
+    return unmet('LeaseLost', `${owner.name} cannot reach a majority of the voters`);
+  return met(`${owner.name} is the owner`);
 }
 
 function abroadFinding(pod: string, { site, isHeard }: NonNullable<ShardView['abroad']>): Finding {
   const owner = `${pod} in site ${site}`;
-  if (isHeard)
-    return { type: 'Owned', status: 'True', reason: 'OwnedAbroad', message: `${owner} is the owner` };
-  return { type: 'Owned', status: 'Unknown', reason: 'SiteUnreachable', message: `${owner} is not heard` };
+  if (isHeard) return met(`${owner} is the owner`, 'OwnedAbroad');
+  return undecided('SiteUnreachable', `${owner} is not heard`);
 }
 
 function protectedFinding({ abroad, localCopies, standbysInSync }: ShardView, desired: number): Finding {
-  const type = 'Protected';
-  if (abroad !== undefined)
-    return {
-      type,
-      status: 'Unknown',
-      reason: 'OwnedAbroad',
-      message: `site ${abroad.site} keeps its copies`,
-    };
+  if (abroad !== undefined) return undecided('OwnedAbroad', `site ${abroad.site} keeps its copies`);
   if (desired === 0 && standbysInSync.length > localCopies)
-    return { type, status: 'True', reason: 'AsDesired', message: 'a standby in another site is in sync' };
-  if (desired === 0)
-    return {
-      type,
-      status: 'False',
-      reason: 'NoStandbyPossible',
-      message: 'there is no other pod for a copy',
-    };
+    return met('a standby in another site is in sync');
+  if (desired === 0) return unmet('NoStandbyPossible', 'there is no other pod for a copy');
   const message = `${Math.min(localCopies, desired)} of ${desired} standbys are in sync`;
-  if (localCopies < desired) return { type, status: 'False', reason: 'StandbysMissing', message };
-  return { type, status: 'True', reason: 'AsDesired', message };
+  if (localCopies < desired) return unmet('StandbysMissing', message);
+  return met(message);
 }

@@ -7,33 +7,48 @@ import type { Condition } from '../../schema/status/status-schema.ts';
 import { isEqual } from '../equal.ts';
 import { timeOf } from '../views/pod-view.ts';
 
-/** A condition without its times. */
-export interface Finding {
-  type: ClusterConditionType | ShardConditionType;
-  status: Condition['status'];
+export type ConditionType = ClusterConditionType | ShardConditionType;
+
+/** What a condition says. */
+export interface Finding extends Pick<Condition, 'status' | 'message'> {
   reason: ConditionReason;
-  message: string;
+}
+
+/** The conditions of an object by their types, in their order; undefined for one that it does not have. */
+export type Findings = Partial<Record<ConditionType, Finding | undefined>>;
+
+export function met(message: string, reason: ConditionReason = 'AsDesired'): Finding {
+  return { status: 'True', reason, message };
+}
+
+export function unmet(reason: ConditionReason, message: string): Finding {
+  return { status: 'False', reason, message };
+}
+
+export function undecided(reason: ConditionReason, message: string): Finding {
+  return { status: 'Unknown', reason, message };
 }
 
 /** The conditions of an object. Each keeps its time of transition while its status stays the same. */
 export function conditionsOf(
-  findings: readonly Finding[],
+  findings: Findings,
   before: readonly Condition[] | undefined,
   observedGeneration: number,
   nowMs: number,
 ): Condition[] {
-  return findings.map((finding) => {
-    const former = before?.find((each) => each.type === finding.type);
+  return Object.entries(findings).flatMap(([type, finding]) => {
+    if (finding === undefined) return [];
+    const former = before?.find((each) => each.type === type);
     const lastTransitionTime =
       former?.status === finding.status ? former.lastTransitionTime : new Date(nowMs).toISOString();
-    return { ...finding, observedGeneration, lastTransitionTime };
+    return { type, ...finding, observedGeneration, lastTransitionTime };
   });
 }
 
 /** The condition of a type; undefined if there is none. */
 export function conditionIn(
   conditions: readonly Condition[] | undefined,
-  type: Finding['type'],
+  type: ConditionType,
 ): Condition | undefined {
   return conditions?.find((each) => each.type === type);
 }

@@ -1,6 +1,6 @@
 import type { TargetRegistration } from '../../schema/resources/sip-cluster.ts';
 import { isLost } from '../views/evidence.ts';
-import type { Finding } from './status.ts';
+import { met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 /** `status.targetRegistrations`: the targets with `register`, each with the pod that registers there. */
@@ -22,15 +22,7 @@ export function targetRegistrations(world: World): TargetRegistration[] {
 
 /** Whether calls from all targets with `register` come in. */
 export function registeredFinding(world: World): Finding {
-  const type = 'TargetsRegistered';
   const missing = targetRegistrations(world).filter(({ registered }) => !registered);
-  if (missing.length === 0)
-    return {
-      type,
-      status: 'True',
-      reason: 'AsDesired',
-      message: 'a pod is registered at each target with register',
-    };
-  const message = missing.map(({ target, why }) => `${target}: ${why}`).join('; ');
-  return { type, status: 'False', reason: 'RegistrationMissing', message };
+  if (missing.length === 0) return met('a pod is registered at each target with register');
+  return unmet('RegistrationMissing', missing.map(({ target, why }) => `${target}: ${why}`).join('; '));
 }

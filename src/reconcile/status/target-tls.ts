@@ -1,14 +1,14 @@
 import { plainTextCauses } from '../../schema/routing/secured-target.ts';
 import { isSecure } from '../../common/transport.ts';
 import { isLost } from '../views/evidence.ts';
-import type { Finding } from './status.ts';
+import { met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 /** Number of failures in the message; the rest is counted. */
 const NAMED_FAILURES = 3;
 
 /** Whether the targets with TLS are reached by it; nothing if the spec has no target with TLS. */
-export function tlsFindings(world: World): Finding[] {
+export function tlsFinding(world: World): Finding | undefined {
   const { targets } = world.spec;
   const names = new Set(targets.map(({ name }) => name));
   const failures = world.pods
@@ -16,16 +16,15 @@ export function tlsFindings(world: World): Finding[] {
     .flatMap(({ report }) => report?.status.tlsFailures ?? [])
     .filter(({ target }) => names.has(target))
     .map(({ address, target, why }) => `${target}: TLS to ${address} fails: ${why}`);
-  const type = 'TlsReady';
-  if (failures.length > 0)
-    return [{ type, status: 'False', reason: 'TlsHandshakeFailed', message: listed(failures) }];
+  if (failures.length > 0) return unmet('TlsHandshakeFailed', listed(failures));
   const causesOf = plainTextCauses(world.spec);
   const plain = targets.flatMap((target) =>
     causesOf(target).map((cause) => `${target.name}: tls has no effect, because ${cause}`),
   );
-  if (plain.length > 0) return [{ type, status: 'False', reason: 'TlsUnused', message: listed(plain) }];
-  if (!targets.some(({ addresses }) => addresses.some(({ transport }) => isSecure(transport)))) return [];
-  return [{ type, status: 'True', reason: 'AsDesired', message: 'no TLS handshake with a target fails' }];
+  if (plain.length > 0) return unmet('TlsUnused', listed(plain));
+  if (!targets.some(({ addresses }) => addresses.some(({ transport }) => isSecure(transport))))
+    return undefined;
+  return met('no TLS handshake with a target fails');
 }
 
 function listed(failures: readonly string[]): string {
