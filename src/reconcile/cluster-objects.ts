@@ -15,7 +15,7 @@ import { compareText } from '../common/order.ts';
 import { ownedMetadata } from './owner.ts';
 import { isInMinority } from './sites/site-reports.ts';
 import { possibleStandbys } from './shards/standbys.ts';
-import { eventStep, type Step } from './step.ts';
+import { clusterSubject, eventStep, type Step } from './step.ts';
 import { areTargetsPending, targetsAtStart } from './config/target-addresses.ts';
 import type { World } from './views/world.ts';
 
@@ -63,8 +63,7 @@ function shardSteps(world: World): Step[] {
     };
     return { type: 'createShard', object, reason: `creating shard ${shard}` };
   });
-  const about = { kind: 'SipCluster', name: cluster, uid: metadata.uid ?? '' } as const;
-  return [...steps, eventStep(about, 'ShardsCreated', note)];
+  return [...steps, eventStep(clusterSubject(world.observed), 'ShardsCreated', note)];
 }
 
 /** Shards of `spec.shards` without a DialogShard. */

@@ -34,7 +34,7 @@ import { shardEvents } from './status/shard-events.ts';
 import { shardStatus, decideShardWrite } from './status/shard-status.ts';
 import { siteDueTimes } from './sites/site-conditions.ts';
 import { placeStandbys } from './shards/standbys.ts';
-import { eventStep, type Plan, type Step } from './step.ts';
+import { clusterSubject, eventStep, type Plan, type Step } from './step.ts';
 import { rejection, specInForce, viewWorld, type SpecInForce, type World } from './views/world.ts';
 
 /**
@@ -96,7 +96,6 @@ function act(world: World, { inForce, rejected, behind, stillBehind }: Verdict):
     assignments,
   );
   const endpoints = planEndpoints(world);
-  const { name, uid = '' } = observed.cluster.metadata;
   return {
     steps: withoutForeign(
       [
@@ -105,7 +104,7 @@ function act(world: World, { inForce, rejected, behind, stillBehind }: Verdict):
         ...keySteps(world),
         ...objectSteps(world),
         ...storeSteps(rosterPlan, world),
-        ...rosterEvents({ kind: 'SipCluster', name, uid }, rosterPlan),
+        ...rosterEvents(clusterSubject(observed), rosterPlan),
         ...creationSteps(world, draining),
         ...relocationSteps(world, relocation),
         ...status.steps,
@@ -227,8 +226,7 @@ function rebalanceEvents({ observed, shards }: World, moves: readonly Move[]): S
   const wasOnItsWay = shards.some(({ resource: { status } }) => status?.pendingMove?.cause === 'Rebalance');
   const [first] = moves.filter((move) => move.cause === 'Rebalance');
   if (first === undefined || wasOnItsWay) return [];
-  const { name, uid = '' } = observed.cluster.metadata;
-  return [eventStep({ kind: 'SipCluster', name, uid }, 'RebalanceStarted', first.reason)];
+  return [eventStep(clusterSubject(observed), 'RebalanceStarted', first.reason)];
 }
 
 /** Removes the request to move a shard when the shard has arrived. */

@@ -3,11 +3,16 @@ import type { DialogShardStatus } from '../schema/resources/dialog-shard.ts';
 import { eventTypeOf, type EventReason } from '../schema/status/event-reasons.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { SipClusterStatus } from '../schema/resources/sip-cluster.ts';
-import type { KeyRingName } from './views/observed.ts';
+import type { KeyRingName, Observed } from './views/observed.ts';
 
 /** The step that writes an Event; its note is also the reason of the step. */
 export function eventStep(about: EventSubject, eventReason: EventReason, note: string): StepOf<'event'> {
   return { type: 'event', about, eventType: eventTypeOf(eventReason), eventReason, note, reason: note };
+}
+
+/** The SipCluster as what an Event is about. */
+export function clusterSubject({ cluster: { metadata } }: Observed): EventSubject {
+  return { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' };
 }
 
 /** The next steps for one cluster. They are performed in order, each at most once. */

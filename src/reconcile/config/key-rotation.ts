@@ -2,7 +2,7 @@ import type { ControlReport } from '../../schema/reports/control.ts';
 import { createdAtMs, newKeyId } from './key-id.ts';
 import { KEY_RINGS } from './key-secret.ts';
 import type { KeyRingName, ObservedCluster } from '../views/observed.ts';
-import { eventStep, type Step } from '../step.ts';
+import { clusterSubject, eventStep, type Step } from '../step.ts';
 import type { World } from '../views/world.ts';
 
 type Ids = readonly string[];
@@ -20,16 +20,15 @@ interface Change {
 export function keySteps(world: World): Step[] {
   // The keys that sites share belong to the user.
   if (world.spec.sites !== undefined) return [];
-  const { metadata, keys = {} } = world.observed.cluster;
+  const { keys = {} } = world.observed.cluster;
   return KEY_RINGS.flatMap((ring): Step[] => {
     const from = keys[ring];
     const change = from === undefined ? firstKey(world, ring) : rotation(world, ring, from);
     if (change === undefined) return [];
-    const about = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' } as const;
     const isNews = from !== undefined && change.to[0] !== from[0];
     return [
       { type: 'writeKeys', ring, from: from ?? [], ...change },
-      ...(isNews ? [eventStep(about, 'KeysRotated', change.reason)] : []),
+      ...(isNews ? [eventStep(clusterSubject(world.observed), 'KeysRotated', change.reason)] : []),
     ];
   });
 }

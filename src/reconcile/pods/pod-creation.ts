@@ -4,18 +4,20 @@ import { countedPods, type MoveReason } from './pods-to-drain.ts';
 import { freeNames } from './pod-names.ts';
 import { defaultRequests } from './pod-resources.ts';
 import type { PodView } from '../views/pod-view.ts';
-import { eventStep, type Step } from '../step.ts';
+import { clusterSubject, eventStep, type Step } from '../step.ts';
 import type { World } from '../views/world.ts';
 
 /** Creates missing pods, each with an Event. */
 export function creationSteps(world: World, draining: ReadonlyMap<string, MoveReason>): Step[] {
-  const { metadata } = world.observed.cluster;
   const { count, reason, replaced } = podsToCreate(world, draining);
-  const about = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' } as const;
   return freeNames(world, count).flatMap((name, index): Step[] => {
     const dead = replaced[index];
     const note = `creating ${name}${dead === undefined ? `: ${reason}` : ` to replace ${dead}`}`;
-    const event = eventStep(about, dead === undefined ? 'PodCreated' : 'PodReplaced', note);
+    const event = eventStep(
+      clusterSubject(world.observed),
+      dead === undefined ? 'PodCreated' : 'PodReplaced',
+      note,
+    );
     return [creationStep(world, name, note), { ...event, creationOf: name }];
   });
 }

@@ -7,7 +7,7 @@ import { freeNames } from './pod-names.ts';
 import type { MoveReason } from './pods-to-drain.ts';
 import { timeOf, type PodView } from '../views/pod-view.ts';
 import { REPLACEMENT_TIMEOUT_MS, replacementPod, sharedNode } from './shared-node.ts';
-import { eventStep, type Step } from '../step.ts';
+import { clusterSubject, eventStep, type Step } from '../step.ts';
 import type { World } from '../views/world.ts';
 
 /** Pause after an attempt that failed because no other node had room. */
@@ -55,12 +55,10 @@ export function planRelocation(
 /** Creates the new pod, with an Event. */
 export function relocationSteps(world: World, relocation: Relocation | undefined): Step[] {
   if (relocation === undefined) return [];
-  const { metadata } = world.observed.cluster;
   const { pod: name, reason, avoided } = relocation;
-  const about = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' } as const;
   return [
     creationStep(world, name, reason, avoided),
-    { ...eventStep(about, 'RelocationStarted', reason), creationOf: name },
+    { ...eventStep(clusterSubject(world.observed), 'RelocationStarted', reason), creationOf: name },
   ];
 }
 

@@ -1,13 +1,38 @@
-import { eventStep } from '../step.ts';
+import { clusterSubject, eventStep } from '../step.ts';
 import type { ClusterPodStatus, SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { Condition } from '../../schema/status/status-schema.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { isDisagreement } from '../views/evidence.ts';
 import { ALL_RESTARTED } from './full-restart.ts';
-import type { Observed } from '../views/observed.ts';
+import type { Observed, ObservedCluster } from '../views/observed.ts';
 import type { RosterPlan } from '../shards/rosters.ts';
 import { conditionIn, type ConditionType } from './status.ts';
 import type { EventSubject, Step } from '../step.ts';
+
+/** A new status of a cluster. */
+interface Change {
+  readonly about: EventSubject;
+  readonly cluster: ObservedCluster;
+  readonly before: SipClusterStatus | undefined;
+  readonly after: ClusterStatus;
+  /** A condition as it was, and as it is. */
+  readonly condition: (type: ConditionType) => (Condition | undefined)[];
+}
+
+const SOURCES = [
+  specEvents,
+  scaleEvents,
+  rolloutEvents,
+  quorumEvents,
+  siteEvents,
+  restartEvents,
+  lossEvents,
+  pauseEvents,
+  problemEvents,
+  orphanedVoterEvents,
+  callMoveEvents,
+  podEvents,
+];
 
 /** The Event for a new roster. */
 export function rosterEvents(about: EventSubject, { roster, store }: RosterPlan): Step[] {
@@ -18,26 +43,16 @@ export function rosterEvents(about: EventSubject, { roster, store }: RosterPlan)
 
 /** The Events for everything that the new status changes. */
 export function clusterEvents(observed: Observed, after: ClusterStatus): Step[] {
-  const { metadata, status: before } = observed.cluster;
-  const about: EventSubject = { kind: 'SipCluster', name: metadata.name, uid: metadata.uid ?? '' };
-  return [
-    ...specEvents(about, before, after),
-    ...scaleEvents(about, observed, after),
-    ...rolloutEvents(about, before, after),
-    ...quorumEvents(about, before, after),
-    ...siteEvents(about, before, after),
-    ...restartEvents(about, before, after),
-    ...lossEvents(about, before, after),
-    ...pauseEvents(about, before, after),
-    ...problemEvents(about, before, after),
-    ...orphanedVoterEvents(about, before, after),
-    ...callMoveEvents(about, before, after),
-    ...podEvents(before, after),
-  ];
+  const { cluster } = observed;
+  const before = cluster.status;
+  const condition: Change['condition'] = (type) =>
+    [before, after].map((each) => conditionIn(each?.conditions, type));
+  const change = { about: clusterSubject(observed), after, before, cluster, condition };
+  return SOURCES.flatMap((eventsOf) => eventsOf(change));
 }
 
-function specEvents(about: EventSubject, before: SipClusterStatus | undefined, after: ClusterStatus): Step[] {
-  const [was, is] = [before, after].map((each) => conditionIn(each?.conditions, 'Accepted'));
+function specEvents({ about, after, before, condition }: Change): Step[] {
+  const [was, is] = condition('Accepted');
   if (is?.status === 'False')
     return is.message === was?.message ? [] : [eventStep(about, 'SpecRejected', is.message)];
   const generation = after.specInForce?.generation;
@@ -45,7 +60,7 @@ function specEvents(about: EventSubject, before: SipClusterStatus | undefined, a
   return [eventStep(about, 'SpecAccepted', `generation ${generation} of the spec is in force`)];
 }
 
-function scaleEvents(about: EventSubject, { cluster }: Observed, after: ClusterStatus): Step[] {
+function scaleEvents({ about, after, cluster }: Change): Step[] {
   const was = cluster.accepted?.spec.replicas;
   const is = cluster.spec?.replicas;
   if (was === undefined || is === undefined || was === is) return [];
@@ -56,35 +71,22 @@ function scaleEvents(about: EventSubject, { cluster }: Observed, after: ClusterS
   return [eventStep(about, 'ScaledIn', `replicas: ${was} to ${is}${names}`)];
 }
 
-function rolloutEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  after: ClusterStatus,
-): Step[] {
+function rolloutEvents({ about, after, before, condition }: Change): Step[] {
   const [was, is] = [before?.pods, after.pods].map(
     (pods) => pods?.filter((pod) => pod.outdated === true).length ?? 0,
   );
   if (before === undefined || was === undefined || is === undefined) return [];
-  const [wasStuck, isStuck] = [before, after].map(stuckFinding);
-  if (isStuck !== undefined && wasStuck === undefined)
-    return [eventStep(about, 'RolloutStuck', isStuck.message)];
+  const [former, upToDate] = condition('UpToDate');
+  if (upToDate?.reason === 'RolloutStuck' && former?.reason !== 'RolloutStuck')
+    return [eventStep(about, 'RolloutStuck', upToDate.message)];
   if (was === 0 && is > 0) return [eventStep(about, 'RolloutStarted', `${is} pods have an older template`)];
   return was > 0 && is === 0
     ? [eventStep(about, 'RolloutFinished', 'all pods have the current template')]
     : [];
 }
 
-function stuckFinding(status: Pick<SipClusterStatus, 'conditions'>): Condition | undefined {
-  const found = conditionIn(status.conditions, 'UpToDate');
-  return found?.reason === 'RolloutStuck' ? found : undefined;
-}
-
-function quorumEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  after: ClusterStatus,
-): Step[] {
-  const [was, is] = [before, after].map((each) => conditionIn(each?.conditions, 'Quorum'));
+function quorumEvents({ about, condition }: Change): Step[] {
+  const [was, is] = condition('Quorum');
   const wasLost = was?.reason === 'MajorityLost';
   const isLost = is?.reason === 'MajorityLost';
   if (is === undefined || wasLost === isLost) return [];
@@ -100,27 +102,21 @@ const SITE_EVENTS = [
   { type: 'SitesAgree', bad: 'SitesDisagree', good: undefined },
 ] as const;
 
-function siteEvents(about: EventSubject, before: SipClusterStatus | undefined, after: ClusterStatus): Step[] {
-  const conditions = (type: ConditionType): (Condition | undefined)[] =>
-    [before, after].map((each) => conditionIn(each?.conditions, type));
+function siteEvents({ about, condition }: Change): Step[] {
   const changes = SITE_EVENTS.flatMap(({ type, bad, good }) => {
-    const [was, is] = conditions(type);
+    const [was, is] = condition(type);
     const wasBad = was?.status === 'False';
     if (is?.status === 'False')
       return wasBad && was.reason === is.reason ? [] : [eventStep(about, bad, is.message)];
     return wasBad && is?.status === 'True' && good ? [eventStep(about, good, is.message)] : [];
   });
-  const [was, is] = conditions('SiteDrained');
+  const [was, is] = condition('SiteDrained');
   if (was === undefined || is === undefined || was.reason === is.reason) return changes;
   const reason = is.reason === 'DrainImpossible' ? 'SiteDrainBlocked' : 'SiteDrainChanged';
   return [...changes, eventStep(about, reason, is.message)];
 }
 
-function restartEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  { lastRestart }: ClusterStatus,
-): Step[] {
+function restartEvents({ about, after: { lastRestart }, before }: Change): Step[] {
   if (lastRestart === undefined || lastRestart.at === before?.lastRestart?.at) return [];
   const note = `${ALL_RESTARTED}; ${callsWere(lastRestart.restoredCalls)} restored from disk`;
   return [eventStep(about, 'AllPodsRestarted', note)];
@@ -130,25 +126,17 @@ function callsWere(count: number): string {
   return count === 1 ? '1 call was' : `${count} calls were`;
 }
 
-function lossEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  { callsLost }: ClusterStatus,
-): Step[] {
+function lossEvents({ about, after: { callsLost }, before }: Change): Step[] {
   if (callsLost === undefined || callsLost.at === before?.callsLost?.at) return [];
   const calls = callsWere(callsLost.last);
   return [eventStep(about, 'CallsLost', `${calls} lost: no copy was left, so the endpoints get no BYE`)];
 }
 
 /** Events with the messages of conditions that are False. */
-function problemEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  after: ClusterStatus,
-): Step[] {
+function problemEvents({ about, condition }: Change): Step[] {
   const reasons = { ReferencesFound: 'ReferenceMissing', MediaReady: 'MediaRelayUnavailable' } as const;
   return (['ReferencesFound', 'MediaReady'] as const).flatMap((type) => {
-    const [was, is] = [before, after].map((each) => conditionIn(each?.conditions, type));
+    const [was, is] = condition(type);
     if (is?.status !== 'False' || is.message === was?.message) return [];
     // ReferencesFound says what is missing.
     if (type === 'MediaReady' && is.reason === 'ReferencesMissing') return [];
@@ -156,11 +144,7 @@ function problemEvents(
   });
 }
 
-function callMoveEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  { callMove }: ClusterStatus,
-): Step[] {
+function callMoveEvents({ about, after: { callMove }, before }: Change): Step[] {
   const was = before?.callMove;
   if (callMove?.finishedAt === undefined) return [];
   if (callMove.id === was?.id && was.finishedAt !== undefined) return [];
@@ -170,12 +154,8 @@ function callMoveEvents(
   return [eventStep(about, 'CallMoveFinished', note)];
 }
 
-function pauseEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  after: ClusterStatus,
-): Step[] {
-  const [was, is] = [before, after].map((each) => conditionIn(each?.conditions, 'Moving'));
+function pauseEvents({ about, condition }: Change): Step[] {
+  const [was, is] = condition('Moving');
   const wasPaused = was?.reason === 'OperatorPaused';
   if (is === undefined || wasPaused === (is.reason === 'OperatorPaused')) return [];
   return [
@@ -186,17 +166,13 @@ function pauseEvents(
 }
 
 /** Disagreements about existing pods are Events of the pods; orphaned voters have no pod. */
-function orphanedVoterEvents(
-  about: EventSubject,
-  before: SipClusterStatus | undefined,
-  after: ClusterStatus,
-): Step[] {
-  const [was, is] = [before, after].map((each) => conditionIn(each?.conditions, 'EvidenceAgrees'));
+function orphanedVoterEvents({ about, condition }: Change): Step[] {
+  const [was, is] = condition('EvidenceAgrees');
   if (was?.status !== 'Unknown' || is?.status !== 'False') return [];
   return [eventStep(about, 'EvidenceDisagrees', is.message)];
 }
 
-function podEvents(before: SipClusterStatus | undefined, after: ClusterStatus): Step[] {
+function podEvents({ after, before }: Change): Step[] {
   const was = before?.pods ?? [];
   const gone = was.filter((pod) => pod.phase !== 'Draining' && pod.phase !== 'Dead' && !has(after.pods, pod));
   return [
@@ -228,7 +204,7 @@ function podEvent(was: ClusterPodStatus | undefined, pod: ClusterPodStatus): Ste
     return isOrderlyEnd(was) ? [] : [eventStep(about, 'PodDied', `${pod.name}: ${pod.reason}`)];
   if (isNew(({ reason }) => isDisagreement(reason)))
     return [eventStep(about, 'EvidenceDisagrees', `${pod.name}: ${pod.reason}`)];
-  return cause(pod) === cause(was) ? [] : causeEvents(about, was, pod);
+  return pod.cause === was?.cause ? [] : causeEvents(about, was, pod);
 }
 
 /** A pod that was drained before it ended did not die. */
@@ -237,14 +213,10 @@ function isOrderlyEnd(was: ClusterPodStatus | undefined): boolean {
 }
 
 function causeEvents(about: EventSubject, was: ClusterPodStatus | undefined, pod: ClusterPodStatus): Step[] {
-  const is = cause(pod);
+  const is = pod.cause;
   if (is === 'PodUnready' || is === 'PodCordoned' || is === 'NodeCordoned' || is === 'AddressChanged')
     return [eventStep(about, is, pod.reason)];
-  const wasCordoned = cause(was) === 'PodCordoned' || cause(was) === 'NodeCordoned';
+  const wasCordoned = was?.cause === 'PodCordoned' || was?.cause === 'NodeCordoned';
   if (is !== undefined || !wasCordoned) return [];
   return [eventStep(about, 'PodUncordoned', `${pod.name} accepts calls again`)];
-}
-
-function cause(pod: ClusterPodStatus | undefined): ClusterPodStatus['cause'] {
-  return pod?.cause;
 }
