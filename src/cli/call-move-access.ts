@@ -1,10 +1,10 @@
 import { SIP_CLUSTERS } from '../kube/kinds.ts';
+import { annotationPatch } from '../kube/patches.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { parseCallMove, parseOrderedCallMove, type CallMove } from '../schema/reports/call-move.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import type { CallMoveStatus } from '../schema/resources/sip-cluster.ts';
-import { annotationPatch } from './annotation-patch.ts';
 import { askPods, directPods, proxiesIn, type DirectPod, type PodSource } from './ask-pods.ts';
 import { bareName } from './bare-name.ts';
 import type { CommandLine } from './command-line.ts';

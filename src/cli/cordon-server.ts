@@ -1,9 +1,9 @@
 import { SIP_CLUSTERS } from '../kube/kinds.ts';
+import { annotationPatch } from '../kube/patches.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { cordonedServers } from '../reconcile/config/cordoned-servers.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
-import { annotationPatch } from './annotation-patch.ts';
 import { askPods, proxiesIn } from './ask-pods.ts';
 import type { Session } from './console-context.ts';
 

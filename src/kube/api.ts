@@ -130,3 +130,15 @@ export class KubeError extends Error {
     this.retryAfterMs = retryAfterMs;
   }
 }
+
+/** Whether this is a `KubeError` with one of these reasons. */
+export function failedWith(error: unknown, ...reasons: readonly KubeErrorReason[]): boolean {
+  return error instanceof KubeError && reasons.includes(error.reason);
+}
+
+/** For `catch`: turns an error with one of these reasons into undefined, and rethrows any other. */
+export function ignoring(...reasons: readonly KubeErrorReason[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!failedWith(error, ...reasons)) throw error;
+  };
+}

@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { Clock } from '../runtime/clock.ts';
-import { KubeError, type KubeApi, type ObjectRef } from './api.ts';
+import { failedWith, type KubeApi, type ObjectRef } from './api.ts';
 import { EVENTS } from './kinds.ts';
 import { microTime, type KubeEvent } from './objects.ts';
 
@@ -97,7 +97,7 @@ export class EventRecorder {
       return await api.patch(EVENTS, ref, [{ op: 'add', path: '/series', value: series }]);
     } catch (error) {
       // The API server has deleted the event, by default after an hour.
-      if (!(error instanceof KubeError && error.reason === 'NotFound')) throw error;
+      if (!failedWith(error, 'NotFound')) throw error;
       return api.create(EVENTS, { ...event, series });
     }
   }

@@ -1,6 +1,7 @@
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { Clock } from '../runtime/clock.ts';
 import {
+  failedWith,
   KubeError,
   type KubeApi,
   type KubeErrorReason,
@@ -139,7 +140,7 @@ export class Informer<T extends KubeObject> {
       });
     } catch (error) {
       // A connection lost after a longer time is a first failure, not one more in a row.
-      if (clock.nowMs() - startedMs >= SHORT_WATCH_MS && isUnreachable(error)) this.failures = 0;
+      if (clock.nowMs() - startedMs >= SHORT_WATCH_MS && failedWith(error, 'Unreachable')) this.failures = 0;
       throw error;
     } finally {
       ended.abort();
@@ -178,10 +179,6 @@ export class Informer<T extends KubeObject> {
       signal.addEventListener('abort', end);
     });
   }
-}
-
-function isUnreachable(error: unknown): boolean {
-  return error instanceof KubeError && error.reason === 'Unreachable';
 }
 
 // Resource versions are comparable integers (Kubernetes 1.35, KEP-5504), which may exceed the precision of a double.

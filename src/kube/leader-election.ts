@@ -1,5 +1,5 @@
 import type { Clock } from '../runtime/clock.ts';
-import { KubeError, type KubeApi, type ObjectRef } from './api.ts';
+import { ignoring, KubeError, type KubeApi, type ObjectRef } from './api.ts';
 import { LEASES } from './kinds.ts';
 import { microTime, type KubeLease } from './objects.ts';
 import { apiVersionOf } from './resource-path.ts';
@@ -119,12 +119,7 @@ export class LeaderElection {
   }
 
   private async findLease(): Promise<KubeLease | undefined> {
-    try {
-      return await this.options.api.get(LEASES, this.options.lease);
-    } catch (error) {
-      if (error instanceof KubeError && error.reason === 'NotFound') return undefined;
-      throw error;
-    }
+    return this.options.api.get(LEASES, this.options.lease).catch(ignoring('NotFound'));
   }
 
   private observe({ spec }: KubeLease): void {

@@ -1,6 +1,6 @@
 import { LABELS } from '../schema/resources/annotations.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
-import { KubeError, type KubeApi } from '../kube/api.ts';
+import { ignoring, type KubeApi } from '../kube/api.ts';
 import type { Step } from '../reconcile/step.ts';
 import type { ClusterObjects } from './observe.ts';
 import type { OwnWrites } from './own-writes.ts';
@@ -81,7 +81,7 @@ export class Namesakes {
   async #lookUp(wanted: KubeObject): Promise<boolean> {
     const kind = kindNamed(wanted.kind);
     const { namespace = '', name } = wanted.metadata;
-    const live = await this.#api.get(kind, { namespace, name }).catch(absentIfNotFound);
+    const live = await this.#api.get(kind, { namespace, name }).catch(ignoring('NotFound'));
     this.#found.delete(keyOf(wanted));
     if (live === undefined) return false;
     // With the label, the object is on its way into the cache, and the next plan waits for it.
@@ -99,11 +99,6 @@ function withDependants(failed: FailedStep[], steps: readonly Step[]): FailedSte
     (step) => step.type === 'createPod' && !failed.some((each) => each.step === step),
   );
   return [...failed, ...pods.map((step) => ({ step, error: config.error }))];
-}
-
-function absentIfNotFound(error: unknown): undefined {
-  if (error instanceof KubeError && error.reason === 'NotFound') return undefined;
-  throw error;
 }
 
 function namesIn({ objects = [], pods, takenNames = [] }: ClusterObjects): Set<string> {

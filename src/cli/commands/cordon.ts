@@ -1,3 +1,4 @@
+import { annotationPatch } from '../../kube/patches.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { namesNode } from '../../compat/commands.ts';
 import type { KubeApi, ObjectRef } from '../../kube/api.ts';
@@ -5,7 +6,6 @@ import { NODES, PODS } from '../../kube/kinds.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { serverName } from '../../reconcile/config/cordoned-servers.ts';
 import type { OrderRequest, SiteCordon } from '../../schema/reports/orders.ts';
-import { annotationPatch } from '../annotation-patch.ts';
 import { directPods, type DirectPod } from '../ask-pods.ts';
 import { bareName } from '../bare-name.ts';
 import type { CommandLine } from '../command-line.ts';

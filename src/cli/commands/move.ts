@@ -1,6 +1,6 @@
+import { annotationPatch } from '../../kube/patches.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { DIALOG_SHARDS, PODS } from '../../kube/kinds.ts';
-import { annotationPatch } from '../annotation-patch.ts';
 import { directPods } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';

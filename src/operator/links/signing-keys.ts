@@ -1,12 +1,14 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { unchanged } from '../../kube/patches.ts';
 import { parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
-import { KubeError, type KubeApi } from '../../kube/api.ts';
+import { failedWith, KubeError, type KubeApi } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { controlAuthorization, type SigningKey } from '../../mesh/node/control-signature.ts';
 import { createdAtMs, newKeyId } from '../../reconcile/config/key-id.ts';
+import { keyData } from '../steps/key-secret.ts';
 
 /** Name of the Secret in the namespace of the operator, and the entry with one "id key" per line, the newest first. */
 const SECRET_NAME = 'rehome-operator';
@@ -70,8 +72,8 @@ export class SigningKeys {
       const secret = await api.get(SECRETS, ref);
       return this.#isOutdated(secret) ? await this.#rotate(secret) : secret;
     } catch (error) {
-      if (!(error instanceof KubeError && error.reason === 'NotFound')) throw error;
-      const data = dataOf([newLine(this.#parts.wallMs())]);
+      if (!failedWith(error, 'NotFound')) throw error;
+      const data = { [ENTRY]: keyData([newLine(this.#parts.wallMs())]) };
       return api.create(SECRETS, { apiVersion: 'v1', kind: 'Secret', metadata: ref, type: 'Opaque', data });
     }
   }
@@ -85,8 +87,12 @@ export class SigningKeys {
     const { api, namespace, wallMs } = this.#parts;
     const before = linesOf(textIn(secret));
     return api.patch(SECRETS, { namespace, name: SECRET_NAME }, [
-      { op: 'test', path: '/metadata/resourceVersion', value: secret.metadata.resourceVersion },
-      { op: 'add', path: '/data', value: dataOf([newLine(wallMs(), before), ...before.slice(0, 1)]) },
+      unchanged(secret),
+      {
+        op: 'add',
+        path: '/data',
+        value: { [ENTRY]: keyData([newLine(wallMs(), before), ...before.slice(0, 1)]) },
+      },
     ]);
   }
 }
@@ -99,11 +105,6 @@ function textIn({ data }: Secret): string {
 function linesOf(text: string): readonly MeshKey[] {
   const parsed = parseKeyFile(text);
   return parsed.ok && parsed.value.every(({ secret }) => isPrivateKey(secret)) ? parsed.value : [];
-}
-
-function dataOf(keys: readonly MeshKey[]): Record<string, string> {
-  const text = keys.map(({ id, secret }) => `${id} ${secret}\n`).join('');
-  return { [ENTRY]: Buffer.from(text).toString('base64') };
 }
 
 function newLine(nowMs: number, before: readonly MeshKey[] = []): MeshKey {

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
+import { without } from '../../common/without.ts';
+import { keyFileText, parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
-import { KubeError, type KubeErrorReason } from '../../kube/api.ts';
+import { failedWith, ignoring, KubeError, type KubeErrorReason } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { KEY_RINGS, KEY_SECRET, keyEntry } from '../../reconcile/config/key-secret.ts';
@@ -51,7 +52,7 @@ export async function writeKeys(
     const present = keysIn({ data }, name, ring);
     const ids = from.length === 0 ? undefined : from;
     if (JSON.stringify(present?.map(({ id }) => id)) !== JSON.stringify(ids)) return undefined;
-    if (to.length === 0) return Object.fromEntries(Object.entries(data).filter(([key]) => key !== entry));
+    if (to.length === 0) return without(data, entry);
     const made = to.map((id) => present?.find((key) => key.id === id) ?? newKey(id));
     const keys = present === undefined ? (context.lastKeys?.[ring] ?? made) : made;
     return { ...data, [entry]: keyData(keys) };
@@ -64,31 +65,22 @@ function newKey(id: string): MeshKey {
 }
 
 /** Keys in the format of the key files of pods, in base64. */
-function keyData(keys: readonly MeshKey[]): string {
-  return Buffer.from(keys.map(({ id, secret }) => `${id} ${secret}\n`).join('')).toString('base64');
+export function keyData(keys: readonly MeshKey[]): string {
+  return Buffer.from(keyFileText(keys)).toString('base64');
 }
 
 /** Changes the entries of the Secret. Other clusters write it at the same time, so an outdated change is repeated. */
 async function changeData(context: StepContext, change: (data: Data) => Data | undefined): Promise<void> {
+  const { api, namespace } = context;
   for (let attempt = 1; ; attempt++)
     try {
-      const secret = await readSecret(context);
+      const secret = await api.get(SECRETS, { namespace, name: KEY_SECRET }).catch(ignoring('NotFound'));
       const data = change(secret?.data ?? {});
       if (data !== undefined) context.writes.record(SECRETS, await writeSecret(context, secret, data));
       return;
     } catch (error) {
-      const isOutdated = error instanceof KubeError && OUTDATED.includes(error.reason);
-      if (!isOutdated || attempt === MAX_ATTEMPTS) throw error;
+      if (!failedWith(error, ...OUTDATED) || attempt === MAX_ATTEMPTS) throw error;
     }
-}
-
-async function readSecret({ api, namespace }: StepContext): Promise<Secret | undefined> {
-  try {
-    return await api.get(SECRETS, { namespace, name: KEY_SECRET });
-  } catch (error) {
-    if (error instanceof KubeError && error.reason === 'NotFound') return undefined;
-    throw error;
-  }
 }
 
 /** Kubernetes deletes the Secret with the last cluster that has written keys. */

@@ -1,4 +1,4 @@
-import { KubeError, type KubeApi, type KubeErrorReason } from '../../kube/api.ts';
+import { failedWith, type KubeApi, type KubeErrorReason } from '../../kube/api.ts';
 import { PODS } from '../../kube/kinds.ts';
 import type { Pod } from '../../kube/objects.ts';
 
@@ -22,7 +22,7 @@ export async function yieldingToNamespace(
     const filled = defaulted.filter((name) => proxy?.resources?.requests?.[name] !== undefined);
     return withoutRequests(pod, filled);
   } catch (error) {
-    if (error instanceof KubeError && REFUSALS.includes(error.reason)) return pod;
+    if (failedWith(error, ...REFUSALS)) return pod;
     throw error;
   }
 }

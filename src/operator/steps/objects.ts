@@ -1,5 +1,6 @@
+import { pointerToken } from '../../kube/patches.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
-import { KubeError, type KubeErrorReason, type ResourceKind } from '../../kube/api.ts';
+import { failedWith, ignoring, type ResourceKind } from '../../kube/api.ts';
 import {
   CONFIG_MAPS,
   DIALOG_SHARDS,
@@ -17,9 +18,8 @@ import { FIELD_MANAGER, type StepContext } from './step-context.ts';
 /** Creates an object, unless one with this name exists. */
 export async function createObject({ api, writes }: StepContext, object: KubeObject): Promise<void> {
   const kind = kindNamed(object.kind);
-  await unless('AlreadyExists', async () => {
-    writes.record(kind, await api.create(kind, object));
-  });
+  const created = await api.create(kind, object).catch(ignoring('AlreadyExists'));
+  if (created) writes.record(kind, created);
 }
 
 /**
@@ -34,7 +34,7 @@ export async function createPod(
     // Otherwise the API server would silently drop a misspelt field of `podTemplate`.
     writes.record(PODS, await api.create(PODS, pod, { isStrict: true }));
   } catch (error) {
-    if (!(error instanceof KubeError && error.reason === 'AlreadyExists')) throw error;
+    if (!failedWith(error, 'AlreadyExists')) throw error;
     const { namespace = '', name } = object.metadata;
     const found = await api.get(PODS, { namespace, name });
     const { ownerReferences = [] } = found.metadata;
@@ -52,13 +52,13 @@ export async function applyObject({ api, writes }: StepContext, object: KubeObje
 /** Deletes a pod with its own grace period, unless it is already being deleted. */
 export async function deletePod(context: StepContext, { name, uid }: StepOf<'deletePod'>): Promise<void> {
   const { api, namespace } = context;
-  await unless('NotFound', async () => {
-    // The cache may be outdated, so the pod is checked first.
-    const { metadata } = await api.get(PODS, { namespace, name });
-    if (metadata.uid !== uid || metadata.deletionTimestamp !== undefined) return;
-    await deleteObject(context, PODS, { name, uid });
-    context.writes.record(PODS, await api.get(PODS, { namespace, name }));
-  });
+  const read = (): Promise<Pod | undefined> => api.get(PODS, { namespace, name }).catch(ignoring('NotFound'));
+  // The cache may be outdated, so the pod is checked first.
+  const pod = await read();
+  if (pod?.metadata.uid !== uid || pod.metadata.deletionTimestamp !== undefined) return;
+  await deleteObject(context, PODS, { name, uid });
+  const terminating = await read();
+  if (terminating) context.writes.record(PODS, terminating);
 }
 
 /** Deletes the object with this name and uid, if it exists. */
@@ -67,7 +67,7 @@ export async function deleteObject(
   kind: ResourceKind,
   { name, uid }: { name: string; uid: string },
 ): Promise<void> {
-  await unless('NotFound', () => unless('Conflict', () => api.delete(kind, { namespace, name }, { uid })));
+  await api.delete(kind, { namespace, name }, { uid }).catch(ignoring('NotFound', 'Conflict'));
 }
 
 /** Removes an annotation, if it exists. */
@@ -77,33 +77,16 @@ export async function removeAnnotation(
 ): Promise<void> {
   const kind = kindNamed(kindName);
   const ref = { namespace, name };
-  await unless('NotFound', async () => {
-    const { metadata } = await api.get(kind, ref);
-    const value = metadata.annotations?.[key];
-    if (value === undefined) return;
-    const path = `/metadata/annotations/${pointerToken(key)}`;
-    writes.record(
-      kind,
-      await api.patch(kind, ref, [
-        { op: 'test', path, value },
-        { op: 'remove', path },
-      ]),
-    );
-  });
-}
-
-/** Escapes a key for a JSON pointer (RFC 6901 §3). */
-export function pointerToken(key: string): string {
-  return key.replaceAll('~', '~0').replaceAll('/', '~1');
-}
-
-/** Ignores an error with this reason: it means that the desired state is reached already. */
-export async function unless(reason: KubeErrorReason, act: () => Promise<void>): Promise<void> {
-  try {
-    await act();
-  } catch (error) {
-    if (!(error instanceof KubeError && error.reason === reason)) throw error;
-  }
+  const object = await api.get(kind, ref).catch(ignoring('NotFound'));
+  const value = object?.metadata.annotations?.[key];
+  if (value === undefined) return;
+  const path = `/metadata/annotations/${pointerToken(key)}`;
+  const removal = [
+    { op: 'test', path, value },
+    { op: 'remove', path },
+  ] as const;
+  const written = await api.patch(kind, ref, removal).catch(ignoring('NotFound'));
+  if (written) writes.record(kind, written);
 }
 
 const KINDS: readonly ResourceKind[] = [

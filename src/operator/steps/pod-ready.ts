@@ -1,8 +1,8 @@
+import { ignoring } from '../../kube/api.ts';
 import { PODS } from '../../kube/kinds.ts';
 import type { PodCondition } from '../../kube/objects.ts';
 import { TAKEN_OUT } from '../../reconcile/network/service-endpoints.ts';
 import { eventStep, type StepOf } from '../../reconcile/step.ts';
-import { unless } from './objects.ts';
 import type { StepContext } from './step-context.ts';
 
 type PodReadyContext = Pick<StepContext, 'api' | 'namespace' | 'wallMs' | 'writes' | 'event'>;
@@ -15,7 +15,7 @@ const TYPES: readonly string[] = ['Ready', 'ContainersReady'];
  * another operator writes first, nothing happens: their change leads to a new plan.
  */
 export async function setPodReady(context: PodReadyContext, step: StepOf<'setPodReady'>): Promise<void> {
-  await unless('NotFound', () => unless('Conflict', () => writeReady(context, step)));
+  await writeReady(context, step).catch(ignoring('NotFound', 'Conflict'));
 }
 
 async function writeReady(context: PodReadyContext, step: StepOf<'setPodReady'>): Promise<void> {

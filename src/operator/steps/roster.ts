@@ -1,3 +1,4 @@
+import { unchanged } from '../../kube/patches.ts';
 import type { RosterStatus, SipCluster } from '../../schema/resources/sip-cluster.ts';
 import type { JsonPatchOperation } from '../../kube/api.ts';
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
@@ -26,15 +27,11 @@ export async function storeRoster(
 }
 
 /** Without a previous number to compare, the whole object must be unchanged. */
-function firstRoster({ metadata, status }: SipCluster, roster: RosterStatus): JsonPatchOperation[] {
-  const untouched = {
-    op: 'test',
-    path: '/metadata/resourceVersion',
-    value: metadata.resourceVersion,
-  } as const;
+function firstRoster(cluster: SipCluster, roster: RosterStatus): JsonPatchOperation[] {
+  const { status } = cluster;
   if (isWhole(status?.roster)) return nextRoster(roster, 0);
-  if (status !== undefined) return [untouched, { op: 'add', path: '/status/roster', value: roster }];
-  return [untouched, { op: 'add', path: '/status', value: { roster } }];
+  if (status !== undefined) return [unchanged(cluster), { op: 'add', path: '/status/roster', value: roster }];
+  return [unchanged(cluster), { op: 'add', path: '/status', value: { roster } }];
 }
 
 /** A roster without number or members does not count, neither here nor in the plan. */

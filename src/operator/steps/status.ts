@@ -1,10 +1,10 @@
-import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
+import { pointerToken, unchanged } from '../../kube/patches.ts';
+import type { KubeObject } from '../../schema/resources/object-type.ts';
 import { API_VERSION } from '../../schema/resources/sip-cluster.ts';
 import type { JsonPatchOperation, ResourceKind } from '../../kube/api.ts';
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { isEqual } from '../../reconcile/equal.ts';
 import type { StepOf } from '../../reconcile/step.ts';
-import { pointerToken } from './objects.ts';
 import { STATUS_MANAGER, type StepContext } from './step-context.ts';
 
 type StatusObject = KubeObject & { status?: Record<string, unknown> };
@@ -49,7 +49,8 @@ async function applyStatus(
   });
   // Server-side apply ignores the uid when it writes a status.
   const isMeant = uid === undefined || applied.metadata.uid === uid;
-  const operations = isMeant ? strayOperations(applied, status) : removal(applied);
+  const removal = [unchanged(applied), { op: 'remove', path: '/status' }] as const;
+  const operations = isMeant ? strayOperations(applied, status) : removal;
   writes.record(
     kind,
     operations.length === 0
@@ -58,26 +59,19 @@ async function applyStatus(
   );
 }
 
-function removal({ metadata }: StatusObject): JsonPatchOperation[] {
-  return [unchanged(metadata), { op: 'remove', path: '/status' }];
-}
-
-function unchanged({ resourceVersion }: ObjectMeta): JsonPatchOperation {
-  return { op: 'test', path: '/metadata/resourceVersion', value: resourceVersion };
-}
-
 /**
  * Corrects a status after it was applied. Server-side apply keeps fields that others wrote, for example with `kubectl edit`, and the operator
  * would apply the status again and again.
  */
-function strayOperations({ metadata, status = {} }: StatusObject, meant: object): JsonPatchOperation[] {
+function strayOperations(applied: StatusObject, meant: object): JsonPatchOperation[] {
+  const { status = {} } = applied;
   const desired = new Map<string, unknown>(Object.entries(meant));
   const strays = Object.keys(status).filter(
     (key) => !SEPARATE_FIELDS.includes(key) && !isEqual(status[key], desired.get(key)),
   );
   if (strays.length === 0) return [];
   return [
-    unchanged(metadata),
+    unchanged(applied),
     ...strays.map((key): JsonPatchOperation => {
       const path = `/status/${pointerToken(key)}`;
       const value = desired.get(key);

@@ -1,8 +1,9 @@
+import { unchanged } from '../../kube/patches.ts';
 import type { DialogShard, ShardVote } from '../../schema/resources/dialog-shard.ts';
-import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
+import type { ObjectMeta } from '../../schema/resources/object-type.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import { decodeVoterFile, encodeVoterFile, type VoterState } from '../../mesh/protocol/index.ts';
-import { KubeError, type JsonPatchOperation, type KubeApi } from '../../kube/api.ts';
+import { failedWith, ignoring, type JsonPatchOperation, type KubeApi } from '../../kube/api.ts';
 import { CONFIG_MAPS, DIALOG_SHARDS } from '../../kube/kinds.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import type { VoterStore } from '../../mesh/node/voter-store.ts';
@@ -123,12 +124,9 @@ export class ShardVotes implements VoterStore {
 
   async #readConfigMap(): Promise<ConfigMap | undefined> {
     const { api, namespace, cluster } = this.#parts;
-    try {
-      return await api.get(CONFIG_MAPS, { namespace, name: voteRecordName(cluster.name) });
-    } catch (error) {
-      if (error instanceof KubeError && error.reason === 'NotFound') return undefined;
-      throw error;
-    }
+    return api
+      .get(CONFIG_MAPS, { namespace, name: voteRecordName(cluster.name) })
+      .catch(ignoring('NotFound'));
   }
 
   async #writeRecord(record: VoteRecord): Promise<void> {
@@ -192,8 +190,8 @@ export class ShardVotes implements VoterStore {
         await act();
         return;
       } catch (error) {
-        if (isNotFound(error)) throw new VoteConflict('an object was deleted');
-        if (!isLostRace(error) || attempt === ATTEMPTS) throw error;
+        if (failedWith(error, 'NotFound')) throw new VoteConflict('an object was deleted');
+        if (!failedWith(error, 'Conflict', 'Invalid', 'AlreadyExists') || attempt === ATTEMPTS) throw error;
       }
     }
   }
@@ -216,18 +214,6 @@ export class ShardVotes implements VoterStore {
 
 function storedVote({ metadata, status }: DialogShard): StoredVote {
   return { name: metadata.name, uid: metadata.uid ?? '', vote: status?.vote };
-}
-
-function unchanged({ metadata }: KubeObject): JsonPatchOperation {
-  return { op: 'test', path: '/metadata/resourceVersion', value: metadata.resourceVersion };
-}
-
-function isNotFound(error: unknown): boolean {
-  return error instanceof KubeError && error.reason === 'NotFound';
-}
-
-function isLostRace(error: unknown): boolean {
-  return error instanceof KubeError && ['Conflict', 'Invalid', 'AlreadyExists'].includes(error.reason);
 }
 
 function textOf(record: VoteRecord): string {

@@ -1,5 +1,6 @@
 import { memoised } from '../../common/memoised.ts';
 import { parseHostPort, type AddressAndPort } from '../../schema/base/address.ts';
+import { keyFileText } from '../../schema/config/proxy-config-keys.ts';
 import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
@@ -79,7 +80,7 @@ export function configMap(
           `${JSON.stringify(proxyDocument(fleet, pod), undefined, 2)}\n`,
         ]),
       ),
-      [CONTROL_KEYS]: controlKeys.map(({ id, secret }) => `${id} ${secret}\n`).join(''),
+      [CONTROL_KEYS]: keyFileText(controlKeys),
     },
   };
 }

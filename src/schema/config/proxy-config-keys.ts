@@ -42,6 +42,11 @@ export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed
   return { ok: true, value: [...keys.values()] as MeshKey[] };
 }
 
+/** The text that `parseKeyFile` reads. */
+export function keyFileText(keys: readonly MeshKey[]): string {
+  return keys.map(({ id, secret }) => `${id} ${secret}\n`).join('');
+}
+
 // The message must not quote the line, which may be a secret.
 function readKey(line: string, section: KeySection, at: DocumentPosition): Draft<MeshKey> | undefined {
   const [, id, secret] = KEY_LINE.exec(line) ?? [];
