@@ -1,7 +1,5 @@
 import type { Server, ServerResponse } from 'node:http';
 import { METRICS_TYPE, TEXT_TYPE } from '../runtime/content-types.ts';
-import type { AddressAndPort } from '../schema/base/address.ts';
-import { endServer, listenAt } from '../runtime/listen.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../runtime/open-http-server.ts';
 import { sharedWork } from '../runtime/shared-work.ts';
 
@@ -13,27 +11,11 @@ export interface HealthView {
 }
 
 /** HTTP server for /healthz, /readyz and /metrics. */
-export class HealthServer {
-  readonly #server: Server;
-
-  constructor(view: HealthView) {
-    const pages: HealthView = {
-      unreadyReason: () => view.unreadyReason(),
-      metrics: sharedWork(() => view.metrics(), METRICS_PAUSE_MS),
-    };
-    this.#server = openHttpServer(({ url = '' }, response) => {
-      void answer(url.split('?')[0] ?? '', pages, response);
-    });
-  }
-
-  /** Rejects if the address is in use. */
-  async start(bind: AddressAndPort): Promise<void> {
-    await listenAt(this.#server, bind);
-  }
-
-  async stop(): Promise<void> {
-    await endServer(this.#server);
-  }
+export function healthServer(view: HealthView): Server {
+  const pages = { ...view, metrics: sharedWork(() => view.metrics(), METRICS_PAUSE_MS) };
+  return openHttpServer(({ url = '' }, response) => {
+    void answer(url.split('?')[0] ?? '', pages, response);
+  });
 }
 
 async function answer(path: string, view: HealthView, response: ServerResponse): Promise<void> {

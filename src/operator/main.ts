@@ -1,5 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
+import { endServer, listenAt } from '../runtime/listen.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 import type { ApiAccess } from '../kube/credentials/access.ts';
@@ -13,7 +14,7 @@ import { systemClock } from '../runtime/clock.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { untilShutdownSignal } from '../runtime/shutdown-signal.ts';
 import { VERSION } from '../runtime/version.ts';
-import { HealthServer } from './health.ts';
+import { healthServer } from './health.ts';
 import { OperatorMetrics } from './metrics.ts';
 import { Operator } from './operator.ts';
 import type { OperatorOptions } from './options.ts';
@@ -38,18 +39,18 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   const metrics = new OperatorMetrics();
   reportOutput(log, metrics);
   const operator = newOperator(options, access, identity, { log, metrics });
-  const health = new HealthServer({
+  const health = healthServer({
     unreadyReason: () => operator.unreadyReason(),
     metrics: () => metrics.text(),
   });
-  await health.start(options.http);
+  await listenAt(health, options.http);
   log.info('started', { version: VERSION, node: process.version });
   const started = operator.start();
   await shutdown;
   log.info('shutting down');
   const stopped = operator.stop().then(() => started);
   await Promise.race([stopped, setTimeout(STOP_TIMEOUT_MS)]);
-  await health.stop();
+  await endServer(health);
   log.info('stopped');
 }
 

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type Server } from 'node:tls';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
 import { Connections } from '../../runtime/connections.ts';
+import { listenAt } from '../../runtime/listen.ts';
 import { STALL_LIMIT_MS } from '../protocol/index.ts';
 import { Dialler } from './dialler.ts';
 import type { MeshIdentity, Introduction } from './introduction.ts';
@@ -117,14 +118,7 @@ export class Links {
       // Node leaves a socket open when its handshake has timed out.
       socket.destroy();
     });
-    const { address, port } = this.#parts.bind;
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(port, address, () => {
-        this.#server.off('error', reject);
-        resolve();
-      });
-    });
+    await listenAt(this.#server, this.#parts.bind);
     this.#server.on('error', (error: Error) => {
       this.#events.rejected('', 'path', error.message);
     });

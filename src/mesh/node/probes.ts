@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
+import { bindAt } from '../../runtime/listen.ts';
 import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { MeshAddress } from './links.ts';
 import type { ProbeSeal, SealFailure } from './probe-seal.ts';
@@ -53,14 +54,7 @@ export class Probes {
 
   /** Binds the socket. Rejects if that fails. */
   async start(): Promise<void> {
-    const { address, port } = this.#parts.bind;
-    await new Promise<void>((resolve, reject) => {
-      this.#socket.once('error', reject);
-      this.#socket.bind({ address, port }, () => {
-        this.#socket.off('error', reject);
-        resolve();
-      });
-    });
+    await bindAt(this.#socket, this.#parts.bind);
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
       this.#events.unsent('', error.code ?? error.message);
     });

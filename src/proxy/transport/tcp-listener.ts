@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
+import { listenAt } from '../../runtime/listen.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
 import { TLS_HANDSHAKE_BYTES } from './connection-bytes.ts';
@@ -110,15 +111,9 @@ export class TcpListener {
   async listen(port: number): Promise<void> {
     const { address } = this.#binding;
     await this.#handshakes.start();
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ port, host: address, ipv6Only: isIPv6(address) }, () => {
-        this.#server.off('error', reject);
-        this.#server.on('error', () => {
-          this.#events.drop('tcp_accept');
-        });
-        resolve();
-      });
+    await listenAt(this.#server, { address, port, ipv6Only: isIPv6(address) });
+    this.#server.on('error', () => {
+      this.#events.drop('tcp_accept');
     });
   }
 
@@ -157,16 +152,12 @@ export class TcpListener {
     });
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#isClosed = true;
     this.#handshakes.stop();
     for (const connection of this.#all.keys()) connection.close();
     for (const socket of this.#sockets) socket.destroy();
-    return new Promise((resolve) => {
-      this.#server.close(() => {
-        resolve();
-      });
-    });
+    await new Promise((resolve) => this.#server.close(resolve));
   }
 
   /** The connection over which a message is about to be sent. */

@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
+import { bindAt } from '../../runtime/listen.ts';
 import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 
 /** A pause of some hundred milliseconds must not lose what came in meanwhile. */
@@ -49,20 +50,13 @@ export class UdpSocket {
   }
 
   /** Rejects, and closes the socket, when the address is taken or not this machine's. */
-  bind(address: string, port: number): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const fail = (error: Error): void => {
-        this.#socket.close();
-        reject(error);
-      };
-      this.#socket.once('error', fail);
-      this.#socket.bind(port, address, () => {
-        this.#socket.off('error', fail);
-        this.#socket.on('error', (error) => {
-          this.#events.error(error);
-        });
-        resolve();
-      });
+  async bind(address: string, port: number): Promise<void> {
+    await bindAt(this.#socket, { address, port }).catch((error: unknown) => {
+      this.#socket.close();
+      throw error;
+    });
+    this.#socket.on('error', (error) => {
+      this.#events.error(error);
     });
   }
 
@@ -98,10 +92,6 @@ export class UdpSocket {
   /** Sends what waits, and closes the socket. */
   close(): Promise<void> {
     this.#flush();
-    return new Promise((resolve) => {
-      this.#socket.close(() => {
-        resolve();
-      });
-    });
+    return new Promise((resolve) => this.#socket.close(resolve));
   }
 }
