@@ -1,4 +1,4 @@
-import { isPlainObject } from '../common/plain-object.ts';
+import { isPlainObject, jsonIn } from '../common/plain-object.ts';
 import { KubeError, type KubeErrorReason } from './api.ts';
 
 /** Reason by status code, for responses without a known `reason`. */
@@ -16,7 +16,7 @@ const BY_CODE: Readonly<Record<number, KubeErrorReason>> = {
 
 /** Reads an error response. Its body is a metav1.Status, or any text if it comes from a proxy. */
 export function errorOfResponse(code: number, body: string, afterMs?: number): KubeError {
-  const { code: stated, reason, message } = errorOfStatus(statusIn(body), code, body.slice(0, 200));
+  const { code: stated, reason, message } = errorOfStatus(jsonIn(body), code, body.slice(0, 200));
   return new KubeError(stated, reason, message, afterMs);
 }
 
@@ -33,14 +33,6 @@ export function errorOfStatus(status: unknown, code: number, text: string): Kube
   const reason =
     stated['reason'] === 'AlreadyExists' ? 'AlreadyExists' : (BY_CODE[ownCode] ?? 'InternalError');
   return new KubeError(ownCode, reason, message === '' ? `HTTP ${String(ownCode)}` : message);
-}
-
-function statusIn(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return undefined;
-  }
 }
 
 /** The error of a request without a response. The server may have performed it. */

@@ -1,4 +1,5 @@
 import { isLogLevel, LOG_LEVELS } from '../common/log-levels.ts';
+import { jsonIn } from '../common/plain-object.ts';
 import { parseHostPort, type AddressAndPort } from '../schema/base/address.ts';
 import { parseClusterPolicy, type ClusterPolicy } from '../schema/resources/cluster-policy.ts';
 import { HTTP_PORT, MESH_PORT } from '../schema/resources/pod-ports.ts';
@@ -96,12 +97,8 @@ function checked(values: Values): OperatorOptions {
 
 /** Throws UsageError. */
 function policyIn(json: string): ClusterPolicy {
-  let document: unknown;
-  try {
-    document = JSON.parse(json);
-  } catch {
-    throw new UsageError('--policy must be JSON');
-  }
+  const document = jsonIn(json);
+  if (document === undefined) throw new UsageError('--policy must be JSON');
   const parsed = parseClusterPolicy(document);
   if (parsed.ok) return parsed.value;
   throw new UsageError(parsed.problems.map(({ path, message }) => `--${path}: ${message}`).join('; '));

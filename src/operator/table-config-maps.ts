@@ -1,27 +1,18 @@
-import { isPlainObject } from '../common/plain-object.ts';
+import { memoised } from '../common/memoised.ts';
+import { fieldIn } from '../common/plain-object.ts';
 import { lastValidSpec, type SipCluster } from '../schema/resources/sip-cluster.ts';
 import { numbers } from '../schema/routing/number-settings.ts';
 
-/** Cached results. The caches replace objects and never change them. */
-const known = new WeakMap<SipCluster, ReadonlySet<string>>();
-
 /** The ConfigMaps of the number tables in the current spec and in the last valid one, as `namespace/name`. */
-export function tableConfigMaps(cluster: SipCluster): ReadonlySet<string> {
-  const { metadata, spec, status } = cluster;
-  const keys =
-    known.get(cluster) ??
-    new Set(
-      [spec, lastValidSpec(status)].flatMap(namesIn).map((name) => `${metadata.namespace ?? ''}/${name}`),
-    );
-  known.set(cluster, keys);
-  return keys;
-}
+export const tableConfigMaps = memoised(({ metadata, spec, status }: SipCluster): ReadonlySet<string> => {
+  const names = [spec, lastValidSpec(status)].flatMap(namesIn);
+  return new Set(names.map((name) => `${metadata.namespace ?? ''}/${name}`));
+});
 
 /** Reads no more of a spec than it needs, since a spec may have thousands of routes. */
 function namesIn(spec: unknown): readonly string[] {
-  const routes = isPlainObject(spec) ? spec['routes'] : undefined;
+  const routes = fieldIn(spec, 'routes');
   return (Array.isArray(routes) ? routes : []).flatMap(
-    (route) =>
-      (isPlainObject(route) ? numbers.schema.sanitise(route['numbers'])?.configMaps : undefined) ?? [],
+    (route) => numbers.schema.sanitise(fieldIn(route, 'numbers'))?.configMaps ?? [],
   );
 }

@@ -1,6 +1,6 @@
 import type { DialogShard, ShardVote } from '../../schema/resources/dialog-shard.ts';
 import { plausibleEpoch } from '../../schema/base/epoch.ts';
-import { isPlainObject } from '../../common/plain-object.ts';
+import { isPlainObject, jsonIn } from '../../common/plain-object.ts';
 import type { VoterState } from '../../mesh/protocol/index.ts';
 import { decodeVoterFile, encodeVoterFile } from '../../mesh/protocol/index.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
@@ -27,8 +27,8 @@ export function voteRecordName(cluster: string): string {
 /** Reads a ConfigMap; undefined if it is malformed. */
 export function readVoteRecord({ data = {} }: ConfigMap): VoteRecord | undefined {
   const voter = decodeVoterFile(Buffer.from(data[VOTER_KEY] ?? '', 'base64'));
-  const shards = readUids(data[SHARDS_KEY] ?? '');
-  return voter && shards && { voter, shards };
+  const shards = jsonIn(data[SHARDS_KEY] ?? '');
+  return voter && isPlainObject(shards) ? { voter, shards: shards as VoteRecord['shards'] } : undefined;
 }
 
 export function writeVoteRecord({ voter, shards }: VoteRecord): Record<string, string> {
@@ -65,13 +65,4 @@ export function withGrants(voter: VoterState, votes: ReadonlyMap<string, ShardVo
 
 export function sameVote(left: ShardVote | undefined, right: ShardVote | undefined): boolean {
   return left?.epoch === right?.epoch && left?.pod === right?.pod && left?.boot === right?.boot;
-}
-
-function readUids(text: string): Record<string, string> | undefined {
-  try {
-    const uids: unknown = JSON.parse(text);
-    return isPlainObject(uids) ? (uids as Record<string, string>) : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,5 @@
+import { fieldIn, jsonIn } from '../../common/plain-object.ts';
 import type { ClusterListener, SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
-import { isPlainObject } from '../../common/plain-object.ts';
 import { socketProtocol } from '../../common/transport.ts';
 
 /** A listener, and the names under which live calls may know it. */
@@ -34,11 +34,6 @@ function usesSameSocket(one: Socket, other: Socket): boolean {
 
 /** Empty if someone has edited the config. */
 function listenersIn(config = '{}'): readonly Socket[] {
-  try {
-    const document: unknown = JSON.parse(config);
-    const listeners = isPlainObject(document) ? document['listeners'] : undefined;
-    return Array.isArray(listeners) ? (listeners as Socket[]) : [];
-  } catch {
-    return [];
-  }
+  const listeners = fieldIn(jsonIn(config), 'listeners');
+  return Array.isArray(listeners) ? (listeners as Socket[]) : [];
 }

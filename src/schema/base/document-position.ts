@@ -1,4 +1,4 @@
-import type { Problem, ProblemCode } from './problem.ts';
+import type { Parsed, Problem, ProblemCode } from './problem.ts';
 
 /** Further problems of a document are dropped: they would take far more memory than its text. */
 const MAX_PROBLEMS = 10_000;
@@ -40,6 +40,14 @@ export class DocumentPosition {
       for (const { index } of path.matchAll(/[.[]|$/g)) troubled.paths.add(path.slice(0, index));
     troubled.read = this.problems.length;
     return troubled.paths.has(this.path);
+  }
+
+  /** All problems of the document, or the value that was read from it. */
+  result<T>(draft: unknown): Parsed<T> {
+    // Without problems the draft is complete.
+    return this.problems.length > 0
+      ? { ok: false, problems: this.problems }
+      : { ok: true, value: draft as T };
   }
 
   problem(code: ProblemCode, message: string): void {

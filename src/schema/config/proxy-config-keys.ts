@@ -1,4 +1,4 @@
-import { isPlainObject } from '../../common/plain-object.ts';
+import { fieldIn } from '../../common/plain-object.ts';
 import { DocumentPosition } from '../base/document-position.ts';
 import type { Parsed } from '../base/problem.ts';
 import { meshKey } from './proxy-config-schema.ts';
@@ -15,8 +15,7 @@ const PUBLIC_KEY = /^[\w-]{43}$/;
 
 /** The key file of a section, whatever else is wrong with the document. */
 export function keyFileOf(document: unknown, name: KeySection): string | undefined {
-  const section = isPlainObject(document) ? document[name] : undefined;
-  const keyFile = isPlainObject(section) ? section['keyFile'] : undefined;
+  const keyFile = fieldIn(fieldIn(document, name), 'keyFile');
   return typeof keyFile === 'string' ? keyFile : undefined;
 }
 
@@ -37,9 +36,7 @@ export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed
     keys.set(key?.id, key);
   }
   if (keys.size === 0) file.problem('CONFIG_REQUIRED', 'has no key: write one per line, "id secret"');
-  if (file.problems.length > 0) return { ok: false, problems: file.problems };
-  // Without problems every key is complete.
-  return { ok: true, value: [...keys.values()] as MeshKey[] };
+  return file.result([...keys.values()]);
 }
 
 /** The text that `parseKeyFile` reads. */

@@ -70,6 +70,14 @@ const orderedCallMoveSchema = object({
   ended: { schema: choice('Finished', 'Cancelled'), doc: 'How the move has ended.', optional: true },
 });
 
+/** Calls that a move has left where they are. */
+export const moveFailures = list(
+  object({
+    callId: { schema: anyText, doc: 'Call-ID of the caller.' },
+    reason: { schema: anyText, doc: 'Why the call stays.', default: '' },
+  }),
+);
+
 /** The schema of the progress on one pod. */
 export const callMoveReportSchema = object({
   id: { schema: anyText, doc: 'Id of the move.' },
@@ -77,12 +85,7 @@ export const callMoveReportSchema = object({
   moved: { schema: count, doc: 'Number of calls that the pod has moved.', default: 0 },
   failed: { schema: count, doc: 'Number of calls that stay where they are.', default: 0 },
   failures: {
-    schema: list(
-      object({
-        callId: { schema: anyText, doc: 'Call-ID of the caller.' },
-        reason: { schema: anyText, doc: 'Why the call stays.', default: '' },
-      }),
-    ),
+    schema: moveFailures,
     doc: 'The first of them.',
     default: [],
   },

@@ -363,9 +363,7 @@ export function parseControlState(body: unknown): Parsed<ControlState> {
   const root = new DocumentPosition('', [], true);
   const draft = controlStateSchema.read(body, root);
   checkOutcomes(draft?.routes, root);
-  if (root.problems.length > 0) return { ok: false, problems: root.problems };
-  // Without problems the draft is complete.
-  return { ok: true, value: draft as ControlState };
+  return root.result(draft);
 }
 
 /** The steps that make `parseControlState` quick for this body, however long its lists are. */

@@ -7,7 +7,6 @@ import type { Field, ValueOf } from '../base/schema.ts';
 import { flag, line } from '../base/schema-value.ts';
 import { hostOf } from '../routing/service-settings.ts';
 import type { SipClusterSpec } from './sip-cluster.ts';
-import type { ClusterListenerTls } from '../config/tls-settings.ts';
 
 const allowed = (what: string): Field<boolean> => ({
   schema: flag,
@@ -40,10 +39,7 @@ export type ClusterPolicy = ValueOf<typeof policySchema>;
 /** Reads a policy; what it leaves out is not allowed. */
 export function parseClusterPolicy(document: unknown): Parsed<ClusterPolicy> {
   const at = new DocumentPosition('policy');
-  const draft = policySchema.read(document, at);
-  if (at.problems.length > 0) return { ok: false, problems: at.problems };
-  // Without problems the draft is complete.
-  return { ok: true, value: draft as ClusterPolicy };
+  return at.result(policySchema.read(document, at));
 }
 
 /** A field of a spec that needs the consent of the policy. */
@@ -107,26 +103,26 @@ function named(path: string, needs: keyof ClusterPolicy, name: string | undefine
 }
 
 function secretUses({ listeners, podTemplate, targets }: SipClusterSpec): Use[] {
-  const uses: [path: string, name: string | undefined][] = [
-    ...podTemplate.imagePullSecrets.map((name, index): [string, string] => [
-      `podTemplate.imagePullSecrets[${index}]`,
-      name,
+  const secret = (path: string, name: string | undefined): Use[] => named(path, 'secrets', name);
+  return [
+    podTemplate.imagePullSecrets.map((name, index) => secret(`podTemplate.imagePullSecrets[${index}]`, name)),
+    podTemplate.env.map(({ valueFrom }, index) =>
+      secret(`podTemplate.env[${index}].valueFrom.secretKeyRef`, nameIn(valueFrom?.['secretKeyRef'])),
+    ),
+    listeners.flatMap(({ tls }, index) => [
+      ...(tls?.secretNames ?? []).map((name, at) =>
+        secret(`listeners[${index}].tls.secretNames[${at}]`, name),
+      ),
+      secret(`listeners[${index}].tls.clients.secretName`, tls?.clients?.secretName),
     ]),
-    ...podTemplate.env.map(({ valueFrom }, index): [string, string | undefined] => [
-      `podTemplate.env[${index}].valueFrom.secretKeyRef`,
-      nameIn(valueFrom?.['secretKeyRef']),
+    targets.flatMap(({ tls }, index) => [
+      secret(`targets[${index}].tls.caSecretName`, tls?.caSecretName),
+      secret(`targets[${index}].tls.secretName`, tls?.secretName),
     ]),
-    ...listeners.flatMap(({ tls }, index) => tlsUses(`listeners[${index}].tls`, tls)),
-    ...targets.flatMap(({ tls }, index): [string, string | undefined][] => [
-      [`targets[${index}].tls.caSecretName`, tls?.caSecretName],
-      [`targets[${index}].tls.secretName`, tls?.secretName],
-    ]),
-    ...targets.map(({ credentials }, index): [string, string | undefined] => [
-      `targets[${index}].credentials.secretName`,
-      credentials?.secretName,
-    ]),
-  ];
-  return uses.flatMap(([path, name]) => named(path, 'secrets', name));
+    targets.map(({ credentials }, index) =>
+      secret(`targets[${index}].credentials.secretName`, credentials?.secretName),
+    ),
+  ].flat(2);
 }
 
 /** A hook makes pods send HTTP requests from inside the cluster. */
@@ -136,17 +132,6 @@ function hookUses({ routes }: SipClusterSpec): Use[] {
     ...named(`routes[${index}].hook.secretName`, 'secrets', hook?.secretName),
     ...named(`routes[${index}].hook.caSecretName`, 'secrets', hook?.caSecretName),
   ]);
-}
-
-function tlsUses(
-  path: string,
-  tls: ClusterListenerTls | undefined,
-): [path: string, name: string | undefined][] {
-  const names = tls?.secretNames ?? [];
-  return [
-    ...names.map((name, index): [string, string] => [`${path}.secretNames[${index}]`, name]),
-    [`${path}.clients.secretName`, tls?.clients?.secretName],
-  ];
 }
 
 function nameIn(reference: unknown): string | undefined {

@@ -56,9 +56,7 @@ export function parseDialogShardSpec(spec: unknown): Parsed<DialogShardSpec> {
   const at = new DocumentPosition('spec');
   const draft = dialogShardSchema.read(upgraded({ spec }, DEPRECATED_SHARD_FIELDS).spec, at);
   checkUnique(draft?.preferredPods ?? [], at.key('preferredPods'));
-  if (at.problems.length > 0) return { ok: false, problems: at.problems };
-  // Without problems the draft is complete.
-  return { ok: true, value: freeze(draft as DialogShardSpec) };
+  return at.result(freeze(draft));
 }
 
 /** Problems of a change between two valid specs: in another cluster, the calls of the shard would have no owner. */

@@ -1,19 +1,20 @@
 import { MAX_RESETS } from '../../common/epoch.ts';
+import { moveFailures } from '../reports/call-move.ts';
 import { advertisedList } from '../resources/advertised-schema.ts';
-import { Invalid, list, object, record, value } from '../base/schema.ts';
-import type { Schema, ValueOf } from '../base/schema.ts';
+import { list, object, record, value } from '../base/schema.ts';
+import type { ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import { siteStatusSchema } from './site-status-schema.ts';
-import { cause, conditions, count, countedAt, epoch, observedGeneration, time } from './status-schema.ts';
-
-/** Each reset of a roster has epochs of its own. */
-const resets: Schema<number> = value(
-  { type: 'integer', format: 'int64', minimum: 0, maximum: MAX_RESETS },
-  (given) =>
-    typeof given === 'number' && given >= 0 && given <= MAX_RESETS
-      ? given
-      : new Invalid('CONFIG_VALUE', `must be a number from 0 to ${MAX_RESETS}`),
-);
+import {
+  cause,
+  conditions,
+  count,
+  countedAt,
+  epoch,
+  observedGeneration,
+  time,
+  upTo,
+} from './status-schema.ts';
 
 const clusterPod = object({
   name: { schema: anyText, doc: 'Name of the pod.' },
@@ -72,7 +73,7 @@ const rosterMember = object({
 const roster = object({
   number: { schema: epoch, doc: 'Increases with every change.' },
   resets: {
-    schema: resets,
+    schema: upTo(MAX_RESETS),
     doc: 'How often the roster was reset because a majority was lost for good (annotation sip.rehome.dev/new-roster).',
     default: 0,
   },
@@ -123,12 +124,7 @@ const callMove = object({
   moved: { schema: count, doc: 'Number of calls that have moved.', default: 0 },
   failed: { schema: count, doc: 'Number of calls that stay where they are.', default: 0 },
   failures: {
-    schema: list(
-      object({
-        callId: { schema: anyText, doc: 'Call-ID of the caller.' },
-        reason: { schema: anyText, doc: 'Why the call stays.', default: '' },
-      }),
-    ),
+    schema: moveFailures,
     doc: 'The first 20 of them.',
     default: [],
   },

@@ -15,14 +15,17 @@ export const count: Schema<number> = value({ type: 'integer', format: 'int64', m
     : new Invalid('CONFIG_VALUE', 'must be a number, 0 or higher'),
 );
 
-/** An epoch, or the number of a roster. */
-export const epoch: Schema<number> = value(
-  { type: 'integer', format: 'int64', minimum: 0, maximum: MAX_EPOCH },
-  (given) =>
-    typeof given === 'number' && given >= 0 && given <= MAX_EPOCH
+/** A number from 0 to `maximum`. */
+export function upTo(maximum: number): Schema<number> {
+  return value({ type: 'integer', format: 'int64', minimum: 0, maximum }, (given) =>
+    typeof given === 'number' && given >= 0 && given <= maximum
       ? given
-      : new Invalid('CONFIG_VALUE', `must be a number from 0 to ${MAX_EPOCH}`),
-);
+      : new Invalid('CONFIG_VALUE', `must be a number from 0 to ${maximum}`),
+  );
+}
+
+/** An epoch, or the number of a roster. */
+export const epoch: Schema<number> = upTo(MAX_EPOCH);
 
 /** RFC 3339. */
 export const time: Schema<string> = { ...anyText, json: { type: 'string', format: 'date-time' } };
