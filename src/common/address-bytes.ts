@@ -1,5 +1,6 @@
 import { fnv1a } from './fnv.ts';
-import { expandedIPv6, isIPv4 } from './ip-address.ts';
+import { isIPv4 } from './ip-address.ts';
+import { groupsOf } from './network-bits.ts';
 
 /** RFC 4291 §2.5.5.2. */
 const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
@@ -9,18 +10,19 @@ const MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff];
  * so it gets a stand-in from 198.18.0.0/16, which no network uses (RFC 2544).
  */
 export function addressPair(source: string, destination: string): [source: number[], destination: number[]] {
-  const [from, to] = [bytesOf(source), bytesOf(destination)];
+  const [from, to] = [addressBytes(source), addressBytes(destination)];
   if (from.length === to.length) return [from, to];
   return from.length < to.length ? [[...MAPPED_PREFIX, ...from], to] : [from, [...MAPPED_PREFIX, ...to]];
 }
 
-function bytesOf(host: string): number[] {
+/** The 4 or 16 bytes of a host. */
+export function addressBytes(host: string): number[] {
   if (isIPv4(host)) return host.split('.').map(Number);
   if (!host.includes(':')) return [198, 18, ...twoBytes(fnv1a(host))];
-  const groups = expandedIPv6(host.replace(/%.*/, '')).split(':');
-  return groups.flatMap((group) => twoBytes(parseInt(group, 16)));
+  return groupsOf(host).flatMap(twoBytes);
 }
 
-function twoBytes(value: number): number[] {
+/** The low 16 bits of a number, in network order. */
+export function twoBytes(value: number): number[] {
   return [(value >> 8) & 0xff, value & 0xff];
 }

@@ -28,7 +28,7 @@ import { siteSecrets, type SiteSecret } from './site-secret.ts';
 import { tableConfigMaps } from './table-config-maps.ts';
 import { targetServices } from './target-services.ts';
 import { named, TargetWatches } from './target-watches.ts';
-import { trimConfigMap, trimOwn } from './trimmed-objects.ts';
+import { trimMetadata, trimOwn } from './trimmed-objects.ts';
 
 /** Dependencies of `Caches`. */
 export interface CachesParts extends InformersParts {
@@ -70,7 +70,7 @@ export class Caches {
         this.#notifyReferrers(service, targetServices);
       },
     });
-    this.#tableParts = this.#watchReferred(CONFIG_MAPS, trimConfigMap, tableConfigMaps);
+    this.#tableParts = this.#watchReferred(CONFIG_MAPS, trimMetadata, tableConfigMaps);
     this.#siteSecrets = this.#watchReferred(SECRETS, trimOwn, siteSecrets);
     this.#clusters = this.#open(
       SIP_CLUSTERS,

@@ -1,3 +1,4 @@
+import { timeOf } from '../reconcile/views/pod-view.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { checkClusterPolicy, type ClusterPolicy } from '../schema/resources/cluster-policy.ts';
 import {
@@ -257,12 +258,6 @@ export function observeNode({ metadata, spec, status }: Node): ObservedNode {
 
 function isTrue(condition: PodCondition | undefined): boolean {
   return condition?.status === 'True';
-}
-
-/** Milliseconds since 1970; 0 if the time is missing or malformed. */
-function timeOf(rfc3339: string | undefined): number {
-  const ms = Date.parse(rfc3339 ?? '');
-  return Number.isNaN(ms) ? 0 : ms;
 }
 
 /** The Service of a target from the caches. */

@@ -1,3 +1,4 @@
+import { memoised } from '../common/memoised.ts';
 import { parsedSpec, parsedSpecInForce } from '../schema/resources/parsed-specs.ts';
 import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import { serviceKey } from '../reconcile/config/target-addresses.ts';
@@ -9,7 +10,7 @@ interface Services {
 }
 
 /** Cached results. The caches replace objects and never change them. */
-const known = new WeakMap<SipCluster, Services>();
+const servicesOf = memoised(readServices);
 
 /** Services of the targets in the current spec and in the last valid one, as `namespace/name`. */
 export function targetServices(cluster: SipCluster): ReadonlySet<string> {
@@ -19,12 +20,6 @@ export function targetServices(cluster: SipCluster): ReadonlySet<string> {
 /** Those of them whose endpoints are media relays. */
 export function relayServices(cluster: SipCluster): ReadonlySet<string> {
   return servicesOf(cluster).relays;
-}
-
-function servicesOf(cluster: SipCluster): Services {
-  const found = known.get(cluster) ?? readServices(cluster);
-  known.set(cluster, found);
-  return found;
 }
 
 function readServices({ metadata: { namespace = '' }, spec, status }: SipCluster): Services {

@@ -8,7 +8,7 @@ import type { InformersParts } from './informers.ts';
 import { isCordoned, type ServiceObjects } from './observe.ts';
 import { SelectedWatches } from './selected-watches.ts';
 import { relayServices, targetServices } from './target-services.ts';
-import { trimRelayPod, trimService, trimSlice } from './trimmed-objects.ts';
+import { trimRelayPod, trimService, trimMetadata } from './trimmed-objects.ts';
 
 /** Label of an EndpointSlice with the name of its Service. */
 const SERVICE_LABEL = 'kubernetes.io/service-name';
@@ -38,7 +38,7 @@ export class TargetWatches {
       parts.onChange(service);
     };
     this.#services = new SelectedWatches({ ...parts, kind: SERVICES, trim: trimService, onChange });
-    this.#slices = new SelectedWatches({ ...parts, kind: ENDPOINT_SLICES, trim: trimSlice, onChange });
+    this.#slices = new SelectedWatches({ ...parts, kind: ENDPOINT_SLICES, trim: trimMetadata, onChange });
     this.#relayPods = new SelectedWatches({
       ...parts,
       kind: PODS,

@@ -46,14 +46,9 @@ export function trimService({ apiVersion, kind, metadata, spec }: Service): Serv
   };
 }
 
-/** Keeps the endpoints and ports of an EndpointSlice. */
-export function trimSlice(slice: EndpointSlice): EndpointSlice {
-  return { ...slice, metadata: identityOf(slice.metadata) };
-}
-
-/** Keeps the files in a ConfigMap. An annotation of kubectl may have them once more. */
-export function trimConfigMap(configMap: ConfigMap): ConfigMap {
-  return { ...configMap, metadata: identityOf(configMap.metadata) };
+/** Keeps the content of an EndpointSlice or a ConfigMap. An annotation of kubectl may have it once more. */
+export function trimMetadata<T extends KubeObject>(object: T): T {
+  return { ...object, metadata: identityOf(object.metadata) };
 }
 
 /** Keeps whether the pod of a media relay is cordoned. */

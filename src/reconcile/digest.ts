@@ -1,15 +1,14 @@
+import { hex32 } from '../common/hex.ts';
 import type { ControlState } from '../schema/reports/control.ts';
 import { fnv1a } from '../common/fnv.ts';
 import { memoised } from '../common/memoised.ts';
 
 const SECOND_BASIS = 0x2f0b4a17;
-const HEX = 16;
-const HEX_DIGITS = 8;
 
 /** A hash of 16 hex digits, independent of the order of keys; not cryptographic. */
 export function digest(value: unknown): string {
   const text = canonicalText(value);
-  return hex(fnv1a(text)) + hex(fnv1a(text, SECOND_BASIS));
+  return hex32(fnv1a(text)) + hex32(fnv1a(text, SECOND_BASIS));
 }
 
 const digestOfPart = memoised<object, string>(digest);
@@ -31,8 +30,4 @@ export function canonicalText(value: unknown): string {
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([key, field]) => `${JSON.stringify(key)}:${canonicalText(field)}`);
   return `{${fields.join(',')}}`;
-}
-
-function hex(hash: number): string {
-  return hash.toString(HEX).padStart(HEX_DIGITS, '0');
 }

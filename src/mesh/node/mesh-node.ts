@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { parseHostPort } from '../../schema/base/address.ts';
 import {
   Mesh,
@@ -19,7 +20,6 @@ import { AddressLookup } from '../../runtime/address-lookup.ts';
 import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import { KeyRing } from './key-ring.ts';
 import { Links, type MeshAddress } from './links.ts';
-import { newListsWriter } from './lists-store.ts';
 import { optionsOf, tuningOf, type TunedConfig } from './mesh-config.ts';
 import { MeshLog } from './mesh-log.ts';
 import { MeshMetrics } from './mesh-metrics.ts';
@@ -27,7 +27,6 @@ import type { MeshNodeParts, ProgramEffect } from './mesh-node-parts.ts';
 import { MeshTimer } from './mesh-timer.ts';
 import { ProbeSeal } from './probe-seal.ts';
 import { Probes } from './probes.ts';
-import { ReturnPaths } from './return-paths.ts';
 import { SavedCalls } from './saved-calls.ts';
 import { VoterWriter } from './voter-writer.ts';
 
@@ -78,14 +77,17 @@ export class MeshNode {
     this.#metrics = new MeshMetrics(metrics, nowMs);
     this.#seal = new ProbeSeal(self, keys, Date.now());
     this.#voterWriter = this.#newVoterWriter();
-    this.#listsWriter = listsStore && newListsWriter(listsStore, this.#log);
+    // No answer waits for the lists, since no vote depends on them.
+    const listEvents = { saved: () => undefined, failed: this.#log.listsNotSaved.bind(this.#log) };
+    this.#listsWriter = listsStore && new VoterWriter(listsStore, listEvents);
     const options = optionsOf(config, this.bootId, parts.source);
     const siteLists = listsStore && { file: listsFile };
     this.#mesh = new Mesh({ ...options, siteLists }, voterFile, nowMs(), random);
     this.#savedCalls = parts.savedCalls && new SavedCalls(this.#mesh, parts.savedCalls, systemClock, log);
     this.#links = this.#newLinks({ self, keys, bind, peers, lookup, nowMs, random });
     const isFixedVoter = listsStore !== undefined && config.role === 'witness';
-    const returnPaths = isFixedVoter ? new ReturnPaths(config.failover.suspectAfterMs, nowMs) : undefined;
+    const age = { ms: config.failover.suspectAfterMs, nowMs };
+    const returnPaths = isFixedVoter ? new BoundedMap<string, MeshAddress>({ age }) : undefined;
     this.#probes = this.#newProbes({ bind, peers, lookup, returnPaths, seal: this.#seal });
     this.#timer = new MeshTimer(nowMs, () => {
       this.#input(() => {

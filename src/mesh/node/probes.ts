@@ -1,10 +1,10 @@
 import { createSocket, type Socket } from 'node:dgram';
+import type { BoundedMap } from '../../common/bounded-map.ts';
 import type { AddressLookup } from '../../runtime/address-lookup.ts';
 import { bindAt } from '../../runtime/listen.ts';
 import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { MeshAddress } from './links.ts';
 import type { ProbeSeal, SealFailure } from './probe-seal.ts';
-import type { ReturnPaths } from './return-paths.ts';
 
 /** Holds the datagrams that arrive while this process is busy or paused. */
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
@@ -24,8 +24,11 @@ export interface ProbesParts {
   readonly peers: ReadonlyMap<string, MeshAddress>;
   readonly seal: ProbeSeal;
   readonly lookup: AddressLookup;
-  /** If given, peers are answered where their datagrams come from. */
-  readonly returnPaths?: ReturnPaths | undefined;
+  /**
+   * Where the last datagram of each peer came from. A fixed voter answers there, because pods may reach it through NAT or a load balancer
+   * that has no other way back (protocol §11). Entries expire: a silent peer may have moved.
+   */
+  returnPaths?: BoundedMap<string, MeshAddress> | undefined;
 }
 
 /** Exchanges authenticated datagrams with the peers, on the same address and port number as the streams. */
@@ -73,7 +76,7 @@ export class Probes {
   /** Sends a payload to a peer, to this address, or back to the last stranger, without any guarantee. */
   send(pod: string, payload: Uint8Array, at?: MeshAddress): void {
     const stranger = this.#stranger?.pod === pod ? this.#stranger.at : undefined;
-    const to = this.#parts.returnPaths?.to(pod) ?? this.#parts.peers.get(pod) ?? at ?? stranger;
+    const to = this.#parts.returnPaths?.get(pod) ?? this.#parts.peers.get(pod) ?? at ?? stranger;
     // Node throws for port 0, and the list of a site brings its addresses to every process.
     if (to === undefined || to.port === 0 || this.#closed) return;
     this.#socket.send(
@@ -92,7 +95,7 @@ export class Probes {
       this.#events.dropped(opened.failure, at.address);
       return;
     }
-    if (this.#parts.peers.has(opened.from)) this.#parts.returnPaths?.note(opened.from, at);
+    if (this.#parts.peers.has(opened.from)) this.#parts.returnPaths?.set(opened.from, at);
     else this.#stranger = { pod: opened.from, at };
     this.#events.received(opened.from, opened.payload);
   }

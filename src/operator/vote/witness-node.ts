@@ -1,3 +1,4 @@
+import { highestEpochs } from '../../reconcile/views/roster-view.ts';
 import type { AddressAndPort } from '../../schema/base/address.ts';
 import type { ObjectMeta } from '../../schema/resources/object-type.ts';
 import type { KubeApi } from '../../kube/api.ts';
@@ -68,7 +69,8 @@ function asWitness(node: MeshNode, store: ShardVotes, ring: KeyRing): WitnessNod
     start: () => node.start(),
     stop: () => node.stop(),
     adoptRoster: ({ floor, ...roster }) => {
-      node.adoptRoster({ ...roster, floor: new Map(highest(Object.entries(floor), store.found)) });
+      // The floor is raised to the stored votes.
+      node.adoptRoster({ ...roster, floor: highestEpochs([store.found, floor]) });
     },
     setKeys: (keys) => {
       ring.replaceBy(KeyRing.of(keys));
@@ -84,16 +86,6 @@ function asWitness(node: MeshNode, store: ShardVotes, ring: KeyRing): WitnessNod
       return { rosterNumber: roster.number, granted: Object.fromEntries(granted) };
     },
   };
-}
-
-/** The floor of a roster, raised to the stored votes. */
-function highest(
-  floor: readonly [string, number][],
-  found: Readonly<Record<string, number>>,
-): [string, number][] {
-  const all = new Map(Object.entries(found));
-  for (const [shard, epoch] of floor) all.set(shard, Math.max(epoch, all.get(shard) ?? 0));
-  return [...all];
 }
 
 /** The roster comes later, by `adoptRoster`. */

@@ -1,3 +1,4 @@
+import { MAX_PORT } from '../../common/host-port.ts';
 import { canonicalHost, isIPv4, isIPv6 } from '../../common/ip-address.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 
@@ -10,7 +11,6 @@ const MAX_LINE_BYTES = 107;
 
 const LINE_START = Buffer.from('PROXY ');
 const LINE = /^PROXY (?:UNKNOWN(?: .*)?|TCP([46]) (\S+) (\S+) (0|[1-9]\d{0,4}) (0|[1-9]\d{0,4}))$/s;
-const MAX_PORT = 65_535;
 
 const SIGNATURE = Buffer.from('\r\n\r\n\0\r\nQUIT\n');
 /** Positions in a binary header. */

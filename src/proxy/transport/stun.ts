@@ -1,3 +1,4 @@
+import { addressBytes, twoBytes } from '../../common/address-bytes.ts';
 import { plainAddress } from '../../common/ip-address.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 
@@ -22,9 +23,9 @@ export function isBindingRequest(datagram: string): boolean {
 export function bindingResponse(request: string, { address, port }: PeerAddress): string {
   const ids = Buffer.from(request.slice(COOKIE_AT, HEADER_BYTES), 'latin1');
   const masked = (bytes: readonly number[]): number[] => bytes.map((byte, at) => byte ^ ids.readUInt8(at));
-  const addressBytes = bytesOf(address);
-  const family = addressBytes.length === 4 ? 1 : 2;
-  const value = [0, family, ...masked(twoBytes(port)), ...masked(addressBytes)];
+  const host = addressBytes(plainAddress(address));
+  const family = host.length === 4 ? 1 : 2;
+  const value = [0, family, ...masked(twoBytes(port)), ...masked(host)];
   return String.fromCharCode(
     ...twoBytes(BINDING_SUCCESS),
     ...twoBytes(ATTRIBUTE_HEADER_BYTES + value.length),
@@ -33,14 +34,4 @@ export function bindingResponse(request: string, { address, port }: PeerAddress)
     ...twoBytes(value.length),
     ...value,
   );
-}
-
-function bytesOf(address: string): number[] {
-  const plain = plainAddress(address);
-  if (!plain.includes(':')) return plain.split('.').map(Number);
-  return plain.split(':').flatMap((group) => twoBytes(parseInt(group, 16)));
-}
-
-function twoBytes(value: number): number[] {
-  return [value >> 8, value & 0xff];
 }

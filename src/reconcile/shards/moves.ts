@@ -1,3 +1,4 @@
+import { memoised } from '../../common/memoised.ts';
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import type { Assignment, AssignablePods } from './assignment.ts';
@@ -22,9 +23,6 @@ const REHOMING_TIMEOUT_MS = 60_000;
 
 /** After this time, a takeover that the new owner has not reported does not delay a rebalance any more. */
 const TRANSIT_TIMEOUT_MS = 30_000;
-
-/** The results of `unsettled`, which the status of each shard asks for. */
-const UNSETTLED = new WeakMap<World, readonly ShardView[]>();
 
 /**
  * The moves in progress, at most one per shard: all necessary ones, and as many of a rebalance as are allowed at the same time. A move that
@@ -55,13 +53,9 @@ export function settledAtMs(world: World): number {
 }
 
 /** Shards whose last takeover is still re-homing calls, or has not been reported yet. */
-export function unsettled(world: World): readonly ShardView[] {
-  const { shards, nowMs } = world;
-  const found =
-    UNSETTLED.get(world) ?? shards.filter((shard) => isRehoming(shard, nowMs) || isInTransit(shard, nowMs));
-  UNSETTLED.set(world, found);
-  return found;
-}
+export const unsettled = memoised(({ nowMs, shards }: World): readonly ShardView[] =>
+  shards.filter((shard) => isRehoming(shard, nowMs) || isInTransit(shard, nowMs)),
+);
 
 /** Whether a shard has left its old owner, and the new one has not reported the takeover yet. */
 export function isInTransit({ abroad, owner, takeover, resource }: ShardView, nowMs: number): boolean {

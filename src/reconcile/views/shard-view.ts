@@ -1,4 +1,5 @@
-import type { TakeoverReport } from '../../schema/reports/control.ts';
+import { memoised } from '../../common/memoised.ts';
+import type { ControlReport, TakeoverReport } from '../../schema/reports/control.ts';
 import type { DialogShardSpec } from '../../schema/resources/dialog-shard.ts';
 import type { MemberStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import type { ObservedShard } from './observed.ts';
@@ -34,7 +35,10 @@ export interface ShardView {
 }
 
 /** The lists in reports by shard, since each shard is looked up in the reports of all pods. */
-const BY_SHARD = new WeakMap<readonly object[], ReadonlyMap<string, readonly object[]>>();
+const byShard = memoised(({ status, takeovers }: ControlReport) => ({
+  statuses: Map.groupBy(status.shards, ({ shard }) => shard),
+  takeovers: Map.groupBy(takeovers, ({ shard }) => shard),
+}));
 
 /** All valid shards, sorted by name. */
 export function viewShards(
@@ -112,27 +116,11 @@ function newestOwnership(shard: string, living: readonly PodView[]): { owner: st
 }
 
 function reportOf(pod: PodView, shard: string): ShardStatus | undefined {
-  return entriesOf(pod.report?.status.shards, shard)[0];
+  return pod.report && byShard(pod.report).statuses.get(shard)?.[0];
 }
 
 function takeoversOf(pod: PodView, shard: string): readonly TakeoverReport[] {
-  return entriesOf(pod.report?.takeovers, shard);
-}
-
-function entriesOf<Entry extends { shard: string }>(
-  list: readonly Entry[] | undefined,
-  shard: string,
-): readonly Entry[] {
-  if (list === undefined) return [];
-  const byShard = BY_SHARD.get(list) ?? groupedByShard(list);
-  BY_SHARD.set(list, byShard);
-  return (byShard.get(shard) ?? []) as readonly Entry[];
-}
-
-function groupedByShard(list: readonly { shard: string }[]): Map<string, object[]> {
-  const groups = new Map<string, object[]>();
-  for (const entry of list) groups.set(entry.shard, [...(groups.get(entry.shard) ?? []), entry]);
-  return groups;
+  return (pod.report && byShard(pod.report).takeovers.get(shard)) ?? [];
 }
 
 /** After a renewal, the latest takeover of the owner that was not one. */

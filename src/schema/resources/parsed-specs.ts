@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { memoised } from '../../common/memoised.ts';
 import type { Parsed } from '../base/problem.ts';
 import {
@@ -14,8 +15,9 @@ const MIN_LENGTH = 10_000;
 /** Characters of all remembered specs. */
 const MAX_LENGTH = 16_000_000;
 
-const known = new Map<string, Parsed<SipClusterSpec>>();
-let length = 0;
+const known = new BoundedMap<string, { parsed: Parsed<SipClusterSpec>; length: number }>({
+  bytes: { max: MAX_LENGTH, of: ({ length }) => length },
+});
 
 const textOfObject = memoised((spec: object) => JSON.stringify(spec));
 
@@ -44,14 +46,8 @@ export function parsedSpecInForce(status: SipClusterStatus | undefined): SipClus
 function remembered(key: string, parse: () => Parsed<SipClusterSpec>): Parsed<SipClusterSpec> {
   if (key.length < MIN_LENGTH) return parse();
   const found = known.get(key);
-  if (found !== undefined) return found;
+  if (found !== undefined) return found.parsed;
   const parsed = parse();
-  known.set(key, parsed);
-  length += key.length;
-  for (const oldest of known.keys()) {
-    if (length <= MAX_LENGTH) break;
-    known.delete(oldest);
-    length -= oldest.length;
-  }
+  known.set(key, { parsed, length: key.length });
   return parsed;
 }
