@@ -78,7 +78,6 @@ function observeCluster(
       mesh: '',
       controlKeys: controlKeysIn(configMap),
       term: 0,
-      leadingSinceMs: 0,
       vote: undefined,
     },
   );

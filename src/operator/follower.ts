@@ -25,7 +25,6 @@ const NO_LEADER: ObservedOperator = {
   member: '',
   mesh: '',
   term: 0,
-  leadingSinceMs: 0,
   vote: undefined,
 };
 

@@ -53,12 +53,10 @@ export class Leader {
   readonly #queue: WorkQueue;
   readonly #managed = new Map<string, Managed>();
   readonly #ports: MeshPorts;
-  readonly #sinceMs: number;
 
   constructor(parts: LeaderParts) {
     const { clock, log } = parts;
     this.#parts = parts;
-    this.#sinceMs = parts.wallMs();
     this.#ports = new MeshPorts(parts.mesh);
     this.#queue = new WorkQueue({
       clock,
@@ -190,7 +188,7 @@ export class Leader {
       const mesh = formatHostPort(address, port);
       const namespace = this.#parts.leaseNamespace;
       const controlKeys = this.#parts.signing.publicKeys;
-      return { namespace, controlKeys, term: this.#parts.term, leadingSinceMs: this.#sinceMs, mesh };
+      return { namespace, controlKeys, term: this.#parts.term, mesh };
     };
     const onChange = (): void => {
       this.#queue.add(key);

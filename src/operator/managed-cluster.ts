@@ -39,7 +39,7 @@ export interface ManagedClusterParts extends OperatorRuntime {
   readonly onChange: () => void;
   readonly plan: (observed: Observed, nowMs: number) => Plan;
   readonly leads: () => boolean;
-  /** The operator's namespace, number and start of the leadership, and host:port of its vote. */
+  /** The operator's namespace, number of the leadership, and host:port of its vote. */
   readonly leadership: () => Omit<ObservedOperator, 'member' | 'vote'>;
 }
 

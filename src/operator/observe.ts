@@ -1,3 +1,4 @@
+import { defined } from '../common/defined.ts';
 import { timeOf } from '../reconcile/views/pod-view.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { checkClusterPolicy, type ClusterPolicy } from '../schema/resources/cluster-policy.ts';
@@ -163,62 +164,47 @@ export function observeShard({ metadata, spec, status }: DialogShard): ObservedS
 }
 
 function observePod(pod: Pod, link: LinkView): ObservedPod {
-  const { metadata, spec, status } = pod;
-  const containers = status?.containerStatuses ?? [];
-  return {
-    metadata,
-    nodeName: spec.nodeName ?? '',
-    podIP: status?.podIP ?? '',
-    meshPort: containerPort(pod, PORT_NAMES.mesh, MESH_PORT),
-    ...observeMeshHost(pod),
-    phase: (status?.phase ?? 'Pending') as ObservedPod['phase'],
-    ...observeReadiness(pod),
-    restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
-    ended: hasEnded(metadata, status),
-    ...observeStart(pod),
-    ...observeProcess(pod),
-    ...link,
-  };
-}
-
-function observeMeshHost({ spec, status }: Pod): Pick<ObservedPod, 'meshHostIP'> {
-  const isOpen = spec.containers.some(({ ports = [] }) =>
+  const { metadata, spec, status = {} } = pod;
+  const { hostIP, phase = 'Pending', podIP = '' } = status;
+  const { runAsUser } = spec.securityContext ?? {};
+  const isMeshOnNode = spec.containers.some(({ ports = [] }) =>
     ports.some(({ name, hostPort }) => name === PORT_NAMES.mesh && hostPort !== undefined),
   );
-  return isOpen && status?.hostIP !== undefined ? { meshHostIP: status.hostIP } : {};
+  return defined({
+    metadata,
+    nodeName: spec.nodeName ?? '',
+    podIP,
+    hostIP,
+    meshPort: containerPort(pod, PORT_NAMES.mesh, MESH_PORT),
+    meshHostIP: isMeshOnNode ? hostIP : undefined,
+    runAsUser: typeof runAsUser === 'number' ? runAsUser : undefined,
+    phase: phase as ObservedPod['phase'],
+    ended: hasEnded(metadata, status),
+    trouble: podTrouble(pod),
+    unschedulable: whyUnschedulable(pod),
+    ...observeProgress(status),
+    ...link,
+  });
 }
 
-function observeReadiness({ status }: Pod): Pick<ObservedPod, 'ready' | 'readySinceMs' | 'takenOut'> {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+/** Since when a pod has a node, runs, and is ready. */
+function observeProgress({
+  conditions,
+  containerStatuses,
+}: NonNullable<Pod['status']>): Pick<
+  ObservedPod,
+  'scheduledAtMs' | 'runningSinceMs' | 'ready' | 'readySinceMs' | 'takenOut'
+> {
+  const [scheduled, ready] = ['PodScheduled', 'Ready'].map((name) =>
+    conditions?.find(({ type }) => type === name),
+  );
+  const startedAt = containerStatuses?.[0]?.state?.running?.startedAt;
   return {
+    ...(isTrue(scheduled) && { scheduledAtMs: timeOf(scheduled?.lastTransitionTime) }),
+    ...(startedAt !== undefined && { runningSinceMs: timeOf(startedAt) }),
     ready: isTrue(ready),
     readySinceMs: timeOf(ready?.lastTransitionTime),
     ...(ready?.reason === TAKEN_OUT && { takenOut: true }),
-  };
-}
-
-/** When and as whom a pod could start, or why it cannot. */
-function observeStart(
-  pod: Pod,
-): Pick<ObservedPod, 'trouble' | 'unschedulable' | 'scheduledAtMs' | 'runAsUser'> {
-  const trouble = podTrouble(pod);
-  const unschedulable = whyUnschedulable(pod);
-  const scheduled = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
-  const { runAsUser } = pod.spec.securityContext ?? {};
-  return {
-    ...(trouble !== undefined && { trouble }),
-    ...(unschedulable !== undefined && { unschedulable }),
-    ...(isTrue(scheduled) && { scheduledAtMs: timeOf(scheduled?.lastTransitionTime) }),
-    ...(typeof runAsUser === 'number' && { runAsUser }),
-  };
-}
-
-/** Where and since when a pod runs. */
-function observeProcess({ status }: Pod): Pick<ObservedPod, 'hostIP' | 'runningSinceMs'> {
-  const startedAt = status?.containerStatuses?.[0]?.state?.running?.startedAt;
-  return {
-    ...(status?.hostIP !== undefined && { hostIP: status.hostIP }),
-    ...(startedAt !== undefined && { runningSinceMs: timeOf(startedAt) }),
   };
 }
 

@@ -37,62 +37,41 @@ export interface OperatorOptions {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The value of an option on the command line; '' if it was not given. */
-type GivenOption = (name: OptionName) => string;
-type OptionName = (typeof OPTION_NAMES)[number];
-
-const OPTION_NAMES = [
-  'kubeconfig',
-  'context',
-  'api-server',
-  'token-file',
-  'ca-file',
-  'namespace',
-  'mesh-bind',
-  'http-bind',
-  'identity',
-  'log-level',
-  'policy',
-] as const;
+type GivenOption = (name: string) => string;
 
 /** The options of the command line; what it leaves out comes from the environment, then from the defaults. Throws UsageError. */
 export function operatorOptions(given: GivenOption, environment: Environment): OperatorOptions {
-  const values = fromEnvironment(environment);
-  for (const name of OPTION_NAMES) values[name] = given(name) || values[name];
-  return checked(values);
-}
-
-type Values = Partial<Record<OptionName | 'lease-namespace', string | undefined>>;
-
-function fromEnvironment(environment: Environment): Values {
-  const host = environment['POD_IP'] ?? '127.0.0.1';
+  const text = (option: string, variable: string, fallback = ''): string =>
+    given(option) || (environment[variable] ?? fallback);
+  const address = (option: string, port: number): AddressAndPort => {
+    const parsed = parseHostPort(given(option) || formatHostPort(environment['POD_IP'] ?? '127.0.0.1', port));
+    if (parsed === undefined) throw new UsageError(`--${option} must be host:port`);
+    return parsed;
+  };
+  const apiServer = text('api-server', 'REHOME_API_SERVER');
+  if (apiServer !== '' && !URL.canParse(apiServer)) throw new UsageError('--api-server must be a URL');
+  const [http, mesh] = [address('http-bind', HTTP_PORT), address('mesh-bind', MESH_PORT)];
+  const logLevel = text('log-level', 'REHOME_LOG_LEVEL', 'info');
+  if (!isLogLevel(logLevel)) throw new UsageError(`--log-level must be one of ${LOG_LEVELS.join(', ')}`);
   return {
-    'api-server': environment['REHOME_API_SERVER'],
-    'token-file': environment['REHOME_API_TOKEN_FILE'],
-    'ca-file': environment['REHOME_API_CA_FILE'],
-    namespace: environment['REHOME_NAMESPACE'],
-    'lease-namespace': environment['POD_NAMESPACE'],
-    'mesh-bind': formatHostPort(host, MESH_PORT),
-    'http-bind': formatHostPort(host, HTTP_PORT),
-    identity: podIdentity(environment),
-    'log-level': environment['REHOME_LOG_LEVEL'],
-    policy: environment['REHOME_POLICY'],
+    apiServer,
+    tokenFile: text('token-file', 'REHOME_API_TOKEN_FILE'),
+    caFile: text('ca-file', 'REHOME_API_CA_FILE'),
+    kubeconfig: given('kubeconfig'),
+    context: given('context'),
+    namespace: text('namespace', 'REHOME_NAMESPACE'),
+    leaseNamespace: environment['POD_NAMESPACE'] ?? '',
+    identity: given('identity') || podIdentity(environment),
+    http,
+    mesh,
+    logLevel,
+    policy: policyIn(text('policy', 'REHOME_POLICY', '{}')),
   };
 }
 
 /** Consecutive processes of a pod have the same identity, and no other pod has its uid. */
-function podIdentity({ POD_NAME: name, POD_UID: uid }: Environment): string | undefined {
-  return name === undefined || uid === undefined ? undefined : `${name}_${uid}`;
-}
-
-function checked(values: Values): OperatorOptions {
-  const { 'api-server': apiServer = '', 'log-level': logLevel = 'info' } = values;
-  const http = parseHostPort(values['http-bind'] ?? '');
-  const mesh = parseHostPort(values['mesh-bind'] ?? '');
-  if (apiServer !== '' && !URL.canParse(apiServer)) throw new UsageError('--api-server must be a URL');
-  if (http === undefined) throw new UsageError('--http-bind must be host:port');
-  if (mesh === undefined) throw new UsageError('--mesh-bind must be host:port');
-  if (!isLogLevel(logLevel)) throw new UsageError(`--log-level must be one of ${LOG_LEVELS.join(', ')}`);
-  return { apiServer, http, mesh, logLevel, policy: policyIn(values.policy ?? '{}'), ...textsOf(values) };
+function podIdentity({ POD_NAME: name, POD_UID: uid }: Environment): string {
+  return name === undefined || uid === undefined ? '' : `${name}_${uid}`;
 }
 
 /** Throws UsageError. */
@@ -102,19 +81,4 @@ function policyIn(json: string): ClusterPolicy {
   const parsed = parseClusterPolicy(document);
   if (parsed.ok) return parsed.value;
   throw new UsageError(parsed.problems.map(({ path, message }) => `--${path}: ${message}`).join('; '));
-}
-
-function textsOf(
-  values: Values,
-): Omit<OperatorOptions, 'apiServer' | 'http' | 'mesh' | 'logLevel' | 'policy'> {
-  const {
-    'token-file': tokenFile = '',
-    'ca-file': caFile = '',
-    'lease-namespace': leaseNamespace = '',
-    kubeconfig = '',
-    context = '',
-    namespace = '',
-    identity = '',
-  } = values;
-  return { tokenFile, caFile, kubeconfig, context, namespace, leaseNamespace, identity };
 }

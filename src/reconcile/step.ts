@@ -37,8 +37,6 @@ export type Step = { reason: string } &
     | { type: 'createShard'; object: KubeObject }
     /** An object that the operator created. */
     | { type: 'deleteObject'; kind: string; name: string; uid: string }
-    /** A shard that the operator created and that is no longer needed. */
-    | { type: 'deleteShard'; name: string; uid: string }
     /**
      * Compare-and-swap on status.roster. If it fails, the remaining steps are skipped. `previousNumber` is 0 if there is no roster. With an
      * unchanged number, it only records when a majority adopted the roster.

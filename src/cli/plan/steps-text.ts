@@ -49,8 +49,6 @@ function actOf(step: Step): [string, string] {
       return ['write', `keys of the ${step.ring}`];
     case 'deleteObject':
       return ['delete', `${step.kind} ${step.name}`];
-    case 'deleteShard':
-      return ['delete', `DialogShard ${step.name}`];
     case 'sendState':
       return ['send', `state to Pod ${step.pod}`];
     case 'storeRoster':

@@ -14,10 +14,6 @@ export class CurrentText {
     this.#source = source;
   }
 
-  get isInFile(): boolean {
-    return 'file' in this.#source;
-  }
-
   /** Throws if the file has never been readable. Later errors are ignored, and the last text remains valid. */
   get(): string {
     if ('text' in this.#source) return this.#source.text;

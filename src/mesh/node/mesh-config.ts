@@ -1,3 +1,4 @@
+import { defined } from '../../common/defined.ts';
 import { firstOwners } from '../../common/first-owners.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
@@ -16,9 +17,9 @@ export type TunedConfig = Pick<MeshConfig, (typeof TUNED_SECTIONS)[number]>;
 
 /** The options of the protocol for a process with this config. */
 export function optionsOf(config: MeshConfig, bootId: string, source: RecordSource): MeshOptions {
-  const { failover, mesh, roster } = config;
+  const { failover, mesh, node, pod, role, roster, site, zone } = config;
   return {
-    self: { pod: config.pod, bootId, ...locationOf(config) },
+    self: defined({ pod, bootId, role, node, zone, site }),
     roster: {
       number: roster.number,
       resets: roster.resets,
@@ -30,7 +31,7 @@ export function optionsOf(config: MeshConfig, bootId: string, source: RecordSour
     shards: config.shards,
     preferred: new Map([
       ...Object.entries(config.placement),
-      ...[...firstOwners(config)].map(([shard, { pod }]) => [shard, pod] as const),
+      ...[...firstOwners(config)].map(([shard, first]) => [shard, first.pod] as const),
     ]),
     source,
     suspectAfterMs: failover.suspectAfterMs,
@@ -48,19 +49,5 @@ export function tuningOf({ failover, replication, sites }: TunedConfig): MeshTun
     failoverDelayMs: failover.delayMs,
     remoteCopies: sites?.remoteCopies,
     takeoverAfterMs: sites?.takeoverAfterMs,
-  };
-}
-
-function locationOf({
-  role,
-  node,
-  zone,
-  site,
-}: MeshConfig): Partial<Pick<ProxyConfig, 'role' | 'node' | 'zone' | 'site'>> {
-  return {
-    ...(role !== undefined && { role }),
-    ...(node !== undefined && { node }),
-    ...(zone !== undefined && { zone }),
-    ...(site !== undefined && { site }),
   };
 }

@@ -1,4 +1,3 @@
-import { DIALOG_SHARDS } from '../../kube/kinds.ts';
 import type { Step, StepOf } from '../../reconcile/step.ts';
 import { writeKeys } from './key-secret.ts';
 import {
@@ -22,7 +21,6 @@ const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>)
   deletePod,
   setPodReady,
   deleteObject: (context, step) => deleteObject(context, kindNamed(step.kind), step),
-  deleteShard: (context, step) => deleteObject(context, DIALOG_SHARDS, step),
   removeAnnotation,
   storeRoster,
   clusterStatus: writeClusterStatus,

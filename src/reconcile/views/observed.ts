@@ -94,7 +94,6 @@ export interface ObservedPod {
   readySinceMs: number;
   /** Set while that condition is False because an operator has written it, not the kubelet. */
   takenOut?: boolean;
-  restarts: number;
   /** Whether all of its containers have terminated. */
   ended: boolean;
   /** Why it does not run, as the scheduler or the kubelet reports it. */
@@ -165,7 +164,6 @@ export interface ObservedOperator {
   mesh: string;
   /** Number of the leadership; it increases with every new leader. */
   term: number;
-  leadingSinceMs: number;
   /** State of the operator's own vote in this cluster; undefined if it has none. */
   vote: { rosterNumber: number; granted: Record<string, number> } | undefined;
   /** The last list of the site that this leader has issued; absent before the first. */

@@ -27,7 +27,6 @@ export class SimOperator {
   #alive = true;
   #leading = false;
   #term = 0;
-  #leadingSinceMs = 0;
   #renewedAtMs = -Infinity;
   #revision = 0;
   #seen: Observed | undefined;
@@ -108,7 +107,6 @@ export class SimOperator {
   #lead(term: number): void {
     this.#leading = true;
     this.#term = term;
-    this.#leadingSinceMs = this.#nowMs;
     this.#revision = 0;
     this.#sent.clear();
     this.#seen = undefined;
@@ -143,7 +141,6 @@ export class SimOperator {
       member: WITNESS,
       mesh: this.address,
       term: this.#term,
-      leadingSinceMs: EPOCH_MS + this.#leadingSinceMs,
       vote: this.#witness?.vote,
     };
     const pods = this.#cluster.observedPods((uid) => this.#sent.get(uid) ?? '');

@@ -167,7 +167,6 @@ export class SimPod {
       phase: 'Running',
       ready: up && this.#ready,
       readySinceMs: EPOCH_MS + this.#readySinceMs,
-      restarts: 0,
       ended: false,
       report: up ? this.#report() : undefined,
       reportedAtMs: EPOCH_MS + this.#world.nowMs,

@@ -10,7 +10,6 @@ const OPERATOR = {
   member: 'operator.1',
   mesh: '127.0.0.1:7946',
   term: 2,
-  leadingSinceMs: 5,
   vote: undefined,
 };
 
@@ -119,7 +118,6 @@ describe('the observed state', () => {
       podIP: '10.0.0.1',
       phase: 'Running',
       ready: true,
-      restarts: 2,
       ended: false,
       readySinceMs: Date.parse(since),
       ...link,

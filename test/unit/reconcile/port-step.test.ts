@@ -98,7 +98,6 @@ describe('pods that share an address', () => {
       phase: 'Running' as const,
       ready: true,
       readySinceMs: 0,
-      restarts: 0,
       ended: false,
       report: undefined,
       reportedAtMs: 0,

@@ -202,7 +202,6 @@ export class SimulatedCluster extends SimObjects {
         member: 'operator.cluster-uid',
         mesh: '10.0.9.9:7946',
         term: 1,
-        leadingSinceMs: 0,
         vote: { rosterNumber: this.status?.roster?.number ?? 0, granted: {} },
       },
     };
@@ -229,7 +228,6 @@ export class SimulatedCluster extends SimObjects {
       nodeName: pod.node,
       podIP: pod.ip,
       ended: false,
-      restarts: 0,
       phase: pod.broken?.failed === true ? 'Failed' : 'Running',
       ...(pod.broken && { trouble: pod.broken.trouble }),
       ...(pod.unschedulable && { unschedulable: pod.unschedulable, trouble: 'it has no node' }),
