@@ -2,27 +2,7 @@ import type { CommandSpec, OptionSpec } from './command-spec.ts';
 import { PLAN_OPTIONS } from './plan/plan-options.ts';
 import { TRACE_OPTIONS } from './trace/trace-options.ts';
 
-export type CommandName =
-  | 'proxy'
-  | 'operator'
-  | 'status'
-  | 'calls'
-  | 'registrations'
-  | 'trace'
-  | 'ui'
-  | 'move'
-  | 'move-calls'
-  | 'cordon'
-  | 'uncordon'
-  | 'plan'
-  | 'crds'
-  | 'completion'
-  | 'local'
-  | 'kill'
-  | 'pause'
-  | 'resume'
-  | 'phones'
-  | 'demo';
+export type CommandName = keyof typeof SPECS;
 
 const PROGRAMS = 'Programs';
 const CALLS = 'Calls of a cluster';
@@ -91,7 +71,7 @@ const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
 const ONLY_LOCAL = 'Works with "rehome local" only.';
 
 /** The one table of commands, in the order of the overview: dispatch, help, completion and documentation are made from it. */
-export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
+const SPECS = {
   proxy: {
     group: PROGRAMS,
     operands: [],
@@ -382,4 +362,6 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
     },
     notes: ['The exit code is 0 only if nothing was lost.'],
   },
-};
+} satisfies Record<string, CommandSpec>;
+
+export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = SPECS;

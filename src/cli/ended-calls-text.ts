@@ -1,13 +1,12 @@
+import { sortedBy } from '../common/order.ts';
 import { SECOND_MS } from '../common/time-units.ts';
 import type { Cdr } from '../schema/reports/cdr.ts';
 import type { CdrsReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from './list-text.ts';
-import { table, TERMINAL_COLUMNS } from './table.ts';
+import { table, tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
 
-/** The title of a column, and its cell for a call. The fields that earlier releases lack may be missing. */
-type Columns = Readonly<Record<string, (cdr: Cdr) => string | undefined>>;
-
-const COLUMNS: Columns = {
+/** The fields that earlier releases lack may be missing. */
+const COLUMNS: Columns<Cdr> = {
   BEGAN: ({ start }) => localTimeText(new Date(start), new Date()),
   TALK: ({ answer, durationMs }) => (answer === '' ? '' : durationText(Math.round(durationMs / SECOND_MS))),
   FROM: ({ from }) => userOf(from),
@@ -18,7 +17,7 @@ const COLUMNS: Columns = {
   END: endOf,
 };
 
-const WIDE_COLUMNS: Columns = {
+const WIDE_COLUMNS: Columns<Cdr> = {
   ...COLUMNS,
   FROM: ({ from }) => from,
   TO: ({ to }) => to,
@@ -44,17 +43,15 @@ export function wideEndedCallsText(reports: readonly CdrsReport[]): string {
   return textOf(reports, WIDE_COLUMNS, Infinity);
 }
 
-function textOf(reports: readonly CdrsReport[], columns: Columns, width: number): string {
+function textOf(reports: readonly CdrsReport[], columns: Columns<Cdr>, width: number): string {
   // Two pods may have written the CDR of one call.
   const byId = new Map(reports.flatMap(({ cdrs }) => cdrs).map((cdr) => [cdr.cdr, cdr]));
-  const rows = [...byId.values()]
-    .sort((one, other) => Date.parse(one.start) - Date.parse(other.start))
-    .map((cdr) => Object.values(columns).map((cellOf) => cellOf(cdr) ?? ''));
+  const calls = sortedBy(byId.values(), ({ start }) => [Date.parse(start)]);
   const counts = reports.map(({ cdrs, keptSince, pod, total }) => {
     const count = countText({ pod, total, shown: cdrs.length, end: 'last' }, 'ended call');
     return `${count}; it remembers back to ${localTimeText(new Date(keptSince), new Date())}\n`;
   });
-  return `${table(Object.keys(columns), rows, width)}${counts.join('')}`;
+  return `${tableOf(calls, columns, width)}${counts.join('')}`;
 }
 
 function endOf({ cause, endedBy, rule }: Cdr): string {

@@ -2,26 +2,40 @@ import { printable } from '../common/printable.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText } from './list-text.ts';
-import { table, TERMINAL_COLUMNS } from './table.ts';
+import { table, tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
 
-const HEADER = ['POD', 'STATE', 'AGE', 'TARGET', 'LEG', 'FROM / TO', 'ADDRESS', 'TRANSPORT'];
-const WIDE_HEADER = [
-  'POD',
-  'SHARD',
-  'OWNER',
-  'STATE',
-  'AGE',
-  'LEG',
-  'FROM / TO',
-  'ADDRESS',
-  'CALL-ID',
-  'SENDS TO',
-  'RE-HOME',
-  'REMOTE TARGET',
-  'MEDIA RELAY',
-  'TARGET',
-  'TRANSPORT',
-];
+/** A leg of a call on a pod. What is common to both legs stands in the row of the first, which alone has `call`. */
+interface Row extends LegReport {
+  readonly call: (DialogReport & { pod: string }) | undefined;
+}
+
+const COLUMNS = {
+  POD: ({ call }) => call && podNameOf(call.pod),
+  STATE: ({ call }) => call && STATES[call.state],
+  AGE: ({ call }) => call && durationText(call.ageSeconds),
+  TARGET: ({ call }) => call?.target,
+  LEG: ({ side }) => side,
+  'FROM / TO': ({ party }) => party,
+  ADDRESS: ({ address }) => address,
+  TRANSPORT: ({ transport }) => transport,
+} satisfies Columns<Row>;
+const WIDE_COLUMNS: Columns<Row> = {
+  POD: COLUMNS.POD,
+  SHARD: ({ call }) => call?.shard,
+  OWNER: ({ call }) => call && `${podNameOf(call.owner)} in ${call.epoch}`,
+  STATE: ({ call }) => call?.state,
+  AGE: ({ call }) => call && `${call.ageSeconds} s`,
+  LEG: COLUMNS.LEG,
+  'FROM / TO': COLUMNS['FROM / TO'],
+  ADDRESS: COLUMNS.ADDRESS,
+  'CALL-ID': ({ callId }) => callId,
+  'SENDS TO': ({ home }) => `${podNameOf(home.pod)} in ${home.epoch}`,
+  'RE-HOME': resultText,
+  'REMOTE TARGET': ({ remoteTarget }) => remoteTarget,
+  'MEDIA RELAY': ({ call }) => call?.relay,
+  TARGET: COLUMNS.TARGET,
+  TRANSPORT: COLUMNS.TRANSPORT,
+};
 const WIDE_LEGEND =
   'OWNER is the pod that acts for the call, and SENDS TO the pod that the endpoint sends its requests to.\n' +
   '"in 2" is the epoch of the shard, which grows with each new owner.\n';
@@ -29,10 +43,9 @@ const STATES = { early: 'ringing', confirmed: 'answered' } as const;
 
 /** A table of calls that fits a terminal, with a sentence under each leg that is not at rest. */
 export function callsText(reports: readonly DialogsReport[]): string {
-  const calls = reports.flatMap(({ pod, dialogs }) => dialogs.map((dialog) => ({ pod, dialog })));
-  const rows = calls.flatMap(({ dialog, pod }) => callRows(pod, dialog));
-  const notes = calls.flatMap(({ dialog }) => dialog.legs.map((leg) => noteOn(leg, dialog)));
-  const lines = table(HEADER, rows, TERMINAL_COLUMNS).split(/(?<=\n)/);
+  const calls = reports.flatMap(({ dialogs }) => dialogs);
+  const notes = calls.flatMap((dialog) => dialog.legs.map((leg) => noteOn(leg, dialog)));
+  const lines = tableOf(reports.flatMap(rowsOf), COLUMNS, TERMINAL_COLUMNS).split(/(?<=\n)/);
   const noted = lines.map((line, index) => {
     const note = notes[index - 1] ?? '';
     return note === '' ? line : `${line}  ^ ${printable(note)}\n`;
@@ -42,8 +55,8 @@ export function callsText(reports: readonly DialogsReport[]): string {
 
 /** A table of calls with all that pods report. */
 export function wideCallsText(reports: readonly DialogsReport[]): string {
-  const rows = reports.flatMap(({ pod, dialogs }) => dialogs.flatMap((dialog) => wideRows(pod, dialog)));
-  return `${table(WIDE_HEADER, rows)}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
+  const rows = reports.flatMap(rowsOf);
+  return `${tableOf(rows, WIDE_COLUMNS)}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
 }
 
 function countsText(reports: readonly DialogsReport[]): string {
@@ -55,16 +68,10 @@ function countsText(reports: readonly DialogsReport[]): string {
   return lines.join('');
 }
 
-/** A row for each leg; what is common to both stands in the first. */
-function callRows(pod: string, { ageSeconds, legs, state, target = '' }: DialogReport): string[][] {
-  const common = [podNameOf(pod), STATES[state], durationText(ageSeconds), target];
-  return legs.map(({ address, party, side, transport }, index) => [
-    ...(index === 0 ? common : common.map(() => '')),
-    side,
-    party,
-    address,
-    transport,
-  ]);
+function rowsOf({ dialogs, pod }: DialogsReport): Row[] {
+  return dialogs.flatMap((dialog) =>
+    dialog.legs.map((leg, index) => ({ ...leg, call: index === 0 ? { ...dialog, pod } : undefined })),
+  );
 }
 
 function noteOn(leg: LegReport, { owner }: DialogReport): string {
@@ -77,23 +84,6 @@ function noteOn(leg: LegReport, { owner }: DialogReport): string {
     return `does not answer the request to send to ${pod} (${attempts} tries)`;
   if (rehoming) return `is being told to send to ${pod}`;
   return [owner, ''].includes(home.pod) ? '' : `the ${side} may still send to ${podNameOf(home.pod)}`;
-}
-
-function wideRows(pod: string, dialog: DialogReport): string[][] {
-  const { shard, owner, epoch, state, ageSeconds, relay, target = '' } = dialog;
-  const common = [podNameOf(pod), shard, `${podNameOf(owner)} in ${epoch}`, state, `${ageSeconds} s`];
-  return dialog.legs.map((leg, index) => [
-    ...(index === 0 ? common : common.map(() => '')),
-    leg.side,
-    leg.party,
-    leg.address,
-    leg.callId,
-    `${podNameOf(leg.home.pod)} in ${leg.home.epoch}`,
-    resultText(leg),
-    leg.remoteTarget,
-    ...(index === 0 ? [relay, target] : ['', '']),
-    leg.transport,
-  ]);
 }
 
 function resultText(leg: LegReport): string {

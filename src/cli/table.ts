@@ -23,6 +23,15 @@ export function table(
   return lines.map((each) => `${each.trimEnd()}\n`).join('');
 }
 
+/** The title of each column, and its cell for an item. */
+export type Columns<Item> = Readonly<Record<string, (item: Item) => string | number | undefined>>;
+
+/** A table with a row for each item. */
+export function tableOf<Item>(items: readonly Item[], columns: Columns<Item>, maxWidth?: number): string {
+  const rows = items.map((item) => Object.values(columns).map((cellOf) => String(cellOf(item) ?? '')));
+  return table(Object.keys(columns), rows, maxWidth);
+}
+
 /** Takes from the widest columns until all fit. */
 function narrowed(needed: readonly number[], room: number): number[] {
   const widths = needed.map((width) => Math.min(width, room));

@@ -140,11 +140,6 @@ function grouped(
   opinions: readonly Opinion[],
   groupOf: (opinion: Opinion) => string,
 ): [Opinion, ...Opinion[]][] {
-  const groups = new Map<string, [Opinion, ...Opinion[]]>();
-  for (const opinion of opinions) {
-    const group = groups.get(groupOf(opinion));
-    if (group) group.push(opinion);
-    else groups.set(groupOf(opinion), [opinion]);
-  }
-  return [...groups.values()];
+  // No group is empty.
+  return [...Map.groupBy(opinions, groupOf).values()] as [Opinion, ...Opinion[]][];
 }

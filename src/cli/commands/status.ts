@@ -1,7 +1,7 @@
 import { printable } from '../../common/printable.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
-import type { MemberStatus, PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
+import type { PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import { advertisedText } from '../advertised-text.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
@@ -9,7 +9,7 @@ import { newestShards } from '../newest-shards.ts';
 import { numberTablesText } from '../number-tables-text.ts';
 import { showReports } from '../show-reports.ts';
 import { siteSummaries } from '../site-summaries.ts';
-import { table, TERMINAL_COLUMNS } from '../table.ts';
+import { table, tableOf, TERMINAL_COLUMNS } from '../table.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
 
 const LEGS_AWAY =
@@ -21,12 +21,9 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
 }
 
 function statusText(pods: readonly PodDetails[]): string {
-  const clusters = [...new Set(pods.map(({ cluster }) => cluster))];
+  const clusters = [...Map.groupBy(pods, ({ cluster }) => cluster)];
   const ofEachCluster = (tables: (own: PodDetails[], prefix: string) => string[]): string[] =>
-    clusters.flatMap((name) => {
-      const own = pods.filter(({ cluster }) => cluster === name);
-      return tables(own, clusters.length > 1 ? `${name}/` : '');
-    });
+    clusters.flatMap(([name, own]) => tables(own, clusters.length > 1 ? `${name}/` : ''));
   const parts = [
     ...ofEachCluster(siteTables),
     podTable(pods),
@@ -46,42 +43,35 @@ function statusText(pods: readonly PodDetails[]): string {
 /** The sites of one cluster, also those whose pods were not asked. */
 function siteTables(pods: readonly PodDetails[], prefix: string): string[] {
   const sites = siteSummaries(pods);
-  const rows = sites.map((each) => [
-    prefix + each.name,
-    each.state,
-    each.pods,
-    each.voters,
-    each.shards,
-    each.remoteCopies,
-  ]);
+  const overview = tableOf(sites, {
+    SITE: ({ name }) => prefix + name,
+    STATE: ({ state }) => state,
+    'PODS UP': (site) => site.pods,
+    'VOTERS UP': ({ voters }) => voters,
+    SHARDS: ({ shards }) => shards,
+    'REMOTE COPY IN SYNC': ({ remoteCopies }) => remoteCopies,
+  });
   const notes = sites.flatMap(({ name, notes }) =>
     notes.map((note) => `${printable(`${prefix}${name}: ${note}`)}\n`),
   );
-  return [
-    table(['SITE', 'STATE', 'PODS UP', 'VOTERS UP', 'SHARDS', 'REMOTE COPY IN SYNC'], rows),
-    notes.join(''),
-  ];
+  return [overview, notes.join('')];
 }
 
 function podTable(pods: readonly PodStatus[]): string {
   const hasSites = pods.some(({ site }) => site !== undefined);
-  const header = [
-    'ROLE',
-    'READY',
-    'ANSWERED',
-    'RINGING',
-    'LEGS AWAY',
-    'SHARDS',
-    'PEERS UP',
-    'VERSION',
-    'REASON',
-  ];
-  const rows = pods.map((pod) => [
-    podNameOf(pod.pod),
-    ...(hasSites ? [pod.site ?? ''] : []),
-    ...podCells(pod),
-  ]);
-  return table(['POD', ...(hasSites ? ['SITE'] : []), ...header], rows);
+  return tableOf(pods, {
+    POD: ({ pod }) => podNameOf(pod),
+    ...(hasSites && { SITE: ({ site }) => site }),
+    ROLE: ({ role }) => role,
+    READY: ({ ready }) => (ready ? 'yes' : 'no'),
+    ANSWERED: ({ dialogs }) => dialogs.confirmed,
+    RINGING: ({ dialogs }) => dialogs.early,
+    'LEGS AWAY': ({ legs }) => legs.away,
+    SHARDS: ({ shards }) => shards.filter(({ acting }) => acting).length,
+    'PEERS UP': ({ members }) => `${members.filter(({ alive }) => alive).length} of ${members.length}`,
+    VERSION: ({ version }) => version ?? '<0.4',
+    REASON: ({ reason }) => reason,
+  });
 }
 
 /** The targets and the media relays of one cluster. */
@@ -121,21 +111,6 @@ function outdatedText(pods: readonly PodDetails[]): string {
   return `Pods of an earlier release list no targets and media relays: ${printable(names.join(', '))}\n`;
 }
 
-function podCells(pod: PodStatus): string[] {
-  const { dialogs, legs, shards, members } = pod;
-  return [
-    pod.role,
-    pod.ready ? 'yes' : 'no',
-    String(dialogs.confirmed),
-    String(dialogs.early),
-    String(legs.away),
-    String(shards.filter((shard) => shard.acting).length),
-    `${members.filter(isAlive).length} of ${members.length}`,
-    pod.version ?? '<0.4',
-    pod.reason,
-  ];
-}
-
 function targetRows(pod: PodStatus): string[][] {
   return targetProblems(pod).map(({ target, why }) => [target, podNameOf(pod.pod), why]);
 }
@@ -146,10 +121,6 @@ function configRows({ configFile, pod }: PodStatus): string[][] {
     ...problems.map((problem) => [podNameOf(pod), 'refused', problem]),
     ...needsRestart.map(({ path, why }) => [podNameOf(pod), 'needs a restart', `${path}: ${why}`]),
   ];
-}
-
-function isAlive(member: MemberStatus): boolean {
-  return member.alive;
 }
 
 function shardRow({ shard, role, epoch, acting, ...status }: ShardStatus): string[] {

@@ -1,4 +1,4 @@
-import { KubeError } from '../../kube/api.ts';
+import { ignoring } from '../../kube/api.ts';
 import { CONFIG_MAPS } from '../../kube/kinds.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import { tablesIn } from '../../numbers/table-check.ts';
@@ -47,8 +47,5 @@ async function find(
       (object.metadata.namespace ?? namespace) === namespace,
   );
   if (given) return given;
-  return session?.api.get(CONFIG_MAPS, { namespace, name }).catch((error: unknown) => {
-    if (error instanceof KubeError && error.reason === 'NotFound') return undefined;
-    throw error;
-  });
+  return session?.api.get(CONFIG_MAPS, { namespace, name }).catch(ignoring('NotFound'));
 }

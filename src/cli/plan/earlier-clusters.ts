@@ -1,4 +1,4 @@
-import { KubeError } from '../../kube/api.ts';
+import { ignoring, KubeError } from '../../kube/api.ts';
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { ManifestError, readManifest } from '../../kube/manifest.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
@@ -22,13 +22,12 @@ export async function clustersInForce(
   { api }: Session,
   objects: readonly KubeObject[],
 ): Promise<KubeObject[]> {
-  const found = objects.filter(isCluster).map(({ metadata: { name, namespace = 'default' } }) =>
-    api.get(SIP_CLUSTERS, { namespace, name }).catch((error: unknown) => {
-      if (error instanceof KubeError && error.reason === 'NotFound') return [];
-      throw error;
-    }),
-  );
-  return (await Promise.all(found)).flat();
+  const found = objects
+    .filter(isCluster)
+    .map(({ metadata: { name, namespace = 'default' } }) =>
+      api.get(SIP_CLUSTERS, { namespace, name }).catch(ignoring('NotFound')),
+    );
+  return (await Promise.all(found)).filter((cluster) => cluster !== undefined);
 }
 
 function isCluster(object: KubeObject): object is SipCluster {
