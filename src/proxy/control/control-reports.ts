@@ -1,4 +1,5 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
+import { without } from '../../common/without.ts';
 import type { MeshReport } from '../../mesh/protocol/index.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
@@ -42,15 +43,13 @@ export class ControlReports {
   fingerprint(): string {
     // The numbers are left out, so cached ones will do.
     const { status, takeovers, ...report } = this.#write('', Infinity);
-    const { term, revision, voterId, settling, granted, refusedHandOvers, keys } = report;
-    const { callMove, certificateProblems, missingCredentials, wantedTables } = report;
     const shards = status.shards.map((shard) => ({ ...shard, copies: 0 }));
     const done = takeovers.map(({ shard, epoch, durationMs }) => [shard, epoch, durationMs !== undefined]);
     const counts = { dialogs: 0, legs: 0, transactions: 0, timers: 0, heldMessages: 0 };
     return JSON.stringify([
       { ...status, ...counts, shards },
-      { term, revision, voterId, settling, granted, done, refusedHandOvers, keys },
-      { callMove, certificateProblems, missingCredentials, wantedTables },
+      without(report, 'dialogs', 'relaying', 'ringing', 'understands'),
+      done,
     ]);
   }
 

@@ -1,3 +1,4 @@
+import { sortedBy } from '../../common/order.ts';
 import type { MessageConnection } from './tcp-connection.ts';
 
 /** Above this share of the limit, a count closes connections. The next count is then at least a quarter of the limit away. */
@@ -51,10 +52,7 @@ export class BufferLimit {
   #makeRoom(): void {
     for (const [connection, { holder }] of this.#held) this.#measure(connection, holder);
     if (this.#total <= CLOSE_ABOVE * this.#maxBytes) return;
-    const inOrder = [...this.#held].sort(
-      ([, one], [, other]) =>
-        Number(one.holder.isInUse) - Number(other.holder.isInUse) || other.bytes - one.bytes,
-    );
+    const inOrder = sortedBy(this.#held, ([, { bytes, holder }]) => [holder.isInUse, -bytes]);
     for (const [connection, { holder }] of inOrder) {
       if (this.#total <= (holder.isInUse ? CLOSE_ABOVE : 1 / 2) * this.#maxBytes) return;
       this.forget(connection);

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { defined } from '../../common/defined.ts';
 import { formatHostPort, hostPortKey } from '../../common/host-port.ts';
 import type { Transport } from '../../common/transport.ts';
 import { withBranch, type Hop, type LegHop } from '../../dialog/hop.ts';
@@ -11,16 +12,17 @@ import type { RandomSource } from '../base/runtime.ts';
 
 const BRANCH_DIGITS = 20;
 
+/** A listener with the address in use. */
+interface Listener extends ListenerConfig {
+  readonly advertise: AssignedAddress;
+  readonly family: 4 | 6;
+  readonly hops: ReadonlyMap<Transport, LegHop>;
+}
+
 /** The addresses that endpoints see of each listener, in Via and Contact. */
 export class Listeners {
   readonly #random: RandomSource;
-  readonly #hops = new Map<string, ReadonlyMap<Transport, LegHop>>();
-  readonly #transports = new Map<string, readonly Transport[]>();
-  readonly #endpoints = new Map<string, ListenerConfig['endpoints']>();
-  readonly #advertised = new Map<string, AssignedAddress>();
-  /** Names of the listeners that advertise the external address of the node. */
-  readonly #external = new Set<string>();
-  readonly #ipv6 = new Set<string>();
+  readonly #byName = new Map<string, Listener>();
   /** The name of each listener, by its names on other pods. */
   readonly #renamed = new Map<string, string>();
   /** `host:port` of each advertised address. */
@@ -44,19 +46,13 @@ export class Listeners {
   /** Replaces the settings of the listeners. Assigned addresses stay. */
   replace(listeners: readonly ListenerConfig[]): void {
     this.#configs = listeners;
-    this.#hops.clear();
-    this.#external.clear();
+    this.#byName.clear();
     this.#own.clear();
     this.#addresses.clear();
     for (const listener of listeners) {
-      const { bind, endpoints, fromOperator, name, port, transports, trusted } = listener;
+      const { bind, name, port, transports, trusted } = listener;
       const advertise: AssignedAddress = this.#assigned.get(name) ?? listener.advertise;
       for (const former of listener.formerNames ?? []) this.#renamed.set(former, name);
-      this.#transports.set(name, transports);
-      this.#endpoints.set(name, endpoints);
-      this.#advertised.set(name, advertise);
-      if (fromOperator && advertise.internalMedia !== true) this.#external.add(name);
-      if (isIPv6(bind)) this.#ipv6.add(name);
       const hostPort = formatHostPort(advertise.address, advertise.port);
       const own = hostPortKey(advertise.address, advertise.port);
       this.#own.add(own);
@@ -64,31 +60,31 @@ export class Listeners {
       const hops = new Map<Transport, LegHop>();
       for (const transport of [...transports, 'TLS'] as const)
         hops.set(transport, { transport, sentBy: hostPort, contact: hostPort, isUntrusted: !trusted });
-      this.#hops.set(name, hops);
+      this.#byName.set(name, { ...listener, advertise, family: isIPv6(bind) ? 6 : 4, hops });
     }
   }
 
   /** Learns which listeners have other names on pods that started later. */
   learnNames(renamed: readonly { name: string; formerNames: readonly string[] }[]): void {
     for (const { name, formerNames } of renamed) {
-      const own = formerNames.find((former) => this.#hops.has(former));
+      const own = formerNames.find((former) => this.#byName.has(former));
       if (own !== undefined) this.#renamed.set(name, own);
     }
   }
 
   /** The name of a listener on this pod, which others may know by a former or later one. */
   nameOf(listener: string): string {
-    return this.#hops.has(listener) ? listener : (this.#renamed.get(listener) ?? listener);
+    return this.#byName.has(listener) ? listener : (this.#renamed.get(listener) ?? listener);
   }
 
   /** Whether a transport is among those of a listener. Only these are used where DNS or an endpoint has the choice. */
   has(listener: string, transport: Transport): boolean {
-    return this.#transports.get(listener)?.includes(transport) === true;
+    return this.#byName.get(listener)?.transports.includes(transport) === true;
   }
 
   /** Undefined if this pod has no such listener, or not on that transport. Every listener can open TLS connections. */
   hop(listener: string, transport: Transport): LegHop | undefined {
-    return this.#hops.get(listener)?.get(transport);
+    return this.#byName.get(listener)?.hops.get(transport);
   }
 
   /** The hop of one request: as `hop()`, with a branch that no other request has (RFC 3261 §8.1.1.7). */
@@ -99,14 +95,14 @@ export class Listeners {
 
   /** The host and port that endpoints see of a listener. */
   advertisedBy(listener: string): ListenerConfig['advertise'] {
-    return this.#advertised.get(listener) ?? { address: '', port: 0 };
+    return this.#byName.get(listener)?.advertise ?? { address: '', port: 0 };
   }
 
   /** What all listeners advertise. */
   get advertised(): AdvertisedStatus[] {
-    return [...this.#advertised].map(([listener, { address, ip, port }]) => {
-      const transports = this.#transports.get(listener) ?? [];
-      return { listener, address, port, transports, ...(ip !== undefined && { ip }) };
+    return [...this.#byName].map(([listener, { advertise, transports }]) => {
+      const { address, ip, port } = advertise;
+      return defined<AdvertisedStatus>({ listener, address, port, transports, ip });
     });
   }
 
@@ -117,27 +113,28 @@ export class Listeners {
 
   /** IP version of a listener, which sends to no other. */
   familyOf(listener: string): 4 | 6 {
-    return this.#ipv6.has(listener) ? 6 : 4;
+    return this.#byName.get(listener)?.family ?? 4;
   }
 
   /** How the endpoints of a listener are reached. */
   reachOf(listener: string): Reach {
-    return this.#endpoints.get(listener)?.reach ?? 'Auto';
+    return this.#byName.get(listener)?.endpoints.reach ?? 'Auto';
   }
 
   /** How the endpoints of a listener send media. */
   mediaOf(listener: string): EndpointMedia {
-    return this.#endpoints.get(listener)?.media ?? 'RTP';
+    return this.#byName.get(listener)?.endpoints.media ?? 'RTP';
   }
 
   /** The interface of the media relays that the endpoints of a listener get; undefined for the default one. */
   mediaInterfaceOf(listener: string): string | undefined {
-    return this.#endpoints.get(listener)?.mediaInterface;
+    return this.#byName.get(listener)?.endpoints.mediaInterface;
   }
 
   /** Whether the endpoints of a listener get the external address of the pod's node. */
   isExternal(listener: string): boolean {
-    return this.#external.has(listener);
+    const found = this.#byName.get(listener);
+    return found?.fromOperator === true && found.advertise.internalMedia !== true;
   }
 
   /** Whether a URI names one of this pod's advertised addresses. */

@@ -39,21 +39,11 @@ export function newTransports(
   }));
   const limitReports = new LimitReports(runtime);
   const events: TransportEvents = {
-    drop: (reason) => {
-      limitReports.drop(reason);
-    },
-    limit: (reason, address) => {
-      limitReports.add(reason, address);
-    },
-    refused: (reason, address, error) => {
-      limitReports.refuse(reason, address, error);
-    },
-    broken: (reason, address) => {
-      limitReports.broken(reason, address);
-    },
-    unconnected: (address, error) => {
-      limitReports.unconnected(address, error);
-    },
+    drop: limitReports.drop.bind(limitReports),
+    limit: limitReports.add.bind(limitReports),
+    refused: limitReports.refuse.bind(limitReports),
+    broken: limitReports.broken.bind(limitReports),
+    unconnected: limitReports.unconnected.bind(limitReports),
   };
   const isTarget = (address: string): boolean => targetHosts.has(address);
   return new Transports(bound, events, tcpLimitsOf(limits), {

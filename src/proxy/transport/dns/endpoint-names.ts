@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
+import { sortedBy } from '../../../common/order.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { PeerAddress } from '../../../dialog/record.ts';
 import {
@@ -137,11 +138,7 @@ export class EndpointNames {
 
   #inOrder(servers: readonly DomainServer[], lookup: HostLookup): readonly PeerAddress[] {
     const inOrder = addressesInOrder(servers, lookup);
-    const hasFailed = (server: PeerAddress): boolean => this.#failed.has(keyOf(server));
-    return [...inOrder.filter((server) => !hasFailed(server)), ...inOrder.filter(hasFailed)].slice(
-      0,
-      MAX_ADDRESSES,
-    );
+    return sortedBy(inOrder, (server) => [this.#failed.has(keyOf(server))]).slice(0, MAX_ADDRESSES);
   }
 
   /** A request to this address has failed. For 30 s, other servers of the same domain come first (RFC 3263 §4.3). */
