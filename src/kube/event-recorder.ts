@@ -1,4 +1,5 @@
 import { StringDecoder } from 'node:string_decoder';
+import { defined } from '../common/defined.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { failedWith, type KubeApi, type ObjectRef } from './api.ts';
@@ -127,13 +128,7 @@ export class EventRecorder {
       note: shortened(note),
       reportingController: controller,
       reportingInstance: instance,
-      regarding: {
-        apiVersion: regarding.apiVersion,
-        kind: regarding.kind,
-        name,
-        ...(namespace === undefined ? {} : { namespace }),
-        ...(uid === undefined ? {} : { uid }),
-      },
+      regarding: defined({ apiVersion: regarding.apiVersion, kind: regarding.kind, name, namespace, uid }),
     };
   }
 

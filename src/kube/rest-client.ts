@@ -213,12 +213,9 @@ interface ListPage<T> {
   items: T[] | null;
 }
 
+/** JSON leaves out what is undefined. */
 function deleteOptions(gracePeriodSeconds: number | undefined): Record<string, unknown> {
-  return {
-    apiVersion: 'v1',
-    kind: 'DeleteOptions',
-    ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
-  };
+  return { apiVersion: 'v1', kind: 'DeleteOptions', gracePeriodSeconds };
 }
 
 /** Parses a line of a watch. Throws the error of an ERROR event. */

@@ -126,17 +126,14 @@ export class Follower {
   }
 
   #newLinks(key: string): PodLinks {
-    const { log, random, signing, wallMs } = this.#parts;
     const links = new PodLinks({
+      ...this.#parts,
       term: () => NO_LEADER.term,
-      signing,
       pollSeconds: POLL_SECONDS,
       onChange: () => {
         this.#queue.add(key);
       },
-      wallMs,
-      random,
-      log: log.child({ cluster: key }),
+      log: this.#parts.log.child({ cluster: key }),
     });
     this.#links.set(key, links);
     return links;

@@ -34,14 +34,12 @@ export class Informers {
     onChange: (change: ObjectChange<T>) => void,
     onAccess?: AccessListener,
   ): Informer<T> {
-    const { api, clock, random, onFailure, onRelist } = this.#parts;
+    const { onFailure, onRelist } = this.#parts;
     const informer = new Informer({
-      api,
+      ...this.#parts,
       kind,
       selection,
       trim,
-      clock,
-      random,
       onChange,
       onFailure: (error) => {
         if (error instanceof KubeError && error.reason === 'Forbidden') onAccess?.(error.message);

@@ -180,8 +180,11 @@ export class Leader {
 
   #manage(key: string, objects: ClusterObjects): Managed {
     const uid = objects.cluster.metadata.uid ?? '';
-    const runtime = { ...this.#parts, log: this.#parts.log.child({ cluster: key }) };
-    const links = this.#newLinks(key, runtime);
+    const onChange = (): void => {
+      this.#queue.add(key);
+    };
+    const runtime = { ...this.#parts, onChange, log: this.#parts.log.child({ cluster: key }) };
+    const links = new PodLinks({ ...runtime, term: () => runtime.term });
     const witness = this.#newWitness(key, objects, { links, runtime });
     const leadership: ManagedClusterParts['leadership'] = () => {
       const { address, port } = this.#ports.of(uid);
@@ -190,32 +193,16 @@ export class Leader {
       const controlKeys = this.#parts.signing.publicKeys;
       return { namespace, controlKeys, term: this.#parts.term, mesh };
     };
-    const onChange = (): void => {
-      this.#queue.add(key);
-    };
-    const cluster = new ManagedCluster(uid, { ...runtime, links, witness, leadership, onChange });
+    const cluster = new ManagedCluster(uid, { ...runtime, links, witness, leadership });
     const managed = { cluster, links, witness };
     this.#managed.set(key, managed);
     return managed;
   }
 
-  #newLinks(key: string, { wallMs, random, log }: OperatorRuntime): PodLinks {
-    return new PodLinks({
-      term: () => this.#parts.term,
-      signing: this.#parts.signing,
-      onChange: () => {
-        this.#queue.add(key);
-      },
-      wallMs,
-      random,
-      log,
-    });
-  }
-
   #newWitness(
     key: string,
     objects: ClusterObjects,
-    { links, runtime }: { links: PodLinks; runtime: OperatorRuntime },
+    { links, runtime }: { links: PodLinks; runtime: OperatorRuntime & { onChange: () => void } },
   ): Witness {
     const { caches, leads } = this.#parts;
     const { metadata } = objects.cluster;
@@ -227,13 +214,9 @@ export class Leader {
     };
     const parts = { ...runtime, cluster: metadata, member: memberId(OPERATOR_NAME, uid), leads, knownEpochs };
     return new Witness({
+      ...runtime,
       open: (state, onConflict) =>
         openWitnessNode({ ...parts, bind: this.#ports.of(uid) }, state, onConflict),
-      onChange: () => {
-        this.#queue.add(key);
-      },
-      random: runtime.random,
-      log: runtime.log,
     });
   }
 }

@@ -50,16 +50,11 @@ export class Operator {
   #stopped = false;
 
   constructor(parts: OperatorParts) {
-    const { api, namespace, policy, clock, wallMs, random, log, metrics } = parts;
+    const { api, clock, wallMs, random, log, metrics } = parts;
     this.#parts = parts;
     this.#signing = new SigningKeys({ api, namespace: parts.leaseNamespace, wallMs });
     this.#caches = new Caches({
-      api,
-      namespace,
-      policy,
-      clock,
-      random,
-      wallMs,
+      ...parts,
       onFailure: (plural, error) => {
         log.info('watch failed; retrying', { kind: plural, error: String(error) });
         metrics.watchFailures.inc({ kind: plural });

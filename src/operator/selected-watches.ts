@@ -69,18 +69,14 @@ export class SelectedWatches<T extends KubeObject> {
   }
 
   #open(key: string, selection: Selection): void {
-    const { api, kind, trim, clock, random, onChange, onFailure, onRelist } = this.#parts;
+    const { kind, onChange, onFailure, onRelist } = this.#parts;
     const setFailure = (failure: string | undefined): void => {
       if (watch.failure === failure) return;
       watch.failure = failure;
       onChange(key);
     };
     const informer = new Informer({
-      api,
-      kind,
-      trim,
-      clock,
-      random,
+      ...this.#parts,
       selection,
       onChange: () => {
         // The first list is reported as a whole.

@@ -6,8 +6,8 @@ import { numberedShards } from '../schema/base/shard-names.ts';
 import { API_VERSION } from '../schema/resources/sip-cluster.ts';
 import { configMap, SHARED_CONFIG, type StartShard } from './config/config-map.ts';
 import { isEqual } from './equal.ts';
-import { isLost } from './views/evidence.ts';
 import { withFormerNames } from './network/former-names.ts';
+import { presentPods } from './views/evidence.ts';
 import { foreignObjects } from './views/foreign-objects.ts';
 import type { Assignment, AssignablePods } from './shards/assignment.ts';
 import { networkSteps } from './network/network.ts';
@@ -82,8 +82,8 @@ export function budgetSteps(
   candidates: AssignablePods,
   assignments: readonly Assignment[],
 ): Step[] {
-  const { cluster, spec, observed, pods } = world;
-  const there = pods.filter((pod) => !pod.dead && !isLost(pod, world));
+  const { cluster, spec, observed } = world;
+  const there = presentPods(world);
   const all = Math.max(spec.replicas, there.length);
   const isQuiet =
     there.length === spec.replicas && there.every((pod) => pod.ready && !candidates.draining.has(pod.name));

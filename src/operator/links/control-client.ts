@@ -89,11 +89,7 @@ export class ControlClient {
     this.#agent.destroy();
   }
 
-  async #exchange(
-    options: RequestOptions,
-    body: string | undefined,
-    limitMs: number,
-  ): Promise<ControlReport> {
+  async #exchange(options: RequestOptions, body: Body, limitMs: number): Promise<ControlReport> {
     return JSON.parse((await this.#bodyOf(options, body, limitMs)).toString()) as ControlReport;
   }
 

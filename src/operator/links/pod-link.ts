@@ -1,9 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
+import type { ObservedPod } from '../../reconcile/views/observed.ts';
 import type { ControlReport, ControlState } from '../../schema/reports/control.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { BackOff } from '../../common/back-off.ts';
 import { stateDigest } from '../../reconcile/digest.ts';
-import { ControlRefusal } from './control-client.ts';
+import { ControlRefusal, type ControlClient } from './control-client.ts';
 
 const LONGEST_PAUSE_MS = 1_000;
 /** How long a pod may delay a response if only counts have changed. If all pods are lost, their last counts say how many calls they had. */
@@ -26,21 +27,12 @@ const RIVAL_THRESHOLD = 5;
 export type StateForPod = Omit<ControlState, 'term' | 'revision'>;
 
 /** Input for the plan. */
-export interface LinkView {
-  report: ControlReport | undefined;
-  reportedAtMs: number;
-  unreachableSinceMs: number | undefined;
-  sentState: string;
-}
+export type LinkView = Pick<ObservedPod, 'report' | 'reportedAtMs' | 'unreachableSinceMs' | 'sentState'>;
 
 /** Dependencies of `PodLink`. */
 export interface PodLinkParts {
   readonly pod: string;
-  readonly client: {
-    report(since: string, waitSeconds: number): Promise<ControlReport>;
-    putState(state: ControlState): Promise<ControlReport>;
-    close(): void;
-  };
+  readonly client: Pick<ControlClient, 'close' | 'putState' | 'report'>;
   /** Number of the leadership. */
   readonly term: () => number;
   /** Replaces `POLL_SECONDS` for a reader that needs no counts. */

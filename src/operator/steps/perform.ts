@@ -1,3 +1,4 @@
+import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import type { Step, StepOf } from '../../reconcile/step.ts';
 import { writeKeys } from './key-secret.ts';
 import {
@@ -11,7 +12,7 @@ import {
 } from './objects.ts';
 import { setPodReady } from './pod-ready.ts';
 import { storeRoster } from './roster.ts';
-import { writeClusterStatus, writeShardStatus } from './status.ts';
+import { applyStatus } from './status.ts';
 import type { StepContext } from './step-context.ts';
 
 const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>) => Promise<void> | void } = {
@@ -23,8 +24,8 @@ const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>)
   deleteObject: (context, step) => deleteObject(context, kindNamed(step.kind), step),
   removeAnnotation,
   storeRoster,
-  clusterStatus: writeClusterStatus,
-  shardStatus: writeShardStatus,
+  clusterStatus: (context, { status }) => applyStatus(context, SIP_CLUSTERS, { ...context.cluster, status }),
+  shardStatus: (context, step) => applyStatus(context, DIALOG_SHARDS, step),
   writeKeys,
   sendState: ({ links }, { uid, state }) => {
     links.setState(uid, state);

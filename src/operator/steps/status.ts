@@ -2,9 +2,7 @@ import { pointerToken, unchanged } from '../../kube/patches.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
 import { API_VERSION } from '../../schema/resources/sip-cluster.ts';
 import type { JsonPatchOperation, ResourceKind } from '../../kube/api.ts';
-import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { isEqual } from '../../reconcile/equal.ts';
-import type { StepOf } from '../../reconcile/step.ts';
 import { STATUS_MANAGER, type StepContext } from './step-context.ts';
 
 type StatusObject = KubeObject & { status?: Record<string, unknown> };
@@ -13,26 +11,10 @@ type StatusObject = KubeObject & { status?: Record<string, unknown> };
 const SEPARATE_FIELDS: readonly string[] = ['roster', 'vote'];
 
 /**
- * Writes the status of a cluster except for its roster. A new cluster with the same name must not get this status, because its spec would be
- * compared with that of the old one.
+ * Writes a status except for its separate fields. With `uid`, a new object with the same name does not keep it: the spec of a new cluster
+ * would be compared with that of the old one.
  */
-export async function writeClusterStatus(
-  context: StepContext,
-  { status }: StepOf<'clusterStatus'>,
-): Promise<void> {
-  const { name, uid } = context.cluster;
-  await applyStatus(context, SIP_CLUSTERS, { name, uid, status });
-}
-
-/** Writes the status of a shard except for the operator's vote. */
-export async function writeShardStatus(
-  context: StepContext,
-  { name, status }: StepOf<'shardStatus'>,
-): Promise<void> {
-  await applyStatus(context, DIALOG_SHARDS, { name, status });
-}
-
-async function applyStatus(
+export async function applyStatus(
   { api, namespace, writes }: StepContext,
   kind: ResourceKind,
   { name, uid, status }: { name: string; uid?: string | undefined; status: object },

@@ -1,20 +1,17 @@
 import { highestEpochs } from '../../reconcile/views/roster-view.ts';
 import type { AddressAndPort } from '../../schema/base/address.ts';
 import type { ObjectMeta } from '../../schema/resources/object-type.ts';
-import type { KubeApi } from '../../kube/api.ts';
 import type { MeshInstruments } from '../../mesh/node/instruments.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { MeshConfig } from '../../mesh/node/mesh-config.ts';
 import { MeshNode } from '../../mesh/node/mesh-node.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import type { Logger } from '../../runtime/logger.ts';
 import type { OperatorMetrics } from '../metrics.ts';
+import type { OperatorRuntime } from '../runtime.ts';
 import { ShardVotes } from './shard-votes.ts';
 import type { WitnessNode, WitnessState } from './witness.ts';
 
 /** What a witness needs to be a member of the mesh. */
-export interface WitnessNodeParts {
-  readonly api: KubeApi;
+export interface WitnessNodeParts extends OperatorRuntime {
   /** Metadata of the SipCluster. */
   readonly cluster: ObjectMeta;
   /** Member id, and the address to bind. */
@@ -24,10 +21,6 @@ export interface WitnessNodeParts {
   readonly leads: () => boolean;
   /** Highest epochs that pods and roster report. */
   readonly knownEpochs: () => Readonly<Record<string, number>>;
-  readonly clock: Clock;
-  readonly random: () => number;
-  readonly log: Logger;
-  readonly metrics: OperatorMetrics;
 }
 
 /** Reads the stored votes and joins the mesh with them. */

@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { BackOff } from '../../common/back-off.ts';
+import type { VoterReport } from '../../reconcile/views/roster-view.ts';
 import type { ControlPeer, ControlRoster, ControlShard } from '../../schema/reports/control.ts';
 import type { MeshKey, ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -19,12 +20,7 @@ export interface WitnessNode {
   setPeers(peers: readonly ControlPeer[]): void;
   setShards(shards: readonly ControlShard[]): void;
   /** Number of the roster in force, and per shard the highest epoch that the operator voted for or may not vote for. */
-  vote(): WitnessVote;
-}
-
-export interface WitnessVote {
-  rosterNumber: number;
-  granted: Record<string, number>;
+  vote(): VoterReport;
 }
 
 /** What the operator needs to know to vote in a cluster. */
@@ -65,7 +61,7 @@ export class Witness {
     this.#backOff = new BackOff(parts.random);
   }
 
-  get vote(): WitnessVote | undefined {
+  get vote(): VoterReport | undefined {
     return this.#open?.node.vote();
   }
 

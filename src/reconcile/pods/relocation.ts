@@ -1,6 +1,6 @@
 import type { RelocationStatus } from '../../schema/resources/sip-cluster.ts';
-import { isLost } from '../views/evidence.ts';
 import { unsettled } from '../shards/moves.ts';
+import { presentPods } from '../views/evidence.ts';
 import { fitsNode } from './node-fit.ts';
 import { creationStep } from './pod-creation.ts';
 import { freeNames } from './pod-names.ts';
@@ -95,7 +95,7 @@ function retryDueAtMs({ observed }: World): number {
 /** Whether all replicas are ready and up to date, and nothing moves. */
 function isAtRest(world: World, draining: ReadonlyMap<string, MoveReason>): boolean {
   const { spec, outdated, shards } = world;
-  const pods = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
+  const pods = presentPods(world);
   const isSettled = (pod: PodView): boolean => pod.ready && !outdated.has(pod) && !draining.has(pod.name);
   const isMoving = shards.some(({ resource: { status } }) => {
     const pending = status?.pendingMove;

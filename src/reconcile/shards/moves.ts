@@ -1,3 +1,4 @@
+import { defined } from '../../common/defined.ts';
 import { memoised } from '../../common/memoised.ts';
 import { sortedBy, type Rank } from '../../common/order.ts';
 import type { MoveCause, PendingMove } from '../../schema/resources/dialog-shard.ts';
@@ -135,13 +136,7 @@ function requestedMove({ shard, from, to, cause, reason }: Move): Omit<PendingMo
   const refusal = from.report?.refusedHandOvers.find(
     (each) => each.shard === shard.name && each.to === to.member,
   );
-  return {
-    cause,
-    from: from.name,
-    to: to.name,
-    reason,
-    ...(refusal === undefined ? {} : { refused: refusal.why }),
-  };
+  return defined({ cause, from: from.name, to: to.name, reason, refused: refusal?.why });
 }
 
 function rejectedRequest(

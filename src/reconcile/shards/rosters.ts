@@ -1,3 +1,4 @@
+import { defined } from '../../common/defined.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { RosterMember, RosterStatus } from '../../schema/resources/sip-cluster.ts';
 import { MAX_RESETS, resetsOf } from '../../common/epoch.ts';
@@ -49,13 +50,13 @@ export function planRoster(world: World, draining: ReadonlyMap<string, MoveReaso
   if (world.nowMs < dueAtMs) return { ...idle, againAtMs: dueAtMs };
   return {
     ...idle,
-    roster: {
-      ...previousRequest(present),
+    roster: defined({
+      handledRequest: present.handledRequest,
       number: highestNumber(world, present) + 1,
       resets: present.resets,
       members: next.members,
       floor: floorAfterChange(world, present),
-    },
+    }),
     store: { kind: 'issued', reason: next.reason },
   };
 }
@@ -112,8 +113,8 @@ function nameOf({ pod, role }: RosterMember): string {
 
 /** Why the roster must be reset; undefined if it need not. */
 function reasonToReset(world: World, present: RosterStatus): string | undefined {
-  const request = world.observed.cluster.metadata.annotations?.[ANNOTATIONS.newRoster.key];
-  if (request !== undefined && request !== '' && request !== (present.handledRequest ?? ''))
+  const request = resetRequest(world);
+  if (request !== undefined && request !== present.handledRequest)
     return `a user requested a reset: ${request}`;
   const ended = present.members.filter((member) => hasEnded(world, member));
   if (present.members.length - ended.length >= majorityOf(present.members)) return undefined;
@@ -139,24 +140,21 @@ function firstRoster(world: World, former: RosterStatus | undefined, reason: str
   const isFirst = former === undefined && number === 1;
   return {
     ...idle,
-    roster: {
-      ...handledRequest(world),
+    roster: defined({
+      handledRequest: resetRequest(world),
       number,
       resets: isFirst ? 0 : nextResets(world, former),
       members: needsWitness(members.length) ? [...members, witness(world)] : members,
       floor: {},
-    },
+    }),
     store: { kind: former === undefined ? 'issued' : 'reset', reason },
   };
 }
 
-function previousRequest({ handledRequest: request }: RosterStatus): { handledRequest?: string } {
-  return request === undefined ? {} : { handledRequest: request };
-}
-
-function handledRequest({ observed }: World): { handledRequest?: string } {
-  const request = observed.cluster.metadata.annotations?.[ANNOTATIONS.newRoster.key] ?? '';
-  return request === '' ? {} : { handledRequest: request };
+/** The value of the annotation that asks for a reset; undefined if it is missing or empty. */
+function resetRequest({ observed }: World): string | undefined {
+  const request = observed.cluster.metadata.annotations?.[ANNOTATIONS.newRoster.key];
+  return request === '' ? undefined : request;
 }
 
 /** The highest roster number in the status and in all reports. */

@@ -1,5 +1,12 @@
 import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
-import { disagreement, orphanedVoters, orphanStatus, isLost, isReadyButDead } from '../views/evidence.ts';
+import {
+  disagreement,
+  isLost,
+  isReadyButDead,
+  orphanedVoters,
+  orphanStatus,
+  presentPods,
+} from '../views/evidence.ts';
 import { appliedFinding, type Delivery } from './applied-condition.ts';
 import type { AssignablePods } from '../shards/assignment.ts';
 import { availableFinding } from './available-condition.ts';
@@ -179,7 +186,7 @@ function mediaFinding(world: World): Finding | undefined {
   const empty = groups.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
   if (empty.length > 0 && !areTargetsPending(world))
     return unmet('ReferencesMissing', `targets without a media relay: ${listed(empty)}`);
-  const living = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
+  const living = presentPods(world);
   const silent = [
     ...unreadyRelays(world),
     ...living.flatMap(({ report }) => report?.status.unavailableMediaRelays ?? []),

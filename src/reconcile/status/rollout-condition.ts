@@ -1,6 +1,6 @@
 import { addressWait } from '../network/address-changes.ts';
-import { isLost } from '../views/evidence.ts';
 import { nodeWaitMs, type InPlace } from '../pods/in-place.ts';
+import { presentPods } from '../views/evidence.ts';
 import { rejectionText } from './pod-status.ts';
 import { graceSeconds } from '../pods/pod-template.ts';
 import { troubleOf, type PodView } from '../views/pod-view.ts';
@@ -14,7 +14,7 @@ const STUCK_MS = 60_000;
 
 /** Whether all pods have the current template, and what delays the rollout. */
 export function rolloutFinding(world: World): Finding {
-  const living = world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
+  const living = presentPods(world);
   const old = living.filter((pod) => world.outdated.has(pod));
   if (old.length === 0) return met('all pods have the current template');
   const refusal = rejectionText(world);

@@ -1,15 +1,13 @@
 import type { TargetRegistration } from '../../schema/resources/sip-cluster.ts';
-import { isLost } from '../views/evidence.ts';
+import { presentPods } from '../views/evidence.ts';
 import { met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
 /** `status.targetRegistrations`: the targets with `register`, each with the pod that registers there. */
 export function targetRegistrations(world: World): TargetRegistration[] {
-  const reports = world.pods
-    .filter((pod) => !pod.dead && !isLost(pod, world))
-    .flatMap(({ name, report }) =>
-      (report?.status.targetRegistrations ?? []).map((each) => ({ pod: name, ...each })),
-    );
+  const reports = presentPods(world).flatMap(({ name, report }) =>
+    (report?.status.targetRegistrations ?? []).map((each) => ({ pod: name, ...each })),
+  );
   const isAway = world.shards.some(({ abroad }) => abroad?.isHeard === true);
   return world.spec.targets.flatMap(({ name: target, register }) => {
     const there = reports.filter((report) => report.target === target);

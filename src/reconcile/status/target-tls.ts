@@ -1,6 +1,6 @@
 import { plainTextCauses } from '../../schema/routing/secured-target.ts';
 import { isSecure } from '../../common/transport.ts';
-import { isLost } from '../views/evidence.ts';
+import { presentPods } from '../views/evidence.ts';
 import { met, unmet, type Finding } from './status.ts';
 import type { World } from '../views/world.ts';
 
@@ -11,8 +11,7 @@ const NAMED_FAILURES = 3;
 export function tlsFinding(world: World): Finding | undefined {
   const { targets } = world.spec;
   const names = new Set(targets.map(({ name }) => name));
-  const failures = world.pods
-    .filter((pod) => !pod.dead && !isLost(pod, world))
+  const failures = presentPods(world)
     .flatMap(({ report }) => report?.status.tlsFailures ?? [])
     .filter(({ target }) => names.has(target))
     .map(({ address, target, why }) => `${target}: TLS to ${address} fails: ${why}`);

@@ -28,6 +28,11 @@ export function isLost(pod: PodView, world: World): boolean {
   return (isDeadForMesh(pod, world) || isUnknownToMesh(pod, world)) && isKubeletSilent(pod, world);
 }
 
+/** The pods that are neither dead nor lost. */
+export function presentPods(world: World): PodView[] {
+  return world.pods.filter((pod) => !pod.dead && !isLost(pod, world));
+}
+
 /** Whether most of the established pods that know this pod consider it dead. */
 export function isDeadForMesh(pod: PodView, world: World): boolean {
   const words = world.pods
