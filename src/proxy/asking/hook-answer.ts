@@ -1,3 +1,4 @@
+import { jsonIn } from '../../common/plain-object.ts';
 import type { Rewrite } from '../../dialog/rewrite.ts';
 import { parseHookAnswer, type HookAnswer } from '../../schema/routing/hook-messages.ts';
 import type { HeaderLine } from '../../sip/index.ts';
@@ -7,13 +8,9 @@ import { failure, type ServiceReply } from './service-gate.ts';
 
 /** What the body of a hook's response means for a request on this route. An empty one changes nothing. */
 export function readHookAnswer(body: string, route: Route, routes: RouteTable): ServiceReply {
-  let document: unknown;
-  try {
-    // `trim` also removes a byte order mark.
-    document = JSON.parse(body.trim() || '{}');
-  } catch {
-    return failure('invalid', 'the answer is not JSON');
-  }
+  // `trim` also removes a byte order mark.
+  const document = jsonIn(body.trim() || '{}');
+  if (document === undefined) return failure('invalid', 'the answer is not JSON');
   const parsed = parseHookAnswer(document);
   if (parsed.ok) return follow(parsed.value, route, routes);
   const problems = parsed.problems.map(({ message, path }) => `${path || 'the answer'}: ${message}`);

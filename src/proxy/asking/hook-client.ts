@@ -3,6 +3,7 @@ import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
 import type { Socket } from 'node:net';
 import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
+import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import { FileError } from '../../runtime/text-file.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { MAX_ANSWER_BYTES } from '../../schema/routing/hook-messages.ts';
@@ -15,8 +16,6 @@ import { failure, type ServiceFailure } from './service-gate.ts';
 /** A connection without a request is closed after this time, in ms, or earlier if the Keep-Alive of the service says so. */
 const IDLE_MS = 30_000;
 const KEEP_ALIVE = { keepAlive: true, timeout: IDLE_MS, noDelay: true };
-/** How a connection fails that the service has closed while a request was on its way. */
-const STALE: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE']);
 /** All that a hook sends for one request, with headers, trailers and the framing of chunks. */
 const MAX_RESPONSE_BYTES = 128 * 1024;
 const MAX_INTERIM_RESPONSES = 8;
@@ -84,7 +83,7 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
     });
     request.on('error', (error: NodeJS.ErrnoException) => {
       // The other idle connections may be as stale, so the second attempt has one of its own.
-      if (mayRepeat && request.reusedSocket && STALE.has(error.code)) attempt(false);
+      if (mayRepeat && request.reusedSocket && CLOSED_BY_PEER.has(error.code)) attempt(false);
       else use(failure('unreachable', textOf(error)));
     });
     limitResponse(request, (why) => {
