@@ -3,7 +3,7 @@ import { SECOND_MS } from '../common/time-units.ts';
 import type { Cdr } from '../schema/reports/cdr.ts';
 import type { CdrsReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from './list-text.ts';
-import { table, tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
+import { tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
 
 /** The fields that earlier releases lack may be missing. */
 const COLUMNS: Columns<Cdr> = {

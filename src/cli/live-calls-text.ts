@@ -2,7 +2,7 @@ import { printable } from '../common/printable.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText } from './list-text.ts';
-import { table, tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
+import { tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
 
 /** A leg of a call on a pod. What is common to both legs stands in the row of the first, which alone has `call`. */
 interface Row extends LegReport {

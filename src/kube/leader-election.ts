@@ -1,5 +1,5 @@
 import type { Clock } from '../runtime/clock.ts';
-import { ignoring, KubeError, type KubeApi, type ObjectRef } from './api.ts';
+import { ignoring, type KubeApi, type ObjectRef } from './api.ts';
 import { LEASES } from './kinds.ts';
 import { microTime, type KubeLease } from './objects.ts';
 import { apiVersionOf } from './resource-path.ts';

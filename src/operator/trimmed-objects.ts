@@ -1,6 +1,6 @@
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
-import type { ConfigMap, EndpointSlice, KubeLease, Node, Pod, Service } from '../kube/objects.ts';
+import type { KubeLease, Node, Pod, Service } from '../kube/objects.ts';
 
 // What the operator keeps of objects. Those of others are reduced to the fields that a plan reads, so that their size does not matter.
 

@@ -1,4 +1,4 @@
-import { ignoring, KubeError } from '../../kube/api.ts';
+import { ignoring } from '../../kube/api.ts';
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { ManifestError, readManifest } from '../../kube/manifest.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';

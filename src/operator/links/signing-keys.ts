@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { unchanged } from '../../kube/patches.ts';
 import { parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
-import { failedWith, KubeError, type KubeApi } from '../../kube/api.ts';
+import { failedWith, type KubeApi } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { controlAuthorization, type SigningKey } from '../../mesh/node/control-signature.ts';

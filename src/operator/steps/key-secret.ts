@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { without } from '../../common/without.ts';
 import { keyFileText, parseKeyFile } from '../../schema/config/proxy-config-keys.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
-import { failedWith, ignoring, KubeError, type KubeErrorReason } from '../../kube/api.ts';
+import { failedWith, ignoring, type KubeErrorReason } from '../../kube/api.ts';
 import { SECRETS } from '../../kube/kinds.ts';
 import type { Secret } from '../../kube/objects.ts';
 import { KEY_RINGS, KEY_SECRET, keyEntry } from '../../reconcile/config/key-secret.ts';

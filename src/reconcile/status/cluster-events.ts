@@ -72,10 +72,9 @@ function scaleEvents({ about, after, cluster }: Change): Step[] {
 }
 
 function rolloutEvents({ about, after, before, condition }: Change): Step[] {
-  const [was, is] = [before?.pods, after.pods].map(
-    (pods) => pods?.filter((pod) => pod.outdated === true).length ?? 0,
-  );
-  if (before === undefined || was === undefined || is === undefined) return [];
+  if (before === undefined) return [];
+  const was = before.pods.filter((pod) => pod.outdated === true).length;
+  const is = after.pods.filter((pod) => pod.outdated === true).length;
   const [former, upToDate] = condition('UpToDate');
   if (upToDate?.reason === 'RolloutStuck' && former?.reason !== 'RolloutStuck')
     return [eventStep(about, 'RolloutStuck', upToDate.message)];

@@ -1,7 +1,7 @@
 import { MAX_RESETS } from '../../common/epoch.ts';
 import { moveFailures } from '../reports/call-move.ts';
 import { advertisedList } from '../resources/advertised-schema.ts';
-import { list, object, record, value } from '../base/schema.ts';
+import { list, object, record } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import { siteStatusSchema } from './site-status-schema.ts';
