@@ -141,8 +141,10 @@ export class Transactions {
     if (key === undefined) return undefined;
     const mayBeForged = request.method === 'INVITE' && account === undefined && !this.#confirmed.has(flow);
     const options = mayBeForged ? this.#options.fromStrangers : this.#optionsFor(flow);
+    // A pod repeats what it has forwarded, whatever the transport of the sender.
+    const ofNonInvite = flow.via === undefined ? options : this.#options.overDatagrams;
     const tx =
-      request.method === 'INVITE' ? createInviteServer(options) : createNonInviteServer(request, options);
+      request.method === 'INVITE' ? createInviteServer(options) : createNonInviteServer(request, ofNonInvite);
     const handle: ServerHandle = { tx, key, request, flow };
     const running = newRunning(this.#servers, handle, account);
     this.#servers.set(key, running);

@@ -302,3 +302,14 @@ test.each(['INFO', 'NOTIFY'])('%s waits until a standby has its CSeq, and is not
   pod.events.dispatch({ kind: 'acknowledged', shard: SHARD, sequence: pod.mesh.sequence, pod: 'b' });
   expect(pod.sentTo(BOB, method)).toHaveLength(1);
 });
+
+test('a request from TCP that another pod forwards twice is carried out once', () => {
+  const owner = new TestPod();
+  const text = callersRequest(owner.addCall(), 'INFO', 200);
+  const flow = { ...CALLER, transport: 'TCP', via: 'b' } as const;
+  owner.pod.dispatcher.receiveForwarded('b', text, flow);
+  owner.answer(owner.sentTo(BOB, 'INFO')[0], 200);
+  owner.clock.advance(100);
+  owner.pod.dispatcher.receiveForwarded('b', text, flow);
+  expect(owner.sentTo(BOB, 'INFO')).toHaveLength(1);
+});
