@@ -47,13 +47,13 @@ export class CallRequests {
     const retry = this.#later.retry.bind(undefined, request, flow);
     if (call.outbox.isWaiting) call.outbox.admit(retry);
     else if (owedAnswers.isEarly(call, request)) owedAnswers.hold(call, retry);
-    else if (this.#awaitsAnswer(call, request, flow)) this.#later.hold(call.record.shard, request, flow);
+    else if (this.#awaitsAnswer(call, request)) this.#later.hold(call.record.shard, request, flow);
     else this.#pass(call, request, flow);
   }
 
   /** Whether a request makes sense only after a 2xx that has not come yet. A callee ends no early dialog by BYE (RFC 3261 §15). */
-  #awaitsAnswer(call: Call, request: SipMessage, flow: Flow): boolean {
-    if (!mayFollowAnswer(call, request, flow)) return false;
+  #awaitsAnswer(call: Call, request: SipMessage): boolean {
+    if (!mayFollowAnswer(call, request)) return false;
     const { held, marks } = this.#parts;
     if (held.waitedMs(request, this.#runtime.monotonicMs()) >= LATE_ANSWER_MS) return false;
     return request.method === 'BYE' || marks.isResumed(request) || !entersDialog(call, 1, request);

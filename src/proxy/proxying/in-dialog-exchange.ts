@@ -132,7 +132,7 @@ export class InDialogExchange implements WaitingRequest {
     const receiver = call.record.legs[otherLeg(this.#start.from)];
     const connection = connectionOf(receiver);
     if (call.record.replacement && this.#start.from === 0) (call.waitingRequests ??= new Set()).add(this);
-    const mayBeEarly = mayFollowAnswer(call, server.request, server.flow);
+    const mayBeEarly = mayFollowAnswer(call, server.request);
     const user = {
       response: (message: SipMessage): void => {
         const answered = { text: sent.text, flow };

@@ -3,7 +3,6 @@ import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import type { Call } from '../calls/call.ts';
-import type { Flow } from '../transport/flow.ts';
 
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */
 const NEED_DIALOG: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'INFO', 'MESSAGE', 'REFER']);
@@ -47,7 +46,7 @@ function goesOnElsewhere({ mesh, lostCalls }: AskingLayer, call: Call, { callId 
   return lostCalls.calleeGone(call, 'restarted');
 }
 
-/** Whether a request of a ringing callee may follow a 2xx that is late or lost. */
-export function mayFollowAnswer({ phase, record }: Call, request: SipMessage, { transport }: Flow): boolean {
-  return phase.name === 'ringing' && transport === 'UDP' && legOfRequest(record, request) === 1;
+/** Whether a request of a ringing callee may follow a 2xx that is lost, or comes through another pod. */
+export function mayFollowAnswer({ phase, record }: Call, request: SipMessage): boolean {
+  return phase.name === 'ringing' && legOfRequest(record, request) === 1;
 }
