@@ -151,7 +151,7 @@ export function forgetLeg(record: DialogRecord, { callId }: Leg): void {
 }
 
 /** An ACK for the caller, and the answer that it carries; '' for none. */
-export interface OwedAck {
+interface OwedAck {
   readonly cseq: number;
   readonly sdp: string;
 }

@@ -34,14 +34,15 @@ export class OwedAnswers {
 
   /**
    * Takes a repeat of the 2xx to an INVITE of leg `from`; false if it is to be passed on like the first one. The pod acknowledges it
-   * if the endpoint's ACK may reach a record that does not have the INVITE.
+   * if the endpoint is being replaced, or its ACK may reach a record that does not have the INVITE.
    */
   takeRepeat(call: Call, from: LegIndex, server: ServerHandle, success: SipMessage): boolean {
     const { mesh, requests, transactions } = this.#parts;
     const { record } = call;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
-    const isKnown = open !== undefined && mesh.mayAct(record.shard);
+    const isDeserted = from === 1 && call.slot.current?.kind === 'replacement';
+    const isKnown = open !== undefined && !isDeserted && mesh.mayAct(record.shard);
     // A relay must not get its description a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);
     if (isKnown) return !isAcked;

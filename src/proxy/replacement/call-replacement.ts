@@ -12,7 +12,7 @@ import { peersOf, type Turn } from '../calls/pacer.ts';
 import { placeOfCallee, policyOf } from './policy-of.ts';
 import { ServerSearch, type ServerSearchParts } from './server-search.ts';
 import { ServerSwitch, type ServerSwitchParts } from './server-switch.ts';
-import { StandIn } from './stand-in.ts';
+import { standIn } from './stand-in.ts';
 
 /** How often a replacement looks whether it can go on, in ms. */
 const STEP_MS = 50;
@@ -39,7 +39,6 @@ export class CallReplacement implements Operation {
   readonly #parts: ReplacementParts;
   readonly #call: Call;
   readonly #request: ReplacementRequest;
-  readonly #standIn: StandIn;
   #stage: ServerSearch | ServerSwitch | undefined;
   /** Set while the call waits for its BYE. */
   #failure: Failure | undefined;
@@ -50,7 +49,6 @@ export class CallReplacement implements Operation {
     this.#parts = parts;
     this.#call = call;
     this.#request = request;
-    this.#standIn = new StandIn(parts.runtime, parts);
     call.slot.begin(intent, this);
     new RepeatedTask(parts.wheel, STEP_MS, () => {
       this.#advance();
@@ -90,7 +88,7 @@ export class CallReplacement implements Operation {
       isStranded,
       found: (server, accept) => {
         this.#loss = undefined;
-        if (isStranded) this.#standIn.finish(call);
+        if (isStranded) standIn(this.#parts, call);
         this.#switch(search.cause).commit(server, accept);
       },
       failed: (failure) => {
@@ -153,7 +151,7 @@ export class CallReplacement implements Operation {
   #advance(): void {
     const call = this.#call;
     if (call.slot.current === this && this.#loss && this.#parts.mesh.mayAct(call.record.shard))
-      this.#standIn.finish(call);
+      standIn(this.#parts, call);
     // That may have finished a BYE.
     if (call.slot.current !== this) return;
     if (this.#isNeedless()) this.interrupt();

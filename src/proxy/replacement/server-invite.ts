@@ -1,5 +1,6 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
+import { isReplacedCallee } from '../../dialog/in-dialog-check.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../replacement/invite.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
@@ -15,6 +16,9 @@ import { flowTo } from '../transport/flow.ts';
 
 /** Challenges answered for one INVITE: one of a proxy, one of the server, and one for an expired nonce. */
 const MAX_CHALLENGES = 3;
+
+/** Repeats of a 2xx for which a pod that has lost the call leaves the ACK to the next owner. */
+const MAX_ORPHANED_REPEATS = 3;
 
 /** Who is called for which call, and who is told how it goes. */
 export interface InviteStart {
@@ -44,6 +48,7 @@ export class ServerInvite {
   #outgoing: OutgoingInvite | undefined;
   #silence: SilenceTimer | undefined;
   #challenges = 0;
+  #orphanedRepeats = 0;
   #isAbandoned = false;
   #acknowledge: (() => void) | undefined;
 
@@ -130,12 +135,20 @@ export class ServerInvite {
     if (this.#isAbandoned || (this.success && this.success.toTag !== success.toTag)) {
       this.#forks.end(this.start.invitation.draft, success);
     } else if (this.success) {
-      this.#acknowledge?.();
+      this.#repeated(success);
     } else {
       this.success = success;
       this.answer = sdpOf(success) || this.answer;
       this.start.answered();
     }
+  }
+
+  /** A next owner that knows the server acknowledges it. Otherwise the server would keep its dialog until it gives up. */
+  #repeated(success: SipMessage): void {
+    const { phase, record } = this.start.call;
+    const isOrphaned = phase.name === 'relayed' && !isReplacedCallee(record, success);
+    if (this.#acknowledge) this.#acknowledge();
+    else if (isOrphaned && ++this.#orphanedRepeats > MAX_ORPHANED_REPEATS) this.#forks.end(record, success);
   }
 
   #refused(response: SipMessage, sent: SentRequest): void {

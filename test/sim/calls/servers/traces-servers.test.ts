@@ -197,4 +197,9 @@ it('Trace 82: an owner that is cut off as a new server answers leaves the call w
   await servers.run.run(NO_ACK_MS);
   expect(servers.serversOf(call)).toHaveLength(1);
   expect(call.caller?.isOver).toBe(false);
+  expect(
+    servers.run.sip.wire.filter(
+      ({ isSent, message }) => isSent && message.isRequest && message.method === 'BYE',
+    ),
+  ).toEqual([]);
 });
