@@ -1,11 +1,9 @@
 import type { Call } from '../calls/call.ts';
 import type { KeyPlaces } from '../routes/key-places.ts';
-import type { Server } from '../routes/server.ts';
 
 /** Keeps `KeyPlaces` up to date with the calls of this pod. */
 export class CallKeys {
   readonly #places: KeyPlaces;
-  readonly #counted = new Map<Call, { key: string; servers: readonly Server[] }>();
 
   constructor(places: KeyPlaces) {
     this.#places = places;
@@ -15,18 +13,15 @@ export class CallKeys {
   update(call: Call): void {
     const { phase, record } = call;
     const { balanceKey: key } = record;
-    if (key === '' && this.#counted.size === 0) return;
-    const former = this.#counted.get(call);
+    const former = call.countedKey;
+    if (key === '' && !former) return;
     if (former) for (const server of former.servers) this.#places.count(former.key, server, -1);
     const servers =
       key === '' ? [] : [...new Set(call.servers.slice(1))].filter((each) => each !== undefined);
     for (const server of servers) this.#places.count(key, server, 1);
-    if (servers.length > 0) {
-      this.#counted.set(call, { key, servers });
-      return;
-    }
+    call.countedKey = servers.length > 0 ? { key, servers } : undefined;
     // The call is on its way to another pod, or its caller may repeat the INVITE, as after a challenge.
     const mayGoOn = phase.name !== 'ended' || record.answeredMs === 0;
-    if (this.#counted.delete(call) && mayGoOn) this.#places.remember(record);
+    if (former && !call.countedKey && mayGoOn) this.#places.remember(record);
   }
 }

@@ -1,6 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { NO_SITE } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE } from '../base/sites.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import type { ServerNote } from '../cluster/server-messages.ts';

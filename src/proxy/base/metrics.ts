@@ -2,6 +2,20 @@ import type { Counter, Gauge, Histogram } from 'prom-client';
 import { registerDeprecatedMetrics } from '../../compat/metrics.ts';
 import { MetricSet } from '../../runtime/metric-set.ts';
 
+/** Why an answered call ends. */
+export const END_CAUSES = [
+  'bye',
+  'left',
+  'lost',
+  'unreachable',
+  'shutdown',
+  'session_expired',
+  'max_duration',
+  'keep_alive',
+  'server_lost',
+  'site_lost',
+] as const;
+
 const MOS_BUCKETS = [2, 2.5, 3, 3.5, 4, 4.25, 4.5];
 const SERVICE_BUCKETS_S = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10];
 const FAILOVER_BUCKETS_S = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60];
@@ -25,21 +39,8 @@ export class ProxyMetrics extends MetricSet {
   );
   readonly callsEnded: Counter<'cause'> = this.counter(
     'rehome_calls_ended_total',
-    'Answered calls that have ended, by cause: bye, left, lost, unreachable, shutdown, session_expired, max_duration, keep_alive, server_lost, site_lost.',
-    {
-      cause: [
-        'bye',
-        'left',
-        'lost',
-        'unreachable',
-        'shutdown',
-        'session_expired',
-        'max_duration',
-        'keep_alive',
-        'server_lost',
-        'site_lost',
-      ],
-    },
+    `Answered calls that have ended, by cause: ${END_CAUSES.join(', ')}.`,
+    { cause: END_CAUSES },
   );
   readonly countCallEnded: (cause: string) => void = this.tally((cause, count) => {
     this.callsEnded.inc({ cause }, count);

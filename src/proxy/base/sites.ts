@@ -5,8 +5,6 @@ import type { SiteMap } from '../../schema/config/proxy-config.ts';
 import { NO_SITE } from '../../sites/view.ts';
 import type { LiveConfig } from './live-config.ts';
 
-export { NO_SITE };
-
 /** The sites of pods and shards, and what this pod can reach in other sites (protocol §11). */
 export class Sites {
   /** The site of this pod. */

@@ -1,4 +1,5 @@
 import { otherLeg, type DialogRecord, type HangUp, type LegIndex } from '../../dialog/record.ts';
+import type { END_CAUSES } from '../base/metrics.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { CallWriter } from './call-writer.ts';
@@ -14,17 +15,7 @@ import type { Transfers } from './transfers.ts';
 const LEASE_CHECK_MS = 1_000;
 
 /** Why an answered call ended, in CDR and metrics. */
-export type EndCause =
-  | 'bye'
-  | 'left'
-  | 'lost'
-  | 'unreachable'
-  | 'shutdown'
-  | 'session_expired'
-  | 'max_duration'
-  | 'keep_alive'
-  | 'server_lost'
-  | 'site_lost';
+export type EndCause = (typeof END_CAUSES)[number];
 
 /** Why the pod ends a call. */
 export interface Ending {

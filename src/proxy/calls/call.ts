@@ -82,6 +82,8 @@ export class Call implements MediaCall {
   keepAlive: readonly [KeepAliveState, KeepAliveState] | undefined;
   /** Written by `OwedAnswers`. */
   repeats: Repeats | undefined;
+  /** The balance key of the call, and the servers at which it counts. Written by `CallKeys`. */
+  countedKey: { key: string; servers: Server[] } | undefined;
   hasLostMedia = false;
   relayedOffer: MediaCall['relayedOffer'];
   /**

@@ -1,7 +1,8 @@
 import type { LegStart } from '../../dialog/call-start.ts';
 import type { Leg } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
+import { NO_SITE } from '../../sites/view.ts';
+import type { Sites } from '../base/sites.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { LeavingPods } from './leaving-pods.ts';
 import type { MeshView } from './mesh-view.ts';

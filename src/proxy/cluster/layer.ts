@@ -64,7 +64,7 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
     mesh,
     missingTables,
     peers,
-    placement: new NewCallPlacement({ ...below, mesh, missingTables, shards }, monotonicMs),
+    placement: new NewCallPlacement({ mesh, missingTables, shards, ways }, monotonicMs),
     reconnections: new Reconnections({ gateways, mesh, peers }, monotonicMs),
     records: new RecordKinds(),
     registered: new RegisteredServers({ mesh, monotonicMs, peers }),

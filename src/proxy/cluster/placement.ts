@@ -1,8 +1,8 @@
 import { shardHash } from '../../dialog/token.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { MissingTables } from './missing-tables.ts';
+import type { Ways } from './ways.ts';
 
 /** How long a cordoned pod still takes new calls, in ms: until its callers have noticed (design §8). */
 export const CORDON_GRACE_MS = 3_000;
@@ -63,14 +63,12 @@ export type Placement =
   | { kind: 'later'; shard: string }
   | { kind: 'nowhere' };
 
-type PlacementSites = Pick<Sites, 'exist' | 'homeOf' | 'own' | 'siteOf'>;
-
 /** Dependencies of `NewCallPlacement`. */
 export interface PlacementParts {
   readonly mesh: MeshView;
   readonly missingTables: MissingTables;
   readonly shards: ShardTable;
-  readonly sites: PlacementSites;
+  readonly ways: Ways;
 }
 
 /** Chooses the pod and the shard of each new call. */
@@ -80,7 +78,7 @@ export class NewCallPlacement {
   readonly #shards: ShardTable;
   readonly #mesh: MeshView;
   readonly #missingTables: MissingTables;
-  readonly #sites: PlacementSites;
+  readonly #ways: Ways;
   readonly #monotonicMs: Runtime['monotonicMs'];
   #isCordoned = false;
   #drainsTo: string | undefined;
@@ -90,8 +88,8 @@ export class NewCallPlacement {
   /** For each group, the index of the shard that got the last call. */
   readonly #lastTurns = new Map<string, number>();
 
-  constructor({ mesh, missingTables, shards, sites }: PlacementParts, monotonicMs: Runtime['monotonicMs']) {
-    this.#sites = sites;
+  constructor({ mesh, missingTables, shards, ways }: PlacementParts, monotonicMs: Runtime['monotonicMs']) {
+    this.#ways = ways;
     this.#shards = shards;
     this.#mesh = mesh;
     this.#missingTables = missingTables;
@@ -104,9 +102,9 @@ export class NewCallPlacement {
     this.#followCordon();
   }
 
-  /** While its site is drained, a pod acts as a cordoned one, and prefers the pods of this site; '' for any. */
-  set drainsTo(site: string | undefined) {
-    this.#drainsTo = site;
+  /** While it has somewhere to drain to, a pod acts as a cordoned one, and prefers the pods there; '' for any. */
+  set drainsTo(destination: string | undefined) {
+    this.#drainsTo = destination;
     this.#followCordon();
   }
 
@@ -144,7 +142,8 @@ export class NewCallPlacement {
     if (mayStay && shards.some((shard) => this.#isHome(shard) && this.#isOwned(shard, group)))
       return { kind: 'here' };
     const other = this.otherOwner(group, callId);
-    if (other !== undefined && (!mayStay || this.#distanceOf(other) === 0)) return { kind: 'pod', ...other };
+    if (other !== undefined && (!mayStay || this.#ways.rankOf(other, this.#drainsTo) === 0))
+      return { kind: 'pod', ...other };
     if (owns) return { kind: 'here' };
     const shard = this.#unsettled(group);
     return shard === undefined ? { kind: 'nowhere' } : { kind: 'later', shard };
@@ -156,7 +155,7 @@ export class NewCallPlacement {
     return others[parseInt(shardHash(callId), 16) % others.length];
   }
 
-  /** The shard of a new call here: this pod's shards of the group in turn, those with a lease first, and among them those of this site. */
+  /** The shard of a new call here: this pod's shards of the group in turn, those with a lease first, and among them those that are at home. */
   nextShard(group: string): string | undefined {
     if (this.isClosed) return undefined;
     return (
@@ -168,22 +167,12 @@ export class NewCallPlacement {
   }
 
   #isHome(shard: string): boolean {
-    return this.#sites.homeOf(shard) === this.#sites.own;
+    return this.#ways.isHome(shard, this.#mesh.pod);
   }
 
   #nearest(owners: { pod: string; shard: string }[]): { pod: string; shard: string }[] {
-    if (!this.#sites.exist) return owners;
-    const least = Math.min(...owners.map((each) => this.#distanceOf(each)));
-    return owners.filter((each) => this.#distanceOf(each) === least);
-  }
-
-  /** 0 for a shard that is at home in the site where new calls belong. A shard that is not at home would take the call along when it returns. */
-  #distanceOf({ pod, shard }: { pod: string; shard: string }): number {
-    const sites = this.#sites;
-    const site = sites.siteOf(pod);
-    const away = Number(sites.homeOf(shard) !== site);
-    if (site === (this.#drainsTo ?? sites.own)) return away;
-    return (site === sites.own ? 4 : 2) + away;
+    const least = Math.min(...owners.map((each) => this.#ways.rankOf(each, this.#drainsTo)));
+    return owners.filter((each) => this.#ways.rankOf(each, this.#drainsTo) === least);
   }
 
   /** The first accepted shard of the group after the one that was chosen last. */

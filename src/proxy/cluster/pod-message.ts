@@ -40,7 +40,7 @@ import {
   type TurnAnswer,
   type TurnQuestion,
 } from './server-messages.ts';
-import { siteStandingFields, type SiteStanding } from './site-standing.ts';
+import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
 
 /**
  * Messages between the proxies of two pods.

@@ -47,7 +47,15 @@ export class Ways {
 
   /** Whether a shard belongs to the site of a pod. Elsewhere it stays only until it can return. */
   isHome(shard: string, pod: string): boolean {
-    return this.isAt({ site: this.#parts.sites.homeOf(shard) }, pod);
+    const { sites } = this.#parts;
+    return sites.own === NO_SITE || sites.homeOf(shard) === sites.siteOf(pod);
+  }
+
+  /** 0 for a shard that is at home in the site where new calls belong. A shard that is not at home would take the call along when it returns. */
+  rankOf({ pod, shard }: { pod: string; shard: string }, wanted: string = this.#view.own): number {
+    const away = Number(!this.isHome(shard, pod));
+    if (this.#view.siteOf(pod) === wanted) return away;
+    return (this.isNear(pod) ? 4 : 2) + away;
   }
 
   /** The living pods of other sites. */

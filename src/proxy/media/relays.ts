@@ -3,9 +3,8 @@ import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/recor
 import type { RelayReport } from '../../schema/reports/pod-report.ts';
 import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { ABROAD, distanceOf, nearestFirst } from '../../sites/distance.ts';
-import type { Place } from '../../sites/view.ts';
+import { NO_SITE, type Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE } from '../base/sites.ts';
 import type { RelayNote } from '../cluster/relay-messages.ts';
 import type { RoutesLayer } from '../routes/layer.ts';
 import type { RelayChannel } from './engines/relay-channel.ts';

@@ -1,11 +1,10 @@
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import { Candidates } from './candidates.ts';
 import { Consents } from './consents.ts';
-import { DrainingCalls } from './draining-calls.ts';
 import { FormerLegs } from './former-legs.ts';
 import { ReplacementNotes } from './replacement-notes.ts';
 import { Replacements } from './replacements.ts';
-import { StrandedCalls } from './stranded-calls.ts';
+import { Evacuations } from './evacuations.ts';
 
 /** Gives calls another server when theirs is lost or drains. */
 export interface ReplacementLayer extends RehomingLayer {
@@ -24,8 +23,7 @@ export function newReplacementLayer(below: RehomingLayer): ReplacementLayer {
     notes: new ReplacementNotes(runtime),
   };
   const replacements = new Replacements(parts);
-  new DrainingCalls(runtime, { ...parts, replacements });
-  new StrandedCalls(runtime, { ...parts, replacements });
+  new Evacuations(runtime, { ...parts, replacements });
   lostCalls.register(replacements);
   closer.onClosed(formerLegs.callEnded.bind(formerLegs));
   return { ...below, consents: new Consents(parts), formerLegs, replacements };

@@ -73,7 +73,7 @@ export class Replacements implements Rescuer {
     const known = current instanceof CallReplacement ? current : undefined;
     if (loss.leg !== 1 || call.record.hangUp) return false;
     if (!known && !(this.#isReplaced(loss.server) && call.isFreeFor('rescue'))) return false;
-    // `StrandedCalls` looks after it.
+    // `Evacuations` looks after it.
     if (this.#parts.lostCalls.isInDoubt(call, loss)) return true;
     (known ?? new CallReplacement(this.#parts, call, 'rescue', { cause: 'lost' })).lose(loss);
     return true;

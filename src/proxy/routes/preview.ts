@@ -14,7 +14,8 @@ import {
 } from '../../schema/config/proxy-config.ts';
 import { buildResponse, HeaderFilter, parseMessage, reasonPhrase, SipMessage } from '../../sip/index.ts';
 import { nearestFirst } from '../../sites/distance.ts';
-import { isSharedAddress, NO_SITE } from '../base/sites.ts';
+import { NO_SITE } from '../../sites/view.ts';
+import { isSharedAddress } from '../base/sites.ts';
 import { withoutServers } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
 import { previewText } from './balance-reasons.ts';

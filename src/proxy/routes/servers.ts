@@ -4,9 +4,10 @@ import type { LegStart } from '../../dialog/call-start.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { ServerState } from '../../schema/reports/pod-report.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
-import type { Place } from '../../sites/view.ts';
+import { NO_SITE, type Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
+import type { Sites } from '../base/sites.ts';
+import type { ServerSelector } from '../cluster/server-messages.ts';
 import type { PhonesLayer } from '../phones/layer.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, Server, type DrainCause, type ServerPath } from './server.ts';
@@ -92,6 +93,27 @@ export class Servers {
     const { address, port, serverName = '', transport } = server;
     const site = this.get(target, server)?.site ?? this.#sites.impliedBy(address);
     return { listener, transport, peer: { address, port }, target, serverName, site };
+  }
+
+  /** The servers that a selector of the pod `asker` names. For a target, those whose pods are terminating, or all if it has been removed. */
+  select({ host, port, target }: ServerSelector, asker: string): readonly Server[] {
+    const site = this.#sites.siteOf(asker);
+    if (target === '') {
+      const there = new Set([
+        ...this.at(host, site),
+        ...this.at(host).filter((each) => each.site === NO_SITE),
+      ]);
+      return [...there].filter((server) => port === 0 || server.port === port);
+    }
+    const ofTarget = [...this.troubled].filter((each) => each.target === target);
+    if (!this.hasTarget(target)) return ofTarget;
+    if (site === this.#sites.own) return ofTarget.filter(({ listing }) => listing === 'terminating');
+    // Only the operator of the asking site sees those pods. An endpoint without a site is one that this pod does not list.
+    return ofTarget.filter((each) =>
+      each.site === site
+        ? each.toldDrain === 'terminating'
+        : each.site === NO_SITE && each.listing === 'unlisted',
+    );
   }
 
   #isIn(site: string, server: Server): boolean {

@@ -1,5 +1,4 @@
 import type { Runtime } from '../base/runtime.ts';
-import { NO_SITE } from '../base/sites.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
 import type { Server } from '../routes/server.ts';
@@ -21,44 +20,21 @@ export class DrainQuestions {
 
   /** The servers begin to drain before their calls are counted, so that no call follows the answer. `asker`: the pod with the requests. */
   answer(selectors: readonly ServerSelector[], asker: string): DrainAnswer {
-    const { mesh, sites, stalled } = this.#parts;
+    const { mesh, stalled } = this.#parts;
     const acting = mesh.ownedShards().filter((shard) => mesh.mayAct(shard));
     return {
-      busy: selectors.flatMap((selector, index) =>
-        this.#isBusy(selector, sites.siteOf(asker)) ? [index] : [],
-      ),
+      busy: selectors.flatMap((selector, index) => (this.#isBusy(selector, asker) ? [index] : [])),
       shards: acting,
       isInDoubt: stalled.areCallsInDoubt,
     };
   }
 
-  /** The servers that a selector from `site` names. For a target, those whose pods are terminating, or all if it has been removed. */
-  select({ host, port, target }: ServerSelector, site: string = this.#parts.sites.own): readonly Server[] {
-    const { servers, sites } = this.#parts;
-    if (target === '') {
-      const there = new Set([
-        ...servers.at(host, site),
-        ...servers.at(host).filter((each) => each.site === NO_SITE),
-      ]);
-      return [...there].filter((server) => port === 0 || server.port === port);
-    }
-    const ofTarget = [...servers.troubled].filter((each) => each.target === target);
-    if (!servers.hasTarget(target)) return ofTarget;
-    if (site === sites.own) return ofTarget.filter(({ listing }) => listing === 'terminating');
-    // Only the operator of the asking site sees those pods. An endpoint without a site is one that this pod does not list.
-    return ofTarget.filter((each) =>
-      each.site === site
-        ? each.toldDrain === 'terminating'
-        : each.site === NO_SITE && each.listing === 'unlisted',
-    );
-  }
-
-  #isBusy(selector: ServerSelector, site: string): boolean {
-    const selected = this.select(selector, site);
+  #isBusy(selector: ServerSelector, asker: string): boolean {
+    const selected = this.#parts.servers.select(selector, asker);
     if (selector.drains) for (const server of selected) this.#drain(server);
     // The operator has not seen the pod terminate yet.
     if (this.#parts.servers.hasTarget(selector.target) && selected.length === 0)
-      return site === this.#parts.sites.own;
+      return this.#parts.ways.isNear(asker);
     return selected.some((server) => server.ownCalls > 0 || server.mayGetCalls);
   }
 

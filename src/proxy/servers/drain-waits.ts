@@ -147,8 +147,8 @@ export class DrainWaits {
 
   /** Whether the servers of a wait are near this pod, and the pods that are gone had no calls there when they were last heard. */
   #isIdleAtHome({ selector }: Wait): boolean {
-    const { questions, ways } = this.#parts;
-    return questions.select(selector).every((server) => ways.isAt(server) && server.calls === 0);
+    const { mesh, servers, ways } = this.#parts;
+    return servers.select(selector, mesh.pod).every((server) => ways.isAt(server) && server.calls === 0);
   }
 
   #finish(wait: Wait, outcome: DrainOutcome): void {

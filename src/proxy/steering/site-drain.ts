@@ -1,8 +1,9 @@
 import { parseSiteCordon, type SiteCordon } from '../../schema/reports/orders.ts';
 import type { SiteDrainStatus } from '../../schema/reports/pod-report.ts';
-import { NO_SITE, type Sites } from '../base/sites.ts';
+import { NO_SITE } from '../../sites/view.ts';
+import type { Sites } from '../base/sites.ts';
 import type { Call } from '../calls/call.ts';
-import type { SiteNeed } from '../cluster/site-standing.ts';
+import type { SiteNeed } from '../../sites/standing.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import type { Orders } from './orders.ts';
 import type { SiteStandings } from './site-standings.ts';

@@ -1,6 +1,6 @@
 import type { DialogRecord } from '../../dialog/record.ts';
 import { bindingOf, boundSites } from '../../dialog/site-binding.ts';
-import { NO_SITE } from '../base/sites.ts';
+import { NO_SITE } from '../../sites/view.ts';
 import type { Call } from '../calls/call.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';

@@ -1,5 +1,5 @@
 import { sortedBy } from '../../common/order.ts';
-import type { SiteStanding } from '../cluster/site-standing.ts';
+import type { SiteStanding } from '../../sites/standing.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import { RecentFailures } from './recent-failures.ts';
 import { STEADY_MS, type Pool } from './steadiness.ts';

@@ -1,7 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { SiteStanding } from '../cluster/site-standing.ts';
+import type { SiteStanding } from '../../sites/standing.ts';
 import { SHUTDOWN, type Drain } from '../takeover/drain.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
@@ -76,7 +76,7 @@ export class SiteSteering {
     const process = this.#process;
     if (process === undefined) return newDrain(withinSite);
     this.#isLeaving = true;
-    handovers.planForSites([]);
+    handovers.override([]);
     this.#steer(process, false);
     const stays = (pod: string): boolean => sites.isLocal(pod) && standings.of(pod)?.isLeaving === false;
     return newDrain(
@@ -106,7 +106,7 @@ export class SiteSteering {
       isReady: nowMs - this.#readyAtMs < STILL_READY_MS,
       takesShards: !isCordoned && !this.#isLeaving && !drain.isDrained,
     });
-    if (!this.#isLeaving) handovers.planForSites(this.#plan(process, isRound));
+    if (!this.#isLeaving) handovers.override(this.#plan(process, isRound));
   }
 
   #followDrain({ isPaused, readiness }: SiteProcess): void {

@@ -54,7 +54,7 @@ export class Handovers {
   readonly #work = new Map<string, Work>();
   readonly #refused = new Map<string, RefusedMove>();
   #planned: readonly PlannedMove[] = [];
-  #plannedForSites: readonly PlannedMove[] = [];
+  #overriding: readonly PlannedMove[] = [];
   #timer: TimerEntry | undefined;
 
   constructor(runtime: Runtime, parts: HandoversParts) {
@@ -72,14 +72,14 @@ export class Handovers {
     this.#follow();
   }
 
-  /** Replaces the moves that sites need. They win over the others. */
-  planForSites(moves: readonly PlannedMove[]): void {
-    this.#plannedForSites = moves;
+  /** Replaces the moves that win over those of `plan`. */
+  override(moves: readonly PlannedMove[]): void {
+    this.#overriding = moves;
     this.#follow();
   }
 
   #follow(): void {
-    const moves = [...this.#planned, ...this.#plannedForSites];
+    const moves = [...this.#planned, ...this.#overriding];
     const sinceMs = this.#runtime.monotonicMs();
     const planned = new Map(moves.map((move) => [move.shard, move]));
     for (const shard of this.#work.keys()) {
@@ -147,13 +147,13 @@ export class Handovers {
   }
 
   /**
-   * A standby in another site gets the shard only if no pod of this site stays, or none gets in sync in time. If all standbys leave, a pod
+   * A remote standby gets the shard only if no local pod stays, or none gets in sync in time. If all standbys leave, a pod
    * that stays becomes one.
    */
   #successor(work: Work): string | undefined {
-    const { leaving, mesh, sites } = this.#parts;
+    const { leaving, mesh, ways } = this.#parts;
     const stays = (pod: string): boolean => !leaving.has(pod) && this.#mayGet(work, pod);
-    const staysHere = (pod: string): boolean => stays(pod) && sites.isLocal(pod);
+    const staysHere = (pod: string): boolean => stays(pod) && ways.isNear(pod);
     const local = mesh.successor(work.shard, staysHere);
     if (local !== undefined) return local;
     const neighbour = mesh.alivePods().find(staysHere);

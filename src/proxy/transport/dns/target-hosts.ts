@@ -7,8 +7,9 @@ import { orderForCall } from '../../../common/rendezvous.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import type { TargetAddress, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import { NO_SITE } from '../../../sites/view.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { NO_SITE, type Sites } from '../../base/sites.ts';
+import type { Sites } from '../../base/sites.ts';
 import {
   addressesInOrder,
   findServers,

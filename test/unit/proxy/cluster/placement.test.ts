@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { shardHash } from '../../../../src/dialog/token.ts';
 import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
+import { Ways } from '../../../../src/proxy/cluster/ways.ts';
 import { FakeMesh } from '../fakes.ts';
 
 const NO_SITES = { exist: false, own: '', homeOf: () => '', siteOf: () => '' };
@@ -21,7 +22,12 @@ beforeEach(() => {
     { shard: 'gold', group: 'premium' },
   ]);
   placement = new NewCallPlacement(
-    { mesh: mesh.view, missingTables: { at: () => false }, shards, sites: NO_SITES },
+    {
+      mesh: mesh.view,
+      missingTables: { at: () => false },
+      shards,
+      ways: new Ways({ sites: NO_SITES }, mesh.view),
+    },
     () => nowMs,
   );
 });
@@ -136,7 +142,12 @@ describe('a new call in a cluster with sites', () => {
     const shards = new ShardTable(Object.keys(owners).map((shard) => ({ shard, group: '' })));
     const sites = { exist: true, own: 'fra', homeOf: siteOf, siteOf };
     placement = new NewCallPlacement(
-      { mesh: mesh.view, missingTables: { at: () => false }, shards, sites },
+      {
+        mesh: mesh.view,
+        missingTables: { at: () => false },
+        shards,
+        ways: new Ways({ live: { follow: () => undefined }, sites }, mesh.view),
+      },
       () => nowMs,
     );
   }

@@ -1,4 +1,4 @@
-import { flag, list, struct, text, uint, type Fields } from '../../common/codec.ts';
+import { flag, list, struct, text, uint, type Fields } from '../common/codec.ts';
 
 /** What a pod in a cluster with sites announces about itself (protocol §11). */
 export interface SiteStanding {

@@ -1,0 +1,103 @@
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import type { Runtime } from '../base/runtime.ts';
+import type { Call } from '../calls/call.ts';
+import type { RehomingLayer } from '../rehoming/layer.ts';
+import type { Server } from '../routes/server.ts';
+import { placeOfCallee } from './policy-of.ts';
+import type { Replacements } from './replacements.ts';
+
+/** How often the servers are looked at, in ms. */
+const ROUND_MS = 100;
+/** Their calls are looked at again after so many rounds. A server may consent at any time, and another one may start. */
+const RETRY_ROUNDS = 2;
+
+/** Dependencies of `Evacuations`. */
+export interface EvacuationParts extends RehomingLayer {
+  readonly replacements: Replacements;
+}
+
+/**
+ * Has the calls of a server replaced while it drains, or is stranded beyond a lasting network partition, if its target says so. Such a
+ * server may still work, so a call that gets no other one stays as it is (protocol §11).
+ */
+export class Evacuations {
+  readonly #parts: EvacuationParts;
+  #roundsToWait = 0;
+
+  constructor(runtime: Runtime, parts: EvacuationParts) {
+    const { mesh, serverCalls, servers } = parts;
+    this.#parts = parts;
+    const rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    const changed = (server: Server): void => {
+      if (!this.#isWatched(server)) return;
+      if (!server.isReached) this.#roundsToWait = 0;
+      rounds.wake();
+    };
+    servers.onChange(changed);
+    serverCalls.onChange(changed);
+    // The settings of a server may change while it drains.
+    servers.onNews(() => {
+      servers.troubled.forEach(changed);
+    });
+    mesh.onDeath(() => {
+      for (const server of serverCalls.busy) changed(server);
+    });
+  }
+
+  #isWatched(server: Server): boolean {
+    return mayBeEmptied(server) || (this.#parts.ways.hasOutage && isReplaced(server));
+  }
+
+  /** Returns whether there may be calls to replace. */
+  #round(): boolean {
+    const { serverCalls, ways } = this.#parts;
+    const watched = [...serverCalls.busy].filter((server) => this.#isWatched(server));
+    const stranded = ways.isAnyGone ? watched.filter(isReplaced).filter(isSilent) : [];
+    const draining = watched
+      .filter(mayBeEmptied)
+      .filter((server) => server.drainCause !== undefined || ways.isDrained(server));
+    if (stranded.length + draining.length === 0 || this.#roundsToWait-- > 0) return watched.length > 0;
+    const callsAt = (server: Server): Call[] =>
+      [...serverCalls.at(server)].filter(({ servers }) => servers[1] === server);
+    for (const call of stranded.flatMap(callsAt)) this.#rescue(call);
+    for (const server of draining) for (const call of callsAt(server)) this.#drain(call, server);
+    this.#roundsToWait = RETRY_ROUNDS;
+    return true;
+  }
+
+  #rescue(call: Call): void {
+    const { replacements, ways } = this.#parts;
+    if (ways.isGone(placeOfCallee(call, ways)) && ways.to(call.record.legs[0]) !== 'wait')
+      replacements.attempt(call, { cause: 'lost', isStranded: true });
+  }
+
+  #drain(call: Call, server: Server): void {
+    const { replacements, ways } = this.#parts;
+    if (isOnlyMissingInDns(server, call) && !ways.isDrained(server)) return;
+    // The media of a caller behind a gateway might not reach a server here.
+    if (ways.to(call.record.legs[0]) === 'send') replacements.attempt(call, { cause: 'drain' });
+  }
+}
+
+function mayBeEmptied({ drainCause, isAbroad, settings }: Server): boolean {
+  return (drainCause !== undefined || isAbroad) && settings?.whenServerDrains === 'Replace';
+}
+
+/** A name server may return only some addresses at a time, so its answer is no reason to move a call. */
+function isOnlyMissingInDns(server: Server, { record }: Call): boolean {
+  const { drainCause, isCordoned, isRequested, settings } = server;
+  if (drainCause !== 'unlisted' || isCordoned || isRequested) return false;
+  return (settings?.addresses ?? []).some(
+    ({ address, byDns, port }) =>
+      address === record.legs[1].serverName && (byDns !== undefined || port === server.port),
+  );
+}
+
+function isReplaced({ settings }: Server): boolean {
+  return settings?.whenServerLost === 'Replace';
+}
+
+/** A server that this pod reaches may have outlived the pods near it. One that is not abroad may never have been there. */
+function isSilent({ hasAnswered, isAbroad, isLost, isReached, silences }: Server): boolean {
+  return isAbroad ? !isReached || (hasAnswered && silences > 0) : isLost;
+}
