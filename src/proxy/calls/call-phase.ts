@@ -16,6 +16,8 @@ export interface Setup {
   leaveServer(end: CallEnd | undefined): void;
   /** Ends the call: the caller gets the status, the callee a CANCEL. */
   giveUp(end: CallEnd): void;
+  /** Leaves the caller to another pod. */
+  withdraw(): void;
 }
 
 /** The phase of a call on this pod, with the data that only this phase has. */

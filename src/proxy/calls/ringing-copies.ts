@@ -105,6 +105,11 @@ export class RingingCopies {
       return;
     }
     const { setup } = call.phase;
+    // A pod that goes on with the call ends its first record. The callee's 487 says the same, but may never come.
+    if (copy.reach === 'taken' && this.#mesh.hasEnded(shard, call.record.id)) {
+      setup.withdraw();
+      return;
+    }
     if (setup.version === copy.version || !this.#mesh.isReady(shard)) return;
     const ringing = key !== '' || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
     if (ringing) this.#put(copy, ringing, setup.version);

@@ -136,7 +136,8 @@ export class Dispatcher {
     if (request?.isRequest !== true) return false;
     const location = this.#parts.locator.locate(request, flow);
     if (location.kind === 'transaction') return true;
-    if (RESUMABLE.has(location.kind) && (flow.transport === 'UDP' || this.#parts.mesh.isUp(flow.via))) {
+    const hasConnection = this.#parts.mesh.isUp(flow.via) || this.#parts.stalled.has(flow.via ?? '');
+    if (RESUMABLE.has(location.kind) && (flow.transport === 'UDP' || hasConnection)) {
       this.#parts.marks.add(request, { isResumed: true });
       this.#parts.marks.admitted.add(request);
       this.#act(location, request, flow);
@@ -335,7 +336,7 @@ export class Dispatcher {
 
   #forward(to: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): void {
     const { forwarded, forwarder } = this.#parts;
-    for (const earlier of forwarded.takeOverdue(request, to.pod, this.#runtime.monotonicMs()))
+    for (const earlier of forwarded.overdue(request, to.pod, this.#runtime.monotonicMs()))
       forwarder.forward(to, earlier);
     const isSent = forwarder.forward(to, { request, flow });
     if (isSent) this.#parts.notes.forwarded(request, to.pod);

@@ -58,6 +58,7 @@ export class ForwardedRequests {
     const key = request.method === 'ACK' ? undefined : clientKey(request);
     if (key === undefined) return;
     const known = this.#byKey.get(key);
+    if (known) known.sentMs = nowMs;
     if (known?.pod === pod) return;
     const returnedBy = this.#returnedBy.get(request) ?? known?.returnedBy;
     this.#forget(key);
@@ -94,17 +95,15 @@ export class ForwardedRequests {
 
   /** Whether an earlier request of the same sender may still wait at another pod than `pod`. */
   hasEarlierElsewhere(request: SipMessage, pod: string, nowMs: number): boolean {
-    return this.#earlier(request).some((each) => each.pod !== pod && nowMs - each.sentMs < POD_WAIT_MS);
+    return this.#earlier(request).some(
+      (each) => each.pod !== pod && nowMs < each.untilMs - SENDER_TIMEOUT_MS + POD_WAIT_MS,
+    );
   }
 
-  /** The earlier requests of the same sender that a broken stream to `pod` may have lost. They count as sent again. */
-  takeOverdue(request: SipMessage, pod: string, nowMs: number): PendingRequest[] {
+  /** The earlier requests of the same sender that a broken stream to `pod` may have lost. */
+  overdue(request: SipMessage, pod: string, nowMs: number): PendingRequest[] {
     this.#dropOld(nowMs);
-    const overdue = this.#earlier(request).filter(
-      (each) => each.pod === pod && nowMs - each.sentMs >= RESEND_MS,
-    );
-    for (const each of overdue) each.sentMs = nowMs;
-    return overdue;
+    return this.#earlier(request).filter((each) => each.pod === pod && nowMs - each.sentMs >= RESEND_MS);
   }
 
   #earlier(request: SipMessage): ForwardedRequest[] {

@@ -12,7 +12,7 @@ import { type RequestLocation, overloaded } from './request-location.ts';
 /** When an INVITE is first forwarded again in place of its caller, in ms. The interval doubles, as that of timer A (RFC 3261 §17.1.1.2). */
 const FIRST_REPEAT_MS = 500;
 /** After this time the caller gets 503 in any case, in ms. No pod holds a new request for so long. */
-const LONGEST_WAIT_MS = 15_500;
+const LONGEST_WAIT_MS = 12_000;
 
 type Handle = PodMessage & { kind: 'handle' };
 
@@ -40,8 +40,10 @@ export class Forwarder {
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
     const former = forwarded.podOf(request);
-    // A process that was only cut off knows best whether it has carried the request out.
-    const isResumed = marks.isResumed(request) && this.#boots.get(request) !== mesh.bootOf(pod);
+    // A process that has had the request knows best whether it has carried it out. Only over UDP does its transaction absorb a copy.
+    const hasHadIt =
+      this.#boots.get(request) === mesh.bootOf(pod) || (former === pod && flow.transport !== 'UDP');
+    const isResumed = marks.isResumed(request) && !hasHadIt;
     const isWatched = flow.via === undefined && former !== pod && canGoElsewhere(request);
     const message: Handle = {
       kind: 'handle',
@@ -109,7 +111,7 @@ export class Forwarder {
           if (hasAnswered) limitMs = LONGEST_WAIT_MS;
         });
       if (request.method === 'INVITE') peers.send(pod, { ...message, isLate: true });
-      const intervalMs = waitedMs + FIRST_REPEAT_MS;
+      const intervalMs = Math.min(waitedMs + FIRST_REPEAT_MS, limitMs - waitedMs);
       new SilenceTimer(this.#runtime, intervalMs, check.bind(undefined, waitedMs + intervalMs));
     };
     this.#runtime.wheel.set(FIRST_REPEAT_MS, check, FIRST_REPEAT_MS);

@@ -92,6 +92,7 @@ export class ExclusiveInvite {
     if (this.#isClaiming) return;
     const { flow, key } = this.#start.server;
     const isLocal = (): boolean => !this.#mayRingAbroad();
+    const startMs = this.#runtime.monotonicMs();
     const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
       if (isAnswered) this.#awaitsRepeat = true;
       else this.#release();
@@ -99,13 +100,19 @@ export class ExclusiveInvite {
     const done = (winner: string | undefined): void => {
       limit.stop();
       this.#isClaiming = false;
-      if (winner !== undefined) this.#lose(winner);
+      if (winner !== undefined || this.#wasAcknowledgedElsewhere(startMs)) this.#lose(winner);
       this.#release();
     };
     this.#isClaiming = true;
     this.#holds = [];
     this.#parts.claims.claim({ ...claim, key, isLocal, via: flow.via, done });
     this.#hold();
+  }
+
+  /** The pod that has taken the call over may have forgotten the INVITE, or still be cut off. But only an ACK stops a 2xx over UDP. */
+  #wasAcknowledgedElsewhere(sinceMs: number): boolean {
+    const isOverUdp = this.#start.call.record.legs[1].transport === 'UDP';
+    return this.#awaitsRepeat && isOverUdp && this.#runtime.monotonicMs() - sinceMs > 2 * UNDECIDED_LIMIT_MS;
   }
 
   #hold(): void {
@@ -124,7 +131,7 @@ export class ExclusiveInvite {
     for (const release of holds) release();
   }
 
-  #lose(winner: string): void {
+  #lose(winner: string | undefined): void {
     const { call, server, withdraw } = this.#start;
     if (call.phase.name === 'ended' || server.tx.state !== 'proceeding') return;
     this.#winner = winner;

@@ -89,7 +89,10 @@ export class RingingTakeover implements RecordKind {
   }
 
   #end(call: RingingCall): Turn {
-    const { media, transactions } = this.#parts;
+    const { media, mesh, transactions, ways } = this.#parts;
+    const { pod } = call.record.legs[0].home;
+    // A pod beyond a cut may never have died. If it has, its own file is newer.
+    if (!ways.isNear(pod) && !mesh.isAlive(pod)) return 'needless';
     sendInheritedCancel(transactions, call.cancel, flowTo(call.record.legs[1]));
     media.end(call.record);
     this.#refuse(call);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { CallWorld } from './call-world.ts';
 import { describeViolations } from './judge.ts';
 import { addressOf, PHONES, SERVICE } from './sip-network.ts';
 import { SiteWorld } from './sites/site-world.ts';
@@ -28,5 +29,34 @@ describe('Trace 71: a request of a call that began in a site that is cut off rea
     caller.send('INFO', [], (status) => statuses.push(status));
     await run.run(9_000);
     expect([statuses, caller.isOver]).toEqual([[503], false]);
+  });
+});
+
+describe('Trace 72: another pod has rung the callee again', () => {
+  it('and the first answer does not reach the caller when the partition heals much later', async () => {
+    const run = await SiteWorld.start({ pbx: 'public' });
+    const call = await run.call('A', { ringMs: 3_000 });
+    run.cut('fra');
+    await run.run(15_000);
+    call.caller.hangUp();
+    await run.run(35_000);
+    run.heal();
+    await run.run(5_000);
+    const answers = run.calls.sip.wire.filter(
+      ({ isSent, message }) => !isSent && message.isSuccess && message.method === 'INVITE',
+    );
+    expect(new Set(answers.map(({ message }) => message.toTag)).size).toBe(1);
+  });
+
+  it('and the first pod lets go of the call, though it has missed the 487', async () => {
+    const run = new CallWorld(1);
+    await run.run(4_000);
+    run.call('A', { ringMs: 10_000 });
+    await run.run(700);
+    const { loop, pod } = run.proxy('A');
+    pod.transactions.receiveResponse = () => true;
+    loop.stop(8_000);
+    await run.run(12_000);
+    expect([pod.calls.size, run.cdrs]).toEqual([0, []]);
   });
 });

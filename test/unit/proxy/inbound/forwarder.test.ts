@@ -57,7 +57,7 @@ test('a pod that hears this one may hold a forwarded INVITE for longer', () => {
   pod.receive(INVITE);
   pod.clock.advance(1_000);
   receiveFromPod({ kind: 'caughtUp', question: 1_000 });
-  pod.clock.advance(14_000);
+  pod.clock.advance(10_500);
   expect(pod.finalStatuses).toEqual([]);
   pod.clock.advance(1_800);
   expect(pod.finalStatuses[0]).toBe('503');
@@ -168,6 +168,19 @@ describe('the requests of one endpoint keep their order', () => {
     receiveFromPod({ kind: 'handle', flow: { ...CALLER, via: pod.mesh.view.pod }, text: infos[0] });
     pod.clock.advance(150);
     expect(handled()).toEqual(['200 to b', '200 to c', '201 to c']);
+  });
+
+  test('and a copy does not tell the owner again to pass a used CSeq on', () => {
+    const flow = { ...CALLER, transport: 'TCP' };
+    receiveFromPod({
+      kind: 'handle',
+      flow: { ...flow, via: pod.mesh.view.pod },
+      text: infos[0],
+      isResumed: true,
+    });
+    pod.clock.advance(300);
+    pod.receive(infos[1], flow);
+    expect([handled().length, pod.mesh.sent.filter((sent) => sent.message.isResumed).length]).toEqual([3, 1]);
   });
 
   test('if the stream to the owner has lost the first one', () => {

@@ -42,10 +42,10 @@ export const SETUP_FAULTS = {
     windows: answerNotRepeated,
     rate: 0.5,
   },
-  'an INVITE that a pod has refused is handled again': {
+  'a pod refuses an INVITE whose responses a partition hides from it': {
     rules: [...TWO_CALLS, OUTCOME, ACK, ...HALF_CALL, ...CDR, 'no pod keeps an ended call'],
     windows: placedAfterRefusal,
-    rate: 9,
+    rate: 1,
   },
   'an outdated copy of a ringing call is taken over': {
     rules: [...TWO_CALLS, ...LOST_CALL, ACK],
@@ -57,7 +57,7 @@ export const SETUP_FAULTS = {
     windows: lonePodRestarted,
     rate: 0.3,
   },
-  'a ringing call that is taken over is refused like a new one': {
+  'a hook that is asked again refuses a ringing call that is taken over': {
     rules: [OUTCOME, ...CDR],
     windows: refusedAtTakeover,
     rate: 2,
@@ -91,15 +91,16 @@ function answerNotRepeated({ history: { entries, outcome }, lost, violation: { e
     : [];
 }
 
-/** A pod has refused it by itself and has not remembered that, so another copy makes a call or a second CDR. */
+/** It cannot tell whether the INVITE that it has forwarded was lost, or the responses. */
 function placedAfterRefusal(facts: Facts): Window[] {
   const { cdrs, invites, rings, tap } = facts.history;
   const refusal = tap.find(
     (entry) => entry.message.status >= 503 && invites.some((invite) => isSameTransaction(entry, invite)),
   );
   const isHandledTwice = rings.length > 0 || cdrs.filter(({ status }) => status !== 401).length > 1;
-  if (tap.some(isTakeover)) return [];
-  return refusal && isHandledTwice && cdrs.some(({ cause }) => cause === 'refused')
+  if (tap.some(isTakeover) || !refusal) return [];
+  if (facts.faultsOnWayOf(facts.history.invite, CUTS).length === 0) return [];
+  return isHandledTwice && cdrs.some(({ cause }) => cause === 'refused')
     ? [facts.wholeCall(podOf(refusal))]
     : [];
 }
@@ -137,7 +138,7 @@ function lonePodRestarted(facts: Facts): Window[] {
 
 function refusedAtTakeover(facts: Facts): Window[] {
   const cancel = facts.history.tap.find(isTakeover);
-  return cancel && facts.history.cdrs.some(({ cause }) => cause === 'refused')
+  return cancel && facts.history.cdrs.some(({ rule }) => rule === 'service_reject')
     ? [facts.wholeCall(podOf(cancel))]
     : [];
 }
