@@ -1,6 +1,7 @@
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import { clientKey, type SipMessage, clientKeyOf, serverKey } from '../../sip/index.ts';
 import type { RemoteTransactions } from '../cluster/remote-transactions.ts';
+import { beginsCall } from '../proxying/responder.ts';
 import { SENDER_TIMEOUT_MS } from '../transactions/handles.ts';
 import { pendingLimit } from './pending-limit.ts';
 import { POD_WAIT_MS, senderOf, type PendingRequest } from './pending-request.ts';
@@ -158,9 +159,14 @@ export class ForwardedRequests {
     if (forwarded) forwarded.isCopied = true;
   }
 
-  /** What was forwarded to a pod and has had no response. */
+  /** What was forwarded to a pod and has had no response. Over a connection, only a copy of an INVITE brings back a lost refusal. */
   unansweredAt(pod: string): PendingRequest[] {
-    return [...this.#byKey.values()].filter((each) => this.isUnanswered(each.request, pod));
+    return [...this.#byKey.values()]
+      .filter((each) => each.pod === pod)
+      .filter(
+        ({ flow, request }) =>
+          this.isUnanswered(request, pod) || (flow.transport !== 'UDP' && beginsCall(request)),
+      );
   }
 
   /** Removes and returns what was forwarded to a pod. */

@@ -5,6 +5,7 @@ import { copyOf } from '../calls/call-writer.ts';
 import type { PodMessage } from '../cluster/pod-message.ts';
 import { encodeBinding } from '../phones/binding.ts';
 import type { ProxyingLayer } from '../proxying/layer.ts';
+import type { Flow } from '../transport/flow.ts';
 import type { ForwardedRequests } from './forwarded-requests.ts';
 import { canGoElsewhere, POD_WAIT_MS, type PendingRequest } from './pending-request.ts';
 import { type RequestLocation, overloaded } from './request-location.ts';
@@ -35,32 +36,15 @@ export class Forwarder {
 
   /** False if the pod cannot be reached now. */
   forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
-    const { addresses, claims, forwarded, marks, mesh, peers } = this.#parts;
-    const { binding, call, pod } = to;
+    const { addresses, claims, forwarded, mesh } = this.#parts;
+    const { pod } = to;
     // The Request-URI of a new call may have this pod's address, and the target must not see it.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
-    const former = forwarded.podOf(request);
-    // A process that has had the request knows best whether it has carried it out. Only over UDP does its transaction absorb a copy.
-    const hasHadIt =
-      this.#boots.get(request) === mesh.bootOf(pod) || (former === pod && flow.transport !== 'UDP');
-    const isResumed = marks.isResumed(request) && !hasHadIt;
-    const isWatched = flow.via === undefined && former !== pod && canGoElsewhere(request);
-    const message: Handle = {
-      kind: 'handle',
-      flow,
-      text: request.text,
-      ...(call && { record: copyOf(call) }),
-      ...(binding && { binding: encodeBinding(binding) }),
-      ...(isResumed && { isResumed: true }),
-      ...((former !== undefined || marks.checkLate(request)) && { isLate: true }),
-    };
-    if (isWatched && request.method === 'INVITE' && flow.transport === 'UDP')
-      this.#sendForCaller(pod, request, message);
-    else if (!peers.send(pod, message)) return false;
+    const message = this.#write(to, request, flow);
+    if (!this.#send(pod, request, message)) return false;
     this.#runtime.metrics.forwardedMessages.inc();
-    if (isResumed) claims.passOn(serverKey(request) ?? '', pod);
+    if (message.isResumed === true) claims.passOn(serverKey(request) ?? '', pod);
     else this.#boots.set(request, mesh.bootOf(pod));
-    if (isWatched) this.#watch(pod, request, message);
     // If the owner dies, only the pod that the request reached first handles it again.
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs());
     return true;
@@ -79,6 +63,34 @@ export class Forwarder {
       ({ flow, hasProvisional }) =>
         !hasProvisional || flow.transport !== 'UDP' || !ways.isSameHost(flow.address, mesh.pod, pod),
     );
+  }
+
+  #write({ binding, call, pod }: RequestLocation & { kind: 'pod' }, request: SipMessage, flow: Flow): Handle {
+    const { forwarded, marks, mesh } = this.#parts;
+    const former = forwarded.podOf(request);
+    // A process that has had the request knows best whether it has carried it out. Only over UDP does its transaction absorb a copy.
+    const hasHadIt =
+      this.#boots.get(request) === mesh.bootOf(pod) || (former === pod && flow.transport !== 'UDP');
+    return {
+      kind: 'handle',
+      flow,
+      text: request.text,
+      ...(call && { record: copyOf(call) }),
+      ...(binding && { binding: encodeBinding(binding) }),
+      ...(marks.isResumed(request) && !hasHadIt && { isResumed: true }),
+      ...((former !== undefined || marks.checkLate(request)) && { isLate: true }),
+    };
+  }
+
+  #send(pod: string, request: SipMessage, message: Handle): boolean {
+    const { forwarded, peers } = this.#parts;
+    const { transport, via } = message.flow;
+    const isWatched = via === undefined && canGoElsewhere(request) && forwarded.podOf(request) !== pod;
+    if (isWatched && request.method === 'INVITE' && transport === 'UDP')
+      this.#sendForCaller(pod, request, message);
+    else if (!peers.send(pod, message)) return false;
+    if (isWatched) this.#watch(pod, request, message);
+    return true;
   }
 
   /** Stops the caller's retransmissions with a 100: one would start a second call, if a Service led it to another pod. */

@@ -77,8 +77,7 @@ export class HeldRequests {
   hold(shard: string, held: HeldRequest, nowMs: number): void {
     const { request } = held;
     const sender = senderOf(request);
-    const first = this.#bySender.get(sender);
-    const queue = first?.queue ?? this.#byShard.get(shard) ?? newQueue(shard);
+    const queue = this.#bySender.get(sender)?.queue ?? this.#byShard.get(shard) ?? newQueue(shard);
     if (queue.entries.has(request.text)) return;
     const call = quotaKeyOf(request);
     const callBytes = (queue.callBytes.get(call) ?? 0) + Math.max(request.text.length, MIN_REQUEST_BYTES);
@@ -92,9 +91,12 @@ export class HeldRequests {
     if (!this.#deadlines.has(request)) this.#deadlines.set(request, nowMs + SENDER_TIMEOUT_MS);
     this.#byShard.set(queue.shard, queue);
     this.#add({ held, priority, queue });
-    if (sender === undefined || (first && first.cseq <= request.cseq)) return;
+    if (sender !== undefined) this.#addSender(sender, queue, request.cseq);
+  }
+
+  #addSender(sender: string, queue: Queue, cseq: number): void {
     queue.senders.add(sender);
-    this.#bySender.set(sender, { queue, cseq: request.cseq });
+    this.#bySender.set(sender, { queue, cseq: Math.min(cseq, this.#bySender.get(sender)?.cseq ?? cseq) });
   }
 
   /** Whether an earlier request of the same sender is held. */

@@ -54,8 +54,8 @@ export class Responder {
    * an INVITE: after its 100, the caller does not ask again for a response that is lost.
    */
   answer(request: SipMessage, flow: Flow, answer: Answer, hasWaited = false): void {
-    const { marks, transactionLimits, transactions } = this.#parts;
-    const mayKeep = beginsCall(request) && answer.rule !== 'source_call_limit' && transactionLimits.hasRoom();
+    const { marks, transactions } = this.#parts;
+    const mayKeep = beginsCall(request) && this.#hasRoomFor(answer);
     const isKept = hasWaited || (mayKeep && flow.via !== undefined && flow.transport === 'UDP');
     const isClaimed = mayKeep && answer.status === 503 && marks.checkLate(request);
     const server = isKept || isClaimed ? transactions.openServer(request, flow) : undefined;
@@ -76,6 +76,11 @@ export class Responder {
       this.#noteRefusal(server.request, server.flow, answer);
       this.respond(server, answer.status, answer.headers, answer.phrase);
     });
+  }
+
+  /** A source that is beyond its limit must not fill the pod with transactions. */
+  #hasRoomFor({ rule }: Answer): boolean {
+    return rule !== 'source_call_limit' && this.#parts.transactionLimits.hasRoom();
   }
 
   #unlessTaken(server: ServerHandle, refuse: () => void): void {
@@ -125,7 +130,7 @@ export function acknowledgesStateless(request: SipMessage): boolean {
 }
 
 /** Whether a request is the INVITE of a new call. */
-function beginsCall({ method, toTag }: SipMessage): boolean {
+export function beginsCall({ method, toTag }: SipMessage): boolean {
   return method === 'INVITE' && toTag === '';
 }
 

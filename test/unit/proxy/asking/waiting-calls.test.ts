@@ -87,8 +87,9 @@ test('a call that comes during a lapse of the lease is copied, too, and goes on 
 
 test('a pod that has kept a waiting INVITE does not yield to a repeat of the same claim', () => {
   const claim = { kind: 'claim', key: serverKey(message(INVITE)), isRinging: false };
-  first.mesh.setAlive('A');
-  first.pod.inbox.deliver('A', { kind: 'handle', flow: CALLER, text: INVITE, isLate: true });
+  first.mesh.setAlive('b');
+  first.pod.inbox.deliver('b', { kind: 'handle', flow: CALLER, text: INVITE, isLate: true });
+  // By its name, the claimant would win.
   first.pod.inbox.deliver('A', claim);
   first.posted[0].answer({});
   first.pod.inbox.deliver('A', claim);

@@ -73,6 +73,13 @@ test('a REGISTER gets 503 if its shard stays without an owner', () => {
   expect(pod.finalStatuses).toEqual(['503']);
 });
 
+test('an INVITE over TCP is sent again to a pod that is back, since its final response may be lost', () => {
+  pod.receive(INVITE, { ...CALLER, transport: 'TCP' });
+  respond(100);
+  pod.pod.dispatcher.retryForwarded('b', true);
+  expect(timesForwarded()).toBe(2);
+});
+
 test('a CANCEL over TCP waits while the pod with its INVITE stalls, because nobody would repeat it', () => {
   const overTcp = { ...CALLER, transport: 'TCP' };
   pod.receive(INVITE, overTcp);
