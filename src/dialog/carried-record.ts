@@ -1,9 +1,20 @@
 import type { DialogRecord, Leg } from './record.ts';
 
 /** Whether another server or relay has taken the place of the one that a cut-off pod knows. */
-export function hasDiverged(own: DialogRecord, carried: DialogRecord): boolean {
+function hasDiverged(own: DialogRecord, carried: DialogRecord): boolean {
   const relayOf = ({ media }: DialogRecord): string => JSON.stringify([media?.site, media?.relay]);
   return own.legs[1].callId !== carried.legs[1].callId || relayOf(own) !== relayOf(carried);
+}
+
+/** Whether the cut-off pod has replaced the server that the owner still has: the remote copy lacked that change. */
+function hasLaterServer(own: DialogRecord, carried: DialogRecord): boolean {
+  const replaced = ({ replacement }: DialogRecord): number => replacement?.formerServers.length ?? 0;
+  return replaced(carried) > replaced(own) && own.legs[1].home.epoch <= carried.epoch;
+}
+
+/** Whether the owner has given the call another server than the one that a cut-off pod knows. */
+export function hasReplacedServer(own: DialogRecord, carried: DialogRecord): boolean {
+  return own.legs[1].callId !== carried.legs[1].callId && !hasLaterServer(own, carried);
 }
 
 /** Whether the owner is in the middle of an exchange that the cut-off pod has not seen. */
@@ -16,7 +27,8 @@ export function hasOwnExchange({ open }: DialogRecord, { legs }: DialogRecord): 
  * and answer, whatever its epoch. The CSeq numbers that the owner sends stay its own, which are far higher.
  */
 export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRecord {
-  const isNewer = !hasDiverged(own, carried) && carried.negotiatedMs > own.negotiatedMs;
+  const isNewer =
+    hasLaterServer(own, carried) || (!hasDiverged(own, carried) && carried.negotiatedMs > own.negotiatedMs);
   const { epoch, formerPods, formerShards, shard } = own;
   const [caller, callee] = own.legs;
   return {
@@ -28,12 +40,12 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
     version: Math.max(own.version, carried.version) + 1,
     legs: [mergeLeg(caller, carried.legs[0], isNewer), mergeLeg(callee, carried.legs[1], isNewer)],
     // The other pod has finished what was open when the copy was made.
-    open: hasDiverged(own, carried) ? own.open : carried.open,
+    open: hasDiverged(own, carried) && !isNewer ? own.open : carried.open,
   };
 }
 
 function mergeLeg(own: Leg, carried: Leg, isNewer: boolean): Leg {
-  if (own.callId !== carried.callId) return own;
+  if (own.callId !== carried.callId) return isNewer ? carried : own;
   const { remoteCSeq, skippedCSeqs } = carried.remoteCSeq > own.remoteCSeq ? carried : own;
   const { gateway, localCSeq, localCSeqEpoch } = own;
   // The endpoint may have taken the Contact of either pod last.

@@ -28,7 +28,7 @@ export function failAttempt(
   const { status } = response;
   const repeat = answerChallenge(job, progress, context);
   if (repeat !== undefined) return [repeat];
-  if (status === 481) return loseDialog(job, progress, { status, reason: 'Re-home refused' }, context);
+  if (status === 481) return unknownDialog(job, progress, context);
   if (status === 408) return silence(job, progress, context);
   progress.silences = 0;
   progress.firstSentMs = 0;
@@ -224,4 +224,10 @@ export function loseDialog(
     return [endSubscriber(job, subscription, random), { type: 'ended', leg, ...cause, byes: [] }];
   // After a 481, the endpoint has no dialog to end.
   return [{ type: 'ended', leg, ...cause, byes: cause.status === 481 ? [otherLeg(leg)] : [0, 1] }];
+}
+
+/** A site that is heard again may be about to report that it has replaced the server which says 481. */
+function unknownDialog(job: RehomeJob, progress: LegProgress, context: JobContext): RehomeEffect[] {
+  if (progress.isLeftAlone) return silence(job, progress, context);
+  return loseDialog(job, progress, { status: 481, reason: 'Re-home refused' }, context);
 }

@@ -1,4 +1,4 @@
-import { hasOwnExchange, mergeCarried } from '../../dialog/carried-record.ts';
+import { hasOwnExchange, hasReplacedServer, mergeCarried } from '../../dialog/carried-record.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -52,8 +52,9 @@ export class CarriedReports {
     const { callTakeover } = this.#parts;
     const { record, takenFrom } = call;
     const { hangUp } = carried;
-    const isReplaced = record.legs[1].callId !== carried.legs[1].callId;
-    if (hangUp && !(isReplaced && hangUp.by === 1)) {
+    if (hangUp && !(hasReplacedServer(record, carried) && hangUp.by === 1)) {
+      // The BYE must go to the server that has the call.
+      this.#parts.writer.change(call, (own) => (own.legs[1] = mergeCarried(own, carried).legs[1]), 'local');
       this.#runtime.clock.adopt(carried);
       this.#parts.closer.finishHangUp(call, hangUp);
     } else if (takenFrom?.epoch !== carried.epoch || takenFrom.version !== carried.version) {

@@ -31,6 +31,18 @@ describe('mergeCarried', () => {
     });
   });
 
+  it.each([
+    [3, 'reported'],
+    [4, 'own'],
+  ])('takes a later server from the report, unless its own has accepted it (epoch %d)', (epoch, callId) => {
+    const reported = recordWith(
+      { epoch: 3, replacement: { formerServers: ['10.0.0.1:5060'] } },
+      { callId: 'reported' },
+    );
+    const stale = recordWith({ epoch: 4 }, { callId: 'own', home: { pod: 'a', epoch } });
+    expect(mergeCarried(stale, reported).legs[1].callId).toBe(callId);
+  });
+
   it('keeps the session with a server that has replaced the one of the report', () => {
     const replaced = recordWith({ negotiatedMs: 0 }, { ...own, callId: 'new server' });
     expect(mergeCarried(replaced, carried()).legs[1]).toEqual(replaced.legs[1]);

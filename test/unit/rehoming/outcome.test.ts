@@ -217,7 +217,14 @@ test('an endpoint that answers 500 with Retry-After: 0 each time gets no more th
 });
 
 describe('after a 481', () => {
-  test('the call ends, and the other endpoint gets a BYE ', () => {
+  test('the call stays while a site may still report another server for it', () => {
+    const call = new RehomedCall().begin();
+    call.job.legs[1].isLeftAlone = true;
+    call.answer(1, '481 Gone');
+    expect([call.job.state, call.of('ended')]).toEqual(['active', []]);
+  });
+
+  test('the call ends, and the other endpoint gets a BYE', () => {
     const call = new RehomedCall().begin();
     call.answer(0, '481 Call/Transaction Does Not Exist');
     expect(call.of('ended')).toMatchObject([{ leg: 0, status: 481, byes: [1] }]);
