@@ -1,4 +1,5 @@
 import { shardHash } from '../../dialog/token.ts';
+import type { Owner } from '../../mesh/protocol/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';
 import type { MissingTables } from './missing-tables.ts';
@@ -137,16 +138,19 @@ export class NewCallPlacement {
     if (this.isClosed) return { kind: 'nowhere' };
     const shards = this.#mesh.takenOverShards();
     const owns = shards.some((shard) => this.#isOwned(shard, group));
-    if (owns && isForwarded) return { kind: 'here' };
+    // Pods that are all still fetching copies would pass the call around, and its wait would never end.
+    const stays = isForwarded && (owns || this.#shards.all.some((shard) => this.#isOwned(shard, group)));
+    const other = stays ? undefined : this.#betterOwner(group, callId, owns);
+    if (other) return { kind: 'pod', ...other };
+    return owns ? { kind: 'here' } : this.#laterIn(group);
+  }
+
+  #betterOwner(group: string, callId: string, owns: boolean): { pod: string; shard: string } | undefined {
     const mayStay = owns && !this.isPastGrace();
-    if (mayStay && shards.some((shard) => this.#isHome(shard) && this.#isOwned(shard, group)))
-      return { kind: 'here' };
+    const isAtHome = (shard: string): boolean => this.#isHome(shard) && this.#isOwned(shard, group);
+    if (mayStay && this.#mesh.takenOverShards().some(isAtHome)) return undefined;
     const other = this.otherOwner(group, callId);
-    if (other !== undefined && (!mayStay || this.#ways.rankOf(other, this.#drainsTo) === 0))
-      return { kind: 'pod', ...other };
-    if (owns) return { kind: 'here' };
-    const shard = this.#unsettled(group);
-    return shard === undefined ? { kind: 'nowhere' } : { kind: 'later', shard };
+    return other && (!mayStay || this.#ways.rankOf(other, this.#drainsTo) === 0) ? other : undefined;
   }
 
   /** Another pod that can take a call of this group, the same one for a repeated INVITE. */
@@ -193,31 +197,36 @@ export class NewCallPlacement {
     return this.#shards.groupOf(shard) === group && this.#mesh.owns(shard);
   }
 
-  /** Shards of the group that other live pods own, if these have their number tables. */
+  /** Shards of the group whose owners are other pods that take calls. */
   #othersWith(group: string): { pod: string; shard: string }[] {
-    const alive = new Set(this.#mesh.alivePods().filter((pod) => !this.#missingTables.at(pod)));
     return this.#shards.inGroup(group).flatMap((shard) => {
-      const pod = this.#mesh.ownerOf(shard)?.pod;
-      return pod !== undefined && alive.has(pod) ? [{ pod, shard }] : [];
+      const owner = this.#mesh.ownerOf(shard);
+      return owner && this.#takesCalls(owner) ? [{ pod: owner.pod, shard }] : [];
     });
+  }
+
+  /** A pod that has restarted does not have the shards of its former process, and would pass the call on or back. */
+  #takesCalls({ boot, pod }: Owner): boolean {
+    return this.#mesh.isAlive(pod) && this.#mesh.bootOf(pod) === boot && !this.#missingTables.at(pod);
   }
 
   /**
    * A cordoned pod avoids the pods that are taking over its calls, if there are others. They may answer too late: the caller would repeat its
    * INVITE, and the Service, which no longer leads here, would start a second call at another pod.
    */
-  #withoutBusy<Owner extends { pod: string }>(owners: Owner[]): Owner[] {
+  #withoutBusy<T extends { pod: string }>(owners: T[]): T[] {
     const busy = this.#leavingShards.map((shard) => this.#mesh.ownerOf(shard)?.pod);
     const calm = owners.filter(({ pod }) => !busy.includes(pod));
     return calm.length > 0 ? calm : owners;
   }
 
-  /** A shard of the group that is being handed over or taken over from a dead pod, or whose owner waits for a number table. */
-  #unsettled(group: string): string | undefined {
-    return this.#shards.inGroup(group).find((shard) => {
+  /** A call waits for a shard of its group that is being handed over or taken over from a dead pod, or whose owner waits for a number table. */
+  #laterIn(group: string): Placement {
+    const unsettled = this.#shards.inGroup(group).find((shard) => {
       if (this.#mesh.owns(shard)) return !this.#mesh.isReady(shard);
-      const owner = this.#mesh.ownerOf(shard)?.pod;
-      return owner !== undefined && (!this.#mesh.isAlive(owner) || this.#missingTables.at(owner));
+      const owner = this.#mesh.ownerOf(shard);
+      return owner !== undefined && !this.#takesCalls(owner);
     });
+    return unsettled === undefined ? { kind: 'nowhere' } : { kind: 'later', shard: unsettled };
   }
 }

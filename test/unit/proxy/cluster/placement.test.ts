@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { shardHash } from '../../../../src/dialog/token.ts';
 import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
 import { Ways } from '../../../../src/proxy/cluster/ways.ts';
@@ -178,4 +178,17 @@ describe('a new call in a cluster with sites', () => {
     placement.drainsTo = undefined;
     expect([chosen(), placement.turnsAway()]).toEqual([['fra-0'], false]);
   });
+});
+
+test('a new call waits instead of going to a pod whose former process owned the shard', () => {
+  expect(placement.place('premium', 'call', false).kind).toBe('pod');
+  jest.spyOn(mesh, 'bootOf').mockReturnValue('next process');
+  expect(placement.place('premium', 'call', false)).toEqual({ kind: 'later', shard: 'gold' });
+});
+
+test('a forwarded call waits at a pod that is still taking its shard over, and is not passed on', () => {
+  mesh.owners.set('more', 'b');
+  mesh.view.update({ kind: 'takenOver', shard: 'plain' });
+  expect(placement.place('', 'call', false).kind).toBe('pod');
+  expect(placement.place('', 'call', true)).toEqual({ kind: 'later', shard: 'plain' });
 });
