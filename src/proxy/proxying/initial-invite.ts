@@ -152,7 +152,10 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** Another pod goes on with the INVITE, answers the caller and writes the CDR. */
   withdraw(): void {
-    const { closer, media, ringing, transactions } = this.#parts;
+    const { closer, mesh, media, ringing, transactions } = this.#parts;
+    const { phase, record } = this.#call;
+    // Standbys may have the answer that the caller has not got.
+    if (phase.name !== 'ringing') mesh.end(record.shard, record.id);
     closer.forget(this.#call);
     media.end(this.#call.record);
     ringing.end(this.#copy);

@@ -45,6 +45,7 @@ describe('a BYE of the caller in the name of the callee', () => {
 });
 
 test('an endpoint that has moved is known by its token', () => {
+  pod.receive(requestText('ACK', callersUri, { toTag: 'far' }));
   byeOfCallee(calleesUri, ELSEWHERE);
   expect(pod.sentTo(CALLER.address, 'BYE')).toHaveLength(1);
 });

@@ -336,3 +336,15 @@ describe('a pod that counted as dead while a call rang there', () => {
     expect(dead.sentTo(CALLER.address, 'SIP/2.0 487')).toHaveLength(1);
   });
 });
+
+test('a pod that loses the claim to an answered call ends the copy of that answer', () => {
+  dead = new TestPod(proxyConfig({ replication: {} }));
+  dead.mesh.setStandbys(1);
+  dead.mesh.setAlive('b');
+  ring();
+  const [{ record }] = dead.pod.calls.values();
+  dead.answer(dead.sentTo(PBX, 'INVITE')[0], 200, 'ringing');
+  dead.clock.advance(100);
+  dead.grantClaims(true);
+  expect([dead.finalStatuses, dead.mesh.records.at(-1)]).toEqual([[], `end ${record.id}`]);
+});
