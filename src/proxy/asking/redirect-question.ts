@@ -12,7 +12,7 @@ import { OutgoingInvite } from '../calls/outgoing-invite.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
-import type { ClientRequest } from '../transactions/transactions.ts';
+import type { ClientRequest } from '../transactions/handles.ts';
 import { flowTo } from '../transport/flow.ts';
 import { readRedirectAnswer, verstatRules, type AskedCall } from './redirect-answer.ts';
 import { failure, type ServiceReply } from './service-gate.ts';

@@ -1,8 +1,8 @@
 import { buildCancel } from '../../dialog/cancel.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
 import { hasProvisional, parseMessage, SipMessage } from '../../sip/index.ts';
-import type { ClientHandle, ClientUser } from '../transactions/handles.ts';
-import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
+import type { ClientHandle, ClientRequest, ClientUser } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 
 const IGNORE: ClientUser = {
   response: () => undefined,

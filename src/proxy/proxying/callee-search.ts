@@ -15,7 +15,7 @@ import { withHeader } from '../calls/replaced-calls.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
-import type { ClientRequest } from '../transactions/transactions.ts';
+import type { ClientRequest } from '../transactions/handles.ts';
 import {
   CANCELLED,
   CREDENTIALS_REJECTED,

@@ -15,12 +15,12 @@ import { withHeader } from '../calls/replaced-calls.ts';
 import { PHONE_WAIT_MS } from '../phones/flow-probes.ts';
 import type { SentRequest } from '../routes/credentials.ts';
 import { LogIn } from '../routes/log-in.ts';
-import type { ServerHandle } from '../transactions/handles.ts';
+import type { ClientUser, ServerHandle } from '../transactions/handles.ts';
 import { acceptsInvite } from '../transactions/responses.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
-import { needsCopy, saveChanges, sayTrying } from './save-changes.ts';
+import { awaitOwner, needsCopy, saveChanges, sayTrying } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
 import { judgeUnknown, mayFollowAnswer } from './unknown-dialog.ts';
 
@@ -129,8 +129,7 @@ export class InDialogExchange implements WaitingRequest {
     const { call, server } = this.#start;
     const { method } = server.request;
     if (method === 'BYE') beginHangUp(this.#parts, this.#start);
-    const receiver = call.record.legs[otherLeg(this.#start.from)];
-    const connection = connectionOf(receiver);
+    const connection = connectionOf(call.record.legs[otherLeg(this.#start.from)]);
     if (call.record.replacement && this.#start.from === 0) (call.waitingRequests ??= new Set()).add(this);
     const mayBeEarly = mayFollowAnswer(call, server.request);
     const user = {
@@ -149,6 +148,12 @@ export class InDialogExchange implements WaitingRequest {
         if (!this.#isInterrupted) this.#endUnusable(success);
       },
     };
+    this.#send(sent, flow, user);
+  }
+
+  #send(sent: Written, flow: Flow, user: ClientUser): void {
+    const { call, from, server } = this.#start;
+    const { method } = server.request;
     const { absent, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
     const mayAct = makesOffer(server.request) ? this.#mayOffer.bind(this) : undefined;
@@ -165,7 +170,7 @@ export class InDialogExchange implements WaitingRequest {
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
     if (mayAct?.() === false) return;
     if (server.isCancelled) this.#failed('transport');
-    else if (absent.isHolding(receiver)) user.failed('transport');
+    else if (absent.isHolding(call.record.legs[otherLeg(from)])) user.failed('transport');
     else if (invite) invite.send(user);
     else transactions.openClient(request, user);
   }
@@ -213,11 +218,12 @@ export class InDialogExchange implements WaitingRequest {
   #receiveResponse(response: SipMessage, sent: SentRequest): void {
     const { call, from, server } = this.#start;
     if (this.#isInterrupted) {
-      if (!isReplacedCallee(call.record, response) || from === 1) this.#acceptLate(response);
+      this.#acceptLate(response);
       return;
     }
     call.noteHeard(otherLeg(from));
     if (response.status === 100) return;
+    if (makesOffer(response)) awaitOwner(this.#parts, call);
     if (call.outbox.isWaiting) {
       // The transaction reports any other response only once.
       const mayRecur = response.status < 200 || acceptsInvite(response);
@@ -227,7 +233,7 @@ export class InDialogExchange implements WaitingRequest {
     const isOfFormerServer = isReplacedCallee(call.record, from === 0 ? response : server.request);
     if (!isOfFormerServer || !acceptsInvite(response)) this.#take(response, sent);
     // The caller repeats a 2xx that its former server can no longer acknowledge.
-    else if (from === 1) this.#acceptLate(response);
+    else this.#acceptLate(response);
   }
 
   #take(response: SipMessage, sent: SentRequest): void {
@@ -237,8 +243,9 @@ export class InDialogExchange implements WaitingRequest {
     if (response.status >= 200) call.waitingRequests?.delete(this);
     if (response.status === 500 && this.#mendOrder()) return;
     const step = this.#logIn.next(response, sent);
-    if (step === 'relay') this.#passOn(response, sent.flow);
-    else this.#answerChallenge(step);
+    if (step !== 'relay') this.#answerChallenge(step);
+    else if (makesOffer(response) && response.status < 300 && !this.#mayOffer()) this.#acceptLate(response);
+    else this.#passOn(response, sent.flow);
   }
 
   #passOn(response: SipMessage, onward: Flow): void {
@@ -280,6 +287,7 @@ export class InDialogExchange implements WaitingRequest {
   /** Acknowledges a 2xx to a re-INVITE whose sender will not, or whose call has ended (RFC 3261 §13.2.2.4). */
   #acceptLate(response: SipMessage): void {
     const { call, from } = this.#start;
+    if (from === 0 && isReplacedCallee(call.record, response)) return;
     if (acceptsInvite(response)) this.#parts.requests.acknowledge(call.record, otherLeg(from), response);
   }
 

@@ -5,7 +5,8 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { LogIn } from '../routes/log-in.ts';
-import type { ClientRequest, Transactions } from '../transactions/transactions.ts';
+import type { ClientRequest } from '../transactions/handles.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 
 /** What an attempt sends where. */
 export interface AttemptStart {

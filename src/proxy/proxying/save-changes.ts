@@ -1,6 +1,7 @@
 import type { Applied } from '../../dialog/apply.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import type { Responder } from './responder.ts';
 
@@ -29,4 +30,15 @@ export function needsCopy({ phase, record }: Call, { flow, request }: ServerHand
 /** Stops the retransmissions of a re-INVITE. Until a standby has it, only they would bring it to the next owner. */
 export function sayTrying(responder: Responder, server: ServerHandle): void {
   if (server.tx.state === 'proceeding' && server.tx.response === '') responder.respond(server, 100);
+}
+
+const OWNER_CHECK_MS = 50;
+
+/** Lets the outbox of a call wait a moment if this pod may have lost the call during a pause, and is about to learn that. */
+export function awaitOwner({ mesh, wheel }: CallsLayer, { outbox, phase, record }: Call): void {
+  if (outbox.isWaiting || phase.name !== 'up' || !mesh.hasJustWoken() || mesh.mayAct(record.shard)) return;
+  outbox.after(
+    (done) => wheel.set(OWNER_CHECK_MS, done),
+    () => undefined,
+  );
 }

@@ -1,5 +1,6 @@
 import type { ClientTransaction, ServerTransaction, SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
+import type { TransactionAccount } from './transaction-bytes.ts';
 
 /** After this time the sender of a request other than INVITE has given up, in ms (timer F, RFC 3261 §17.1.2.2). */
 export const SENDER_TIMEOUT_MS = 32_000;
@@ -36,4 +37,21 @@ export interface ClientHandle {
   tx: ClientTransaction;
   readonly key: string;
   flow: Flow;
+}
+
+/** A request to send. */
+export interface ClientRequest {
+  text: string;
+  method: string;
+  branch: string;
+  flow: Flow;
+  /**
+   * Checked before each retransmission of a request. Without the lease, the pod sends none of its own (protocol §4);
+   * a response still counts, and so does a timeout.
+   */
+  mayAct?: (() => boolean) | undefined;
+  /** The account of the call in which the request is relayed. */
+  account?: TransactionAccount | undefined;
+  /** Whether its sender has another address to try: silence then counts as a failure after {@link SILENCE_LIMIT_MS}. */
+  hasNext?: boolean | undefined;
 }

@@ -21,29 +21,12 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import type { ConfirmedSources } from './confirmed-sources.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
-import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
+import type { ClientHandle, ClientRequest, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import type { LargeRequests } from './large-requests.ts';
 import { acceptsInvite, isValidResponse } from './responses.ts';
 import { isWithoutResponse, newRunning, type Running } from './running.ts';
 import { bytesOf, type TransactionAccount } from './transaction-bytes.ts';
 import { TransactionTimers } from './transaction-timers.ts';
-
-/** A request to send. */
-export interface ClientRequest {
-  text: string;
-  method: string;
-  branch: string;
-  flow: Flow;
-  /**
-   * Checked before each retransmission of a request of the pod's own. Without the lease nothing is sent (protocol §4);
-   * a response still counts, and so does a timeout.
-   */
-  mayAct?: (() => boolean) | undefined;
-  /** The account of the call in which the request is relayed. */
-  account?: TransactionAccount | undefined;
-  /** Whether its sender has another address to try: silence then counts as a failure after {@link SILENCE_LIMIT_MS}. */
-  hasNext?: boolean | undefined;
-}
 
 /** The server asks to be left alone for a while (RFC 3261 §21.5.4). */
 const UNAVAILABLE = 503;

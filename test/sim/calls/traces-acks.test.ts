@@ -27,11 +27,12 @@ async function holdWithoutAck(forMs: number): Promise<void> {
   run.sip.connect(PBX, pbx);
 }
 
-async function expectCallToGoOn(): Promise<void> {
+/** What the judge finds if the call goes on beyond all timeouts. */
+async function harm(): Promise<string[]> {
   await run.run(36_000);
   expect([call.caller.isOver, call.callee.isOver]).toEqual([false, false]);
   call.caller.hangUp();
-  expect(describeViolations({ violations: await run.finish() })).toEqual([]);
+  return describeViolations({ violations: await run.finish() });
 }
 
 describe('Trace 76: a 2xx whose ACK was lost gets another one', () => {
@@ -40,7 +41,7 @@ describe('Trace 76: a 2xx whose ACK was lost gets another one', () => {
     run.world.node('A').crash();
     await run.run(1_000);
     run.world.node('A').start();
-    await expectCallToGoOn();
+    expect(await harm()).toEqual([]);
   });
 
   it('from a pod that is cut off, if the next owner does not know the INVITE', async () => {
@@ -51,7 +52,7 @@ describe('Trace 76: a 2xx whose ACK was lost gets another one', () => {
     await holdWithoutAck(6_000);
     await run.run(3_000);
     run.world.network.healAll();
-    await expectCallToGoOn();
+    expect(await harm()).toEqual([]);
   });
 });
 
@@ -62,5 +63,17 @@ it('Trace 77: a re-INVITE gets a final response if its pod dies right after the 
     1_000,
   );
   run.world.node('A').crash();
-  await expectCallToGoOn();
+  expect(await harm()).toEqual([]);
+});
+
+it('Trace 78: a 2xx that has waited at a stalled pod does not lead the endpoint back there', async () => {
+  call.caller.send('UPDATE');
+  run.world.runUntil(
+    () => run.sip.tap.some(({ isSent, message }) => !isSent && message.method === 'UPDATE'),
+    1_000,
+  );
+  run.proxy('A').loop.stop(4_000);
+  await run.run(6_000);
+  expect([run.podOf(call.caller)]).toEqual(run.actors(call));
+  expect(await harm()).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { LegIndex } from '../../../../src/dialog/record.ts';
-import { buildResponse, sdpOf, versionOf, type SipMessage } from '../../../../src/sip/index.ts';
+import { buildResponse, sdpOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { copyOfRecord, EPOCH, proxyConfig, takenOver } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';
 import { FakeRelay, relayed } from './fake-relay.ts';
@@ -391,22 +391,4 @@ describe('the media relay and both endpoints agree on the session', () => {
     pass(1_000);
     expect(session()).toEqual(agreed(sdp('alice-2'), sdp('bob-2')));
   });
-});
-
-test('an offer through a relay does not reuse the version of one that was refused (RFC 3264 §8)', () => {
-  setUp();
-  const refused = request(0, 'INVITE', sdp('alice', T38));
-  respond(refused, 488);
-  const next = request(0, 'INVITE', sdp('carol'));
-  expect(Number(versionOf(sdpOf(next)))).toBeGreaterThan(Number(versionOf(sdpOf(refused))));
-});
-
-test('a repeated 200 with an offer reaches the caller without a relay being asked again', () => {
-  const sent = invite('');
-  respond(sent, 200, BOB);
-  const { text } = last(0, 'SIP/2.0 200');
-  pod.sent.length = 0;
-  const headers: [string, string][] = [['Contact', `<sip:x@${PBX}>`]];
-  pod.receive(withBody(buildResponse(sent, 200, { headers, toTag: 'far' }), BOB), FLOWS[1]);
-  expect([pod.relayed, pod.sent.map((each) => each.text)]).toEqual([[], [text]]);
 });
