@@ -88,18 +88,24 @@ export class OwedByes implements RecordKind {
 
   /** Ends the dialog of a leg, unless that has had its BYE. */
   add(record: DialogRecord, to: LegIndex, options: ByeOptions): void {
-    const { after, isPrivate = false, reason = '', settled, tried } = options;
-    const { runtime, ways } = this.#parts;
+    const { isPrivate = false, reason = '', settled, tried } = options;
+    const { runtime } = this.#parts;
     const dialog = endedDialog(record, { by: otherLeg(to), atMs: runtime.wallMs(), reason });
     const key = isPrivate ? String(this.#privateByes++) : this.#keyOf(dialog);
     const bye = this.#keep(key, dialog, isPrivate);
     const kept = this.#owed.get(key);
     if (kept) kept.settled ??= settled;
     else settled?.();
-    if (bye && after) this.#failed(bye, after, connectionOf(bye.leg));
-    else if (bye && ways.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
+    if (bye) this.#begin(bye, options);
     else if (tried) runtime.wheel.set(0, tried);
-    if (bye && !bye.isBusy) this.#share(bye);
+  }
+
+  #begin(bye: OwedBye, { after, tried }: ByeOptions): void {
+    const { ways, wheel } = this.#parts;
+    if (after) this.#failed(bye, after, connectionOf(bye.leg));
+    else if (ways.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
+    else if (tried) wheel.set(0, tried);
+    if (!bye.isBusy) this.#share(bye);
   }
 
   read(_shard: string, key: string): Uint8Array | undefined {
@@ -131,8 +137,9 @@ export class OwedByes implements RecordKind {
     // This pod goes on, too: the next owner may lack the copy, and a second BYE does no harm.
   }
 
-  #keyOf({ hangUp: { by }, id, legs }: EndedDialog): string {
-    return `${this.keyPrefix}${id}:${String(by)}:${String(fnv1a(legs[otherLeg(by)].callId))}`;
+  /** A call that moves may leave a BYE in both shards, each of which has to end its own record. */
+  #keyOf({ hangUp: { by }, id, legs, shard }: EndedDialog): string {
+    return `${this.keyPrefix}${shard}:${id}:${String(by)}:${String(fnv1a(legs[otherLeg(by)].callId))}`;
   }
 
   /** Undefined if the BYE is known. Without room it is not kept, and gets one attempt at most. */
