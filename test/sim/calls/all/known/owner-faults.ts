@@ -21,14 +21,9 @@ export const OWNER_FAULTS = {
   'a request that waits for a pod is overtaken by a later one': {
     rules: [ORDER],
     windows: overtookWaiting,
-    rate: 111,
+    rate: 21,
   },
-  'an ACK goes to a pod that has lost the connection': {
-    rules: [ACK],
-    windows: ackWithoutConnection,
-    rate: 5,
-  },
-  'the next owner does not send an ACK that is owed': { rules: [ACK], windows: ackStayedBehind, rate: 13 },
+  'the next owner does not send an ACK that is owed': { rules: [ACK], windows: ackStayedBehind, rate: 5 },
   'an INVITE that has got its 100 is forgotten with its pod': {
     rules: [OUTCOME, 'a request is answered'],
     windows: inviteForgotten,
@@ -49,16 +44,6 @@ export const OWNER_FAULTS = {
     windows: rehomeUndone,
     rate: 3,
   },
-  'a re-INVITE that a pod has refused is passed on all the same': {
-    rules: [ACK],
-    windows: passedAfterRefusal,
-    rate: 0.5,
-  },
-  'a call stays unfinished at a pod that has its shard back': {
-    rules: ['a live call is at its owner'],
-    windows: stayedUnfinished,
-    rate: 0.5,
-  },
 } satisfies Record<string, Explanation>;
 
 /** The earlier request has waited for a stall, a cut or a new owner. */
@@ -70,22 +55,6 @@ function overtookWaiting(facts: Facts): Window[] {
   if (!earlier?.message.isRequest) return [];
   return facts
     .faultsOnWayOf(earlier, [...STALLS, ...CUTS, ...DEATHS, 'move'], 2_000)
-    .map(({ pod }) => momentOf(entry, pod));
-}
-
-/** The pod to which the endpoint had connected has restarted. It reports that for every request but an ACK. */
-function ackWithoutConnection(facts: Facts): Window[] {
-  const { entry } = facts.violation;
-  const last = facts.history.sent.findLast(
-    (each) =>
-      each.endpoint === entry.endpoint &&
-      each.message.isRequest &&
-      each.pod !== entry.pod &&
-      each.atMs < entry.atMs,
-  );
-  if (!last?.message.isOverTcp) return [];
-  return facts
-    .faultsAt(podOf(last), [...DEATHS, 'exit'], last.atMs, entry.atMs)
     .map(({ pod }) => momentOf(entry, pod));
 }
 
@@ -153,19 +122,4 @@ function rehomeUndone({ history: { received }, violation: { entry, text } }: Fac
     (each) => podOf(each) === former && each.atMs > rehome?.atMs && each.message.get('Contact') !== '',
   );
   return isLate ? [momentOf(entry, former)] : [];
-}
-
-/** Its sender ignores the 2xx that follows the 491. */
-function passedAfterRefusal({ history: { received, sent }, violation: { entry } }: Facts): Window[] {
-  const id = idOf(received.find((each) => isSameTransaction(each, entry)));
-  const request = id !== '' && sent.find((each) => idOf(each) === id);
-  const final = request && finalTo(request, received);
-  return final && final.message.status === 491 ? [momentOf(entry, podOf(final))] : [];
-}
-
-/** The pod passes its messages on, but does not act for it. */
-function stayedUnfinished(facts: Facts): Window[] {
-  const { entry, text } = facts.violation;
-  if (!text.startsWith('is at no pod') || !facts.history.cdrs.some(({ cause }) => cause === 'bye')) return [];
-  return facts.takeoversDuring(CUTS).map(({ pod }) => momentOf(entry, pod));
 }

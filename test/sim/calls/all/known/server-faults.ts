@@ -1,13 +1,4 @@
-import {
-  finalTo,
-  idOf,
-  isRequest,
-  isSameDialog,
-  isSameTransaction,
-  once,
-  type WireEntry,
-} from '../../rules/history.ts';
-import { originOf } from '../../rules/server-rules.ts';
+import { finalTo, idOf, isRequest, once } from '../../rules/history.ts';
 import { DEATHS, momentOf, podOf, type Explanation, type Facts, type Window } from '../explanation.ts';
 
 /** The known faults around servers and relays. */
@@ -26,22 +17,6 @@ export const SERVER_FAULTS = {
     rules: ['a call is up at both ends or at none'],
     windows: restartUnnoticed,
     rate: 1,
-  },
-  'a dialog that has ended gets a BYE with a used CSeq': {
-    rules: ['no CSeq is used twice'],
-    windows: byeAfterEnd,
-    rate: 1,
-  },
-
-  'an own offer reuses the version of one that was refused or is under way': {
-    rules: ['the caller sees one session'],
-    windows: versionReused,
-    rate: 2,
-  },
-  'a repeated 200 with a late offer gets a second relay': {
-    rules: ['the ends of a call hear each other'],
-    windows: twoRelays,
-    rate: 0.5,
   },
 } satisfies Record<string, Explanation>;
 
@@ -85,29 +60,4 @@ function restartUnnoticed({ history, violation: { entry, text } }: Facts): Windo
       endpoint === last.endpoint,
   );
   return hasAccepted ? [] : [momentOf(entry, podOf(last))];
-}
-
-/** The BYE was written from a record that the call had left behind. */
-function byeAfterEnd({ history, violation: { entry } }: Facts): Window[] {
-  const hasEnded = history.ends.some((end) => isSameDialog(end, entry) && history.endOf(end) <= entry.atMs);
-  const byes = once(history.received.filter((each) => isRequest(each, 'BYE') && isSameDialog(each, entry)));
-  return isRequest(entry, 'BYE') && hasEnded && byes.length > 1 ? [momentOf(entry)] : [];
-}
-
-function versionReused({ history: { received, sent, tap }, violation: { entry, text } }: Facts): Window[] {
-  const same = received.filter(
-    (each) => each.endpoint === entry.endpoint && originOf(each) === originOf(entry),
-  );
-  const isUnaccepted = (offer: WireEntry): boolean =>
-    !finalTo(offer, sent)?.message.isSuccess || finalTo(offer, tap)?.atMs > entry.atMs + 500;
-  return text.includes('same version') && same.some((each) => each.message.isRequest && isUnaccepted(each))
-    ? [momentOf(entry)]
-    : [];
-}
-
-function twoRelays({ history: { answer, invite, received } }: Facts): Window[] {
-  const answers = received.filter((each) => each.message.isSuccess && isSameTransaction(each, invite));
-  return invite.message.body === '' && answers.some(({ message }) => message.body !== answer.message.body)
-    ? [momentOf(answer)]
-    : [];
 }

@@ -1,19 +1,10 @@
-import {
-  finalTo,
-  idOf,
-  isRequest,
-  isSameDialog,
-  isSameTransaction,
-  type WireEntry,
-} from '../../rules/history.ts';
+import { finalTo, isSameTransaction, type WireEntry } from '../../rules/history.ts';
 import {
   ACK,
   CDR,
   CUTS,
   HALF_CALL,
   LOST_CALL,
-  momentOf,
-  ORDER,
   OUTCOME,
   podOf,
   TWO_CALLS,
@@ -24,24 +15,6 @@ import {
 
 /** The known faults of calls that begin. */
 export const SETUP_FAULTS = {
-  'a request of the callee overtakes its 200': {
-    rules: [
-      ORDER,
-      OUTCOME,
-      'a request is answered',
-      'no live call gets a BYE or 481',
-      'no pod keeps an ended call',
-      ...HALF_CALL,
-      ...CDR,
-    ],
-    windows: overtookAnswer,
-    rate: 117,
-  },
-  'a 200 that was lost is not repeated once its callee has gone': {
-    rules: [OUTCOME],
-    windows: answerNotRepeated,
-    rate: 0.5,
-  },
   'a pod refuses an INVITE whose responses a partition hides from it': {
     rules: [...TWO_CALLS, OUTCOME, ACK, ...HALF_CALL, ...CDR, 'no pod keeps an ended call'],
     windows: placedAfterRefusal,
@@ -63,33 +36,6 @@ export const SETUP_FAULTS = {
     rate: 2,
   },
 } satisfies Record<string, Explanation>;
-
-/** The request was passed on or refused before the caller had the 200. */
-function overtookAnswer(facts: Facts): Window[] {
-  const { entries, invite, legs, sent, tap } = facts.history;
-  const eager = sent.filter(
-    (entry) =>
-      entry.message.isRequest && legs.some((leg) => entry.atMs === leg.atMs && isSameDialog(entry, leg)),
-  );
-  return eager.flatMap((request) => {
-    const effect = tap.find(
-      (entry) => !entry.isSent && (idOf(entry) === idOf(request) || isSameTransaction(entry, request)),
-    );
-    if (!effect) return [];
-    const isRefused = finalTo(effect, entries)?.message.status === 481;
-    return isRefused || tap.indexOf(effect) < tap.indexOf(finalTo(invite, tap))
-      ? facts.wholeCall(podOf(effect))
-      : [];
-  });
-}
-
-function answerNotRepeated({ history: { entries, outcome }, lost, violation: { entry } }: Facts): Window[] {
-  const answer = finalTo(entry, lost);
-  const bye = entries.find((each) => isRequest(each, 'BYE'));
-  return !outcome && answer?.message.isSuccess && bye?.atMs < answer.atMs + 4_000
-    ? [momentOf(entry, podOf(answer))]
-    : [];
-}
 
 /** It cannot tell whether the INVITE that it has forwarded was lost, or the responses. */
 function placedAfterRefusal(facts: Facts): Window[] {
