@@ -146,10 +146,10 @@ beforeAll(async () => {
 /** The pod that an excuse names for its harm, if the cause hits this pod and call, so much later. */
 function blamedFor(
   name: string,
-  { call = 'call0', laterMs = 0, pod = 'A', shows = HARMS[name].shows, rule = shows[2] } = {},
+  { call = 'call0', laterMs = 0, pod = 'A', shows = HARMS[name].shows } = {},
 ): string | undefined {
   const { change, fault, hasSites, lost } = HARMS[name] as Harm;
-  const [shown, text] = shows;
+  const [shown, text, rule] = shows;
   const wire = change?.(run.sip.wire) ?? run.sip.wire;
   const find = (message: string) => wire.find((entry) => nameOf(entry) === message);
   const faultOf = ([kind, message, afterMs]: Harm['fault']): Fault => {
@@ -184,7 +184,7 @@ describe.each(Object.keys(EXCUSES))('the excuse that %s', (name) => {
   });
 
   it('does not cover another rule', () => {
-    expect(blamedFor(name, { rule: 'no CSeq is used twice' })).toBeUndefined();
+    expect(blamedFor(name, { shows: HARMS[name].shows.with(2, 'no CSeq is used twice') })).toBeUndefined();
   });
 });
 

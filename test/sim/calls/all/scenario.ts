@@ -100,10 +100,7 @@ export function drawScenario(seed: number): Scenario {
   for (const trait of traits)
     if (!traits.has(NEEDS[trait] ?? trait) || (pods === 1 && FOR_SEVERAL_PODS.includes(trait)))
       traits.delete(trait);
-  if (traits.has('sites')) traits.add('steering').add(pick(['cut', 'deaf', 'mute', 'flap'], random()));
-  if (traits.has('replacement')) traits.add(pick(['serverDeath', 'serverDrain'], random()));
-  // Without its files, nothing is promised for a cluster that is down as a whole.
-  if (pods === 1 || traits.has('crashAll')) traits.add('callFile');
+  addImplied(traits, pods, random);
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   return {
     seed,
@@ -115,6 +112,13 @@ export function drawScenario(seed: number): Scenario {
     balance: pick(['Ordered', 'CallId', 'LeastCalls'], random()),
     network: pick([0, 0, 1, 2, 3], random()),
   };
+}
+
+function addImplied(traits: Set<Trait>, pods: number, random: () => number): void {
+  if (traits.has('sites')) traits.add('steering').add(pick(['cut', 'deaf', 'mute', 'flap'], random()));
+  if (traits.has('replacement')) traits.add(pick(['serverDeath', 'serverDrain'], random()));
+  // Without its files, nothing is promised for a cluster that is down as a whole.
+  if (pods === 1 || traits.has('crashAll')) traits.add('callFile');
 }
 
 /** The seeds that draw all of these traits. One that begins with `no-` must be absent. */

@@ -89,8 +89,12 @@ function* wrongTimes(history: History): Generator<Finding> {
 
 function boundsOf(history: History): Record<string, [number, number]> {
   const { answer, entries, invite, outcome, partners, rings } = history;
+  // A call that another pod resumes starts anew, and may be cancelled before it rings again.
+  const isResumed =
+    outcome.message.status === 487 &&
+    history.tap.some((each) => !each.isSent && isRequest(each, 'CANCEL') && each.pod !== rings.at(-1)?.pod);
   return {
-    start: [invite.atMs, (rings.at(-1) ?? outcome).atMs],
+    start: [invite.atMs, (isResumed ? outcome : (rings.at(-1) ?? outcome)).atMs],
     ...(answer && { answer: [partners[0]?.atMs, answer.atMs] }),
     end: answer ? endBounds(history) : [invite.atMs, entries.at(-1).atMs],
   };

@@ -154,7 +154,10 @@ function* overtakers(history: History): Generator<Finding> {
           earlier.came < came &&
           earlier.left > left,
       );
-    if (overtaken && left >= 0) yield [entry, `overtook the ${String(overtaken.entry.message)}`];
+    if (!overtaken || left < 0) continue;
+    const arrivals = tap.slice(came, left).filter(({ message }) => message.text === entry.message.text);
+    if (arrivals.every(({ pod }) => pod === tap[came].pod))
+      yield [entry, `overtook the ${String(overtaken.entry.message)}`];
   }
 }
 

@@ -175,10 +175,12 @@ export class History {
     return final?.message.isSuccess && isTooLate ? undefined : final;
   }
 
+  /** A server that has restarted answers a repeated INVITE anew, with another tag. */
   #answersTo(invites: readonly WireEntry[]): WireEntry[] {
-    return invites
-      .flatMap((each) => finalTo(each, this.sent) ?? [])
-      .filter(({ message }) => message.isSuccess);
+    return invites.flatMap((invite) => {
+      const answers = this.sent.filter((each) => each.message.isSuccess && isSameTransaction(each, invite));
+      return [...Map.groupBy(answers, ({ message }) => message.toTag).values()].map(([first]) => first);
+    });
   }
 }
 
