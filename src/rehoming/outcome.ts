@@ -227,7 +227,11 @@ export function loseDialog(
 }
 
 /** A site that is heard again may be about to report that it has replaced the server which says 481. */
-function unknownDialog(job: RehomeJob, progress: LegProgress, context: JobContext): RehomeEffect[] {
+function unknownDialog(
+  job: RehomeJob,
+  progress: LegProgress,
+  context: JobContext & { othersReached: boolean },
+): RehomeEffect[] {
   if (progress.isLeftAlone) return silence(job, progress, context);
   return loseDialog(job, progress, { status: 481, reason: 'Re-home refused' }, context);
 }
