@@ -39,6 +39,8 @@ export class OwedAnswers {
   takeRepeat(call: Call, from: LegIndex, server: ServerHandle, success: SipMessage): boolean {
     const { mesh, requests, transactions } = this.#parts;
     const { record } = call;
+    // The next owner may have acknowledged it during the pause. If not, it comes again.
+    if (mesh.hasJustWoken() && !mesh.mayAct(record.shard)) return true;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
     const isDeserted = from === 1 && call.slot.current?.kind === 'replacement';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { describeViolations } from './judge.ts';
-import { PBX } from './sip-network.ts';
+import { PBX, podAt } from './sip-network.ts';
 
 let run: CallWorld;
 let call: CallEnds;
@@ -75,5 +75,14 @@ it('Trace 78: a 2xx that has waited at a stalled pod does not lead the endpoint 
   run.proxy('A').loop.stop(4_000);
   await run.run(6_000);
   expect([run.podOf(call.caller)]).toEqual(run.actors(call));
+  expect(await harm()).toEqual([]);
+});
+
+it('Trace 79: a pod that wakes up without its call ignores the repeats of a 2xx that have waited for it', async () => {
+  await holdWithoutAck(300);
+  run.proxy('A').loop.stop(4_000);
+  const { length } = run.sip.tap;
+  await run.run(5_000);
+  expect(run.sip.tap.slice(length).filter(({ isSent, pod }) => !isSent && podAt(pod) === 'A')).toEqual([]);
   expect(await harm()).toEqual([]);
 });
