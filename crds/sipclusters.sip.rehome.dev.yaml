@@ -2258,7 +2258,7 @@ spec:
                         - rule: self.upperAscii() in ['OUTBOUND', 'INBOUND', 'NONE']
                           message: must be one of Outbound, Inbound, None
                     legsPerSecond:
-                      description: "Maximum number of legs that one pod re-homes per second. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is. From 1 to 1000000. Default: 4000."
+                      description: "Maximum number of requests that one pod sends by itself per second in its calls: re-homes, refreshes, INVITEs to new servers, BYEs and keep-alives together. It limits the burst after a failover. A pod re-homes at most about 12,000 legs per second, whatever the value is. From 1 to 1000000. Default: 4000."
                       minimum: 1
                       maximum: 1000000
                       default: 4000
@@ -2269,7 +2269,7 @@ spec:
                       type: object
                       properties:
                         legsPerSecond:
-                          description: "Maximum number of legs that are re-homed per second at one address. From 1 to 1000000. Default: 1000."
+                          description: "Maximum number of those requests per second to one address. From 1 to 1000000. Default: 1000."
                           minimum: 1
                           maximum: 1000000
                           default: 1000

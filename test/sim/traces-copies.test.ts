@@ -109,7 +109,7 @@ describe('Trace 30: the owner of a shard without records falls silent', () => {
   );
 });
 
-it('Trace 81: a record that a pod gets while it is no standby goes to the owner, and does not stay behind', () => {
+it('Trace 73: a record that a pod gets while it is no standby goes to the owner, and does not stay behind', () => {
   const world = settled({ pods: FIVE });
   const other = world.node(FIVE.find((pod) => pod !== 'A' && !standbys(world).includes(pod)));
   world.put('A', 'call');

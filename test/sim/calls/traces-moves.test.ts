@@ -60,7 +60,7 @@ describe('Trace 28: a call changes its shard', () => {
   });
 });
 
-it('Trace 80: a pod and all its standbys stop together, and the call goes on at a pod that stays', async () => {
+it('Trace 69: a pod and all its standbys stop together, and the call goes on at a pod that stays', async () => {
   const run = new CallWorld(1, 5);
   await run.run(6_000);
   const call = run.call('A');

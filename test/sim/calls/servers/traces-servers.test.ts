@@ -183,7 +183,7 @@ it('a request of a replaced server that the re-INVITE has overtaken is not repea
   expect(await outcome()).toEqual([second.address]);
 });
 
-it('Trace 82: an owner that is cut off as a new server answers leaves the call with one server', async () => {
+it('Trace 74: an owner that is cut off as a new server answers leaves the call with one server', async () => {
   servers.kill(first);
   await until(STEPS[0][1]);
   const { world } = servers.run;
