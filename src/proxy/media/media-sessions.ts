@@ -21,6 +21,7 @@ import { SessionCommands, type SessionCommandParts } from './session-commands.ts
 
 /** A call as its media session sees it. */
 export interface MediaCall extends RelayedCall {
+  readonly phase: { readonly name: string };
   /** The call's media relay does not know what its endpoints have agreed on, so it needs a new session. */
   hasLostMedia: boolean;
   /** The offer that the relay has, until it is answered. */
@@ -229,7 +230,8 @@ export class MediaSessions {
   restore(call: MediaCall): void {
     const { outbox, record } = call;
     const { legs, media } = record;
-    if (!media || legs.some(({ sdpOriginal }) => sdpOriginal === '')) return;
+    // The relay would take the offer of a call that has ended for a new call.
+    if (!media || call.phase.name === 'ended' || legs.some(({ sdpOriginal }) => sdpOriginal === '')) return;
     if (outbox.isWaiting) {
       outbox.add(() => {
         this.restore(call);

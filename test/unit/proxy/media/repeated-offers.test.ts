@@ -49,3 +49,15 @@ test('an offer through a relay does not reuse the version of one that was refuse
   });
   expect(next).toBeGreaterThan(refused);
 });
+
+test('an offer that is refused after the end of its call starts no new session at the relay', () => {
+  phones.callerSends('ACK', 1, answer, describing('alice'));
+  phones.callerSends('INVITE', 2, answer, describing('carol'));
+  relay.serve(phones.relayed);
+  const offer = phones.atCallee('INVITE');
+  phones.callerSends('BYE', 3, answer);
+  phones.calleeAnswers(phones.atCallee('BYE'), 200);
+  relay.serve(phones.relayed);
+  phones.calleeAnswers(offer, 481);
+  expect(phones.relayed).toEqual([]);
+});
