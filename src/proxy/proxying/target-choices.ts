@@ -92,7 +92,8 @@ export class TargetChoices {
       const done = (winner: string | undefined): void => {
         end(winner === undefined ? choice : undefined);
       };
-      if (copy && ringing.mayBeTakenOver(copy)) claims.claim({ key: server.key, ringsIn: copy.shard, done });
+      if (copy && ringing.mayBeTakenOver(copy))
+        claims.claim({ key: server.key, ringsIn: copy.shard, isNew: true, done });
       else end(choice);
     };
   }

@@ -60,3 +60,18 @@ describe('Trace 72: another pod has rung the callee again', () => {
     expect([pod.calls.size, run.cdrs]).toEqual([0, []]);
   });
 });
+
+it('Trace 80: a call that a hook routes as a partition begins does not wait for the other sites', async () => {
+  const answers = [];
+  const hookClientOf = () => ({ post: (_hook, _json, use) => void answers.push(use) });
+  const hook = { url: 'http://hook.test/', targets: ['pbx'] };
+  const settings = { routes: [{ from: 'public', to: 'pbx', via: 'trunk', hook }] };
+  const run = await SiteWorld.start({ hookClientOf, settings });
+  run.cut('fra');
+  await run.run(500);
+  const call = run.calls.call('A');
+  await run.run(400);
+  run.calls.proxy('A').loop.timer(() => answers[0]('{"targets":["pbx"]}'));
+  await run.run(2_000);
+  expect(run.calls.podOf(call.caller)).toBe('A');
+});

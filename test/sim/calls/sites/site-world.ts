@@ -1,4 +1,4 @@
-import type { CallWorld } from '../call-world.ts';
+import type { CallWorld, Layout } from '../call-world.ts';
 import type { CallEnds, CallWishes } from '../endpoints/people.ts';
 import { PLAIN_HABITS } from '../endpoints/phone-dialog.ts';
 import type { Violation, WireEntry } from '../judge.ts';
@@ -13,7 +13,7 @@ const PUBLIC_PBX = '198.51.100.9:5060';
 const START_MS = 12_000;
 
 /** How the sites are set up. */
-export interface SiteOptions {
+export interface SiteOptions extends Pick<Layout, 'hookClientOf'> {
   seed?: number;
   /**
    * `private`: each site has a PBX, and in the others a stranger has the same address. `reachable`: the private networks are routed between
@@ -37,6 +37,7 @@ export class SiteWorld {
 
   static async start({
     areLax = false,
+    hookClientOf,
     pbx = 'private',
     seed = 1,
     settings = {},
@@ -50,6 +51,7 @@ export class SiteWorld {
       pods: Object.keys(SITE_OF).length,
       layout: {
         sites: SITE_OF,
+        hookClientOf,
         habits: { ...PLAIN_HABITS, isLax: areLax },
         pbxs: isPublic ? [{ address: PUBLIC_PBX }] : PRIVATE_PBXS,
         isRouted: pbx === 'reachable',

@@ -45,12 +45,12 @@ function consentInDoubt(facts: Facts): Window[] {
 }
 
 /** A pod trusts the 481 to one of its checks only if that server has accepted another one. */
-function restartUnnoticed({ history, violation: { entry, text } }: Facts): Window[] {
+function restartUnnoticed({ history, run, violation: { entry, text } }: Facts): Window[] {
   const checks = history.received.filter(
     (each) => (isRequest(each, 'OPTIONS') || isRequest(each, 'INFO')) && idOf(each) === '',
   );
   const answers = once(checks).flatMap((check) => finalTo(check, history.tap) ?? []);
-  const last = answers.findLast(({ message }) => message.status === 481);
+  const last = answers.findLast(({ atMs, message }) => message.status === 481 && atMs < run.calmMs);
   if (!last || !history.hasLostServerAt(Infinity) || text.includes(' and ')) return [];
   const hasAccepted = answers.some(
     ({ endpoint, message, pod }) =>
