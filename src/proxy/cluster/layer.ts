@@ -68,7 +68,7 @@ export function newClusterLayer(below: TransportLayer, mesh: MeshView): ClusterL
     reconnections: new Reconnections({ gateways, mesh, peers }, monotonicMs),
     records: new RecordKinds(),
     registered: new RegisteredServers({ mesh, monotonicMs, peers }),
-    remote: new RemoteTransactions(monotonicMs),
+    remote: new RemoteTransactions(monotonicMs, mesh),
     shards,
     sharedConnections: new SharedConnections({ ...below, peers }, runtime),
     stalled: new StalledPods(runtime, { mesh, peers }),

@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { flat } from '../../common/flat.ts';
+import type { MeshView } from './mesh-view.ts';
 
 /** A sender repeats its request for this long, in ms (64*T1). */
 const KEEP_MS = 32_000;
@@ -10,9 +11,11 @@ export const MAX_KEY_LENGTH = 256;
 
 /** The pods that have or had the transaction of a request, by its key. A retransmission goes there, whoever owns the call by now. */
 export class RemoteTransactions {
-  readonly #pods: BoundedMap<string, string>;
+  readonly #pods: BoundedMap<string, { pod: string; boot: string }>;
+  readonly #mesh: Pick<MeshView, 'bootOf'>;
 
-  constructor(monotonicMs: () => number) {
+  constructor(monotonicMs: () => number, mesh: Pick<MeshView, 'bootOf'>) {
+    this.#mesh = mesh;
     this.#pods = new BoundedMap({ count: MAX_ENTRIES, age: { ms: KEEP_MS, nowMs: monotonicMs } });
   }
 
@@ -21,14 +24,16 @@ export class RemoteTransactions {
   }
 
   add(key: string, pod: string): void {
-    if (key.length <= MAX_KEY_LENGTH) this.#pods.set(flat(key), pod);
+    if (key.length <= MAX_KEY_LENGTH) this.#pods.set(flat(key), { pod, boot: this.#mesh.bootOf(pod) });
   }
 
   delete(key: string): void {
     this.#pods.delete(key);
   }
 
+  /** A pod that has restarted knows nothing of the request, and would only send it back. */
   podOf(key: string): string | undefined {
-    return this.#pods.get(key);
+    const known = this.#pods.get(key);
+    return known && this.#mesh.bootOf(known.pod) === known.boot ? known.pod : undefined;
   }
 }

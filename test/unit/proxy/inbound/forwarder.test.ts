@@ -261,3 +261,12 @@ describe('an INVITE that comes back, because the other pod has handed over its s
     expect([pod.pod.calls.size, timesForwarded()]).toEqual([0, 2]);
   });
 });
+
+test('an INVITE does not follow the claim of a pod that has restarted since', () => {
+  pod = new TestPod();
+  pod.mesh.setAlive('b');
+  receiveFromPod({ kind: 'claim', key: serverKey(message(INVITE)), isRinging: false });
+  jest.spyOn(pod.mesh, 'bootOf').mockReturnValue('next process');
+  pod.receive(INVITE);
+  expect([timesForwarded(), pod.pod.calls.size]).toEqual([0, 1]);
+});

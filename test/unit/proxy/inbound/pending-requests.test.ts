@@ -88,11 +88,11 @@ describe('ForwardedRequests', () => {
   let forwarded: ForwardedRequests;
 
   beforeEach(() => {
-    forwarded = new ForwardedRequests(3, new RemoteTransactions(() => 0));
+    forwarded = new ForwardedRequests(3, new RemoteTransactions(() => 0, { bootOf: () => '' }));
   });
 
   test('forgets the oldest beyond 16 MiB', () => {
-    forwarded = new ForwardedRequests(1_000, new RemoteTransactions(() => 0));
+    forwarded = new ForwardedRequests(1_000, new RemoteTransactions(() => 0, { bootOf: () => '' }));
     for (let time = 0; time < 300; time++) forwarded.add('b', long(String(time)), 0);
     expect(forwarded.size).toBe(278);
     expect(forwarded.podOf(long('0').request)).toBeUndefined();
