@@ -68,16 +68,6 @@ const HARMS: Record<keyof typeof EXCUSES, Harm> = {
     fault: ['crash', 'PBX > 200 to INVITE 3', 1],
   },
   'a pod died as a call ended': { shows: NO_CDR, fault: ['crash', BYE, 10] },
-  'a pod died before the copy of a ringing call knew of its refusal': {
-    shows: ['phone < 503 to INVITE 1', 'came after a 486', 'an INVITE has one final response'],
-    fault: ['crash', 'phone < 503 to INVITE 1', 0],
-    change: refused,
-  },
-  'a pod died with a message that was repeated after a later one': {
-    shows: ['phone > INVITE 3', 'overtook the INFO 2', 'the messages of an endpoint keep their order'],
-    fault: ['crash', DIGIT, 1],
-    change: (wire) => [...wire, { ...wire.find((entry) => nameOf(entry) === DIGIT), atMs: wire.at(-1).atMs }],
-  },
   'a pod died with the only knowledge of a relay session': {
     shows: [INVITE, 'still has a session at the relay', 'no pod keeps an ended call'],
     fault: ['crash', INVITE, 200],

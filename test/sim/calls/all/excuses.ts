@@ -9,7 +9,6 @@ import {
   DEATHS,
   LOST_CALL,
   momentOf,
-  ORDER,
   OUTCOME,
   podOf,
   REQUEST,
@@ -54,16 +53,6 @@ export const EXCUSES = {
     rate: 5,
   },
   'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 26 },
-  'a pod died before the copy of a ringing call knew of its refusal': {
-    rules: ['an INVITE has one final response'],
-    windows: diedAfterRefusal,
-    rate: 5,
-  },
-  'a pod died with a message that was repeated after a later one': {
-    rules: [ORDER],
-    windows: diedWithEarlier,
-    rate: 30,
-  },
   'a pod died with the only knowledge of a relay session': {
     rules: ['no pod keeps an ended call'],
     windows: diedWithSession,
@@ -191,36 +180,12 @@ function diedAtEnd(facts: Facts): Window[] {
   return deathsAtEnd(facts).flatMap(({ pod }) => brokenEnd(facts, pod));
 }
 
-function deathsAtEnd(facts: Facts): Fault[] {
+export function deathsAtEnd(facts: Facts): Fault[] {
   const { invite, tap } = facts.history;
   const isRefusal = (entry: WireEntry): boolean =>
     entry.message.status >= 300 && entry.message.cseq === invite?.message.cseq;
   const ends = tap.filter((entry) => ['BYE', 'CANCEL'].includes(entry.message.method) || isRefusal(entry));
   return facts.deathsWith(ends);
-}
-
-/** The next owner ends the call once more. */
-function diedAfterRefusal(facts: Facts): Window[] {
-  const { entry } = facts.violation;
-  if (facts.history.answer || entry.message.status !== 503) return [];
-  return deathsAtEnd(facts)
-    .filter(({ atMs }) => atMs <= entry.atMs)
-    .map(({ pod }) => momentOf(entry, pod));
-}
-
-/** That is like a lost datagram: the next process has got the later message first. */
-function diedWithEarlier(facts: Facts): Window[] {
-  const { entry, text } = facts.violation;
-  const arrivals = facts.history.tap.filter(({ endpoint, isSent }) => isSent && endpoint === entry.endpoint);
-  const earlier = arrivals.filter(({ message }) => text === `overtook the ${String(message)}`);
-  const isLaterFirst = ({ atMs }: Fault): boolean =>
-    arrivals.find((each) => each.atMs > atMs && (earlier.includes(each) || isSameTransaction(each, entry)))
-      ?.message.text === entry.message.text;
-  if (earlier.length < 2) return [];
-  return facts
-    .faultsAt(podOf(earlier[0]), DEATHS, earlier[0].atMs, earlier.at(-1).atMs)
-    .filter(isLaterFirst)
-    .map(({ pod }) => momentOf(entry, pod));
 }
 
 /** The relay ends it after a timeout. */

@@ -91,8 +91,16 @@ function isRightStatus(history: History, request: WireEntry, final: WireEntry): 
   const { isSuccess, method, status } = final.message;
   if (isSuccess || (status === 491 && ['INVITE', 'UPDATE'].includes(method))) return true;
   if (history.isBetweenServers(request.atMs, final.atMs)) return true;
-  if (method === 'BYE') return status === 481 && history.hangUps.length > 1;
+  if (method === 'BYE')
+    return status === 481 && (history.hangUps.length > 1 || metRestart(history, request, final));
   return history.isOverAt(final.atMs - 0.001) || (status === 500 && mayBeOutdated(history, request, final));
+}
+
+/** The 481 is that of a server which has restarted between two copies of the request. */
+function metRestart(history: History, request: WireEntry, final: WireEntry): boolean {
+  const arrival = history.received.find((each) => each.message.isRequest && idOf(each) === idOf(request));
+  if (!arrival || history.deathOf(arrival) > final.atMs) return false;
+  return history.sent.some((each) => isSameTransaction(each, arrival) && each.message.status === 481);
 }
 
 /** A NOTIFY that a later request of its sender has overtaken may be outdated, with or without a proxy. A server has to repeat its key. */

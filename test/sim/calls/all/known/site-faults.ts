@@ -33,7 +33,23 @@ export const SITE_FAULTS = {
     windows: cameBack,
     rate: 0.5,
   },
+  'a REGISTER is refused while two sites are away': {
+    rules: ['a request is answered'],
+    windows: bindingWithoutOwner,
+    rate: 10,
+  },
 } satisfies Record<string, Explanation>;
+
+/** The shard of its binding is in a site that its pod does not reach, and no majority can move it. */
+function bindingWithoutOwner(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!isRequest(entry, 'REGISTER') || text !== 'got 503') return [];
+  const outages = facts.run.faults.filter(
+    ({ atMs, kind, untilMs }) =>
+      [...CUTS, 'siteDeath'].includes(kind) && atMs <= entry.atMs + 10_000 && entry.atMs <= untilMs + 10_000,
+  );
+  return new Set(outages.map(({ pod }) => facts.siteOf(pod))).size > 1 ? [momentOf(entry)] : [];
+}
 
 /** A pod that has not seen the BYE has taken the call over, or the pod has written a CDR that it had also passed on. */
 function endedDuringCut(facts: Facts): Window[] {
