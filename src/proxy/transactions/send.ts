@@ -10,16 +10,16 @@ export interface SendParts extends ClusterLayer {
 
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
 export function newSend(parts: SendParts): Send {
-  const { gateways, mesh, peers, stalled, wire } = parts;
+  const { gateways, wire } = parts;
   const send: Send = (flow, text, failed) => {
-    const { transport, via = mesh.pod } = flow;
+    const { via } = flow;
     const isBeyondReach = gateways.isBeyondReach(flow);
-    // A datagram need not wait for a pod that has stalled.
-    const isThrough = via !== mesh.pod && !(transport === 'UDP' && stalled.has(via));
-    // That pod would handle its request again unless it sees the final response.
-    if (via !== mesh.pod && !isThrough && !isBeyondReach && /^SIP\/2.0 [2-6]/.test(text))
-      peers.emit(via, flow, text);
-    if (isBeyondReach ? sendThroughGateway(parts, flow, text) : isThrough && peers.emit(via, flow, text))
+
+    if (
+      isBeyondReach
+        ? sendThroughGateway(parts, flow, text)
+        : via !== undefined && sendThroughPod(parts, via, flow, text)
+    )
       return;
     // An ACK has no transaction that would repeat it.
     const repeat = (): void => {
@@ -31,6 +31,15 @@ export function newSend(parts: SendParts): Send {
     else wire.send(flow, text, failed ?? (hasFallback(flow) ? repeat : undefined));
   };
   return send;
+}
+
+/** False if this pod has to send the message itself. A datagram need not wait for a pod that has stalled. */
+function sendThroughPod({ mesh, peers, stalled }: SendParts, via: string, flow: Flow, text: string): boolean {
+  if (via === mesh.pod) return false;
+  if (flow.transport !== 'UDP' || !stalled.has(via)) return peers.emit(via, flow, text);
+  // That pod would handle its request again unless it sees the final response.
+  if (/^SIP\/2.0 [2-6]/.test(text)) peers.emit(via, flow, text);
+  return false;
 }
 
 /** The same address may be that of a stranger in this site, so no socket of this pod will do (protocol §11). False if sending has failed. */

@@ -66,7 +66,11 @@ test('a task that cannot run yet, needs nothing or fails leaves its turn to the 
   };
   let isSent = false;
   for (const run of [() => 'later', () => 'needless', fail]) pacer.add({ priority: 'call', peers, run });
-  pacer.add({ priority: 'check', peers, run: () => (isSent = true) && 'sent' });
+  const run = () => {
+    isSent = true;
+    return 'sent';
+  };
+  pacer.add({ priority: 'check', peers, run });
   clock.advance(50);
   expect(isSent).toBe(true);
 });

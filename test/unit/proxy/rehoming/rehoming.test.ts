@@ -40,7 +40,6 @@ function invites(): SipMessage[] {
 test('a call is re-homed when both ends have accepted a re-INVITE', () => {
   begin(EPOCH);
   expect(call.slot.offers?.isAsking()).toBe(true);
-  const rehoming = pod.pod.rehoming;
   const areRehoming = invites().map((invite) => {
     pod.answer(invite, 200);
     return ([0, 1] as const).map((leg) => call.slot.offers?.isDue(leg) ?? false);
