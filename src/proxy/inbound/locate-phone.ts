@@ -62,7 +62,7 @@ export class PhoneLocator {
    * All phones of an address of record belong to one shard, so that its owner knows them again, wherever they register.
    */
   register(request: SipMessage, flow: Flow): RequestLocation {
-    const { mesh, registrations, shards } = this.#parts;
+    const { mesh, registrations } = this.#parts;
     const route = this.#parts.routes.find(request, flow);
     if (!route) return NOT_ALLOWED;
     if ('status' in route) return { kind: 'routeAnswer', answer: route };
@@ -70,8 +70,7 @@ export class PhoneLocator {
     const contacts = registeredContacts(request);
     if (!areAcceptable(contacts, MAX_NAMES - request.callId.length - account.length)) return BAD_CONTACT;
     if (lacksOutboundHop(request, contacts)) return NO_OUTBOUND;
-    const group = shards.inGroup(route.group).sort();
-    const shard = group[fnv1a(account.toLowerCase()) % group.length];
+    const shard = this.#shardOf(account, route.group);
     if (shard === undefined) return UNAVAILABLE;
     if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
     const known = contacts
@@ -82,6 +81,17 @@ export class PhoneLocator {
     const refreshed = known.find((each) => each && this.#isRefresh(each, request, flow));
     const register = { shard, media: route.media, ...(refreshed && { refreshes: refreshed }) };
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
+  }
+
+  /** In the minority of a lasting network partition, no pod can take over a shard beyond it, so another one stands in (protocol §11). */
+  #shardOf(account: string, group: string): string | undefined {
+    const { mesh, shards, ways } = this.#parts;
+    const hash = fnv1a(account.toLowerCase());
+    const all = shards.inGroup(group).sort();
+    const usual = all[hash % all.length];
+    if (usual === undefined || !ways.isGone(ways.placeOf(usual)) || mesh.hearsMajority()) return usual;
+    const reachable = all.filter((shard) => !ways.isCutOff(ways.placeOf(shard)));
+    return reachable[hash % reachable.length] ?? usual;
   }
 
   /** A phone whose token has lost its key needs another one, which the registrar has to know. */
