@@ -131,7 +131,18 @@ export class Drain {
       }
       if (nowMs < this.#forwardsUntilMs && this.#hasSuccessor() && !this.#parts.mesh.isRemoved) return false;
       if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
-      return !isNeeded && (hadCalls ? !this.#hasRinging() : this.#isIdle(nowMs));
+      return !isNeeded && (hadCalls ? !this.#hasRinging() : this.#isIdle(nowMs)) && !this.#hasNeededCopies();
+    });
+  }
+
+  /** Whether the next owner of a dead pod's shard has yet to fetch the copies here. They may be the only ones. */
+  #hasNeededCopies(): boolean {
+    const { mesh } = this.#parts;
+    if (mesh.isRemoved || !this.#hasSuccessor() || !mesh.hearsMajority()) return false;
+    return mesh.report().shards.some(({ inSync, owner, records, role }) => {
+      const hasOwner =
+        owner !== undefined && mesh.isAlive(owner.pod) && mesh.bootOf(owner.pod) === owner.boot;
+      return role !== 'owner' && records > 0 && !(hasOwner && inSync);
     });
   }
 

@@ -76,3 +76,25 @@ it('Trace 69: a pod and all its standbys stop together, and the call goes on at 
   await run.run(SETTLED_MS);
   expect(run.pods.filter((pod) => !leaving.includes(pod))).toContain(run.podOf(call.caller));
 });
+
+it('Trace 82: the only standby of a dead pod stops, and the call goes on at a third one', async () => {
+  const run = new CallWorld(1, 5, { replication: { factor: 1 } });
+  await run.run(6_000);
+  const call = run.call('A');
+  await run.run(1_000);
+  const { calls, mesh } = run.proxy('A').pod;
+  const [{ record }] = calls.values();
+  const [standby] = mesh.standbysInSync(record.shard);
+  const { pod } = run.proxy(standby);
+
+  pod.handovers.plan(pod.mesh.ownedShards().map((shard) => ({ shard, cause: 'Rebalance', reason: '' })));
+  await run.run(3_000);
+  expect([pod.mesh.ownedShards(), mesh.standbysInSync(record.shard)]).toEqual([[], [standby]]);
+  run.world.node('A').crash(true);
+  void pod
+    .newDrain(() => [])
+    .run()
+    .then(() => run.world.node(standby).crash());
+  await run.run(SETTLED_MS);
+  expect(run.actors(call)).toHaveLength(1);
+});
