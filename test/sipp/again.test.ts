@@ -77,11 +77,11 @@ nightlyDescribe('pods that return after a failure', () => {
       const calls = await fleet.hold(CALLS, sleeper);
       await failOver(calls, 'SIGSTOP');
       await pause(SETTLES_MS);
-      const seen = countSentBy(sleeper, calls);
-      expect(seen).not.toContain(0);
+      const seen = sentBy(sleeper, calls);
+      expect(seen).not.toContainEqual([]);
       sleeper.signal('SIGCONT');
       await pause(WAKES_MS);
-      expect(countSentBy(sleeper, calls)).toEqual(seen);
+      expect(sentBy(sleeper, calls)).toEqual(seen);
       for (const call of calls) {
         for (const end of ENDS) expect(await requestThrough(call, end, sleeper)).toBe(200);
       }
@@ -138,10 +138,12 @@ nightlyDescribe('pods that return after a failure', () => {
   );
 });
 
-/** Number of messages that the ends of all calls have received from a pod. On a busy machine, other pods may still be retransmitting. */
-function countSentBy(pod: StaticPod, calls: readonly HeldCall[]): number[] {
+/** The messages that the ends of all calls have received from a pod. On a busy machine, other pods may still be retransmitting. */
+function sentBy(pod: StaticPod, calls: readonly HeldCall[]): string[][] {
   const host = `${pod.place.public.address}:`;
   const isFromPod = ({ contact, text, way }: LedgerEntry): boolean =>
     way === 'received' && (text.includes(`SIP/2.0/UDP ${host}`) || contact.startsWith(host));
-  return calls.flatMap((call) => ENDS.map((end) => call[end].ledger.entries.filter(isFromPod).length));
+  return calls.flatMap((call) =>
+    ENDS.map((end) => call[end].ledger.entries.filter(isFromPod).map(({ text }) => text.split('\r\n')[0])),
+  );
 }
