@@ -87,8 +87,8 @@ export class Call implements MediaCall {
   hasLostMedia = false;
   relayedOffer: MediaCall['relayedOffer'];
   /**
-   * An endpoint has rejected a CSeq of this pod, which had no lease: another pod may have taken the call over, so requests wait for the
-   * lease. Set by `InDialogExchange`, and cleared by the next request.
+   * An endpoint has rejected a CSeq or dialog of this pod, which had no lease: another pod may have taken the call over, so requests wait for the
+   * lease. The next request clears it.
    */
   needsLease = false;
   /** This pod has last lost the call without a handover, so the next owner does not wait for it. */

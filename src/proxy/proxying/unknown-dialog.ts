@@ -42,6 +42,8 @@ export function judgeUnknown(
 function goesOnElsewhere({ mesh, lostCalls }: AskingLayer, call: Call, { callId }: SipMessage): boolean {
   const { phase, record } = call;
   if (phase.name === 'ended' || record.hangUp) return false;
+  // The next request goes to the owner, which knows.
+  if (phase.name === 'finishing') call.needsLease = true;
   if (callId !== record.legs[1].callId || !mesh.mayAct(record.shard)) return true;
   return lostCalls.calleeGone(call, 'restarted');
 }

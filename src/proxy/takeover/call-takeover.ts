@@ -202,7 +202,7 @@ export class CallTakeover {
   #enter(call: Call, owned: OwnedShard, how: { doubtful: boolean; formerOwner: string | undefined }): void {
     const { record } = call;
     const { addresses, mesh, writer } = this.#parts;
-    if (call.phase.name === 'relayed') call.enter({ name: 'up' });
+    if (call.phase.name === 'relayed' || call.phase.name === 'finishing') call.enter({ name: 'up' });
     writer.reset(call);
     noteFormerPods(record, { pod: mesh.pod, previous: owned.previous });
     this.#runtime.decisions.aboutCall(record, 'takeover', takeoverText(record, owned));

@@ -86,6 +86,7 @@ export class MovedCalls {
     if (known && isBehind(known.record, record)) {
       writer.adopt(known, record);
       formerCalls.addMoved(known);
+      this.#arrivals.delete(record.id);
     }
     const call = known ?? calls.add(record, { name: 'relayed' });
     this.#add(shard, { record, hasLeft: true, toldMs: this.#runtime.monotonicMs() });

@@ -48,6 +48,18 @@ describe('Trace 28: a call changes its shard', () => {
     await expectAt(actor);
   });
 
+  it('to a former owner that still waits for the end of an exchange', async () => {
+    const { calls, handovers } = run.proxy('A').pod;
+    const [former] = calls.values();
+    handovers.plan([{ shard: former.record.shard, cause: 'Rebalance', reason: '' }]);
+    await run.run(3_000);
+    // As if the ACK had gone to the new owner.
+    former.enter({ name: 'finishing' });
+    run.move(call, 'A');
+    await run.run(40_000);
+    await expectAt('A');
+  });
+
   it('stays where it is if no standby hears of it', async () => {
     for (const pod of ['B', 'C']) run.world.network.cut('A', pod);
     const results: string[] = [];

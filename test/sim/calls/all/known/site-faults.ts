@@ -2,6 +2,7 @@ import { isRequest, isSameDialog, once, type WireEntry } from '../../rules/histo
 import {
   CDR,
   CUTS,
+  DEATHS,
   during,
   HALF_CALL,
   momentOf,
@@ -33,22 +34,27 @@ export const SITE_FAULTS = {
     windows: cameBack,
     rate: 0.5,
   },
-  'a REGISTER is refused while two sites are away': {
+  'a pod that restarts during a partition refuses the requests of its calls and phones': {
     rules: ['a request is answered'],
-    windows: bindingWithoutOwner,
-    rate: 10,
+    windows: restartedApart,
+    rate: 5,
   },
 } satisfies Record<string, Explanation>;
 
-/** The shard of its binding is in a site that its pod does not reach, and no majority can move it. */
-function bindingWithoutOwner(facts: Facts): Window[] {
+/** No majority gives its shards another owner, or their only copies are beyond the partition. */
+function restartedApart(facts: Facts): Window[] {
   const { entry, text } = facts.violation;
-  if (!isRequest(entry, 'REGISTER') || text !== 'got 503') return [];
-  const outages = facts.run.faults.filter(
-    ({ atMs, kind, untilMs }) =>
-      [...CUTS, 'siteDeath'].includes(kind) && atMs <= entry.atMs + 10_000 && entry.atMs <= untilMs + 10_000,
+  if (text !== 'got 503' || facts.siteOf(podOf(entry)) === '') return [];
+  const { faults } = facts.run;
+  const deaths = faults.filter(
+    ({ atMs, kind, pod }) =>
+      [...DEATHS, 'exit'].includes(kind) &&
+      atMs <= entry.atMs &&
+      facts.siteOf(pod) === facts.siteOf(podOf(entry)),
   );
-  return new Set(outages.map(({ pod }) => facts.siteOf(pod))).size > 1 ? [momentOf(entry)] : [];
+  const isApartSince = (deathMs: number): boolean =>
+    faults.some(({ atMs, kind, untilMs }) => CUTS.includes(kind) && atMs <= deathMs && entry.atMs <= untilMs);
+  return deaths.filter(({ untilMs }) => isApartSince(untilMs)).map(({ pod }) => momentOf(entry, pod));
 }
 
 /** A pod that has not seen the BYE has taken the call over, or the pod has written a CDR that it had also passed on. */
