@@ -152,8 +152,8 @@ describe(`a pod with calls whose ports receive random bytes (REHOME_SEED=${Strin
       expect(talk.requests(calls[0]?.caller ?? fail()).length).toBeGreaterThan(1);
       expect(residentMb(fleet.pod(0)) - memoryMb).toBeLessThan(GROWTH_MB);
       for (const call of calls) await hangUp(call, 'callee');
-      // Some torture messages set up a call over TCP. Its BYE waits for five minutes until the caller connects again.
-      await fleet.leaks.passed(fleet.pods, { timers: 1 });
+      // Some torture messages set up a call over TCP. Its BYE waits for five minutes until the caller connects again, with two timers.
+      await fleet.leaks.passed(fleet.pods, { timers: 2 });
     },
     TIMEOUT_MS,
   );
