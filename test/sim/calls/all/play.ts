@@ -25,6 +25,7 @@ const PATIENCE_MS = 120_000;
 export interface Recording extends Observations {
   readonly scenario: Scenario;
   readonly faults: readonly Fault[];
+  readonly closings: Stage['network']['closings'];
   readonly forwards: Stage['forwards'];
   /** Messages that the network, a full socket or a dead pod has dropped. */
   readonly lost: readonly WireEntry[];
@@ -71,6 +72,7 @@ class Play {
     return {
       scenario,
       faults,
+      closings: network.closings,
       forwards,
       lost,
       strays,

@@ -15,6 +15,7 @@ import {
   type Facts,
   type Window,
 } from '../explanation.ts';
+import type { Fault } from '../stage.ts';
 
 /** The known faults of calls that change their pod. */
 export const OWNER_FAULTS = {
@@ -44,7 +45,25 @@ export const OWNER_FAULTS = {
     windows: rehomeUndone,
     rate: 3,
   },
+  'a message from TCP is lost with the stream to a stalled pod': {
+    rules: ['a request is answered', 'a CDR has the true cause'],
+    windows: lostWithStream,
+    rate: 1,
+  },
 } satisfies Record<string, Explanation>;
+
+/** Nobody sends it again when the stream is back. */
+function lostWithStream(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!/no final response|got 503|cause unreachable/.test(text)) return [];
+  const wasThere = (pod: string, { atMs, untilMs }: Fault): boolean =>
+    facts.history.sent.some(
+      (each) => each.message.isOverTcp && podOf(each) === pod && atMs <= each.atMs && each.atMs <= untilMs,
+    );
+  return facts.run.closings
+    .filter(({ atMs, to }) => facts.faultsAt(to, STALLS, atMs).some((stall) => wasThere(to, stall)))
+    .map(({ to }) => momentOf(entry, to));
+}
 
 /** The earlier request has waited for a stall, a cut or a new owner. */
 function overtookWaiting(facts: Facts): Window[] {

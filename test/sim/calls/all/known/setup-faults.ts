@@ -25,9 +25,9 @@ export const SETUP_FAULTS = {
     windows: staleRingingCopy,
     rate: 8,
   },
-  'the only pod of a site ends its ringing calls when it restarts': {
+  'a site that restarts before it is taken over ends its ringing calls': {
     rules: [OUTCOME, ACK, 'a CDR has the true cause'],
-    windows: lonePodRestarted,
+    windows: siteRestarted,
     rate: 0.3,
   },
   'a hook that is asked again refuses a ringing call that is taken over': {
@@ -74,11 +74,11 @@ function isTakeover({ message }: WireEntry): boolean {
 }
 
 /** It is back before another site takes over, and treats its file as after a restart of all pods. */
-function lonePodRestarted(facts: Facts): Window[] {
+function siteRestarted(facts: Facts): Window[] {
   const isLost = facts.history.cdrs.some(({ cause, status }) => cause === 'lost' && status === 503);
   return facts
     .deathsDuringSetUp()
-    .filter(({ pod }) => isLost && facts.isAloneInSite(pod))
+    .filter(({ kind, pod }) => isLost && (kind === 'siteDeath' || facts.isAloneInSite(pod)))
     .map(({ pod }) => facts.wholeCall(pod));
 }
 
