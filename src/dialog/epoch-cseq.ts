@@ -97,6 +97,11 @@ export function changeShard(record: DialogRecord, shard: string, epoch: number):
   };
 }
 
+/** Skips the numbers that a pod may have used after a move of which no copy has survived. That stays below the distance of a reset. */
+export function skipLostMove(leg: Leg): void {
+  if (leg.localCSeq < 1.5 * CSEQ_INITIAL_LIMIT) leg.localCSeq += CSEQ_PER_SHARD + 2 * CSEQ_OUT_OF_SYNC;
+}
+
 /** Distance between the requests of a sender to a target that may challenge each of them up to three times. */
 const CSEQ_PER_LOG_IN = 4;
 

@@ -58,6 +58,8 @@ export interface LegProgress {
   reoffer: boolean;
   /** Attempts in a row that ended with 491. */
   glares: number;
+  /** Attempts that got a 500 without Retry-After, as a CSeq does that is too low. */
+  outOfOrder: number;
   /** Attempts in a row without a response, and when the first one was sent. */
   silences: number;
   firstSentMs: number;
@@ -206,6 +208,7 @@ function newLegProgress(record: DialogRecord, leg: LegIndex, away: readonly LegI
     proved: false,
     reoffer: false,
     glares: 0,
+    outOfOrder: 0,
     silences: 0,
     firstSentMs: 0,
     refusals: 0,

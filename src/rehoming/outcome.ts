@@ -1,3 +1,4 @@
+import { skipLostMove } from '../dialog/epoch-cseq.ts';
 import { otherLeg } from '../dialog/record.ts';
 import { H, parseDeltaSeconds, type HeaderLine, type SipMessage } from '../sip/index.ts';
 import { endSubscriber, sendAttempt } from './attempt.ts';
@@ -9,6 +10,8 @@ import { markHome } from './success.ts';
 
 /** Number of 491 responses that are retried before the next one counts as a rejection. */
 const GLARES = 5;
+/** After this many 500s, the CSeq is raised once. A former owner has lost its lease by then. */
+const OUT_OF_ORDER = 3;
 /** Challenges answered for one request: one of a proxy, one of the endpoint, and one for an expired nonce. */
 const CHALLENGES = 3;
 /** A call ends after this many attempts without a response and at least this time, if the listener reaches other peers. */
@@ -42,7 +45,15 @@ export function failAttempt(
       ? glareWait(job, progress, context)
       : requestedWait(job, progress, response, context.nowMs);
   if (waitMs !== undefined) return waitFor(progress, context.nowMs + waitMs);
-  return refuse(job, progress, status, context);
+  return [...raiseCSeq(job, progress, response), ...refuse(job, progress, status, context)];
+}
+
+/** An endpoint that keeps saying 500 may have seen a higher CSeq than any copy has (protocol §8). */
+function raiseCSeq({ record }: RehomeJob, progress: LegProgress, response: SipMessage): RehomeEffect[] {
+  if (response.status !== 500 || response.get(H.RetryAfter) !== undefined || progress.reoffer) return [];
+  if (++progress.outOfOrder !== OUT_OF_ORDER) return [];
+  skipLostMove(record.legs[progress.leg]);
+  return [{ type: 'changed' }];
 }
 
 /** An INVITE is pending there. The dead owner may have relayed it, and the other endpoint may still wait for the ACK of its 2xx. */

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { useCallFile } from '../call-file.ts';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 
@@ -109,4 +110,26 @@ it('Trace 82: the only standby of a dead pod stops, and the call goes on at a th
     .then(() => run.world.node(standby).crash());
   await run.run(SETTLED_MS);
   expect(run.actors(call)).toHaveLength(1);
+});
+
+it('Trace 83: all pods die before their files know of a move, and the endpoints accept the next owner', async () => {
+  const run = new CallWorld(1);
+  const { network } = run.world;
+  const nodes = run.pods.map((pod) => run.world.node(pod));
+  const files = nodes.map((node) => useCallFile(node, network));
+  await run.run(6_000);
+  const call = run.call('A');
+  await run.run(2_000);
+  const saved = files.map(({ pieces }) => [...pieces]);
+  run.move(call, 'B');
+  await run.run(200);
+  for (const node of nodes) node.crash();
+  for (const [index, node] of nodes.entries()) {
+    node.start();
+    useCallFile(node, network, saved[index]);
+  }
+  await run.run(2 * SETTLED_MS);
+  call.caller.hangUp();
+  await run.run(1_000);
+  expect(call.callee.isOver).toBe(true);
 });
