@@ -34,7 +34,7 @@ export const EXCUSES = {
   'a pod died before a ringing call had a copy': {
     rules: [...LOST_RINGING, ...TWO_CALLS],
     windows: diedWhileRinging,
-    rate: 160,
+    rate: 140,
   },
   'a ringing call ended with its connection, or with all pods': {
     rules: LOST_RINGING,
@@ -44,7 +44,7 @@ export const EXCUSES = {
   'a pod died before an answer had a copy': {
     rules: [...LOST_RINGING, ...TWO_CALLS, ...LOST_CALL],
     windows: diedWithAnswer,
-    rate: 60,
+    rate: 52,
   },
   'a pod died with a request': { rules: REQUEST, windows: diedWithRequest, rate: 83 },
   'a pod died before it acknowledged the 2xx to a re-INVITE': {
@@ -52,11 +52,11 @@ export const EXCUSES = {
     windows: diedBeforeAck,
     rate: 5,
   },
-  'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 26 },
+  'a pod died as a call ended': { rules: CDR, windows: diedAtEnd, rate: 17 },
   'a pod died with the only knowledge of a relay session': {
     rules: ['no pod keeps an ended call'],
     windows: diedWithSession,
-    rate: 10,
+    rate: 5,
   },
   'a pod died with the flow or the binding of a phone': {
     rules: [OUTCOME, ACK, 'a CDR has the true cause'],
@@ -76,34 +76,34 @@ export const EXCUSES = {
   'an endpoint could not reach the site of its pod': {
     rules: [...UNANSWERED, ACK],
     windows: wasOffline,
-    rate: 9,
+    rate: 5,
   },
   'a request needed a site that was cut off or dead': {
     rules: ['a request is answered', ACK],
     windows: neededOtherSite,
-    rate: 43,
+    rate: 38,
   },
   'a stream of the mesh broke with a message from TCP': {
     rules: [...UNANSWERED, 'a call has one CDR'],
     windows: streamBroke,
-    rate: 11,
+    rate: 8,
   },
-  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 14 },
+  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 5 },
   'a request was repeated to another pod, after a lost response or across a cut': {
     rules: [...TWO_CALLS, 'a request reaches the other end once'],
     windows: wasRepeatedElsewhere,
-    rate: 14,
+    rate: 5,
   },
-  'a call rang when its site was cut off': { rules: [...TWO_CALLS, ...CDR], windows: rangAtCut, rate: 8 },
+  'a call rang when its site was cut off': { rules: [...TWO_CALLS, ...CDR], windows: rangAtCut, rate: 5 },
   'a BYE was lost': {
     rules: ['a CDR has the true cause', 'a CDR has the true times'],
     windows: wasByeLost,
-    rate: 18,
+    rate: 12,
   },
   'a description had not reached a standby': {
     rules: ['the caller sees one session'],
     windows: missedDescription,
-    rate: 24,
+    rate: 21,
   },
 } satisfies Record<string, Explanation>;
 

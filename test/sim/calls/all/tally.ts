@@ -4,9 +4,9 @@ import type { Verdict } from './verdict.ts';
 
 /** How many calls in 1,000 runs are excused, harmed by a known fault, or refused. */
 const CALL_RATES = {
-  'calls met a stated limit': 880,
-  'calls met a known fault': 570,
-  'calls got a 503': 960,
+  'calls met a stated limit': 760,
+  'calls met a known fault': 105,
+  'calls got a 503': 830,
 };
 /** One outage harms several calls, so their number varies more than that of runs. */
 const CALLS_AT_ONCE = 5;

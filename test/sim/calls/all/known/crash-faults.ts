@@ -8,12 +8,12 @@ export const CRASH_FAULTS = {
   'a pod died before the copy of a ringing call knew of its refusal': {
     rules: ['an INVITE has one final response'],
     windows: diedAfterRefusal,
-    rate: 5,
+    rate: 3,
   },
   'a pod died with a message that was repeated after a later one': {
     rules: [ORDER],
     windows: diedWithEarlier,
-    rate: 30,
+    rate: 8,
   },
 } satisfies Record<string, Explanation>;
 

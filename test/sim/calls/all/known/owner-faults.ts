@@ -22,28 +22,28 @@ export const OWNER_FAULTS = {
   'a request that waits for a pod is overtaken by a later one': {
     rules: [ORDER],
     windows: overtookWaiting,
-    rate: 21,
+    rate: 10,
   },
-  'the next owner does not send an ACK that is owed': { rules: [ACK], windows: ackStayedBehind, rate: 5 },
+  'the next owner does not send an ACK that is owed': { rules: [ACK], windows: ackStayedBehind, rate: 3 },
   'an INVITE that has got its 100 is forgotten with its pod': {
     rules: [OUTCOME, 'a request is answered'],
     windows: inviteForgotten,
-    rate: 5,
+    rate: 6,
   },
   'a forwarded request is handled again when its pod falls silent': {
     rules: [...TWO_CALLS, 'a request reaches the other end once'],
     windows: forwardedTwice,
-    rate: 5,
+    rate: 2,
   },
   'an exchange that is open when a silent pod loses its call goes wrong': {
     rules: [ACK, ...REQUEST],
     windows: openAtTakeover,
-    rate: 10,
+    rate: 5,
   },
   'a late message of a former owner undoes a re-home': {
     rules: ['a live call is at its owner'],
     windows: rehomeUndone,
-    rate: 3,
+    rate: 2,
   },
   'a message from TCP is lost with the stream to a stalled pod': {
     rules: ['a request is answered', 'a CDR has the true cause'],

@@ -6,17 +6,17 @@ export const SERVER_FAULTS = {
   'an open exchange with the caller makes a replacement fail': {
     rules: ['a call with consent goes on'],
     windows: replacementBlocked,
-    rate: 0.3,
+    rate: 1,
   },
   'a call that comes from the call file has lost its consent': {
     rules: ['a call with consent goes on'],
     windows: consentInDoubt,
-    rate: 10,
+    rate: 8,
   },
   'a restart of a server goes unnoticed': {
     rules: ['a call is up at both ends or at none'],
     windows: restartUnnoticed,
-    rate: 1,
+    rate: 4,
   },
 } satisfies Record<string, Explanation>;
 

@@ -23,12 +23,12 @@ export const SETUP_FAULTS = {
   'an outdated copy of a ringing call is taken over': {
     rules: [...TWO_CALLS, ...LOST_CALL, ACK],
     windows: staleRingingCopy,
-    rate: 8,
+    rate: 3,
   },
   'a site that restarts before it is taken over ends its ringing calls': {
     rules: [OUTCOME, ACK, 'a CDR has the true cause'],
     windows: siteRestarted,
-    rate: 0.3,
+    rate: 1,
   },
   'a hook that is asked again refuses a ringing call that is taken over': {
     rules: [OUTCOME, ...CDR],

@@ -17,17 +17,17 @@ export const SITE_FAULTS = {
   'a call that ends during a cut gets a false or a second CDR': {
     rules: CDR,
     windows: endedDuringCut,
-    rate: 32,
+    rate: 23,
   },
   'a deaf site loses calls that no other site can serve': {
     rules: ['a request is answered'],
     windows: deafSiteLostCall,
-    rate: 12,
+    rate: 4,
   },
   'a BYE is not kept until it is answered': {
     rules: [...HALF_CALL, 'a session is refreshed in time', 'a request is answered'],
     windows: byeGivenUp,
-    rate: 8,
+    rate: 2,
   },
   'a call that has ended comes back with a site that restarts during a cut': {
     rules: ['a call has one CDR'],
@@ -37,7 +37,7 @@ export const SITE_FAULTS = {
   'a pod that restarts during a partition refuses the requests of its calls and phones': {
     rules: ['a request is answered'],
     windows: restartedApart,
-    rate: 5,
+    rate: 1,
   },
 } satisfies Record<string, Explanation>;
 
