@@ -16,13 +16,17 @@ function play(world: SavingWorld): { live: string[]; revived: string[] } {
   const pods = [...world.nodes.keys()];
   const live = new Set<string>();
   const revived = new Set<string>();
+  /** An owner outlives all others by its lease. What it ends then is on its disk alone, so nobody knows of it while it is down. */
+  const endedAlone = new Map<string, string>();
+  const isRunning = (pod: string): boolean => world.node(pod).running;
   for (let step = 0; step < STEPS; step++) {
     const owner = world.actor();
     if (owner !== undefined) {
       const keys = world.live() ?? [];
-      for (const key of keys) if (!live.has(key)) revived.add(key);
+      for (const key of keys) if (!live.has(key) && isRunning(endedAlone.get(key) ?? owner)) revived.add(key);
       const ended = pick([...keys, '', '']) ?? '';
       if (live.delete(ended)) world.end(owner, ended);
+      if (pods.filter(isRunning).length === 1) endedAlone.set(ended, owner);
       live.add(`call-${String(step)}`);
       world.put(owner, `call-${String(step)}`);
       world.run(SAVED_MS);
