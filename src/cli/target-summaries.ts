@@ -1,3 +1,4 @@
+import { groupBy } from '../common/group-by.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { PodDetails, TargetReport } from '../schema/reports/pod-report.ts';
 
@@ -141,5 +142,5 @@ function grouped(
   groupOf: (opinion: Opinion) => string,
 ): [Opinion, ...Opinion[]][] {
   // No group is empty.
-  return [...Map.groupBy(opinions, groupOf).values()] as [Opinion, ...Opinion[]][];
+  return [...groupBy(opinions, groupOf).values()] as [Opinion, ...Opinion[]][];
 }

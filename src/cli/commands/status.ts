@@ -1,3 +1,4 @@
+import { groupBy } from '../../common/group-by.ts';
 import { printable } from '../../common/printable.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
@@ -21,7 +22,7 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
 }
 
 function statusText(pods: readonly PodDetails[]): string {
-  const clusters = [...Map.groupBy(pods, ({ cluster }) => cluster)];
+  const clusters = [...groupBy(pods, ({ cluster }) => cluster)];
   const ofEachCluster = (tables: (own: PodDetails[], prefix: string) => string[]): string[] =>
     clusters.flatMap(([name, own]) => tables(own, clusters.length > 1 ? `${name}/` : ''));
   const parts = [

@@ -1,3 +1,4 @@
+import { groupBy } from '../../common/group-by.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { MemoryBudget } from '../../runtime/memory-budget.ts';
 import type { SipMessage } from '../../sip/index.ts';
@@ -186,7 +187,7 @@ function newQueue(shard: string): Queue {
 function inOrderOfSenders(all: HeldRequest[]): HeldRequest[] {
   const keyOf = ({ request }: HeldRequest): unknown => senderOf(request) ?? request;
   const lastFirst = all.toSorted((one, other) => one.request.cseq - other.request.cseq).reverse();
-  const bySender = Map.groupBy(lastFirst, keyOf);
+  const bySender = groupBy(lastFirst, keyOf);
   return all.map((each) => bySender.get(keyOf(each))?.pop() ?? each);
 }
 

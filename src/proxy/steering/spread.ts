@@ -1,3 +1,4 @@
+import { groupBy } from '../../common/group-by.ts';
 import { sortedBy } from '../../common/order.ts';
 
 /** A shard that goes to one of several pods, or is at one of them. */
@@ -19,7 +20,7 @@ export interface SpreadShard {
 export function spread(shards: readonly SpreadShard[], pods: readonly string[]): Map<string, string> {
   const sorted = sortedBy(shards, ({ kind, shard }) => [kind, shard]);
   const dealt = new Map(sorted.map(({ shard }, index) => [shard, pods[index % pods.length]]));
-  const kinds = [...Map.groupBy(sorted, ({ kind }) => kind).values()];
+  const kinds = [...groupBy(sorted, ({ kind }) => kind).values()];
   return new Map(kinds.flatMap((members) => [...spreadKind(members, pods, dealt)]));
 }
 

@@ -1,3 +1,4 @@
+import { groupBy } from '../../common/group-by.ts';
 import { memoised } from '../../common/memoised.ts';
 import type { ControlReport, TakeoverReport } from '../../schema/reports/control.ts';
 import type { DialogShardSpec } from '../../schema/resources/dialog-shard.ts';
@@ -36,8 +37,8 @@ export interface ShardView {
 
 /** The lists in reports by shard, since each shard is looked up in the reports of all pods. */
 const byShard = memoised(({ status, takeovers }: ControlReport) => ({
-  statuses: Map.groupBy(status.shards, ({ shard }) => shard),
-  takeovers: Map.groupBy(takeovers, ({ shard }) => shard),
+  statuses: groupBy(status.shards, ({ shard }) => shard),
+  takeovers: groupBy(takeovers, ({ shard }) => shard),
 }));
 
 /** All valid shards, sorted by name. */
