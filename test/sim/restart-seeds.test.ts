@@ -23,7 +23,8 @@ function play(world: SavingWorld): { live: string[]; revived: string[] } {
     const owner = world.actor();
     if (owner !== undefined) {
       const keys = world.live() ?? [];
-      for (const key of keys) if (!live.has(key) && isRunning(endedAlone.get(key) ?? owner)) revived.add(key);
+      const isRevived = (key: string): boolean => !live.has(key) && isRunning(endedAlone.get(key) ?? owner);
+      for (const key of keys.filter(isRevived)) revived.add(key);
       const ended = pick([...keys, '', '']) ?? '';
       if (live.delete(ended)) world.end(owner, ended);
       if (pods.filter(isRunning).length === 1) endedAlone.set(ended, owner);

@@ -34,6 +34,7 @@ export class RemoteTransactions {
   /** A pod that has restarted knows nothing of the request, and would only send it back. */
   podOf(key: string): string | undefined {
     const known = this.#pods.get(key);
-    return known && this.#mesh.bootOf(known.pod) === known.boot ? known.pod : undefined;
+    if (!known) return undefined;
+    return this.#mesh.bootOf(known.pod) === known.boot ? known.pod : undefined;
   }
 }

@@ -131,8 +131,12 @@ export class Drain {
       }
       if (nowMs < this.#forwardsUntilMs && this.#hasSuccessor() && !this.#parts.mesh.isRemoved) return false;
       if (nowMs >= endMs) return !(this.#mayStayLonger() && this.#owesResponses(nowMs));
-      return !isNeeded && (hadCalls ? !this.#hasRinging() : this.#isIdle(nowMs)) && !this.#hasNeededCopies();
+      return !isNeeded && this.#mayLeaveEarly(hadCalls, nowMs);
     });
+  }
+
+  #mayLeaveEarly(hadCalls: boolean, nowMs: number): boolean {
+    return (hadCalls ? !this.#hasRinging() : this.#isIdle(nowMs)) && !this.#hasNeededCopies();
   }
 
   /** Whether the next owner of a dead pod's shard has yet to fetch the copies here. They may be the only ones. */

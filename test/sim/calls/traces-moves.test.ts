@@ -56,7 +56,7 @@ describe('Trace 28: a call changes its shard', () => {
     await run.run(3_000);
     // As if the ACK had gone to the new owner.
     former.enter({ name: 'finishing' });
-    run.move(call, 'A');
+    expect(run.move(call, 'A')).toBeDefined();
     await run.run(40_000);
     await expectAt('A');
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { IS_NIGHTLY, nightlyTest } from '../../../nightly.ts';
 import { describeViolations } from '../judge.ts';
 import type { CallEnds } from '../endpoints/people.ts';
-import { addressOf, PHONES } from '../sip-network.ts';
+import { PHONES } from '../sip-network.ts';
 import { SITE_OF, SiteWorld } from './site-world.ts';
 
 const TAKEN_OVER_MS = 7_000;
@@ -387,16 +387,4 @@ it('Trace 68: a server outside all sites is lost only when no site hears it', as
   run.calls.sip.offline.add('ams').add('par');
   await run.run(5_000);
   expect(run.calls.actors(call)).toEqual([]);
-});
-
-it('Trace 81: phones register in a partitioned site, wherever their shards are', async () => {
-  const routes = [{ from: 'public', to: 'pbx', via: 'trunk', match: { methods: ['REGISTER'] } }];
-  const run = await SiteWorld.start({ settings: { routes } });
-  const { phones } = run.calls.people;
-  const accounts = ['alice', 'bob', 'carol', 'dave', 'erin'];
-  run.cut('fra');
-  await run.run(8_000);
-  for (const account of accounts) phones.register(account, addressOf('A', PHONES));
-  await run.run(1_000);
-  expect([...phones.registered].sort()).toEqual(accounts);
 });

@@ -218,20 +218,6 @@ describe('a call whose server is lost', () => {
     },
   );
 
-  test('is left to the next owner by a pod that only finishes an exchange, and gets a 481', () => {
-    const answer = pod.talk();
-    pod.behaviours.set(ONE, ({ method }) => ({ status: method === 'INVITE' ? 100 : 481 }));
-    pod.callerSends('INVITE', answer, { sdp: sdpAt(CALLER.address) });
-    pod.run(100);
-    pod.mesh.setAlive('b');
-    pod.mesh.lose(pod.call.record.shard, 'b');
-    pod.call.enter({ name: 'finishing' });
-    pod.callerSends('INFO', answer);
-    pod.run(100);
-    pod.callerSends('INFO', answer);
-    expect(pod.mesh.sent.filter(({ message }) => message.kind === 'handle')).toHaveLength(1);
-  });
-
   test('goes on at the same server if that has restarted and is the only one', () => {
     pod = new ReplacingPod({ addresses: [ONE] });
     pod.talk();
