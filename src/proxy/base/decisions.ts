@@ -10,6 +10,8 @@ export type DecidedRequest = Pick<SipMessage, 'callId' | 'method'> & {
 
 /** Is told each decision at once. The text is a sentence without a full stop, whose subject is the pod unless it names another. */
 export interface DecisionTap {
+  /** The message that has arrived last is this one, so the tap need not search it. */
+  parsed?(message: DecidedRequest): void;
   aboutRequest(request: DecidedRequest, code: DecisionCode, text: string): void;
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void;
 }

@@ -14,6 +14,7 @@ export const END_CAUSES = [
   'keep_alive',
   'server_lost',
   'site_lost',
+  'hangup',
 ] as const;
 
 const MOS_BUCKETS = [2, 2.5, 3, 3.5, 4, 4.25, 4.5];

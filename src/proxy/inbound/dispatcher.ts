@@ -74,6 +74,7 @@ export class Dispatcher {
       }
       const message = this.#parse(text, flow);
       if (!message || (!message.isRequest && this.#parts.sharedConnections.passBack(message, flow))) return;
+      this.#runtime.decisions.tap?.parsed?.(message);
       const replyFlow = message.isRequest
         ? responseFlow(message, flow, listeners.reachOf(flow.listener))
         : flow;

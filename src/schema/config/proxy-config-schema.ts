@@ -351,6 +351,11 @@ export const proxySchema = object({
         doc: 'Token for /debug, /log and /orders. Clients on other machines add ?token=TOKEN to their requests. Without this setting, only clients on the machine of the pod have access.',
         optional: true,
       },
+      adminToken: {
+        schema: secret,
+        doc: 'A second token, which also allows `rehome hangup`. Without it, calls can be hung up only from the machine of their pod.',
+        optional: true,
+      },
     }),
     doc: 'HTTP server for health, metrics and debug pages.',
     default: {},

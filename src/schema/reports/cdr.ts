@@ -15,6 +15,7 @@ export const CDR_CAUSES = {
   site_lost:
     'An endpoint was out of reach because its site was silent, and that lasted for two hours. No BYE was sent.',
   shutdown: 'The pod was stopping, and no other one could take the call.',
+  hangup: 'Somebody ended the call with `rehome hangup`.',
   cancelled: 'The caller hung up before the call was answered.',
   rejected: 'The callee, or the proxy in front of it, did not accept the call.',
   unauthorized:

@@ -14,6 +14,7 @@ const CAUSES: Readonly<Partial<Record<CdrCause, string>>> = {
   server_lost: 'its server was lost',
   site_lost: 'the site of an endpoint stayed silent',
   shutdown: 'the pod was stopping, and no other one could take the call',
+  hangup: 'somebody ran "rehome hangup"',
 };
 
 /** Who ended a call, when and why, for its trace. */
