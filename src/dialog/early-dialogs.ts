@@ -17,6 +17,8 @@ export interface EarlyDialog {
   sdpOriginal: [string, string];
   /** How far the offer and answer of the INVITE are in this dialog. */
   exchange: Pick<OpenRequest, 'offer' | 'settled'>;
+  /** The pod has cancelled its INVITE, and has gone on to another callee. */
+  isOver: boolean;
 }
 
 /** The early dialogs of one call. Its record describes one of them at a time. They are not replicated. */
@@ -36,6 +38,8 @@ export function noteEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, res
   if (!known && dialogs.length >= MAX_EARLY_DIALOGS && !isSuccess(response)) return false;
   saveDescriptions(dialogs, record);
   const dialog = known ?? newEarlyDialog(dialogs, record, flat(toTag));
+  // The next callee may have chosen the same tag.
+  dialog.isOver = false;
   dialog.remoteTarget = contactUri(response, dialog.remoteTarget);
   // RFC 3261 §12.1.2: for a UAC, the route set is Record-Route reversed.
   if (known === undefined || isSuccess(response)) dialog.routeSet = reversedRoutes(response);
@@ -52,7 +56,7 @@ export function enterEarlyDialog(
   tag: string,
 ): boolean {
   const dialog = dialogs.find((known) => (from === 0 ? known.shownTag : known.remoteTag) === tag);
-  if (dialog === undefined) return false;
+  if (dialog === undefined || dialog.isOver) return false;
   saveDescriptions(dialogs, record);
   switchTo(record, dialog);
   return true;
@@ -101,6 +105,7 @@ function newEarlyDialog(dialogs: EarlyDialogs, record: DialogRecord, remoteTag: 
     // The offer of the caller is the same for all branches.
     sdpOriginal: [caller.sdpOriginal, ''],
     exchange: { offer: invite?.lateOffer === false ? invite.offer : '', settled: false },
+    isOver: false,
   };
   dialogs.push(dialog);
   return dialog;

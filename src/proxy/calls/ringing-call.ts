@@ -1,7 +1,8 @@
-import { bytes, decode, encode, record, text, type MessageType } from '../../common/codec.ts';
+import { bytes, decode, encode, list, optional, record, text, type MessageType } from '../../common/codec.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
 import { flowType } from '../cluster/pod-message.ts';
+import { triedServer, type TriedServer } from '../cluster/server-messages.ts';
 import type { Flow } from '../transport/flow.ts';
 
 /** How the keys of the copies of ringing calls start; no token does. */
@@ -20,6 +21,8 @@ export interface RingingCall {
   /** The CANCEL of the INVITE to the callee; '' while the call waits for the choice of its target. */
   cancel: string;
   record: DialogRecord;
+  /** With `timeouts`, the servers that have got the INVITE. The limits of the last one count from the start of the call. */
+  tried?: TriedServer[] | undefined;
 }
 
 interface EncodedCall extends Omit<RingingCall, 'record'> {
@@ -31,6 +34,7 @@ const ringingCall: MessageType<EncodedCall> = record<EncodedCall>({
   caller: [2, flowType],
   cancel: [3, text],
   record: [4, bytes],
+  tried: [5, optional(list(triedServer))],
 });
 
 /** Encodes a ringing call for standbys. */

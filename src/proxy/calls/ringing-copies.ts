@@ -36,7 +36,7 @@ export class RingingCopies {
 
   constructor(runtime: Runtime, { mesh, peers }: MediaLayer) {
     this.#rounds = new RepeatedTask(runtime.wheel, COPY_INTERVAL_MS, () => {
-      for (const copy of this.#watched) this.#update(copy);
+      for (const copy of this.#watched) this.update(copy);
       return this.#watched.size > 0;
     });
     this.#mesh = mesh;
@@ -97,7 +97,8 @@ export class RingingCopies {
     }
   }
 
-  #update(copy: RingingCopy): void {
+  /** Copies what has changed. */
+  update(copy: RingingCopy): void {
     const { call, key, shard } = copy;
     // Endpoints can also end a ringing call by BYE.
     if (call?.phase.name !== 'ringing') {

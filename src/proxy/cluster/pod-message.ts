@@ -79,7 +79,7 @@ import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
  * - `drainQuestion`: drain requests wait at the sender. The receiver sends a `drainAnswer`.
  * - `turnQuestion`: the sender wants to choose servers for calls. The receiver sends `servers`, and then a `turnAnswer`.
  * - `keyPlaces`: where the sender, a pod of another site, has the calls with these `keys` now.
- * - `challenged`: the last of these servers has asked for credentials, which the receiver may get.
+ * - `challenged`: the last of these servers has asked for credentials, or had the call when its pod died. The receiver may get the request again.
  * - `relays`: the working media relays in the site of the sender.
  * - `relayCommand`: the receiver gives this to a media relay that the sender must not send to, and answers `relayReply`.
  * - `reconnected`: a phone with a new connection. `via` of both flows names the pod with the connection.

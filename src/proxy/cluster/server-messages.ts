@@ -1,4 +1,4 @@
-import { flag, list, oneOf, struct, text, uint, type FieldType } from '../../common/codec.ts';
+import { flag, list, oneOf, optional, struct, text, uint, type FieldType } from '../../common/codec.ts';
 import { TRANSPORTS, type Transport } from '../../common/transport.ts';
 import { ownText } from './own-text.ts';
 
@@ -75,12 +75,17 @@ export interface TriedServer {
   target: string;
   address: string;
   port: number;
+  /** The time that it still has to ring and to answer, if the call was there when its pod died. */
+  ringingMs?: number | undefined;
+  answerMs?: number | undefined;
 }
 
 export const triedServer: FieldType<TriedServer> = struct<TriedServer>({
   target: [1, ownText],
   address: [2, ownText],
   port: [3, uint],
+  ringingMs: [4, optional(uint)],
+  answerMs: [5, optional(uint)],
 });
 
 export const serverNote: FieldType<ServerNote> = struct<ServerNote>({

@@ -12,8 +12,10 @@ import type { CallTable } from '../calls/call-table.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
+import type { TriedServer } from '../cluster/server-messages.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
+import { firstLimit, shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import {
@@ -35,6 +37,8 @@ export interface SearchUser {
   progressed(response: SipMessage): void;
   /** A final response that is for the caller. */
   refused(response: SipMessage): void;
+  /** An address has run out of time, and `goOn` turns to the next one. */
+  timedOut(goOn: () => void): void;
   /** The search has ended without a response for the caller. */
   giveUp(end: CallEnd): void;
   /** Another pod goes on with the call. */
@@ -83,6 +87,18 @@ export class CalleeSearch {
     return this.#lastFailure;
   }
 
+  /** What the copy of a call with `timeouts` has, so that another pod neither goes back to a server nor restarts its time. */
+  get tried(): TriedServer[] | undefined {
+    const { call, targets } = this.#start;
+    const limits = this.#current?.limits;
+    if (!targets.hasTimeouts) return undefined;
+    const { monotonicMs, wallMs } = this.#runtime;
+    const sinceStart = shiftedLimits(limits ?? {}, wallMs() - call.record.createdMs - monotonicMs());
+    return targets.servers.map((server, index, all) =>
+      index === all.length - 1 ? { ...server, ...sinceStart } : server,
+    );
+  }
+
   start(): void {
     this.#tryNext(withoutAddress(this.#start.targets.current));
   }
@@ -120,9 +136,15 @@ export class CalleeSearch {
 
   #try(address: CalleeStart | undefined, end: CallEnd, why?: string): void {
     const { targets, user } = this.#start;
+    const limits = address && targets.limitsAt(address);
+    // The time may have run out during a failover.
+    if (limits && firstLimit(limits) <= this.#runtime.monotonicMs()) {
+      this.#timeOut(address, limits);
+      return;
+    }
     if (address) this.#notes.trying(address, why);
     else if (targets.current.hops.length === 0) this.#notes.noAddress(targets.current);
-    if (address) this.#send(address, new LogIn(this.#parts.credentials), end);
+    if (address) this.#send(address, new LogIn(this.#parts.credentials), end, limits);
     else if (targets.turn()) this.#tryNext(end);
     else user.giveUp(end);
   }
@@ -148,7 +170,7 @@ export class CalleeSearch {
   }
 
   /** Goes on with `end` if the pod has no listener for the address. */
-  #send(address: CalleeStart, logIn: LogIn, end: CallEnd): void {
+  #send(address: CalleeStart, logIn: LogIn, end: CallEnd, limits: TimeLimits | undefined): void {
     const { call, exclusive, forks, targets } = this.#start;
     const hop = this.#parts.listeners.newHop(address.listener, address.transport);
     if (!hop) {
@@ -165,11 +187,15 @@ export class CalleeSearch {
     this.#current = attempt;
     this.#invitesSent++;
     attempt.watch(SILENCE_LIMIT_MS, () => targets.hasNext);
+    if (limits) this.#limit(attempt, limits);
     attempt.invite.send({
       response: (message) => {
-        attempt.stopWatch();
-        if (message.status < 200) this.#receive(attempt, message);
-        else exclusive.beforeFinal(message, this.#receive.bind(this, attempt, message));
+        if (message.status < 200) {
+          this.#provisional(attempt, message);
+          return;
+        }
+        attempt.finish();
+        exclusive.beforeFinal(message, this.#receive.bind(this, attempt, message));
       },
       failed: (cause) => {
         this.#failed(attempt, cause);
@@ -180,6 +206,29 @@ export class CalleeSearch {
         attempt.isAbandoned = true;
       },
     });
+  }
+
+  /** A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for earlier messages, and until no other pod has the call. */
+  #limit(attempt: InviteAttempt, limits: TimeLimits): void {
+    const { call, exclusive, user } = this.#start;
+    const leave = (): void => {
+      if (attempt.isFinished || attempt.limits !== limits) return;
+      attempt.abandon();
+      if (call.phase.name === 'ringing')
+        user.timedOut(this.#timeOut.bind(this, attempt.start.address, limits));
+      else user.giveUp(CANCELLED);
+    };
+    attempt.limit(limits, () => {
+      exclusive.beforeFinal({ status: 408 }, () => {
+        call.outbox.add(leave);
+      });
+    });
+  }
+
+  #timeOut(address: CalleeStart, limits: TimeLimits): void {
+    this.#notes.late(address, limits);
+    this.#start.targets.noteTimeout();
+    this.#tryNext(unanswered(408));
   }
 
   #writeInvite(address: CalleeStart, hop: Hop): ClientRequest {
@@ -201,20 +250,29 @@ export class CalleeSearch {
     };
   }
 
+  #provisional(attempt: InviteAttempt, response: SipMessage): void {
+    const { isAbandoned, limits } = attempt;
+    attempt.stopWatch();
+    if (isAbandoned) return;
+    if (limits?.answerMs === undefined) attempt.watch(TIMER_C_MS);
+    if (response.status === 100) return;
+    if (limits?.ringingMs !== undefined) this.#limit(attempt, { answerMs: limits.answerMs });
+    this.#start.user.progressed(response);
+  }
+
   #receive(attempt: InviteAttempt, response: SipMessage): void {
     const { call, forks, user } = this.#start;
     const { status } = response;
     if (attempt.isAbandoned) {
-      if (status >= 200 && status < 300) forks.end(attempt.formerRecord ?? call.record, response);
+      if (status < 300) forks.end(attempt.formerRecord ?? call.record, response);
     } else if (status < 300) {
-      if (status < 200) attempt.watch(TIMER_C_MS);
-      if (status > 100) user.progressed(response);
+      user.progressed(response);
     } else {
       this.#failure(attempt, response);
     }
   }
 
-  #failure({ start: { address, logIn, sent } }: InviteAttempt, response: SipMessage): void {
+  #failure({ limits, start: { address, logIn, sent } }: InviteAttempt, response: SipMessage): void {
     const { call } = this.#start;
     this.#lastFailure = flat(`${String(response.status)} ${response.reason.slice(0, MAX_PHRASE)}`);
     const step = logIn.next(response, sent);
@@ -227,7 +285,7 @@ export class CalleeSearch {
       // RFC 3261 §22.2: with the next CSeq number.
       takeCSeq(call.record.legs[1], call.record.epoch);
       this.#notes.loggingIn(address);
-      this.#send(address, logIn, CREDENTIALS_REJECTED);
+      this.#send(address, logIn, CREDENTIALS_REJECTED, limits);
     }
   }
 
@@ -251,7 +309,7 @@ export class CalleeSearch {
   }
 
   #failed(attempt: InviteAttempt, cause: 'timeout' | 'transport'): void {
-    attempt.stopWatch();
+    attempt.finish();
     if (attempt.isAbandoned) return;
     if (cause === 'timeout') this.#notes.silent(attempt.start.address, false);
     else this.#notes.unreachable(attempt.start.address);

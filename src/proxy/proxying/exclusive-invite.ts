@@ -58,7 +58,7 @@ export class ExclusiveInvite {
   }
 
   /** Passes on a final response of the callee. Without the lease, another pod may have taken the call over. */
-  beforeFinal({ status }: SipMessage, run: () => void): void {
+  beforeFinal({ status }: Pick<SipMessage, 'status'>, run: () => void): void {
     const { call, copy, server } = this.#start;
     const isKnownElsewhere = server.flow.via !== undefined || copy.reach !== 'none';
     if (this.#awaitsRepeat) this.#release();

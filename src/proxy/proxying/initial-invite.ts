@@ -135,11 +135,18 @@ export class InitialInvite implements SearchUser, Setup {
     const cancel = this.#search?.current?.invite.writeCancel([GOES_ON]);
     return cancel === undefined
       ? undefined
-      : { invite: request.text, caller: flow, cancel, record: this.#call.record };
+      : { invite: request.text, caller: flow, cancel, record: this.#call.record, tried: this.#search?.tried };
   }
 
   leaveServer(end: CallEnd | undefined): void {
     this.#search?.leaveServer(end);
+  }
+
+  /** The callee may still answer and hang up, which must not end the call. The next owner has to know whom to cancel. */
+  timedOut(goOn: () => void): void {
+    for (const dialog of this.early) dialog.isOver = true;
+    goOn();
+    this.#parts.ringing.update(this.#copy);
   }
 
   giveUp(end: CallEnd): void {

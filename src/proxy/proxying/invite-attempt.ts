@@ -5,6 +5,7 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { LogIn } from '../routes/log-in.ts';
+import { firstLimit, type TimeLimits } from '../routes/time-limits.ts';
 import type { ClientRequest } from '../transactions/handles.ts';
 import type { Transactions } from '../transactions/transactions.ts';
 
@@ -28,11 +29,16 @@ export class InviteAttempt {
   readonly start: AttemptStart;
   readonly invite: OutgoingInvite;
   isAbandoned = false;
+  /** It has its final response, has failed, or is abandoned. */
+  isFinished = false;
   /** The record as it was for this address, once the call has gone on. A late answer from there is ended by it. */
   formerRecord: DialogRecord | undefined;
+  /** The limits in `timeouts` that the address has yet to meet, by the monotonic clock. */
+  limits: TimeLimits | undefined;
   readonly #runtime: Runtime;
   readonly #stalled: StalledPods;
   #silence: SilenceTimer | undefined;
+  #deadline: SilenceTimer | undefined;
 
   constructor(runtime: Runtime, { stalled, transactions }: AttemptParts, start: AttemptStart) {
     this.#stalled = stalled;
@@ -59,6 +65,26 @@ export class InviteAttempt {
     this.#silence = silence;
   }
 
+  /** Replaces the limits, and calls `expired` at the first of them. */
+  limit(limits: TimeLimits, expired: () => void): void {
+    const leftMs = firstLimit(limits) - this.#runtime.monotonicMs();
+    const { via } = this.start.sent.flow;
+    this.limits = limits;
+    this.#deadline?.stop();
+    if (leftMs === Infinity) return;
+    this.#deadline = new SilenceTimer(this.#runtime, Math.max(0, leftMs), () => {
+      if (via === undefined) expired();
+      else this.#stalled.wait(via, expired);
+    });
+  }
+
+  /** Stops all timers. */
+  finish(): void {
+    this.stopWatch();
+    this.#deadline?.stop();
+    this.isFinished = true;
+  }
+
   stopWatch(): void {
     this.#silence?.stop();
     this.#silence = undefined;
@@ -67,7 +93,7 @@ export class InviteAttempt {
   /** Stops waiting for the target. If it answers anyway, that dialog is ended. */
   abandon(): void {
     this.isAbandoned = true;
-    this.stopWatch();
+    this.finish();
     this.invite.cancel();
   }
 }

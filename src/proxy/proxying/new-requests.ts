@@ -133,7 +133,7 @@ export class NewRequests {
       const targets = new RequestTargets(
         parts,
         server,
-        { addressee, destination },
+        { addressee, destination, isResumed: entry.isResumed },
         this.#runtime.monotonicMs,
       );
       if (start.kind === 'newCall') {

@@ -8,10 +8,11 @@ import type { TriedServer } from '../cluster/server-messages.ts';
 import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
+import { shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
 import type { Flow } from '../transport/flow.ts';
 import { mayFollow, Redirects } from './redirects.ts';
-import { afterChallenge, serverOf } from './resumed-search.ts';
+import { afterChallenge, isAmong, serverOf } from './resumed-search.ts';
 
 /** A destination, and the route to its target; a phone or the endpoint of a call has none. */
 interface Stop {
@@ -34,7 +35,7 @@ export class RequestTargets {
   readonly #down: Stop[] = [];
   readonly #nowMs: () => number;
   readonly #untilMs: number;
-  /** Set if the request answers a challenge, which the last of these servers has made. */
+  /** Set if the request answers a challenge, which the last of these servers has made, or was there when its pod died. */
   readonly #triedBefore: readonly TriedServer[] | undefined;
   /** The addresses that have got this request, except those that have redirected it. */
   readonly #sentTo: CalleeStart[] = [];
@@ -46,11 +47,17 @@ export class RequestTargets {
   #tried: PeerAddress[] = [];
   #redirects: Redirects | undefined;
   #hasRung = false;
+  /** Whether the first target, or one that has been tried, has `timeouts`. */
+  hasTimeouts: boolean;
 
   constructor(
     parts: AskingLayer,
     { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
-    { addressee, destination }: { addressee: Addressee; destination: Destination },
+    {
+      addressee,
+      destination,
+      isResumed,
+    }: { addressee: Addressee; destination: Destination; isResumed: boolean },
     nowMs: () => number,
   ) {
     this.#nowMs = nowMs;
@@ -60,7 +67,8 @@ export class RequestTargets {
     this.#flow = flow;
     this.#route = addressee.kind === 'route' ? addressee.route : undefined;
     this.#current = { route: this.#route, destination };
-    this.#triedBefore = this.#route && parts.challenges.take(request);
+    this.hasTimeouts = this.#route?.timeouts !== undefined;
+    this.#triedBefore = this.#route && parts.challenges.take(request, isResumed);
   }
 
   get current(): Destination {
@@ -74,6 +82,22 @@ export class RequestTargets {
 
   noteRinging(): void {
     this.#hasRung = true;
+  }
+
+  /** By when an address that gets the call now has to ring and to answer. What it has used up at a pod that has died counts. */
+  limitsAt(address: CalleeStart): TimeLimits | undefined {
+    const timeouts = this.#current.route?.timeouts;
+    if (!timeouts) return undefined;
+    this.hasTimeouts = true;
+    const { answerMs, ringingMs } = shiftedLimits(timeouts, this.#nowMs());
+    const last = this.#triedBefore?.at(-1);
+    const former: TimeLimits = last && last.target === address.target && isAmong([last], address) ? last : {};
+    return { ringingMs: former.ringingMs ?? ringingMs, answerMs: former.answerMs ?? answerMs };
+  }
+
+  /** After a limit in `timeouts`, another phone may ring. */
+  noteTimeout(): void {
+    this.#hasRung = false;
   }
 
   /** Whether the request could go elsewhere now. Only then is a silent address given up before its transaction ends. */
@@ -172,14 +196,13 @@ export class RequestTargets {
       ? listsStatus(route.nextOn, status) && this.#goOn()
       : this.#goesOnAfter(status);
     if (goesOn) return relayedStatus(status);
-    if (route && (status === 401 || status === 407)) this.#noteChallenge();
+    if (route && (status === 401 || status === 407)) this.#parts.challenges.add(this.#request, this.servers);
     return undefined;
   }
 
-  /** The former challenger has not failed, unless it has got this request, too. */
-  #noteChallenge(): void {
-    const failed = this.#triedBefore?.slice(0, -1) ?? [];
-    this.#parts.challenges.add(this.#request, [...failed, ...this.#sentTo.map(serverOf)]);
+  /** Those that have had the request. The last one of an earlier search has not failed, unless it has got this request, too. */
+  get servers(): TriedServer[] {
+    return [...(this.#triedBefore?.slice(0, -1) ?? []), ...this.#sentTo.map(serverOf)];
   }
 
   /** After a status in `nextOn`, another phone may ring. False if there is nothing left to try. */

@@ -2,7 +2,7 @@ import type { CalleeStart } from '../../dialog/call-start.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
 import type { Balancing, Destination } from '../routes/next-hop.ts';
 
-/** The addresses of a target for a request that answers the challenge of the last server in `tried`: that one first, and none of the others. */
+/** The addresses of a target for a request that goes on at the last server in `tried`: that one first, and none of the others. */
 export function afterChallenge(destination: Destination, tried: readonly TriedServer[]): Destination {
   const { balancing, target } = destination;
   const challenger = tried.slice(-1).filter((server) => server.target === target);
@@ -21,6 +21,6 @@ export function serverOf({ peer: { address, port }, target = '' }: CalleeStart):
   return { target, address, port };
 }
 
-function isAmong(servers: readonly TriedServer[], { peer }: CalleeStart): boolean {
+export function isAmong(servers: readonly TriedServer[], { peer }: CalleeStart): boolean {
   return servers.some(({ address, port }) => address === peer.address && port === peer.port);
 }

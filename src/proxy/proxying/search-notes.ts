@@ -3,6 +3,7 @@ import type { LegStart } from '../../dialog/call-start.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { Decisions } from '../base/decisions.ts';
 import type { Destination } from '../routes/next-hop.ts';
+import { firstLimit, type TimeLimits } from '../routes/time-limits.ts';
 import { flowTo } from '../transport/flow.ts';
 import type { SipConnections } from '../transport/sockets.ts';
 
@@ -45,6 +46,14 @@ export class SearchNotes {
 
   silent(address: LegStart, hasRung: boolean): void {
     this.#failed(`${nameOf(address)} ${hasRung ? 'rang for too long' : 'did not respond'}`);
+  }
+
+  late(address: LegStart, limits: TimeLimits): void {
+    const what =
+      firstLimit(limits) === limits.ringingMs
+        ? 'ring within timeouts.ringing'
+        : 'answer within timeouts.answer';
+    this.#failed(`${nameOf(address)} did not ${what}`);
   }
 
   lost(address: LegStart): void {

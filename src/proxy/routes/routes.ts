@@ -20,6 +20,7 @@ import { RouteMatcher } from './matching/route-matcher.ts';
 import { RoutedRequest } from './matching/routed-request.ts';
 import { redirection, rejection, SEVERAL_CONTEXTS, tooLong, type RouteAnswer } from './route-answer.ts';
 import { tableKey, tableOutcome } from './table-outcome.ts';
+import type { TimeLimits } from './time-limits.ts';
 
 /** Where a route leads. */
 export interface Route {
@@ -34,6 +35,8 @@ export interface Route {
   redirects: readonly string[];
   /** The statuses after which the next address or target is tried; undefined for the usual ones. */
   nextOn: readonly StatusPattern[] | undefined;
+  /** How long a call waits at each address. */
+  timeouts: TimeLimits | undefined;
   /** `host:port` in the Contact that the target gets; '' for that of the pod. */
   stableContact: string;
   /** The listener that sends. */
@@ -258,7 +261,7 @@ export class RouteTable {
     const target = this.#targets.get(to);
     const further = next === undefined ? undefined : this.#lead(origin, next, others, chooser);
     const settings: Partial<TargetConfig> = target?.config ?? {};
-    const { addresses = [], contact = '', nextOn, redirects, rewrite } = settings;
+    const { addresses = [], contact = '', redirects, rewrite } = settings;
     return {
       key,
       target: to,
@@ -268,7 +271,7 @@ export class RouteTable {
       balancing: settings,
       mayRepeat: mayRepeatAt(target?.config, further),
       redirects: redirects?.to ?? [],
-      nextOn: config.nextOn ?? nextOn,
+      ...whenToLeave(config, settings),
       rewrites: rulesOf(origin, rewrite),
       stableContact: contact,
       meters: target ? [meter, target.meter] : [meter],
@@ -309,6 +312,17 @@ function forAllTargets({
 }: RouteOrigin): Pick<Route, 'group' | 'hashKey' | 'media' | 'via'> {
   const { media = '', shardGroup: group = '', via = '' } = config;
   return { via, group, media, hashKey: answered?.hashKey };
+}
+
+/** The settings of a route take the place of those of its target. */
+function whenToLeave(
+  route: RouteConfig,
+  { nextOn, timeouts }: Partial<TargetConfig>,
+): Pick<Route, 'nextOn' | 'timeouts'> {
+  return {
+    nextOn: route.nextOn ?? nextOn,
+    timeouts: route.timeouts ? { ...timeouts, ...route.timeouts } : timeouts,
+  };
 }
 
 function rulesOf({ answered, config }: RouteOrigin, ofTarget: Rewrite | undefined): Rewrite[] {

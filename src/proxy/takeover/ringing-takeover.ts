@@ -11,6 +11,7 @@ import { sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
+import { shiftedLimits } from '../routes/time-limits.ts';
 import { flowTo, type Flow } from '../transport/flow.ts';
 import type { Features } from './features.ts';
 
@@ -161,6 +162,12 @@ export class RingingTakeover implements RecordKind {
         : 'asks again: that pod died while it waited for a service';
     const text = `takes the ringing call over from ${podNameOf(legs[0].home.pod)}, and ${again}`;
     this.#runtime.clock.adopt(ringing.record);
+    const ageMs = this.#runtime.wallMs() - ringing.record.createdMs;
+    if (ringing.tried)
+      this.#parts.challenges.resume(
+        invite,
+        ringing.tried.map((server) => shiftedLimits(server, -ageMs)),
+      );
     const record = { ...ringing.record, formerPods: [legs[0].home.pod] };
     this.#runtime.decisions.aboutCall(record, 'takeover', text);
     if (!(cancel instanceof SipMessage)) {

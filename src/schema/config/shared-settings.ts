@@ -2,6 +2,7 @@ import { balanceSettings } from '../routing/balance-settings.ts';
 import { LOG_LEVELS } from '../../common/log-levels.ts';
 import { HOUR_MS, HOUR_SECONDS, MINUTE_MS } from '../../common/time-units.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
+import { timeouts } from '../routing/timeout-settings.ts';
 import { capture } from './capture-settings.ts';
 import { duration, seconds } from '../base/duration-schema.ts';
 import { bans, limits, targetLimits } from './limit-settings.ts';
@@ -303,6 +304,7 @@ export const targetFields = {
     doc: 'Statuses of this target after which its next address is tried, and then the next target, even if the callee has rung: codes such as 404, or the classes 4xx, 5xx and 6xx. 4xx leaves out 401, 407, 422 and 423. An address that cannot be reached is always passed over. Default: 408 and 503 for the next address, and 408 and 5xx before ringing for the next target.',
     optional: true,
   },
+  timeouts,
   redirects: {
     schema: object({
       to: {

@@ -12,6 +12,7 @@ export const ANSWERS: readonly Setting[] = ['reject', 'redirect'];
 const FOR_TARGETS: readonly Setting[] = [
   'overflow',
   'nextOn',
+  'timeouts',
   'media',
   'shardGroup',
   'maxCalls',

@@ -7,6 +7,7 @@ import { list, MAX_ENTRIES, object } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { integer, listenerName, matching, name, targetName, withoutRule } from '../base/schema-value.ts';
 import { ask, clusterHook, hook } from './service-settings.ts';
+import { timeouts } from './timeout-settings.ts';
 
 /** Each gets a `q` that is a tenth lower. */
 const MAX_CONTACTS = 10;
@@ -72,6 +73,10 @@ const routeFields = {
     schema: statusPatterns,
     doc: 'Takes the place of the `nextOn` of each target, for the requests of this route.',
     optional: true,
+  },
+  timeouts: {
+    ...timeouts,
+    doc: 'Each takes the place of that in the `timeouts` of a target, for the calls of this route.',
   },
   via: {
     schema: listenerName,

@@ -7,7 +7,7 @@ import { awayFromOwner, leftovers, relaySessions, transactions } from './inspect
 import { ENDINGS, OUTAGES } from './outages.ts';
 import type { Outage, Scenario } from './scenario.ts';
 import { Servers } from './servers.ts';
-import { settingsOf } from './setup.ts';
+import { settingsOf, TIMEOUTS } from './setup.ts';
 import { Stage, type Fault } from './stage.ts';
 import { TROUBLES } from './troubles.ts';
 
@@ -82,6 +82,7 @@ class Play {
       away,
       cdrs: run.cdrs,
       epochMs: 0,
+      ...(scenario.traits.has('timeouts') && { timeouts: TIMEOUTS }),
       deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),
       relays: busyRelays.map(({ mediaAddress }) => mediaAddress),
       leftovers: kept,

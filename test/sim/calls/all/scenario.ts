@@ -16,6 +16,8 @@ const FEATURES = {
   maskedCallIds: 0.2,
   callLimit: 0.2,
 };
+/** These have a random stream of their own. */
+const ROUTING = { timeouts: 0.25 };
 const HABITS = {
   eager: 0.3,
   lax: 0.3,
@@ -57,7 +59,8 @@ const AFTERMATH_EVERY = 8;
 
 export type Trouble = keyof typeof TROUBLES;
 export type Outage = keyof typeof OUTAGES;
-export type Trait = keyof typeof FEATURES | keyof typeof HABITS | Trouble | Outage | 'aftermath';
+export type Trait =
+  keyof typeof FEATURES | keyof typeof ROUTING | keyof typeof HABITS | Trouble | Outage | 'aftermath';
 
 const NEEDS: Partial<Record<Trait, Trait>> = {
   relayDeath: 'relays',
@@ -101,6 +104,9 @@ export function drawScenario(seed: number): Scenario {
     if (!traits.has(NEEDS[trait] ?? trait) || (pods === 1 && FOR_SEVERAL_PODS.includes(trait)))
       traits.delete(trait);
   addImplied(traits, pods, random);
+  const forRouting = seededRandom(seed ^ 0x5eed_e164);
+  for (const [trait, chance] of Object.entries(ROUTING))
+    if (forRouting() < chance) traits.add(trait as Trait);
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   return {
     seed,

@@ -1,7 +1,7 @@
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Phones } from '../endpoints/phones.ts';
 import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
-import { habitsOf, serversOf, settingsOf } from './setup.ts';
+import { habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
 import type { Stage } from './stage.ts';
 
 /** The servers behind the pods. They give and withdraw their consent, die, restart and drain. */
@@ -62,7 +62,18 @@ export class Servers {
       plan.answered(dialog);
       if (consents && this.#stage.chance(0.6)) this.#changeConsent(dialog, agent);
     };
-    return { ...plan, consents, answered };
+    const isSlow =
+      scenario.traits.has('timeouts') && this.agents.indexOf(agent) % 2 === 0 && /[0358]$/.test(call);
+    return { ...plan, ...(isSlow && !run.people.areSilent && this.#slowly()), consents, answered };
+  }
+
+  /** Most answers cross the CANCEL of a timeout, or nearly so. */
+  #slowly(): Pick<AgentPlan, 'provisional' | 'ringMs'> {
+    const stage = this.#stage;
+    const lateMs = stage.chance(0.7) ? stage.between(-20, 20) : 3_000;
+    return stage.chance(0.5)
+      ? { provisional: [100], ringMs: TIMEOUTS.ringingMs + lateMs }
+      : { provisional: [100, 180], ringMs: TIMEOUTS.answerMs + lateMs };
   }
 
   /** A server that has withdrawn its consent does not give it again. */

@@ -15,6 +15,8 @@ export const SITE_OF: Readonly<Record<string, string>> = {
 };
 /** Each site has relays of its own at these addresses. */
 export const RELAYS: readonly string[] = ['10.1.0.7', '10.1.0.8'];
+/** Callees take up to 4 s, so some run into each limit. */
+export const TIMEOUTS = { ringingMs: 1_500, answerMs: 3_000 };
 const SHARED_MEDIA = '10.0.9.100';
 
 /** The sites with pods; [''] without sites. */
@@ -44,6 +46,9 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     ...(traits.has('table') ? { numbers: { file: 'numbers.csv' } } : { to: 'pbx' }),
     ...(traits.has('hook') && { hook: { url: 'http://hook.test/', onFailure: 'Default', targets: ['pbx'] } }),
     ...(traits.has('relays') && { media: 'relays' }),
+    ...(traits.has('timeouts') && {
+      timeouts: { ringing: `${TIMEOUTS.ringingMs}ms`, answer: `${TIMEOUTS.answerMs}ms` },
+    }),
     ...(traits.has('callLimit') && { callsPerSecond: 2 }),
   };
   return {

@@ -48,6 +48,8 @@ export interface Observations {
   readonly strays: readonly WireEntry[];
   /** The time of day at which the clock of the wire showed 0. */
   readonly epochMs: number;
+  /** Those of the route. */
+  readonly timeouts?: { readonly ringingMs: number; readonly answerMs: number };
   /** When the processes of each server have died. */
   readonly deathsMs: ReadonlyMap<string, readonly number[]>;
   /** When all had healed and come to rest. */

@@ -40,6 +40,7 @@ function isRightOutcome(history: History, { atMs, message: { isSuccess, status }
   const { invite, rings, sent } = history;
   const isVain = (ring: WireEntry): boolean =>
     history.deathOf(ring) < atMs ||
+    timeoutOf(history, ring) <= atMs ||
     finalTo(ring, sent)?.message.status === 503 ||
     !sent.some((each) => isSameTransaction(each, ring));
   if (isSuccess) return history.partners.length > 0;
@@ -47,6 +48,21 @@ function isRightOutcome(history: History, { atMs, message: { isSuccess, status }
   if (status === 603) return rings.length === 0;
   if (status === 503 || (rings.length > 0 && [408, 500].includes(status))) return rings.every(isVain);
   return sent.some((entry) => entry.endpoint !== invite?.endpoint && entry.message.status === status);
+}
+
+/** When the time of a server is over, by what pods have got from it; Infinity without `timeouts`. It begins with its first INVITE. */
+function timeoutOf({ seen: { timeouts }, tap }: History, ring: WireEntry): number {
+  const first = tap.find(
+    (each) => isNewCall(each) && each.endpoint === ring.endpoint && idOf(each) === idOf(ring),
+  );
+  if (!timeouts || !first) return Infinity;
+  const [ringsByMs, answersByMs] = [timeouts.ringingMs, timeouts.answerMs].map(
+    (ms) => first.atMs + ms - CROSSING_MS,
+  );
+  const hasRung = tap.some(
+    (each) => isSameTransaction(each, ring) && each.message.status > 100 && each.atMs < ringsByMs,
+  );
+  return hasRung ? answersByMs : ringsByMs;
 }
 
 function* slowStarts({ invite, tap }: History): Generator<Finding> {
@@ -78,7 +94,7 @@ function* ringsAfterRefusal({ answer, outcome, rings, tap }: History): Generator
       yield [ring, `was sent after the ${outcome.message.status}`];
 }
 
-/** A pod may turn to another server if it has heard nothing from the first. */
+/** A pod may turn to another server if it has heard nothing from the first, or has cancelled the call there when its time was over. */
 function* secondDialogs(history: History): Generator<Finding> {
   const { rings, sent, tap } = history;
   const isLiveAt = (earlier: WireEntry, ring: WireEntry): boolean => {
@@ -86,6 +102,9 @@ function* secondDialogs(history: History): Generator<Finding> {
       each.isSent && isSameTransaction(each, earlier) && each.atMs < ring.atMs;
     const isNextTry = ring.pod === earlier.pod && ring.endpoint !== earlier.endpoint;
     if (!(isNextTry ? tap : sent).some(isResponse) && (isNextTry || !finalTo(earlier, sent))) return false;
+    const isCancel = (each: WireEntry): boolean =>
+      isRequest(each, 'CANCEL') && each.message.branch === earlier.message.branch;
+    if (isNextTry && timeoutOf(history, earlier) <= ring.atMs && tap.some(isCancel)) return false;
     const final = finalTo(earlier, sent);
     return (
       (final?.message.isSuccess ? history.endOf(final) : (final?.atMs ?? history.deathOf(earlier))) >
