@@ -94,9 +94,10 @@ async function runProxy(line: CommandLine): Promise<number> {
     return (await import('./proxy/main.ts')).runProxy(config.value, watched);
   }
   const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
-  for (const warning of warningsAbout(config.value)) process.stderr.write(`${file}: warning: ${warning}\n`);
   const { checkNamedFiles } = await import('./cli/named-files-check.ts');
   const tables = await (await import('./cli/offline-tables.ts')).tablesOfConfig(config.value, file);
+  for (const warning of [...warningsAbout(config.value), ...tables.warnings])
+    process.stderr.write(`${file}: warning: ${warning}\n`);
   const problems = [...(await checkNamedFiles(config.value, Date.now())), ...tables.problems];
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);
   return print(verdictLine(file, config.value));

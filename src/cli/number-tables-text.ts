@@ -10,11 +10,12 @@ export function numberTablesText(pods: readonly PodStatus[]): string {
   const rows = new Map<string, { cells: string[]; pods: string[] }>();
   const problems = new Set<string>();
   for (const { numberTables = [], pod } of pods)
-    for (const { digest, numbers, problem, source } of numberTables) {
+    for (const { digest, numbers, problem, source, warning } of numberTables) {
       const cells = [source, String(numbers), digest.slice(0, SHORT_DIGEST) || 'none'];
       const row = rows.get(cells.join()) ?? { cells, pods: [] };
       rows.set(cells.join(), row);
       row.pods.push(podNameOf(pod));
+      if (warning !== undefined) problems.add(`Warning: ${printable(warning)}\n`);
       if (problem !== undefined) problems.add(`Refused: ${printable(problem)}\n`);
     }
   const cells = [...rows.values()].map((row) => [...row.cells, row.pods.join(', ')]);

@@ -3,6 +3,7 @@ import type { NumberTable } from '../numbers/number-table.ts';
 import { readTable, type TableFile } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn, type TableRouting } from '../numbers/table-check.ts';
 import { fileAt } from '../numbers/table-files.ts';
+import { tableWarnings } from '../numbers/table-warnings.ts';
 import { withTables } from '../proxy/numbers/numbered-routing.ts';
 import type { NumbersConfig } from '../schema/routing/number-settings.ts';
 import type { Problem } from '../schema/base/problem.ts';
@@ -16,6 +17,7 @@ export interface OfflineTables {
   /** The routes, with the tables that have no problems. */
   readonly routes: readonly RouteConfig[];
   readonly problems: readonly Problem[];
+  readonly warnings: readonly string[];
 }
 
 /** Reads and checks the files that the routes of a config file name. */
@@ -33,13 +35,15 @@ export async function readTables(
 ): Promise<OfflineTables> {
   const tables = new Map<string, NumberTable>();
   const problems: Problem[] = [];
+  const warnings: string[] = [];
   for (const [source, numbers] of tablesIn(routing)) {
     const files = await filesOf(numbers);
     if (files.length === 0) continue;
     const read = await readTable(files);
     const { isEmpty, lines } = checkTable(source, read, routing);
     if (isEmpty) tables.set(source, read.table);
+    warnings.push(...tableWarnings(source, read.table, routing).lines);
     problems.push(...atRoutes(source, lines, routing, root));
   }
-  return { routes: withTables(routing.routes, (source) => tables.get(source)), problems };
+  return { routes: withTables(routing.routes, (source) => tables.get(source)), problems, warnings };
 }

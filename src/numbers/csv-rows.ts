@@ -5,6 +5,7 @@ import { CsvError, parse, type Info, type Options } from 'csv-parse';
 import { parse as parseAtOnce } from 'csv-parse/sync';
 import { plainCell } from './number-cell.ts';
 import { Pace } from './pace.ts';
+import { columnsIn, type Columns } from './table-columns.ts';
 
 /** The parser gets this much at a time, so that it returns within milliseconds even if each byte is a row. */
 const PIECE_BYTES = 512;
@@ -27,10 +28,21 @@ const CSV: Options = {
 const OPEN_QUOTE = 'a quotation mark is not closed: the file is incomplete, or the mark is a mistake';
 const LONG_ROW = `the row is longer than 64 KiB, or ${OPEN_QUOTE}`;
 
+/** The plain cells of a row, of which the number or the target has text. */
+export interface Row {
+  readonly line: number;
+  /** One cell, or the two ends of a range. */
+  readonly numbers: readonly string[];
+  readonly isPrefix: boolean;
+  readonly target: string;
+  readonly priority: string;
+}
+
 /** Takes what a file has, in order. */
 export interface RowSink {
-  /** The cells are plain, and at least one has text. */
-  row(line: number, number: string, target: string): void;
+  /** A column that looks meant, but is not read. */
+  ignored(line: number, name: string): void;
+  row(row: Row): void;
   /** Line 0 stands for the whole file. */
   problem(line: number, message: string): void;
   /** Whether the rest of the file is of no interest. */
@@ -40,14 +52,13 @@ export interface RowSink {
 interface Header {
   readonly delimiter: string;
   readonly names: readonly string[];
-  readonly numberColumn: number;
-  readonly targetColumn: number;
+  readonly columns: Columns;
   readonly line: number;
   /** Where it begins in the text, in bytes of UTF-8. */
   readonly offset: number;
 }
 
-/** Reads the columns `number` and `target` of a CSV file, piece by piece. */
+/** Reads the rows of a CSV file, piece by piece. */
 export async function readRows(bytes: Uint8Array, sink: RowSink): Promise<void> {
   const decoder = new TextDecoder(encodingOf(bytes));
   const head = Buffer.from(decoder.decode(bytes.subarray(0, HEAD.bytes), { stream: true }));
@@ -56,6 +67,7 @@ export async function readRows(bytes: Uint8Array, sink: RowSink): Promise<void> 
     sink.problem(0, header);
     return;
   }
+  for (const name of header.columns.ignored) sink.ignored(header.line, name);
   async function* pieces(offset: number): AsyncGenerator<Uint8Array | string> {
     yield* piecesOf(head.subarray(offset));
     for await (const piece of piecesOf(bytes.subarray(HEAD.bytes)))
@@ -108,19 +120,16 @@ async function* bounded(
   }
 }
 
-function takeRow(
-  cells: readonly string[],
-  line: number,
-  { numberColumn, targetColumn }: Header,
-  sink: RowSink,
-): void {
-  const number = plainCell(cells[numberColumn] ?? '');
-  const target = plainCell(cells[targetColumn] ?? '');
-  const isHeader = nameOf(number) === 'number' && nameOf(target) === 'target';
-  if (isHeader || (number === '' && target === '') || cells[0]?.startsWith('# ') === true) return;
+function takeRow(cells: readonly string[], line: number, { columns, names }: Header, sink: RowSink): void {
+  const cellAt = (column: number): string => (column < 0 ? '' : plainCell(cells[column] ?? ''));
+  const [number, last, target] = [cellAt(columns.number), cellAt(columns.last), cellAt(columns.target)];
+  const isHeader = nameOf(number) === names[columns.number] && nameOf(target) === names[columns.target];
+  if (isHeader || number + target === '' || cells[0]?.startsWith('# ') === true) return;
   // The decimal comma of 4,93E+11 ends a cell that has no quotation marks.
-  const next = cells[numberColumn + 1] ?? '';
-  sink.row(line, /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number, target);
+  const next = cells[columns.number + 1] ?? '';
+  const first = /^\d+E\+\d+$/.test(next) && /^\d$/.test(number) ? `${number},${next}` : number;
+  const numbers = last === '' ? [first] : [first, last];
+  sink.row({ line, numbers, isPrefix: columns.hasPrefixes, target, priority: cellAt(columns.priority) });
 }
 
 /** Returns the problem if there is none. Rows before it, such as a title or `sep=;`, are skipped. */
@@ -129,11 +138,13 @@ async function findHeader(head: Buffer): Promise<Header | string> {
     await setImmediate();
     const header = headerWith(delimiter, head);
     if (header === undefined) continue;
-    const { names } = header;
-    const twice = ['number', 'target'].find((name) => names.indexOf(name) !== names.lastIndexOf(name));
+    const { columns, names } = header;
+    const twice = [names[columns.number], names[columns.target]].find(
+      (name = '') => names.indexOf(name) !== names.lastIndexOf(name),
+    );
     return twice === undefined ? header : `has two columns named ${twice}`;
   }
-  return `has no header: one of the first ${HEAD.rows} rows must name the columns number and target`;
+  return `has no header: one of the first ${HEAD.rows} rows must name the columns number and target, or others such as prefix and carrier`;
 }
 
 function headerWith(delimiter: string, head: Buffer): Header | undefined {
@@ -146,10 +157,10 @@ function headerWith(delimiter: string, head: Buffer): Header | undefined {
     to: HEAD.rows,
     on_record: (cells, { bytes }): undefined => {
       const names = cells.map((cell) => nameOf(plainCell(cell)));
-      const numberColumn = names.indexOf('number');
-      const targetColumn = names.indexOf('target');
-      if (numberColumn >= 0 && targetColumn >= 0)
-        header ??= { ...next, delimiter, names, numberColumn, targetColumn };
+      const columns = columnsIn(names);
+      // A title may have such words as "code" and "carrier".
+      if (columns && (!header || (columns.isExact && !header.columns.isExact)))
+        header = { ...next, delimiter, names, columns };
       next = { line: next.line + linesOf(cells), offset: bytes };
     },
   });

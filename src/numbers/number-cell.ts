@@ -1,4 +1,5 @@
 import { plainNumber } from '../common/phone-number.ts';
+import { blocksOf, rangeIn, type Ends } from './number-range.ts';
 
 /** Longer than any number with a prefix for its carrier. */
 const MAX_PATTERN_LENGTH = 32;
@@ -7,9 +8,10 @@ const MAX_CELL_LENGTH = 256;
 
 /** As a spreadsheet groups the digits of a large number, in India by two. None of them is lost. */
 const THOUSANDS = /^\d{1,3}(?:[,'’]\d{3})+$|^\d\d?(?:,\d\d)+,\d{3}$/;
-/** A number, a service code such as `*97`, or the beginning of either and an asterisk. */
-const PATTERN = /^(?:\+?\d+\*?|\+\*|[*#][\d*#]*)$/;
+/** A number, a service code such as `*97`, the beginning of either and an asterisk, or a block such as `12XX`. */
+const PATTERN = /^(?:\+?\d+\*?|\+\*|\+?\d+X+|[*#][\d*#]*)$/;
 
+const TOO_LONG = { problem: `has more than ${MAX_PATTERN_LENGTH} characters` };
 const AS_TEXT = 'format the column as text, and enter the number again';
 
 /** What spreadsheets make of numbers, and how a message calls it. */
@@ -26,11 +28,15 @@ const DAMAGES: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Without their separator, two numbers would pass for one. */
-const RANGES: readonly RegExp[] = [
-  /^\+?(\d{4})\d{2,} ?[\p{Pd}/ ] ?\+?\1\d{2,}$/u, // 4930100-4930199
-  /^\+?(\d+ \d{3})[\d ]+[\p{Pd}/] ?\+?\1[\d ]+$/u, // 030 123400 - 030 123499
-  /^(\d+)(?:00 ?\p{Pd} ?\1(?:99)|000 ?\p{Pd} ?\1(?:999))$/u, // 100-199
+const TWO_NUMBERS: readonly RegExp[] = [
+  /^\+?(\d{4})\d{2,} ?[-/ ] ?\+?\1\d{2,}$/, // 4930100 4930199
+  /^\+?(\d+ \d{3})[\d ]+[-/] ?\+?\1[\d ]+$/, // 030 123400 / 030 123499
 ];
+/** Some versions of Node read the dashes of Windows-1252 as controls. */
+const DASHES = /[\p{Pd}\u{2212}\u{96}\u{97}]/gu;
+
+/** What a row matches. A problem continues a sentence that begins with the cell. */
+type Patterns = { patterns: string[] } | { problem: string };
 
 /** The text of a cell without invisible marks, and without what keeps a spreadsheet from reading it as a number. */
 export function plainCell(padded: string): string {
@@ -43,16 +49,42 @@ export function plainCell(padded: string): string {
     .trim();
 }
 
-/** Reads a plain cell of the column `number`. A problem continues a sentence that begins with the cell. */
-export function readPattern(cell: string): { pattern: string } | { problem: string } {
-  if (cell.length > MAX_CELL_LENGTH) return { problem: `has more than ${MAX_CELL_LENGTH} characters` };
-  const damage = DAMAGES.find(([shape]) => shape.test(cell));
+/** Reads the plain cell with the number of a row, or the two with the ends of its range. `isPrefix`: they need no asterisk. */
+export function readPatterns(cells: readonly string[], isPrefix: boolean): Patterns {
+  if (cells.some(({ length }) => length > MAX_CELL_LENGTH))
+    return { problem: `has more than ${MAX_CELL_LENGTH} characters` };
+  const damage = DAMAGES.find(([shape]) => cells.some((cell) => shape.test(cell)));
   if (damage) return { problem: `${damage[1]}: ${AS_TEXT}` };
-  if (RANGES.some((shape) => shape.test(cell)))
-    return { problem: 'looks like two numbers: write a row for each, or a prefix and *' };
-  const pattern = THOUSANDS.test(cell) ? cell.replace(/\D/g, '') : plainNumber(cell.replace(/^tel:/i, ''));
+  const [first = '', last] = cells.map((cell) =>
+    THOUSANDS.test(cell) ? cell.replace(/\D/g, '') : cell.replace(/^tel:/i, '').replace(DASHES, '-'),
+  );
+  const hasAsterisk = /\d ?\*$/.test(first);
+  const range =
+    last === undefined
+      ? rangeIn(first.replaceAll('*', ''), isPrefix || hasAsterisk)
+      : ([first, last] as const);
+  const read = range === undefined ? readNumber(first) : readRange(range);
+  if ('problem' in read || !(isPrefix || hasAsterisk)) return read;
+  return { patterns: read.patterns.map((pattern) => pattern.replace(/^(\+?\d+)X*$/, '$1*')) };
+}
+
+function readNumber(cell: string): Patterns {
+  if (TWO_NUMBERS.some((shape) => shape.test(cell)))
+    return { problem: 'looks like two numbers: write a row for each, or a range as FIRST..LAST' };
+  const pattern = plainNumber(cell).toUpperCase();
   if (!PATTERN.test(pattern)) return { problem: 'is neither a number nor a prefix that ends in *' };
-  if (pattern.length > MAX_PATTERN_LENGTH)
-    return { problem: `has more than ${MAX_PATTERN_LENGTH} characters` };
-  return { pattern };
+  return pattern.length > MAX_PATTERN_LENGTH ? TOO_LONG : { patterns: [pattern] };
+}
+
+function readRange(range: Ends | 'ambiguous'): Patterns {
+  if (range === 'ambiguous')
+    return {
+      problem:
+        'may be a range or one number: write a range as FIRST..LAST, and a number without dashes and slashes',
+    };
+  if (plainNumber(range[0]).length > MAX_PATTERN_LENGTH) return TOO_LONG;
+  const patterns = blocksOf(range);
+  return patterns
+    ? { patterns }
+    : { problem: 'is no range: it needs two numbers of one length, the lower one first' };
 }

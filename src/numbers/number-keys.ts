@@ -17,18 +17,22 @@ export function withoutLeadingZero(dialled: string): string | undefined {
   return /^0[1-9]/.test(dialled) && dialled.length > MIN_PUBLIC_DIGITS ? dialled.slice(1) : undefined;
 }
 
-/** How many characters precede the asterisk of a prefix, if `00` counts as `+`. */
+/** How many characters precede the asterisk of a prefix or the X of a block, if `00` counts as `+`. */
 export function prefixLength(pattern: string): number {
-  return withPlus(pattern).replace('+', '').length - 1;
+  return withPlus(pattern).replace(/^\+|\*$|X/g, '').length;
 }
 
-/** The keys of the prefixes of a number, the longest first. `lengths` has the `prefixLength` of those that a table has, in that order. */
-export function prefixKeys(dialled: string, lengths: readonly number[]): string[] {
+/** The keys of the blocks and prefixes of a number, the longest first. `lengths` has the `prefixLength` of those in a table, in that order. */
+export function prefixKeys(dialled: string, lengths: readonly number[], hasBlocks: boolean): string[] {
   const number = withPlus(dialled);
   const plus = number.startsWith('+') ? 1 : 0;
-  const keys = lengths
-    .filter((length) => plus + length <= number.length)
-    .map((length) => keyOf(`${number.slice(0, plus + length)}*`));
+  const mayBeInBlock = hasBlocks && /^\+?\d+$/.test(number);
+  const keys: string[] = [];
+  for (const length of lengths.filter((each) => plus + each <= number.length)) {
+    const stem = number.slice(0, plus + length);
+    if (mayBeInBlock) keys.push(keyOf(stem.padEnd(number.length, 'X')));
+    keys.push(keyOf(`${stem}*`));
+  }
   if (plus === 0) return keys;
   return dialled.startsWith('00') ? [...keys, '0*', '*'] : [...keys, '*'];
 }

@@ -1,9 +1,14 @@
 import { fnv1a } from '../common/fnv.ts';
-import type { NumberLookup, NumberRow } from '../schema/routing/number-settings.ts';
+import type { NumberLookup, NumberReading, NumberRow } from '../schema/routing/number-settings.ts';
 import { dialledIn, keyOf, prefixKeys, withoutLeadingZero } from './number-keys.ts';
 
-/** The first word of the bytes of a table. It changes with their layout, and with `keyOf`. */
-const FORMAT = 1;
+/**
+ * The first word of the bytes of a table. It changes with their layout, and with `keyOf`. The second format has blocks, and several rows
+ * for a key, whose priorities end its bytes. A table without those keeps the first, which is the only one that 0.3 reads.
+ */
+const FORMATS = { plain: 1, ranked: 2 } as const;
+/** The priority of a row that has none. */
+export const NO_PRIORITY = 0xffff_ffff;
 /** The format, and the length of the summary. */
 const PREAMBLE_BYTES = 8;
 /** For each row: the end of its pattern, its line, and the position of its target in the summary. */
@@ -20,6 +25,15 @@ export interface TableTarget {
   rows: number;
 }
 
+/** What may not be meant in a table: the first row with it, and the number of all. `text` is that row's cell. */
+export interface Oddity {
+  readonly kind: 'column' | 'national' | 'priority' | 'shortNumber' | 'shortPrefix';
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+  rows: number;
+}
+
 /** What a table has besides its rows. */
 export interface TableSummary {
   /** In the order of the rows. */
@@ -27,6 +41,7 @@ export interface TableSummary {
   readonly targets: readonly TableTarget[];
   /** As `prefixKeys` takes them. */
   readonly prefixLengths: readonly number[];
+  readonly oddities?: readonly Oddity[] | undefined;
 }
 
 /**
@@ -35,9 +50,11 @@ export interface TableSummary {
  */
 export class NumberTable implements NumberLookup {
   readonly bytes: Buffer;
-  /** The number of rows. */
+  /** The number of rows. Each block of a range counts as one. */
   readonly size: number;
   readonly targets: readonly TableTarget[];
+  readonly oddities: readonly Oddity[];
+  readonly #isRanked: boolean;
   readonly #summary: TableSummary;
   readonly #rows: Uint32Array;
   /** The position of a row plus 1; 0 in a free slot. */
@@ -49,10 +66,14 @@ export class NumberTable implements NumberLookup {
     const { buffer, byteOffset, length } =
       given.byteOffset % WORD_BYTES === 0 ? given : new Uint8Array(given);
     this.bytes = Buffer.from(buffer, byteOffset, length);
-    if (this.bytes.readUInt32LE(0) !== FORMAT) throw new Error('the number table has an unknown format');
+    const format = this.bytes.readUInt32LE(0);
+    this.#isRanked = format === FORMATS.ranked;
+    if (format !== FORMATS.plain && !this.#isRanked)
+      throw new Error('the number table has an unknown format');
     const start = PREAMBLE_BYTES + this.bytes.readUInt32LE(WORD_BYTES);
     this.#summary = JSON.parse(this.bytes.toString('utf8', PREAMBLE_BYTES, start)) as TableSummary;
     this.targets = this.#summary.targets;
+    this.oddities = this.#summary.oddities ?? [];
     this.size = this.#summary.files.reduce((sum, { rows }) => sum + rows, 0);
     this.#rows = new Uint32Array(buffer, byteOffset + start, this.size * WORDS_PER_ROW);
     this.#slots = new Uint32Array(buffer, byteOffset + start + this.#rows.byteLength, slotsFor(this.size));
@@ -60,36 +81,50 @@ export class NumberTable implements NumberLookup {
   }
 
   /** A table whose rows are yet to be entered into the index. */
-  static of(summary: TableSummary, rows: Uint32Array, patterns: Uint8Array): NumberTable {
+  static of(
+    summary: TableSummary,
+    rows: Uint32Array,
+    patterns: Uint8Array,
+    priorities: Uint32Array = new Uint32Array(),
+  ): NumberTable {
     const json = JSON.stringify(summary);
     const length = Math.ceil(Buffer.byteLength(json) / WORD_BYTES) * WORD_BYTES;
     const start = PREAMBLE_BYTES + length;
     const indexBytes = slotsFor(rows.length / WORDS_PER_ROW) * WORD_BYTES;
-    const bytes = Buffer.alloc(start + rows.byteLength + indexBytes + patterns.length);
-    bytes.writeUInt32LE(FORMAT, 0);
+    const bytes = Buffer.alloc(
+      start + rows.byteLength + indexBytes + patterns.length + priorities.byteLength,
+    );
+    bytes.writeUInt32LE(priorities.length > 0 ? FORMATS.ranked : FORMATS.plain, 0);
     bytes.writeUInt32LE(length, WORD_BYTES);
     bytes.fill(' ', PREAMBLE_BYTES, start).write(json, PREAMBLE_BYTES);
-    bytes.set(new Uint8Array(rows.buffer, rows.byteOffset, rows.byteLength), start);
-    bytes.set(patterns, bytes.length - patterns.length);
+    bytes.set(bytesOf(rows), start);
+    bytes.set(patterns, start + rows.byteLength + indexBytes);
+    bytes.set(bytesOf(priorities), bytes.length - priorities.byteLength);
     return new NumberTable(bytes);
   }
 
-  /** Enters a row into the index, unless another one with its key is there: that one is returned. */
-  enter(position: number): NumberRow | undefined {
-    const slot = this.#slotOf(keyOf(this.#patternAt(position)));
-    const other = this.#rowIn(slot);
-    if (other === undefined) this.#slots[slot] = position + 1;
-    return other;
+  /** Enters a row into the index, unless `conflict` finds one with the rows that have its key: that is returned. */
+  enter(
+    position: number,
+    conflict: (others: readonly NumberRow[]) => string | undefined,
+  ): string | undefined {
+    const others: NumberRow[] = [];
+    const slot = this.#collect(keyOf(this.#patternAt(position)), others);
+    const found = others.length > 0 ? conflict(others) : undefined;
+    if (found === undefined) this.#slots[slot] = position + 1;
+    return found;
   }
 
-  /** The row with the longest match for the user part of a URI, whose escapes have been replaced. */
-  find(user: string): NumberRow | undefined {
-    const dialled = dialledIn(user);
-    const exact = this.#withKey(keyOf(dialled)) ?? this.#withLostZero(dialled);
-    if (exact) return exact;
-    for (const key of prefixKeys(dialled, this.#summary.prefixLengths)) {
-      const row = this.#withKey(key);
-      if (row) return row;
+  /** The best row with the longest match for the user part of a URI, whose escapes have been replaced. */
+  find(user: string, { international = false, isLocal = false }: NumberReading = {}): NumberRow | undefined {
+    const written = dialledIn(user);
+    const dialled = international && !isLocal && /^[1-9]\d{6}/.test(written) ? `+${written}` : written;
+    const isNational = isLocal || (international && !/^(?:\+|00)/.test(dialled));
+    // A short code such as 112 keeps its own row.
+    const foreign = international ? /^(?:\+|00|[1-9](?!\d{0,5}$))/ : /^(?:\+|00)/;
+    for (const rows of this.#matches(dialled, international)) {
+      const best = bestOf(isNational ? rows.filter(({ pattern }) => !foreign.test(pattern)) : rows);
+      if (best) return best;
     }
     return undefined;
   }
@@ -98,36 +133,44 @@ export class NumberTable implements NumberLookup {
     let end = 0;
     const file = this.#summary.files.find(({ rows }) => position < (end += rows));
     const at = position * WORDS_PER_ROW;
+    const fromEnd = (this.size - position) * WORD_BYTES;
+    const priority = this.#isRanked ? this.bytes.readUInt32LE(this.bytes.length - fromEnd) : NO_PRIORITY;
     return {
       file: file?.name ?? '',
       line: this.#rows[at + 1] ?? 0,
       pattern: this.#patternAt(position),
       target: this.targets[this.#rows[at + 2] ?? 0]?.name ?? '',
+      ...(priority !== NO_PRIORITY && { priority }),
     };
   }
 
-  #withLostZero(dialled: string): NumberRow | undefined {
-    const pattern = withoutLeadingZero(dialled);
-    const row = pattern === undefined ? undefined : this.#withKey(pattern);
+  /** The rows of each pattern that a number matches, the longest first. */
+  *#matches(dialled: string, isInternational: boolean): Generator<NumberRow[]> {
+    const keysOf = (number: string): string[] =>
+      prefixKeys(number, this.#summary.prefixLengths, this.#isRanked);
+    yield this.#withKey(keyOf(dialled), isInternational);
+    const shortened = withoutLeadingZero(dialled);
     // A row with `+` has the same key, but has lost nothing.
-    return row?.pattern === pattern ? row : undefined;
+    if (shortened !== undefined)
+      for (const key of [shortened, ...keysOf(shortened).filter((each) => each.endsWith('X'))])
+        yield this.#withKey(key, false).filter(({ pattern }) => pattern === key);
+    for (const key of keysOf(dialled)) yield this.#withKey(key, isInternational);
   }
 
-  #withKey(key: string): NumberRow | undefined {
-    return this.#rowIn(this.#slotOf(key));
+  #withKey(key: string, isInternational: boolean): NumberRow[] {
+    const rows: NumberRow[] = [];
+    this.#collect(key, rows);
+    if (isInternational && /^\+\d/.test(key)) this.#collect(key.slice(1), rows);
+    return rows;
   }
 
-  #rowIn(slot: number): NumberRow | undefined {
-    const entry = this.#slots[slot] ?? 0;
-    return entry === 0 ? undefined : this.rowAt(entry - 1);
-  }
-
-  /** The slot that has the key, or else the free one in which it belongs. */
-  #slotOf(key: string): number {
+  /** Adds the rows that have the key, and returns the free slot after them. */
+  #collect(key: string, rows: NumberRow[]): number {
     const slots = this.#slots;
     for (let slot = fnv1a(key) % slots.length; ; slot = (slot + 1) % slots.length) {
       const entry = slots[slot] ?? 0;
-      if (entry === 0 || keyOf(this.#patternAt(entry - 1)) === key) return slot;
+      if (entry === 0) return slot;
+      if (keyOf(this.#patternAt(entry - 1)) === key) rows.push(this.rowAt(entry - 1));
     }
   }
 
@@ -135,6 +178,17 @@ export class NumberTable implements NumberLookup {
     const start = position === 0 ? 0 : this.#rows[(position - 1) * WORDS_PER_ROW];
     return this.#patterns.toString('latin1', start, this.#rows[position * WORDS_PER_ROW]);
   }
+}
+
+/** Rows with the same priority keep their order. */
+function bestOf(rows: readonly NumberRow[]): NumberRow | undefined {
+  if (rows.length < 2) return rows[0];
+  const [best, ...others] = rows.toSorted((one, other) => (one.priority ?? 0) - (other.priority ?? 0));
+  return best && { ...best, further: others.map(({ target }) => target) };
+}
+
+function bytesOf({ buffer, byteLength, byteOffset }: Uint32Array): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
 /** One slot is always free, so that every search ends. */

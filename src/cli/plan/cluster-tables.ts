@@ -18,7 +18,7 @@ export interface TableSources {
 export async function tablesOfCluster(
   { metadata: { namespace = 'default' }, spec }: ObservedCluster,
   sources: TableSources,
-): Promise<OfflineTables & { warnings: string[] }> {
+): Promise<OfflineTables> {
   if (spec === undefined) return { routes: [], problems: [], warnings: [] };
   const parts = new Map<string, ConfigMap | undefined>();
   for (const name of [...tablesIn(spec).values()].flatMap(({ configMaps = [] }) => configMaps))
@@ -32,7 +32,7 @@ export async function tablesOfCluster(
   const warnings = missing.map(
     (name) => `ConfigMap ${name} was not found, so its number table is not checked: add it with -f`,
   );
-  return { ...tables, warnings };
+  return { ...tables, warnings: [...warnings, ...tables.warnings] };
 }
 
 async function find(

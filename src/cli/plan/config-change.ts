@@ -40,7 +40,8 @@ export async function planConfigChange(
   const after = configIn(file);
   const before = line.has('from') ? configIn(line.text('from')) : after;
   if (before === undefined || after === undefined) return EXIT_USAGE;
-  const { problems, routes } = await tablesOfConfig(after, file);
+  const { problems, routes, warnings } = await tablesOfConfig(after, file);
+  for (const warning of warnings) stderr.write(`warning: ${warning}\n`);
   if (problems.length > 0) {
     stderr.write(problemsText(file, problems));
     return EXIT_USAGE;

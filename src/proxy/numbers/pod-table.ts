@@ -1,6 +1,7 @@
 import type { ReadTable } from '../../numbers/read-table.ts';
 import { checkTable, type TableRouting } from '../../numbers/table-check.ts';
 import type { TableVersion } from '../../numbers/table-version.ts';
+import { tableWarnings } from '../../numbers/table-warnings.ts';
 import type { TableStatus } from '../../schema/routing/number-settings.ts';
 import type { Runtime } from '../base/runtime.ts';
 
@@ -16,6 +17,7 @@ export class PodTable {
   /** What is left of a refused content that was too large to keep. With `askAtBytes` of room, the operator is to send it again. */
   #dropped: { digest: string; problem: string; askAtBytes: number } | undefined;
   #problem: string | undefined;
+  #warning: string | undefined;
   /** The last check. A change of one table must not repeat it for all others. */
   #checked: { readonly inputs: readonly unknown[]; readonly problem: string | undefined } | undefined;
   /** Why the operator refuses the newest content, which the pod then never sees. */
@@ -48,6 +50,7 @@ export class PodTable {
       numbers: table?.size ?? 0,
       digest,
       ...(problem !== undefined && { problem }),
+      ...(this.#warning !== undefined && { warning: this.#warning }),
     };
   }
 
@@ -73,6 +76,18 @@ export class PodTable {
     this.#report(
       this.#dropped?.problem ?? refusal ?? this.operatorsProblem ?? this.#check(this.#inForce, routing),
     );
+    this.#warn(routing);
+  }
+
+  #warn(routing: TableRouting): void {
+    const warning = this.#inForce && tableWarnings(this.#source, this.#inForce.table, routing).text;
+    if (warning !== undefined && warning !== this.#warning)
+      this.#runtime.log.warn('number table may not work as meant', {
+        code: 'NUMBERS_WARNING',
+        table: this.#source,
+        warning,
+      });
+    this.#warning = warning;
   }
 
   #dropBeyond(keepBytes: number, refusal: string): void {

@@ -207,7 +207,7 @@ export class RouteTable {
       });
       for (const position of this.#matcher.positionsFor(routed, flow.listener)) {
         const { numbers, reject } = this.#routes[position]?.origin.config ?? {};
-        if (!numbers || numbers.table?.find(number)) return position < end && reject !== undefined;
+        if (!numbers || numbers.table?.find(number, numbers)) return position < end && reject !== undefined;
       }
       return false;
     });
@@ -243,16 +243,12 @@ export class RouteTable {
     const { numbers, overflow = [], redirect, reject, to = '' } = config;
     const chooser = chosenBy(origin, '');
     if (redirect) return (request) => redirection(request, config, chooser);
-    const further = [...new Set(overflow)];
-    const lead = (first: string, note = ''): Route =>
-      this.#lead(
-        origin,
-        first,
-        further.filter((name) => name !== first),
-        chosenBy(origin, note),
-      );
+    const lead = (targets: readonly string[], note = ''): Route => {
+      const [first = '', ...further] = new Set([...targets, ...overflow]);
+      return this.#lead(origin, first, further, chosenBy(origin, note));
+    };
     if (numbers) return tableOutcome(numbers, chooser, lead);
-    const found = reject ? rejection(reject, chooser) : lead(to);
+    const found = reject ? rejection(reject, chooser) : lead([to]);
     return () => found;
   }
 

@@ -9,33 +9,35 @@ import type { RouteAnswer } from './route-answer.ts';
 const MAX_FILE_LENGTH = 80;
 
 /**
- * What a route with `numbers` does with a request: `lead` gets the target of its row and a note that names the row. Without a row, the route
+ * What a route with `numbers` does with a request: `lead` gets the targets of its rows and a note that names the row. Without a row, the route
  * does not apply. Without its table, it refuses every request, because later routes would send some to a wrong target.
  */
 export function tableOutcome<Route>(
-  { table }: NumbersConfig,
+  numbers: NumbersConfig,
   chosenBy: string,
-  lead: (target: string, note: string) => Route,
+  lead: (targets: readonly string[], note: string) => Route,
 ): (request: SipMessage) => Route | RouteAnswer | undefined {
+  const { table } = numbers;
   if (table === undefined) return () => ({ status: 503, rule: 'no_number_table', chosenBy });
   return (request) => {
-    const user = globalNumberFor({ table }, request) ?? calledBy(request).users[0];
-    const row = user === undefined ? undefined : table.find(user);
+    const user = globalNumberFor(numbers, request) ?? calledBy(request).users[0];
+    const row = user === undefined ? undefined : table.find(user, numbers);
     return (
-      row && lead(row.target, `${row.pattern} in line ${row.line} of ${row.file.slice(-MAX_FILE_LENGTH)}`)
+      row &&
+      lead(
+        [row.target, ...(row.further ?? [])],
+        `${row.pattern} in line ${row.line} of ${row.file.slice(-MAX_FILE_LENGTH)}`,
+      )
     );
   };
 }
 
 /** The global form of a local number with a context, if its row covers more of the number than that of the local form. */
-export function globalNumberFor(
-  { table }: Pick<NumbersConfig, 'table'>,
-  request: SipMessage,
-): string | undefined {
+export function globalNumberFor(numbers: NumbersConfig, request: SipMessage): string | undefined {
   const global = request.target && globalNumberIn(request.target);
   if (global === undefined) return undefined;
   const uncovered = (number: string): number => {
-    const pattern = table?.find(number)?.pattern ?? '*';
+    const pattern = numbers.table?.find(number, numbers)?.pattern ?? '*';
     if (pattern === '*') return Infinity;
     return pattern.endsWith('*') ? digitsIn(number) - digitsIn(pattern) : 0;
   };

@@ -1,7 +1,7 @@
 import type { DocumentPosition } from '../base/document-position.ts';
 import { list, object } from '../base/schema.ts';
 import type { Draft, Schema, ValueOf } from '../base/schema.ts';
-import { anyText, line, objectName, withoutRule } from '../base/schema-value.ts';
+import { anyText, flag, line, objectName, withoutRule } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
 
 /** Each holds 1 MiB. */
@@ -11,22 +11,34 @@ const MAX_CONFIG_MAPS = 16;
 export interface NumberRow {
   readonly file: string;
   readonly line: number;
-  /** Its number or prefix, without separators. */
+  /** Its number, its prefix, or the block of its range such as `12XX`, without separators. */
   readonly pattern: string;
   readonly target: string;
+  readonly priority?: number | undefined;
+  /** The targets of the further rows with that pattern, in order. */
+  readonly further?: readonly string[];
+}
+
+/** What is known about the rows of a table, and about the number that is looked up. */
+export interface NumberReading {
+  /** All rows begin with a country code. */
+  readonly international?: boolean | undefined;
+  /** The number does not. */
+  readonly isLocal?: boolean;
 }
 
 /** A number table as routes use it. */
 export interface NumberLookup {
   readonly targets: readonly { readonly name: string }[];
   /** The row with the longest match for the user part of a URI, whose escapes have been replaced. */
-  find(user: string): NumberRow | undefined;
+  find(user: string, reading?: NumberReading): NumberRow | undefined;
 }
 
 /** Where the number table of a route comes from. */
 export interface NumbersConfig {
   file?: string;
   configMaps?: readonly string[];
+  international?: boolean;
   /** The table itself, which no document has. A pod adds it to the routes in force. */
   table?: NumberLookup;
 }
@@ -42,12 +54,17 @@ const numbersSchema: Schema<NumbersConfig> = object({
     doc: 'In a SipCluster: names of ConfigMaps in its namespace. Each of their keys is a CSV file with a header, and all make one table. A ConfigMap holds 1 MiB.',
     optional: true,
   },
+  international: {
+    schema: flag,
+    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written.',
+    optional: true,
+  },
 });
 
 /** Field `numbers` of a route. */
 export const numbers = {
   schema: numbersSchema,
-  doc: 'A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, or a prefix that ends in `*`. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.',
+  doc: 'A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.',
   optional: true,
 } as const;
 
@@ -71,6 +88,7 @@ export const tableStatusSchema = object({
   numbers: { schema: count, doc: 'Number of its rows in force; 0 if the pod has no table.', default: 0 },
   digest: { schema: anyText, doc: 'Identifies the content in force; empty if there is none.', default: '' },
   problem,
+  warning: { schema: anyText, doc: 'What may not work as meant in the content in force.', optional: true },
 });
 
 export type DesiredTable = ValueOf<typeof desiredTableSchema>;

@@ -102,13 +102,9 @@ describe('a table is refused with its line', () => {
     ['#WERT!', 'is an error message'],
     ['########', 'is an error message'],
     ['-123437', 'is negative'],
-    ['4930100-4930199', 'looks like two numbers'],
     ['4930100 4930200', 'looks like two numbers'],
-    ['030 123400 - 030 123450', 'looks like two numbers'],
-    ['100-199', 'looks like two numbers'],
-    ['2000 - 2999', 'looks like two numbers'],
     ['4930*12', 'is neither a number nor a prefix'],
-    ['4930XXX', 'is neither a number nor a prefix'],
+    ['4930X1X', 'is neither a number nor a prefix'],
     ['+', 'is neither a number nor a prefix'],
     ['1'.repeat(33), 'has more than 32 characters'],
   ])('for the number %s', async (cell, why) => {
@@ -119,8 +115,8 @@ describe('a table is refused with its line', () => {
 
   test.each([
     ['1,a\n2,b\n1,a', 'n.csv:4: 1 is a duplicate of line 2'],
-    ['+4930123456,a\n49 30 123456,b', 'n.csv:3: 4930123456 is a duplicate of line 2, which has +4930123456'],
-    ['+49*,a\n0049*,b', 'n.csv:3: 0049* is a duplicate of line 2, which has +49*'],
+    ['+4930123456,a\n49 30 123456,a', 'n.csv:3: 4930123456 is a duplicate of line 2, which has +4930123456'],
+    ['+49*,a\n0049*,a', 'n.csv:3: 0049* is a duplicate of line 2, which has +49*'],
     ['1,a\n2', 'n.csv:3: 2 has no target'],
     [',a', 'n.csv:2: the row has target "a", but no number'],
     ['\u{1b}[2J,a', 'n.csv:2: "\\x1b[2J" is neither a number nor a prefix that ends in *'],
@@ -178,6 +174,6 @@ test('the keys of several ConfigMaps make one table', async () => {
   expect(table.find('2')).toEqual({ file: 'two/b.csv', line: 2, pattern: '2', target: 'b' });
   expect(problems.lines).toEqual([
     'ConfigMap three has no keys',
-    'two/b.csv:3: 1 is a duplicate of one/a.csv:2',
+    'two/b.csv:3: 1 is a duplicate of one/a.csv:2: to try both, give each a whole number in a column priority',
   ]);
 });

@@ -19,7 +19,7 @@ export function spreadsheet(rows: number, targetOf: (row: number) => string): st
   const lines = Array.from(
     { length: rows },
     (_, row) =>
-      `+49 30 ${String(1_000_000 + row).replace(/\d{3}$/, '-$&')};${targetOf(row)};"Müller; Söhne"\r\n`,
+      `+49 30 ${String(1_000_000 + row).replace(/\d{3}$/, ' $&')};${targetOf(row)};"Müller; Söhne"\r\n`,
   );
   return `\u{feff}Rufnummern;;\r\n;;\r\nNumber;Target;Kunde\r\n${lines.join('')};;\r\n`;
 }

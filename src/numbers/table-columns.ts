@@ -1,0 +1,53 @@
+// The names of columns are compared without their separators. Of several that a list has, the earlier one counts.
+
+/** The rows of these are prefixes, with or without an asterisk. */
+const PREFIX = ['prefix', 'prefixes', 'dialprefix', 'dialcode', 'dialcodes', 'dialingcode', 'code', 'codes'];
+const NUMBER = ['number', 'numbers', 'phonenumber', 'did', 'ddi', 'msisdn', 'e164', 'range', 'pattern'];
+const FIRST = ['first', 'firstnumber', 'rangestart', 'numberfrom', 'start', 'from'];
+const LAST = ['last', 'lastnumber', 'rangeend', 'numberto', 'end', 'to'];
+const TARGET = ['target', 'gateway', 'trunk', 'carrier', 'provider', 'vendor', 'route'];
+const PRIORITY = ['priority', 'prio', 'rank'];
+/** Beside a prefix, it has the name of a country. */
+const DESTINATION = 'destination';
+
+/** Further columns that someone may expect to change where a call goes. */
+const MEANT =
+  /^(?:overflow|fallback|failover|backup|alternat|second|target|(?:gateway|trunk|carrier|route)\d|prio|pri\w*ty|pref|order$|weight|strip|(?:country|area|city)code|enabled|disabled|active$|blocked)/;
+
+/** The positions of the columns of a table; -1 for one that it lacks. */
+export interface Columns {
+  readonly number: number;
+  /** The end of a range that begins in `number`. */
+  readonly last: number;
+  readonly target: number;
+  readonly priority: number;
+  readonly hasPrefixes: boolean;
+  /** Whether it has the names `number` and `target` themselves. */
+  readonly isExact: boolean;
+  /** The cells that look meant, but are not read. */
+  readonly ignored: readonly string[];
+}
+
+/** The columns that the plain cells of a row name, in lower case; undefined unless it is a header. */
+export function columnsIn(cells: readonly string[]): Columns | undefined {
+  const names = cells.map((cell) => cell.replace(/[\s_.-]/g, ''));
+  const find = (wanted: readonly string[]): number =>
+    names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
+  const number = find([...NUMBER, ...PREFIX, ...(find(LAST) < 0 ? [] : FIRST), DESTINATION]);
+  const [target, priority] = [find(TARGET), find(PRIORITY)];
+  if (number < 0 || target < 0) return undefined;
+  const name = names[number] ?? '';
+  const last = FIRST.includes(name) ? find(LAST) : -1;
+  const isIgnored = (each: string, at: number): boolean =>
+    ![number, last, target, priority].includes(at) &&
+    (MEANT.test(each) || [...NUMBER, ...PREFIX, ...LAST].includes(each));
+  return {
+    number,
+    last,
+    target,
+    priority,
+    hasPrefixes: [...PREFIX, DESTINATION].includes(name),
+    isExact: name === 'number' && names[target] === 'target',
+    ignored: cells.filter((_, at) => isIgnored(names[at] ?? '', at)),
+  };
+}
