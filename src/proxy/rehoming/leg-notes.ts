@@ -2,10 +2,7 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { RehomeEffect } from '../../rehoming/index.ts';
 import type { Decisions } from '../base/decisions.ts';
 
-const HOME = [
-  "the caller's leg is home: it sends to this pod",
-  "the callee's leg is home: it sends to this pod",
-] as const;
+const HOME = ['the caller sends to this pod now', 'the callee sends to this pod now'] as const;
 
 /** Tells the trace of a call how the re-homing of one leg went. */
 export function noteLeg(

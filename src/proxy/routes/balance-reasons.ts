@@ -26,7 +26,7 @@ function orderText(route: Route, request: SipMessage): string {
 export function reasonText(reason: RankReason, calls: number, route: Route, request: SipMessage): string {
   switch (reason) {
     case 'fewest calls':
-      return `it has the fewest calls for its weight (${String(calls)})`;
+      return `it has the fewest calls (${String(calls)}) for its weight`;
     case 'order':
       return `it is next by ${orderText(route, request)}`;
     case 'full':

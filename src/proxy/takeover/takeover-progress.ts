@@ -45,7 +45,8 @@ export class TakeoverProgress implements RehomeObserver {
     this.#runtime = runtime;
     this.#cause = cause;
     const from = cause.from === '' ? '' : ` from ${podNameOf(cause.from)}`;
-    this.text = `takes the call over${from} in epoch ${String(cause.epoch)} of shard ${cause.shard}: ${cause.why}`;
+    const why = cause.why.replace(/^\S+ released the shard/, 'a planned handover');
+    this.text = `takes the call over${from} in epoch ${String(cause.epoch)} of shard ${cause.shard}: ${why}`;
     this.#startedMs = runtime.monotonicMs();
     this.#startedAtMs = runtime.wallMs() + runtime.clock.offsetMs();
   }

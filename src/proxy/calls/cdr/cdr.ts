@@ -202,9 +202,10 @@ function serversOf({ answeredMs, legs: [, { server }], replacement }: DialogReco
   return [...(replacement?.formerServers ?? []), formatHostPort(server.address, server.port)];
 }
 
-function audioOf(
+/** Where the endpoints of a call want their audio, and its codec. */
+export function audioOf(
   { legs }: DialogRecord,
-  { offer = '' }: CallEnd,
+  { offer = '' }: Pick<CallEnd, 'offer'>,
 ): Pick<Cdr, 'callerMedia' | 'calleeMedia' | 'codec'> {
   const caller = audioStreamOf(descriptionOf(legs[0]) || offer);
   const callee = audioStreamOf(descriptionOf(legs[1]));

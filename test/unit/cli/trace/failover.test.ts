@@ -27,7 +27,9 @@ describe('the ladder of a call on several pods', () => {
     const live = await traceAt(run, 'B', 'C');
     expect(live).toMatch(/~~~ A had the call, and is gone or does not answer/);
     expect(live).toMatch(/\* takes the call over from A in epoch 2/);
-    expect(live).toMatch(/Contact now sip:[^]*the calle[re]'s leg is home[^]*the calle[re]'s leg is home/);
+    expect(live).toMatch(
+      /Contact now sip:[^]*the calle[re] sends to this pod[^]*the calle[re] sends to this pod/,
+    );
     expect(live).toMatch(/\nThe call is up on [BC]\. Pod [BC] took it over from A: .+\n$/);
     call.caller?.hangUp();
     run.world.node('A').start();
