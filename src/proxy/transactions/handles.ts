@@ -17,7 +17,7 @@ export interface ClientUser {
 
 /** The transaction of a received request, as the repeats of the request, its ACK and its CANCEL find it. */
 export interface ServerEntry {
-  readonly tx: ServerTransaction;
+  readonly tx: Pick<ServerTransaction, 'response' | 'state'>;
   readonly key: string;
   readonly flow: Flow;
   /** A CANCEL of this INVITE has come. Whoever has waited before passing the INVITE on checks this. */
@@ -28,6 +28,7 @@ export interface ServerEntry {
 
 /** A server transaction with its request, which the pod keeps until the final response; for a 2xx to an INVITE, longer. */
 export interface ServerHandle extends ServerEntry {
+  readonly tx: ServerTransaction;
   readonly request: SipMessage;
 }
 

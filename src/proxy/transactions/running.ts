@@ -1,7 +1,7 @@
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { SipMessage, TimerName } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { ClientHandle, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
+import type { ClientHandle, ClientUser, ServerHandle } from './handles.ts';
 import type { TransactionAccount } from './transaction-bytes.ts';
 
 /** Chooses the way of a request each time that its transaction sends it. */
@@ -12,11 +12,11 @@ export interface Transmitter {
   receive(response: SipMessage): void;
 }
 
-/** A transaction with its timers and its user. Most stay for 32 s after their final response, so they should refer to little else by then. */
+/** A transaction with its timers and its user.  */
 export interface Running {
   /** The table that it is in. */
   readonly table: Map<string, Running>;
-  handle: ServerHandle | ServerEntry | ClientHandle;
+  handle: ServerHandle | Omit<ServerHandle, 'request'> | ClientHandle;
   /** Undefined for a received request, and after the final response to a sent one. */
   user: ClientUser | undefined;
   mayAct: (() => boolean) | undefined;
@@ -27,6 +27,8 @@ export interface Running {
   ends: TimerEntry | undefined;
   /** The name of the timer in `ends`; undefined before the first one. */
   endTimer: TimerName | undefined;
+  /** When it fires, by the monotonic clock. */
+  endsAtMs: number;
   /** Estimated memory. */
   bytes: number;
   readonly account: TransactionAccount | undefined;
@@ -52,6 +54,7 @@ export function newRunning(
     repeats: undefined,
     ends: undefined,
     endTimer: undefined,
+    endsAtMs: 0,
     bytes: 0,
     account,
     isAnswered: false,

@@ -3,6 +3,9 @@ import type { Transaction } from '../../sip/index.ts';
 /** Estimated memory without strings: of a transaction, and of the call of an unanswered INVITE. */
 const TRANSACTION_BYTES = 1000;
 const RINGING_CALL_BYTES = 8000;
+/** The same for what is left of a finished transaction, and for a user that stays with it. */
+export const FINISHED_BYTES = 250;
+export const LATE_USER_BYTES = 750;
 
 /** The transactions of one call. They outlive it, so they refer to this instead of keeping the call in memory. */
 export interface TransactionAccount {

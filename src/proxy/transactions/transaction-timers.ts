@@ -25,6 +25,7 @@ export class TransactionTimers {
       });
     } else {
       running.endTimer = timer;
+      running.endsAtMs = this.#runtime.monotonicMs() + delayMs;
       running.ends = wheel.set(delayMs, this.#endState, running);
     }
   }

@@ -21,11 +21,12 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import { sentByFlow, type Flow, type Send } from '../transport/flow.ts';
 import type { ConfirmedSources } from './confirmed-sources.ts';
 import { hasFurtherServers, fallbackOf, SILENCE_LIMIT_MS } from './fallback.ts';
+import { FinishedTransactions, type Finished } from './finished.ts';
 import type { ClientHandle, ClientRequest, ClientUser, ServerEntry, ServerHandle } from './handles.ts';
 import type { LargeRequests } from './large-requests.ts';
-import { acceptsInvite, isValidResponse } from './responses.ts';
+import { acceptsInvite, report } from './responses.ts';
 import { isWithoutResponse, newRunning, type Running } from './running.ts';
-import { bytesOf, type TransactionAccount } from './transaction-bytes.ts';
+import { bytesOf, FINISHED_BYTES, LATE_USER_BYTES, type TransactionAccount } from './transaction-bytes.ts';
 import { TransactionTimers } from './transaction-timers.ts';
 
 /** The server asks to be left alone for a while (RFC 3261 §21.5.4). */
@@ -44,10 +45,17 @@ export interface TransactionParts {
 /** Shared by all transactions, of which there are many. */
 type SharedOptions = Readonly<Record<'fromStrangers' | 'overDatagrams' | 'overStreams', TransactionOptions>>;
 
+/** An INVITE that is `accepted` absorbs its retransmissions. Any other request gets its response again. */
+type FinishedServer = Finished & ServerEntry['tx'] & Pick<ServerEntry, 'flow'>;
+/** Only an INVITE has a user, for each further 2xx. */
+type FinishedClient = Finished & Pick<Running, 'user'>;
+
 /** All transactions of the pod: matches messages to them and performs their effects. */
 export class Transactions {
   readonly #servers = new Map<string, Running>();
   readonly #clients = new Map<string, Running>();
+  readonly #finishedServers: FinishedTransactions<FinishedServer>;
+  readonly #finishedClients: FinishedTransactions<FinishedClient>;
   /** The client transactions whose requests another pod sends. */
   readonly #overOtherPods = new Set<Running>();
   readonly #runtime: Runtime;
@@ -62,6 +70,8 @@ export class Transactions {
 
   constructor(runtime: Runtime, { confirmed, largeRequests, noteFailure, send, timers }: TransactionParts) {
     this.#runtime = runtime;
+    this.#finishedServers = new FinishedTransactions(runtime);
+    this.#finishedClients = new FinishedTransactions(runtime);
     this.#timers = new TransactionTimers(runtime, (running, timer) => {
       this.#apply(running, { type: 'timer', timer });
     });
@@ -83,27 +93,28 @@ export class Transactions {
   }
 
   get count(): number {
-    return this.#servers.size + this.#clients.size;
+    return this.#servers.size + this.#clients.size + this.#finishedServers.size + this.#finishedClients.size;
   }
 
   /** Estimated memory of all transactions. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#bytes + this.#finishedServers.bytes + this.#finishedClients.bytes;
   }
 
   /** The transaction that a retransmission or a hop-by-hop ACK belongs to. */
   find(request: SipMessage): ServerEntry | undefined {
-    const server = this.#findServer(serverKey(request))?.handle as ServerEntry | undefined;
+    const server = this.#findServer(serverKey(request));
     // The ACK of a 2xx goes from end to end.
     return request.method === 'ACK' && server?.tx.state === 'accepted' ? undefined : server;
   }
 
   hasServer(key: string): boolean {
-    return this.#servers.has(key);
+    return this.#findServer(key) !== undefined;
   }
 
   hasClient(branch: string, method: string): boolean {
-    return this.#clients.has(clientKeyOf(branch, method));
+    const key = clientKeyOf(branch, method);
+    return this.#clients.has(key) || this.#finishedClients.get(key) !== undefined;
   }
 
   /** Gives a request to the transaction that {@link find} named. */
@@ -111,11 +122,12 @@ export class Transactions {
     const running = this.#runningOf(server);
     if (request.method === 'ACK') this.#confirmed.noteAck(server.flow, request, server.tx.response);
     if (running) this.#apply(running, { type: 'request', message: request });
+    else if (server.tx.response !== '') this.#send(server.flow, server.tx.response);
   }
 
   /** The INVITE that a CANCEL refers to (RFC 3261 §9.2). */
   findCancelled(cancel: SipMessage): ServerEntry | undefined {
-    return this.#findServer(cancelKey(cancel))?.handle as ServerEntry | undefined;
+    return this.#findServer(cancelKey(cancel));
   }
 
   /** Opens a server transaction; undefined for a request without a usable Via. */
@@ -141,15 +153,15 @@ export class Transactions {
     if (!running) return;
     this.#apply(running, { type: 'respond', status, text });
     // Repeats need the response only. More 2xx may follow to an INVITE, and are made from the request.
-    if (status < 200 || server.tx.state === 'accepted') return;
-    running.handle = withoutRequest(server);
+    if (status < 200 || running.isOver || server.tx.state === 'accepted') return;
+    running.handle = { tx: server.tx, key: server.key, flow: server.flow };
     this.#measure(running);
   }
 
   /** Repeats a 2xx to an INVITE; false if its transaction is not found. */
   respondAgain(text: string): boolean {
     const response = parseMessage(text);
-    const running = response instanceof SipMessage ? this.#findServer(serverKey(response)) : undefined;
+    const running = response instanceof SipMessage ? this.#servers.get(serverKey(response) ?? '') : undefined;
     if (running) this.#apply(running, { type: 'respond', status: 200, text });
     return running !== undefined;
   }
@@ -164,9 +176,7 @@ export class Transactions {
   /** Drops an INVITE that has got its 2xx and needs no other response, and what its CANCEL would have called. */
   release(server: ServerHandle): void {
     const running = this.#runningOf(server);
-    if (!running) return;
-    running.handle = withoutRequest(server);
-    this.#measure(running);
+    if (running) this.#finish(running, running.endsAtMs);
   }
 
   /** Replaces the user of an INVITE that has its 2xx, so that whatever the former one refers to can be freed. */
@@ -174,7 +184,7 @@ export class Transactions {
     const running = this.#clients.get(clientKeyOf(branch, 'INVITE'));
     if (!running?.user) return;
     running.user = user;
-    if (running.handle.tx.state === 'accepted') running.mayAct = undefined;
+    if (running.handle.tx.state === 'accepted') this.#finish(running, running.endsAtMs);
   }
 
   /** Closes the transaction of a request that will get no response. */
@@ -209,9 +219,13 @@ export class Transactions {
 
   /** Gives a response to its client transaction; false if there is none. A 2xx to an INVITE may be malformed. */
   receiveResponse(response: SipMessage): boolean {
-    const key = clientKey(response);
-    const running = key === undefined ? undefined : this.#clients.get(key);
-    if (!running) return false;
+    const key = clientKey(response) ?? '';
+    const running = this.#clients.get(key);
+    if (!running) {
+      const finished = this.#finishedClients.get(key);
+      if (acceptsInvite(response)) report(response, finished?.user);
+      return finished !== undefined;
+    }
     this.#confirmed.noteAnswer(running.handle.flow);
     running.transmitter?.receive(response);
     if (response.status >= 200) running.transmitter = undefined;
@@ -260,8 +274,11 @@ export class Transactions {
     return transport === 'UDP' ? this.#options.overDatagrams : this.#options.overStreams;
   }
 
-  #findServer(key: string | undefined): Running | undefined {
-    return key === undefined ? undefined : this.#servers.get(key);
+  #findServer(key = ''): ServerEntry | undefined {
+    const running = this.#servers.get(key);
+    if (running) return running.handle as ServerEntry;
+    const finished = this.#finishedServers.get(key);
+    return finished && { key, flow: finished.flow, tx: finished };
   }
 
   #runningOf(server: ServerEntry): Running | undefined {
@@ -300,7 +317,9 @@ export class Transactions {
         running.user?.failed('transport');
         return;
       case 'setTimer':
-        this.#timers.start(running, effect.timer, effect.delayMs);
+        if (effect.timer === 'J' || effect.timer === 'K')
+          this.#finish(running, this.#nowMs() + effect.delayMs);
+        else this.#timers.start(running, effect.timer, effect.delayMs);
         return;
       case 'clearTimer':
         this.#timers.stop(running, effect.timer);
@@ -315,9 +334,7 @@ export class Transactions {
     const { handle, user } = running;
     if (handle.tx.state === 'completed') running.user = undefined;
     if (response.status === UNAVAILABLE) this.#noteFailure(handle.flow, response);
-    if (!acceptsInvite(response) || isValidResponse(response)) user?.response(response);
-    else if (user?.unusable) user.unusable(response);
-    else user?.failed('transport');
+    report(response, user);
   }
 
   #transmit(running: Running, text: string): void {
@@ -363,6 +380,24 @@ export class Transactions {
     return true;
   }
 
+  /** Keeps only what retransmissions need, until the last timer would fire. */
+  #finish(running: Running, untilMs: number): void {
+    const {
+      account,
+      handle: { flow, key, tx },
+    } = running;
+    this.#forget(running);
+    if ('response' in tx) {
+      const { response, state } = tx;
+      const bytes = FINISHED_BYTES + key.length + response.length;
+      this.#finishedServers.add(key, { account, bytes, flow, response, state }, untilMs);
+    } else {
+      const user = tx.state === 'accepted' ? running.user : undefined;
+      const bytes = FINISHED_BYTES + (user ? LATE_USER_BYTES : 0);
+      this.#finishedClients.add(key, { account, bytes, user }, untilMs);
+    }
+  }
+
   #forget(running: Running): void {
     const { handle, table } = running;
     running.isOver = true;
@@ -371,10 +406,6 @@ export class Transactions {
     if (this.#overOtherPods.size > 0) this.#overOtherPods.delete(running);
     this.#measure(running);
   }
-}
-
-function withoutRequest({ tx, key, flow }: ServerHandle): ServerEntry {
-  return { tx, key, flow };
 }
 
 function sharedOptions(timers: TimerConfig): SharedOptions {
