@@ -17,3 +17,18 @@ export const systemClock: Clock = {
     setTimeout(callback, delayMs).unref();
   },
 };
+
+let batchBeganMs: number | undefined;
+
+/** The same, but it stands still during a batch of messages. Leases must not count by it: the process may be paused meanwhile. */
+export const batchClock: Clock = { ...systemClock, nowMs: () => batchBeganMs ?? performance.now() };
+
+/** Reads `batchClock` once for all that `handle` does. */
+export function asBatch(handle: () => void): void {
+  batchBeganMs = performance.now();
+  try {
+    handle();
+  } finally {
+    batchBeganMs = undefined;
+  }
+}

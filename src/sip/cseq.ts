@@ -13,10 +13,8 @@ export interface CSeq {
 export function parseCSeq(value: string): CSeq | undefined {
   const end = indexOfWhitespace(value);
   const number = decimal(value.slice(0, end));
-  const method = methodIn(value, end + 1, value.length);
-  if (number === undefined) return undefined;
-  if (isToken(method)) return { number, method };
-  return isToken(method.trimStart()) ? { number, method: method.trimStart() } : undefined;
+  const method = methodIn(value, end + 1, value.length).trimStart();
+  return number !== undefined && isToken(method) ? { number, method } : undefined;
 }
 
 const CSEQ_METHOD = /\ncseq[ \t]*:\s*\d+\s+(\S+)/i;

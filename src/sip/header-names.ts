@@ -146,16 +146,6 @@ function buildTrie(): void {
   for (const [letter, id] of COMPACT) add(letter, id);
 }
 
-/** The trie node after one more character of a name, starting at node 0; 0 when no known name matches. */
-export function nextNameNode(node: number, code: number): number {
-  return code < 128 ? (NEXT[(node << 7) | code] ?? 0) : 0;
-}
-
-/** Id of the header whose name ends at this node, `H.Other` for none. */
-export function headerAtNode(node: number): HeaderId {
-  return (ID_AT[node] ?? 0) as HeaderId;
-}
-
 /** Long name of a header as it is written, such as `Call-ID`. */
 export function headerName(id: HeaderId): string {
   return NAMES[id] ?? '';
@@ -168,10 +158,16 @@ export function headerPrefix(id: HeaderId): string {
 
 /** Id of a header name, case-insensitive, long or compact; `H.Other` for an unknown name. */
 export function headerId(name: string): HeaderId {
+  return headerIdIn(name, 0, name.length);
+}
+
+/** The same for a name within a text. */
+export function headerIdIn(text: string, start: number, end: number): HeaderId {
   let node = 0;
-  for (let at = 0; at < name.length; at++) {
-    node = nextNameNode(node, name.charCodeAt(at));
+  for (let at = start; at < end; at++) {
+    const code = text.charCodeAt(at);
+    node = code < 128 ? (NEXT[(node << 7) | code] ?? 0) : 0;
     if (node === 0) return H.Other;
   }
-  return headerAtNode(node);
+  return (ID_AT[node] ?? 0) as HeaderId;
 }

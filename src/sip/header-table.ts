@@ -1,5 +1,5 @@
 import { COLON, CR, LF, SPACE, TAB } from './character-codes.ts';
-import { H, headerAtNode, headerId, nextNameNode, type HeaderId } from './header-names.ts';
+import { H, headerIdIn, type HeaderId } from './header-names.ts';
 import { ParseFailure } from './parse-failure.ts';
 import { isTokenCode } from './token.ts';
 import { cutTrimmed, unfolded } from './whitespace.ts';
@@ -57,17 +57,9 @@ export function indexHeaders(text: string, from: number): HeaderTable | ParseFai
 
 /** Stores the id of the header name at `start`; returns the position of its colon, or `start` when there is none. */
 function indexName(text: string, start: number, line: number): number {
-  let end = start;
-  let node = 0;
-  let code = text.charCodeAt(start);
-  for (let next = nextNameNode(0, code); next !== 0; next = nextNameNode(node, code)) {
-    node = next;
-    end++;
-    code = text.charCodeAt(end);
-  }
-  if (code !== COLON || end === start) return indexUnknownName(text, start, line);
-  IDS[line] = headerAtNode(node);
-  return end;
+  const colon = text.indexOf(':', start);
+  IDS[line] = headerIdIn(text, start, colon);
+  return IDS[line] === H.Other ? indexUnknownName(text, start, line) : colon;
 }
 
 /** Indexes an unknown or malformed name, or one with white space before its colon (RFC 3261 §7.3.1). */
@@ -77,7 +69,7 @@ function indexUnknownName(text: string, start: number, line: number): number {
   let colon = end;
   while (isBlank(text.charCodeAt(colon))) colon++;
   const isHeader = end > start && text.charCodeAt(colon) === COLON;
-  IDS[line] = isHeader ? headerId(text.slice(start, end)) : H.Malformed;
+  IDS[line] = isHeader ? headerIdIn(text, start, end) : H.Malformed;
   return isHeader ? colon : start;
 }
 

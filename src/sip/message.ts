@@ -15,28 +15,37 @@ import { cutTrimmed } from './whitespace.ts';
 /** Start of every branch of RFC 3261 (§8.1.1.7). */
 export const MAGIC_COOKIE = 'z9hG4bK';
 
-/** A SIP message as received. Header values are extracted and parsed on first use. */
+/** A SIP message as received. What identifies it is parsed at once, any other header on first use. */
 export class SipMessage {
   /** The message in latin1, without leading line breaks and without bytes beyond Content-Length. */
   readonly text: string;
   readonly startLine: StartLine;
   readonly headers: HeaderTable;
+  readonly isRequest: boolean;
+  /** Method of a request; for a response the method in its CSeq. */
+  readonly method: string;
+  readonly requestUri: string;
+  /** Status code of a response, 0 for a request. */
+  readonly status: number;
+  readonly callId: string;
+  /** CSeq number, NaN when the header is absent or malformed. */
+  readonly cseq: number;
+  readonly cseqMethod: string;
+  /** Value of To including its tag, '' when absent. */
+  readonly to: string;
+  readonly toTag: string;
+  readonly body: string;
   /** Value of Content-Length in bytes, undefined when the header is absent or malformed. */
   readonly contentLength: number | undefined;
   /** Only for `serverKey()`, which is called several times for each request. */
   cachedServerKey: string | undefined;
-  readonly #bodyStart: number;
-  #cseq: CSeq | undefined;
   #from: string | undefined;
-  #to: string | undefined;
   #fromTag: string | undefined;
-  #toTag: string | undefined;
-  #callId: string | undefined;
   #vias: readonly string[] | undefined;
-  #topVia: string | undefined;
   #via: Via | undefined;
   #branch: string | undefined;
   #target: SipUri | undefined;
+  #contactValue: string | undefined;
   #contact: NameAddr | undefined;
   #contactParams: string | undefined;
 
@@ -45,34 +54,28 @@ export class SipMessage {
     this.#via = via;
     this.startLine = startLine;
     this.headers = headers;
-    this.#bodyStart = (headers.starts[headers.ids.length] ?? text.length) + 2;
+    const bodyStart = (headers.starts[headers.ids.length] ?? text.length) + 2;
     this.text = text;
     this.contentLength = decimal(this.get(H.ContentLength) ?? '');
-    const end = this.#bodyStart + (this.contentLength ?? text.length);
+    const end = bodyStart + (this.contentLength ?? text.length);
     if (end < text.length) this.text = text.slice(0, end);
-  }
+    this.body = this.text.slice(bodyStart);
 
-  get isRequest(): boolean {
-    return this.startLine.status === 0;
-  }
-
-  /** Method of a request; for a response the method in its CSeq. */
-  get method(): string {
-    return this.startLine.status === 0 ? this.startLine.method : this.cseqMethod;
-  }
-
-  get requestUri(): string {
-    return this.startLine.requestUri;
+    const cseq = parseCSeq(this.get(H.CSeq) ?? '');
+    this.cseq = cseq?.number ?? NaN;
+    this.cseqMethod = cseq?.method ?? '';
+    this.status = startLine.status;
+    this.isRequest = startLine.status === 0;
+    this.method = this.isRequest ? startLine.method : this.cseqMethod;
+    this.requestUri = startLine.requestUri;
+    this.callId = this.get(H.CallId) ?? '';
+    this.to = this.get(H.To) ?? '';
+    this.toTag = headerParam(this.to, 'tag') ?? '';
   }
 
   /** The Request-URI parsed; undefined unless it is a valid SIP, SIPS or tel URI. */
   get target(): SipUri | undefined {
     return (this.#target ??= parseUri(this.requestUri));
-  }
-
-  /** Status code of a response, 0 for a request. */
-  get status(): number {
-    return this.startLine.status;
   }
 
   /** SIP version in the start line, normally `SIP/2.0`. */
@@ -87,19 +90,19 @@ export class SipMessage {
 
   /** Whether there is a header field with this id. */
   has(id: HeaderId): boolean {
-    return this.#firstLine(id) >= 0;
+    return this.headers.ids.includes(id);
   }
 
   /** Value of the first header field with this id, trimmed and unfolded, a comma list in one piece. */
   get(id: HeaderId): string | undefined {
-    const line = this.#firstLine(id);
+    const line = this.headers.ids.indexOf(id);
     return line < 0 ? undefined : this.lineValue(line);
   }
 
   /** Values of all header fields with this id. */
   all(id: HeaderId): string[] {
     const { ids } = this.headers;
-    const first = this.#firstLine(id);
+    const first = ids.indexOf(id);
     if (first < 0) return [];
     const values = [this.lineValue(first)];
     for (let line = first + 1; line < ids.length; line++)
@@ -152,35 +155,13 @@ export class SipMessage {
     return headerValue(this.text, this.headers, line);
   }
 
-  get callId(): string {
-    return (this.#callId ??= this.get(H.CallId) ?? '');
-  }
-
-  /** CSeq number, NaN when the header is absent or malformed. */
-  get cseq(): number {
-    return this.#parsedCSeq()?.number ?? NaN;
-  }
-
-  get cseqMethod(): string {
-    return this.#parsedCSeq()?.method ?? '';
-  }
-
   /** Value of From including its tag, '' when absent. */
   get from(): string {
     return (this.#from ??= this.get(H.From) ?? '');
   }
 
-  /** Value of To including its tag, '' when absent. */
-  get to(): string {
-    return (this.#to ??= this.get(H.To) ?? '');
-  }
-
   get fromTag(): string {
     return (this.#fromTag ??= headerParam(this.from, 'tag') ?? '');
-  }
-
-  get toTag(): string {
-    return (this.#toTag ??= headerParam(this.to, 'tag') ?? '');
   }
 
   /** Values of Via, top first. */
@@ -190,26 +171,26 @@ export class SipMessage {
 
   /** The top Via, undefined when absent or malformed. */
   get via(): Via | undefined {
-    return (this.#via ??= parseVia(this.#firstVia()));
+    return (this.#via ??= parseVia(firstOfList(this.get(H.Via) ?? '')));
   }
 
   /** Branch of the top Via; undefined when it does not start with the magic cookie, or is only that. */
   get branch(): string | undefined {
     if (this.#branch !== undefined) return this.#branch;
     // A response with a malformed Via still has to find its transaction.
-    const branch = this.via?.branch ?? headerParam(this.#firstVia(), 'branch') ?? '';
+    const branch = this.via?.branch ?? headerParam(firstOfList(this.get(H.Via) ?? ''), 'branch') ?? '';
     if (branch.length > MAGIC_COOKIE.length && branch.startsWith(MAGIC_COOKIE)) this.#branch = branch;
     return this.#branch;
   }
 
   /** The first Contact, undefined without a valid URI. Its name and header parameters may be malformed. */
   get contact(): NameAddr | undefined {
-    return (this.#contact ??= parseAddress(uriOf(firstOfList(this.get(H.Contact) ?? ''))));
+    return (this.#contact ??= parseAddress(uriOf(this.#firstContact())));
   }
 
   /** What the first Contact says of its user agent, such as `;isfocus` (RFC 3840 §9): its header parameters as written. */
   get contactParams(): string {
-    return (this.#contactParams ??= userAgentParams(firstOfList(this.get(H.Contact) ?? '')));
+    return (this.#contactParams ??= userAgentParams(this.#firstContact()));
   }
 
   /** Value of Max-Forwards, undefined when the header is absent or malformed. */
@@ -221,23 +202,8 @@ export class SipMessage {
     return this.get(H.ContentType) ?? '';
   }
 
-  get body(): string {
-    return this.text.slice(this.#bodyStart);
-  }
-
-  /** For so few numbers, a loop is faster than `indexOf`. */
-  #firstLine(id: HeaderId): number {
-    const { ids } = this.headers;
-    for (let line = 0; line < ids.length; line++) if (ids[line] === id) return line;
-    return -1;
-  }
-
-  #firstVia(): string {
-    return (this.#topVia ??= firstOfList(this.get(H.Via) ?? ''));
-  }
-
-  #parsedCSeq(): CSeq | undefined {
-    return (this.#cseq ??= parseCSeq(this.get(H.CSeq) ?? ''));
+  #firstContact(): string {
+    return (this.#contactValue ??= firstOfList(this.get(H.Contact) ?? ''));
   }
 }
 

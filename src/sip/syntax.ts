@@ -88,8 +88,9 @@ function missingHeader(message: SipMessage): Fault {
   return undefined;
 }
 
-function repeatedHeader(message: SipMessage): Fault {
-  for (const id of SINGLE) if (message.count(id) > 1) return `More Than One ${headerName(id)}`;
+function repeatedHeader({ headers: { ids } }: SipMessage): Fault {
+  for (const id of SINGLE)
+    if (ids.includes(id, ids.indexOf(id) + 1)) return `More Than One ${headerName(id)}`;
   return undefined;
 }
 

@@ -114,8 +114,7 @@ function checkScheme(
 
 /** RFC 3261 §16.3 item 3; a request without Max-Forwards comes from an RFC 2543 sender and is valid. */
 function checkHops(request: SipMessage, { isRelayed = true }: RequestRules): Verdict {
-  const given = request.get(H.MaxForwards);
-  if (given === undefined) return ACCEPTED;
+  if (!request.has(H.MaxForwards)) return ACCEPTED;
   const hops = request.maxForwards;
   if (hops === undefined || hops > MAX_HOPS) return reject(400, 'Malformed Max-Forwards');
   return hops === 0 && isRelayed ? reject(483) : ACCEPTED;

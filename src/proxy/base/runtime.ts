@@ -1,5 +1,5 @@
 import { randomFillSync, randomInt } from 'node:crypto';
-import { systemClock } from '../../runtime/clock.ts';
+import { batchClock, systemClock } from '../../runtime/clock.ts';
 import { Lag } from '../../runtime/lag.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { standardOutput } from '../../runtime/standard-output.ts';
@@ -42,7 +42,7 @@ export interface Runtime {
 
 /** The runtime of this machine. `writeLine` replaces standard output. */
 export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = writeToOutput): Runtime {
-  const wheel = new TimingWheel(systemClock);
+  const wheel = new TimingWheel(batchClock);
   return {
     log,
     metrics,
@@ -52,18 +52,21 @@ export function newRuntime(log: Logger, metrics: ProxyMetrics, writeLine = write
     random: new RandomPool(),
     monotonicMs,
     wallMs,
-    clock: new PodClock(randomInt(CLOCK_IDS), { steadyMs: wallMs, systemMs: Date.now }),
+    clock: new PodClock(randomInt(CLOCK_IDS), {
+      steadyMs: () => START_MS + systemClock.nowMs(),
+      systemMs: Date.now,
+    }),
     writeLine,
   };
 }
 
 // All runtimes share these two functions, so that code which V8 has compiled for the simulated pod also fits the real one.
 function monotonicMs(): number {
-  return systemClock.nowMs();
+  return batchClock.nowMs();
 }
 
 function wallMs(): number {
-  return START_MS + systemClock.nowMs();
+  return START_MS + batchClock.nowMs();
 }
 
 /** Writes a CDR to standard output. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../../runtime/clock.ts';
+import { asBatch, type Clock } from '../../runtime/clock.ts';
 import type { Flow } from './flow.ts';
 
 /** A batch of this size is handled at once, so that the backlog of an overloaded pod stays in the buffers of its sockets. */
@@ -42,7 +42,9 @@ export class MessageBatches {
   flush(): void {
     const batch = this.#batch;
     this.#batch = [];
-    for (const { text, flow } of batch) this.#receive(text, flow);
+    asBatch(() => {
+      for (const { text, flow } of batch) this.#receive(text, flow);
+    });
   }
 
   /** Counts a message, and returns whether the pod is busy. */
