@@ -130,6 +130,8 @@ export class CopyStore {
     const held = this.#copies.get(key);
     if (held === undefined) return false;
     this.#toggle(held);
+    // See `TransientMap`.
+    held.bytes = undefined;
     this.unsaved?.remove(key);
     return this.#copies.delete(key);
   }

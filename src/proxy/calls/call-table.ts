@@ -1,4 +1,5 @@
 import { Tally } from '../../common/tally.ts';
+import { TransientMap } from '../../common/transient-map.ts';
 import { endCall } from '../../dialog/apply.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
@@ -13,8 +14,8 @@ import type { ServerCalls } from './server-calls.ts';
 export class CallTable {
   readonly #runtime: Runtime;
   readonly #serverCalls: ServerCalls;
-  readonly #byId = new Map<string, Call>();
-  readonly #byCallId = new Map<string, Call | Call[]>();
+  readonly #byId = new TransientMap<Call>();
+  readonly #byCallId = new TransientMap<Call | Call[]>();
 
   /** Numbers of calls by route and target. */
   readonly #counts = new Tally();

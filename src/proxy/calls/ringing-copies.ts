@@ -13,8 +13,8 @@ const COPY_INTERVAL_MS = 500;
 /** What the standbys have of one call that nobody has answered. Only `RingingCopies` changes it. */
 export interface RingingCopy {
   readonly shard: string;
-  /** Undefined while the call waits for the choice of its target. */
-  readonly call: Call | undefined;
+  /** Undefined while the call waits for the choice of its target, and after the end. */
+  call: Call | undefined;
   /** '' while the mesh has no copy from this pod. */
   key: string;
   version: number;
@@ -68,6 +68,7 @@ export class RingingCopies {
     this.#watched.delete(copy);
     if (this.#byKey.delete(copy.key)) this.#mesh.end(copy.shard, copy.key);
     copy.bytes = undefined;
+    copy.call = undefined;
   }
 
   /** Whether another pod may have gone on with the call, because this one was cut off or frozen and counted as dead. */

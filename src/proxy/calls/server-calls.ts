@@ -1,5 +1,6 @@
 import { hostPortKey } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
+import { TransientMap } from '../../common/transient-map.ts';
 import { defaultPort } from '../../common/transport.ts';
 import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
@@ -8,14 +9,13 @@ import type { Server, ServerPath } from '../routes/server.ts';
 import type { Servers } from '../routes/servers.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
 
-const NO_CALLS: ReadonlySet<Call> = new Set();
 /** The place in `Call.servers` after those of the legs. */
 const REPLACED = 2;
 
 /** The calls of this pod by server. A call counts once at a server that has both its legs. */
 export class ServerCalls {
   readonly #servers: Servers;
-  readonly #calls = new Map<Server, Set<Call>>();
+  readonly #calls = new Map<Server, TransientMap<Call>>();
   readonly #listeners: ((server: Server, call: Call) => void)[] = [];
 
   constructor(servers: Servers) {
@@ -28,8 +28,8 @@ export class ServerCalls {
   }
 
   /** The calls at a server, in the order in which they came. */
-  at(server: Server): ReadonlySet<Call> {
-    return this.#calls.get(server) ?? NO_CALLS;
+  at(server: Server): Iterable<Call> {
+    return this.#calls.get(server)?.values() ?? [];
   }
 
   /** Calls `listener` when a call has come to a server, or has left it. */
@@ -96,13 +96,14 @@ export class ServerCalls {
     const from = call.servers[leg];
     if (from === to) return;
     call.servers[leg] = to;
-    if (from && !call.servers.includes(from)) this.#update(from, call, (calls) => calls.delete(call));
-    if (to) this.#update(to, call, (calls) => calls.add(call));
+    if (from && !call.servers.includes(from)) this.#update(from, call, false);
+    if (to) this.#update(to, call, true);
   }
 
-  #update(server: Server, call: Call, change: (calls: Set<Call>) => unknown): void {
-    const calls = this.#calls.get(server) ?? new Set<Call>();
-    change(calls);
+  #update(server: Server, call: Call, isThere: boolean): void {
+    const calls = this.#calls.get(server) ?? new TransientMap<Call>();
+    if (isThere) calls.set(call.record.id, call);
+    else calls.delete(call.record.id);
     server.ownCalls = calls.size;
     if (calls.size > 0) this.#calls.set(server, calls);
     else this.#calls.delete(server);

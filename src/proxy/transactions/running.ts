@@ -1,3 +1,4 @@
+import type { TransientMap } from '../../common/transient-map.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { SipMessage, TimerName } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -15,7 +16,7 @@ export interface Transmitter {
 /** A transaction with its timers and its user.  */
 export interface Running {
   /** The table that it is in. */
-  readonly table: Map<string, Running>;
+  readonly table: TransientMap<Running>;
   handle: ServerHandle | Omit<ServerHandle, 'request'> | ClientHandle;
   /** Undefined for a received request, and after the final response to a sent one. */
   user: ClientUser | undefined;

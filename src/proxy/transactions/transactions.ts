@@ -1,3 +1,4 @@
+import { TransientMap } from '../../common/transient-map.ts';
 import {
   cancelKey,
   clientKey,
@@ -52,8 +53,8 @@ type FinishedClient = Finished & Pick<Running, 'user'>;
 
 /** All transactions of the pod: matches messages to them and performs their effects. */
 export class Transactions {
-  readonly #servers = new Map<string, Running>();
-  readonly #clients = new Map<string, Running>();
+  readonly #servers = new TransientMap<Running>();
+  readonly #clients = new TransientMap<Running>();
   readonly #finishedServers: FinishedTransactions<FinishedServer>;
   readonly #finishedClients: FinishedTransactions<FinishedClient>;
   /** The client transactions whose requests another pod sends. */
@@ -114,7 +115,7 @@ export class Transactions {
 
   hasClient(branch: string, method: string): boolean {
     const key = clientKeyOf(branch, method);
-    return this.#clients.has(key) || this.#finishedClients.get(key) !== undefined;
+    return (this.#clients.get(key) ?? this.#finishedClients.get(key)) !== undefined;
   }
 
   /** Gives a request to the transaction that {@link find} named. */

@@ -238,6 +238,23 @@ describe('a request that was received', () => {
     expect(transactions.count).toBe(0);
   });
 
+  it('absorbs its INVITE until timer L, although the call has ended before', () => {
+    const transactions = newTransactions();
+    const request = parsed('INVITE sip:c@d SIP/2.0', 'INVITE');
+    const account = { bytes: 0 };
+    const server = transactions.openServer(request, FLOW, account);
+    transactions.respond(server, 200, 'answer');
+    clock.advance(20_000);
+    transactions.release(server);
+    clock.advance(11_900);
+    transactions.receiveAgain(transactions.find(request), request);
+    expect(sent).toEqual(['answer']);
+    expect(transactions.find(parsed('ACK sip:c@d SIP/2.0', 'ACK'))).toBeUndefined();
+    expect(account.bytes).toBeLessThan(300);
+    clock.advance(400);
+    expect([transactions.count, transactions.bytes, account.bytes]).toEqual([0, 0, 0]);
+  });
+
   it.each(['INVITE', 'OPTIONS'])('is forgotten with its final response, except for repeats: %s', (method) => {
     const transactions = newTransactions();
     const request = parsed(`${method} sip:c@d SIP/2.0`, method);
@@ -246,8 +263,8 @@ describe('a request that was received', () => {
     server.cancel = () => undefined;
     expect(transactions.find(request)).toBe(server);
     transactions.respond(server, 486, 'busy');
-    expect(transactions.find(request)).toEqual({ tx: server.tx, key: server.key, flow: FLOW });
-    expect(server.tx).toMatchObject({ response: 'busy' });
+    const tx = expect.objectContaining({ response: 'busy' });
+    expect(transactions.find(request)).toEqual({ tx, key: server.key, flow: FLOW });
   });
 
   it('counts towards the memory in use until it is forgotten', () => {

@@ -1,0 +1,30 @@
+/**
+ * A map for large values that come and go by the thousand. A `Map` leaves outdated copies of its table behind, which keep
+ * deleted values alive until the next full garbage collection. Here, they keep only empty boxes.
+ */
+export class TransientMap<Value extends object> {
+  readonly #boxes = new Map<string, { value: Value | undefined }>();
+
+  get size(): number {
+    return this.#boxes.size;
+  }
+
+  get(key: string): Value | undefined {
+    return this.#boxes.get(key)?.value;
+  }
+
+  set(key: string, value: Value): void {
+    this.#boxes.set(key, { value });
+  }
+
+  delete(key: string): void {
+    const box = this.#boxes.get(key);
+    if (box) box.value = undefined;
+    this.#boxes.delete(key);
+  }
+
+  /** In the order in which they came, including those that come meanwhile. */
+  *values(): Generator<Value, undefined> {
+    for (const { value } of this.#boxes.values()) if (value) yield value;
+  }
+}
