@@ -50,6 +50,18 @@ function isDigitAtPbx({ endpoint, message }: WireEntry): boolean {
   return endpoint === PBX && message.method === 'INFO';
 }
 
+it.each([
+  [59_000, true],
+  [61_000, false],
+])('a shutdown that ends the ringing after %i ms is a false cause: %s', (afterMs, isFalse) => {
+  const ringing = wire.filter(({ message }) => message.isInitial && message.isRequest);
+  const violations = judge(
+    [...ringing, { ...refusal(), atMs: ringing[0].atMs + afterMs }],
+    [{ ...cdr, status: 503, cause: 'shutdown' }],
+  );
+  expect(violations.some(({ rule }) => rule === 'a CDR has the true cause')).toBe(isFalse);
+});
+
 describe('the judge', () => {
   it('finds nothing in an undisturbed call', () => {
     expect(judge(wire, [cdr])).toEqual([]);

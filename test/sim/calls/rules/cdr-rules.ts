@@ -60,7 +60,7 @@ function isTrueEnd(history: History, { cause, endedBy }: CdrSummary): boolean {
   );
 }
 
-function causesOf({ rings, sent }: History, { message: { status } }: WireEntry): string[] {
+function causesOf({ rings, sent }: History, { atMs, message: { status } }: WireEntry): string[] {
   const cancelled = sent.some((entry) => isRequest(entry, 'CANCEL')) ? ['cancelled'] : [];
   if (status === 487) return cancelled;
   if (rings.length === 0) return [...cancelled, status === 408 ? 'unanswered' : 'refused'];
@@ -69,6 +69,8 @@ function causesOf({ rings, sent }: History, { message: { status } }: WireEntry):
     ...cancelled,
     'rejected',
     ...(isOfCallee && status !== 503 ? [] : ['unanswered', 'server_lost', 'refused']),
+    // Promise 10: a planned stop lets a call ring for a minute.
+    ...(status === 503 && atMs - rings[0].atMs >= 60_000 ? ['shutdown'] : []),
   ];
 }
 
