@@ -1,3 +1,5 @@
+import { isEarlierVersion } from '../sip/index.ts';
+import { noteUsedVersion } from './continued-session.ts';
 import type { DialogRecord, Leg } from './record.ts';
 
 /** Whether another server or relay has taken the place of the one that a cut-off pod knows. */
@@ -31,7 +33,7 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
     hasLaterServer(own, carried) || (!hasDiverged(own, carried) && carried.negotiatedMs > own.negotiatedMs);
   const { epoch, formerPods, formerShards, shard } = own;
   const [caller, callee] = own.legs;
-  return {
+  const merged: DialogRecord = {
     ...(isNewer ? carried : own),
     epoch,
     formerPods,
@@ -42,6 +44,10 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
     // The other pod has finished what was open when the copy was made.
     open: hasDiverged(own, carried) && !isNewer ? own.open : carried.open,
   };
+  // The caller has seen the versions of both sessions (RFC 3264 §8).
+  const dropped = (isNewer ? own : carried).legs[0].sdpSent;
+  if (isEarlierVersion(merged.legs[0].sdpSent, dropped)) noteUsedVersion(merged, 0, dropped);
+  return merged;
 }
 
 function mergeLeg(own: Leg, carried: Leg, isNewer: boolean): Leg {

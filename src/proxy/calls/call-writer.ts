@@ -118,6 +118,8 @@ export class CallWriter {
       if (owner && record.state === 'confirmed') this.#giveTo(owner.pod, call);
       return undefined;
     }
+    // The shard is coming back. In its new epoch, this record would win over that of the owner in between.
+    if (call.isTakenOver && call.phase.name === 'finishing') return undefined;
     const broken = brokenInvariant(call, owner.epoch);
     if (broken !== undefined)
       this.#runtime.log.error('inconsistent call', {

@@ -185,6 +185,12 @@ export class Ways {
     return this.hasOutage && !this.#mesh.mayAct(shard) && this.#outagesAfter(answeredMs).length > 0;
   }
 
+  /** Whether another site may have a copy of a call, be it only in the call file of a dead pod. */
+  mayHaveRemoteCopy({ answeredMs }: DialogRecord): boolean {
+    if (this.#parts.config.sites?.remoteCopies === 0) return false;
+    return this.remotePods().length > 0 || this.awaitedFor(answeredMs) > 0;
+  }
+
   /** Whether a remote claim may have taken a shard, which the local standbys would not notice during a network partition. */
   mayHaveLost(shard: string): boolean {
     return this.#parts.sites.exist && !this.#mesh.mayAct(shard);

@@ -313,11 +313,12 @@ export class Dispatcher {
 
   /** Beyond the limit there is no response: a 481 might end a live call, and the sender repeats the request. */
   #offer(request: SipMessage, flow: Flow): void {
-    const { forwarded, limitReports, peers, stalled } = this.#parts;
+    const { forwarded, limitReports, peers, stalled, ways } = this.#parts;
     const isOffered = peers.offer(request, flow, {
       declined: () => {
         // An INVITE that this pod has forwarded may still wait somewhere, without a transaction.
-        const mayFindInvite = stalled.areCallsInDoubt || forwarded.podOf(request) !== undefined;
+        const mayFindInvite =
+          stalled.areCallsInDoubt || ways.hasOutage || forwarded.podOf(request) !== undefined;
         const mayBeKnown = (request.method === 'CANCEL' && mayFindInvite) || !this.#parts.locator.isSettled;
         if (mayBeKnown) this.#hold(UNKNOWN_SHARD, request, flow, true);
         else if (this.#isAdmitted(request, flow)) this.#act(unknownDialog(request), request, flow);

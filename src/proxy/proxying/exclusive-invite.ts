@@ -77,6 +77,8 @@ export class ExclusiveInvite {
 
   /** Acts on the caller's CANCEL, or gives it to the pod that has the call. */
   beforeCancelling({ text }: SipMessage, run: () => void): void {
+    // No other pod has answered this caller, and the callee may have stopped repeating its 2xx.
+    if (this.#awaitsRepeat) this.#release();
     this.#afterClaim(() => {
       if (this.#winner === undefined) run();
       else this.#parts.peers.send(this.#winner, { kind: 'handle', flow: this.#start.server.flow, text });

@@ -28,7 +28,7 @@ export class CallMoves {
     const { mesh } = this.#parts;
     const { shard } = call.record;
     const isReady =
-      call.isFreeFor('podMove') && mesh.mayAct(shard) && mesh.isUp(pod) && mesh.inSyncStandbys(shard) > 0;
+      call.isFreeFor('podMove') && mesh.mayAct(shard) && mesh.isUp(pod) && this.#hasStandby(call);
     return isReady && this.#shardsAt(pod, shard).length > 0;
   }
 
@@ -57,8 +57,7 @@ export class CallMoves {
     call.slot.begin('podMove', operation);
     moved.offer(shard, next);
     const sequence = mesh.put(shard, id, next.version, true) ?? Infinity;
-    // A remote standby that took the shard over without knowing of the move could move the call a second time.
-    const isRemote = (mesh.remoteCopies(shard)?.inSync ?? 0) > 0;
+    const isRemote = this.#parts.ways.mayHaveRemoteCopy(record);
     copies.hold(call, { sequence, isRemote }, (outcome) => {
       const isOffered = moved.withdraw(shard, id);
       const isUnchanged = call.slot.end(operation) && call.isFreeFor('podMove') && record.version === version;
@@ -70,6 +69,13 @@ export class CallMoves {
       if (isOffered && call.phase.name !== 'ended') writer.supersede(call, next.version);
       settled('interrupted', '');
     });
+  }
+
+  /** A remote standby that took the shard over without knowing of the move could move the call a second time. */
+  #hasStandby({ record }: Call): boolean {
+    const { mesh, ways } = this.#parts;
+    if (ways.mayHaveRemoteCopy(record)) return (mesh.remoteCopies(record.shard)?.inSync ?? 0) > 0;
+    return mesh.inSyncStandbys(record.shard) > 0;
   }
 
   /** Only the owner of its shard decides where a call goes, and only under the lease. */

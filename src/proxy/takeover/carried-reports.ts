@@ -1,4 +1,5 @@
 import { hasOwnExchange, hasReplacedServer, mergeCarried } from '../../dialog/carried-record.ts';
+import { skipLostMove } from '../../dialog/epoch-cseq.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { decodeRecord } from '../../dialog/snapshot.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -69,6 +70,8 @@ export class CarriedReports {
     const { mesh, requests, ways } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {
+      // The numbers that this pod has used have gone with the call.
+      skipLostMove(carried.legs[leg]);
       if (carried.hangUp?.by !== leg && ways.isConfined(carried.legs[leg]))
         requests.hangUp({ ...carried, epoch }, leg);
     }

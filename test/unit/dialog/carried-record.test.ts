@@ -43,6 +43,14 @@ describe('mergeCarried', () => {
     expect(mergeCarried(stale, reported).legs[1].callId).toBe(callId);
   });
 
+  it('continues after the highest SDP version that either pod has shown the caller', () => {
+    const continuedSession = { payloadTypes: [], callerVersion: '', calleeVersion: '' };
+    const [replaced, reported] = [recordWith({ continuedSession }, { callId: 'new server' }), carried()];
+    replaced.legs[0].sdpSent = 'v=0\r\no=- 1 5 IN IP4 192.0.2.1\r\n';
+    reported.legs[0].sdpSent = 'v=0\r\no=- 1 8 IN IP4 192.0.2.1\r\n';
+    expect(mergeCarried(replaced, reported).continuedSession.callerVersion).toBe('8');
+  });
+
   it('keeps the session with a server that has replaced the one of the report', () => {
     const replaced = recordWith({ negotiatedMs: 0 }, { ...own, callId: 'new server' });
     expect(mergeCarried(replaced, carried()).legs[1]).toEqual(replaced.legs[1]);

@@ -61,6 +61,14 @@ beforeEach(() => {
   delivered = [];
 });
 
+test('a call that was taken over gets no version in the epoch in which its shard comes back', () => {
+  const call = newCall({ ...sampleWithOpenInvite(), epoch: EPOCH - 2 });
+  call.isTakenOver = true;
+  formerCalls.add(SHARD, [call], 0);
+  writer.save(call);
+  expect(call.record.epoch).toBe(EPOCH - 2);
+});
+
 describe('with a standby in another site', () => {
   const RTT_MS = 80;
 

@@ -185,6 +185,7 @@ describe('a shard that another pod gets', () => {
       takeOver([copy()], 'dead');
       call = theCall();
       call.record.open = BUSY.open;
+      owners.paused(SHARD);
       lose();
       regain();
     });
