@@ -1,9 +1,12 @@
+import { emptyLeg } from '../../dialog/empty-record.ts';
+import type { Leg } from '../../dialog/record.ts';
 import { doubtConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
 import { forgetCalling } from '../../replacement/steps.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
-import { sendInheritedCancel } from '../calls/inherited-cancel.ts';
+import { answeredLeg, sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import { REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
@@ -101,14 +104,35 @@ export class Replacements implements Rescuer {
 
   /** Whatever has caused that attempt causes the next one. The media relay may have the answer of its server. */
   #cancelInherited(call: Call): void {
-    const { media, writer, transactions } = this.#parts;
+    const { media, mesh, requests, writer, transactions } = this.#parts;
     const { replacement } = call.record;
     if (!replacement?.calling) return;
     const { cancel: text, server } = replacement.calling;
     writer.change(call, forgetCalling);
-    sendInheritedCancel(transactions, text, flowTo(server));
+    // A former owner that is only cut off may be using that server.
+    const isOrphan = mesh.silentPods().length === 0;
+    sendInheritedCancel(transactions, text, flowTo(server), (toTag, cancel) => {
+      if (!isOrphan || toTag === '') return;
+      const callee = answeredLeg(
+        { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch },
+        toTag,
+      );
+      requests.endFork({ ...call.record, legs: [call.record.legs[0], callee] }, cancel.cseq);
+    });
     media.restore(call);
   }
+}
+
+/** The leg that the INVITE of a CANCEL has begun. Its From has the tag. */
+function calleeOf({ callId, cseq, from, requestUri, to }: SipMessage): Leg {
+  return {
+    ...emptyLeg(),
+    local: from,
+    remote: to,
+    callId,
+    localCSeq: cseq,
+    remoteTarget: requestUri,
+  };
 }
 
 function intentOf({ isStranded }: ReplacementRequest): Intent {

@@ -1,5 +1,3 @@
-import { formatHostPort } from '../../common/host-port.ts';
-import { transportParameter } from '../../dialog/hop.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { ReplicatedRecord, Owner, TakenOver } from '../../mesh/protocol/index.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
@@ -7,7 +5,7 @@ import { parseMessage, SipMessage, serverKey } from '../../sip/index.ts';
 import type { Place } from '../../sites/view.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
-import { sendInheritedCancel } from '../calls/inherited-cancel.ts';
+import { answeredLeg, sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import { peersOf, RETRY_MS, type Turn } from '../calls/pacer.ts';
 import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../calls/ringing-call.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
@@ -187,12 +185,10 @@ export class RingingTakeover implements RecordKind {
     const tags = new Set([callee.remoteTag, toTag].filter((tag) => tag !== ''));
     const settled = this.#inTime(done);
     const epoch = mesh.ownerOf(record.shard)?.epoch ?? record.epoch;
-    // Without a Contact of the callee, the requests go the way of the INVITE.
-    const firstHop = `<sip:${formatHostPort(callee.peer.address, callee.peer.port)}${transportParameter(callee.transport)};lr>`;
-    const routeSet = callee.remoteTag === '' ? [firstHop] : callee.routeSet;
+
     if (tags.size === 0) settled();
     for (const remoteTag of [...tags])
-      requests.endFork({ ...record, epoch, legs: [caller, { ...callee, remoteTag, routeSet }] }, cseq, () => {
+      requests.endFork({ ...record, epoch, legs: [caller, answeredLeg(callee, remoteTag)] }, cseq, () => {
         if (tags.delete(remoteTag) && tags.size === 0) settled();
       });
   }

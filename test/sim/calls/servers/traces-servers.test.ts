@@ -82,20 +82,12 @@ describe.each([
     expect(servers.run.cdrs).toMatchObject([{ cause: 'bye', servers: [first.address, second.address] }]);
   });
 
-  it.each(STEPS)('and the pod dies when %s', async (step, matches) => {
+  it.each(STEPS)('and the pod dies when %s', async (_step, matches) => {
     strike();
     await until(matches);
     servers.run.world.node('A').crash();
     await servers.run.run(NO_ACK_MS);
-    // An answer that only the dead pod has seen is ended by its server.
-    const orphan = [
-      expect.stringContaining('got no ACK'),
-      expect.stringMatching(/BYE \d+ got no final response/),
-    ];
-    expect(await outcome()).toEqual([
-      second.address,
-      ...(step === 'the new server has answered' ? orphan : []),
-    ]);
+    expect(await outcome()).toEqual([second.address]);
   });
 
   it.each(STEPS)('and the caller hangs up when %s', async (_step, matches) => {
