@@ -20,7 +20,7 @@ import { acceptsInvite } from '../transactions/responses.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import { entersDialog } from './enter-dialog.ts';
 import { remedyFor500 } from './overtaken-requests.ts';
-import { awaitOwner, needsCopy, saveChanges, sayTrying } from './save-changes.ts';
+import { awaitOwner, needsCopy, saveChanges } from './save-changes.ts';
 import { beginHangUp, finishUndelivered, type UndeliveredByeParts } from './undelivered-bye.ts';
 import { judgeUnknown, mayFollowAnswer } from './unknown-dialog.ts';
 
@@ -166,7 +166,6 @@ export class InDialogExchange implements WaitingRequest {
       mayAct,
     };
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
-    if (invite) sayTrying(this.#parts.responder, server);
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
     if (mayAct?.() === false) return;
     if (server.isCancelled) this.#failed('transport');

@@ -7,16 +7,18 @@ import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
 import { MAGIC_COOKIE, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
+import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash } from '../transactions/request-hash.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import type { CalleeChanges } from './callee-changes.ts';
 import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
 import { statusOfRefusal } from './refused-request.ts';
-import { saveChanges, sayTrying } from './save-changes.ts';
+import type { Responder } from './responder.ts';
+import { saveChanges } from './save-changes.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
 import type { UndeliveredByeParts } from './undelivered-bye.ts';
 
-/** A re-INVITE gets its 100 when it is passed on, or after this time, in ms (RFC 3261 §17.2.1). */
+/** A re-INVITE gets its 100 as late as RFC 3261 §17.2.1 allows, in ms: until then, its sender would repeat it to a pod that has restarted. */
 const TRYING_MS = 200;
 
 /** Dependencies of `InDialogRequests`. */
@@ -105,4 +107,8 @@ export class InDialogRequests {
       });
     });
   }
+}
+
+function sayTrying(responder: Responder, server: ServerHandle): void {
+  if (server.tx.state === 'proceeding' && server.tx.response === '') responder.respond(server, 100);
 }

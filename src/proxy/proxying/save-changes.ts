@@ -3,7 +3,6 @@ import type { Call } from '../calls/call.ts';
 import type { CallWriter } from '../calls/call-writer.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
-import type { Responder } from './responder.ts';
 
 /** Replicates what a message changed and delivers it: after the acknowledgement, if it completes an offer and answer. */
 export function saveChanges(writer: CallWriter, call: Call, applied: Applied, deliver: () => void): void {
@@ -25,11 +24,6 @@ const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIF
 export function needsCopy({ phase, record }: Call, { flow, request }: ServerHandle): boolean {
   if (phase.name !== 'up' || record.subscription) return false;
   return request.method === 'INVITE' || (flow.transport === 'UDP' && CARRIED_OUT_ONCE.has(request.method));
-}
-
-/** Stops the retransmissions of a re-INVITE. Until a standby has it, only they would bring it to the next owner. */
-export function sayTrying(responder: Responder, server: ServerHandle): void {
-  if (server.tx.state === 'proceeding' && server.tx.response === '') responder.respond(server, 100);
 }
 
 const OWNER_CHECK_MS = 50;

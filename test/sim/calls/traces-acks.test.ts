@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import { useCallFile } from '../call-file.ts';
 import { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { describeViolations } from './judge.ts';
@@ -56,14 +57,31 @@ describe('Trace 76: a 2xx whose ACK was lost gets another one', () => {
   });
 });
 
-it('Trace 77: a re-INVITE gets a final response if its pod dies right after the 100', async () => {
-  call.caller.reinvite('sendonly');
-  run.world.runUntil(
-    () => run.sip.tap.some(({ message }) => message.status === 100 && message.cseq === 2),
-    1_000,
-  );
-  run.world.node('A').crash();
-  expect(await harm()).toEqual([]);
+describe('Trace 77: a re-INVITE that has just been passed on gets a final response', () => {
+  function passOn(): void {
+    call.caller.reinvite('sendonly');
+    run.world.runUntil(() => run.sip.tap.some(({ isSent, message }) => !isSent && message.cseq === 2), 1_000);
+  }
+
+  it('if its pod dies', async () => {
+    passOn();
+    run.world.node('A').crash();
+    expect(await harm()).toEqual([]);
+  });
+
+  it('if all pods restart, and no call file has it', async () => {
+    const { network } = run.world;
+    const nodes = run.pods.map((pod) => run.world.node(pod));
+    const files = nodes.map((node) => useCallFile(node, network));
+    await run.run(2_000);
+    passOn();
+    for (const node of nodes) node.crash();
+    for (const [index, node] of nodes.entries()) {
+      node.start();
+      useCallFile(node, network, files[index].pieces);
+    }
+    expect(await harm()).not.toContainEqual(expect.stringContaining('no final response'));
+  });
 });
 
 it('Trace 78: a 2xx that has waited at a stalled pod does not lead the endpoint back there', async () => {

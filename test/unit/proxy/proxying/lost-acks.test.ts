@@ -133,7 +133,7 @@ test('a pod whose call was taken over stops repeating a re-INVITE, refuses it, a
   phones.pod.records.of('').lost(SHARD);
   phones.sent.length = 0;
   phones.clock.advance(700);
-  expect(phones.lines).toEqual(['SIP/2.0 491 Request Pending']);
+  expect(phones.lines).toEqual(['SIP/2.0 100 Trying', 'SIP/2.0 491 Request Pending']);
   phones.calleeAnswers(invite, 200, { sdp: 'held' });
   expect(phones.atCallee('ACK').cseq).toBe(invite.cseq);
 });
