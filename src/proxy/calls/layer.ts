@@ -69,12 +69,13 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
   const requests = new OwnRequests(parts);
   const writer = new CallWriter(runtime, parts);
   const closer = new CallCloser(runtime, { ...parts, cdrs, requests, writer });
+  const owedAnswers = new OwedAnswers({ ...below, requests });
   const layer: CallsLayer = {
     ...parts,
     cdrs,
     closer,
-    lostCalls: new LostCalls({ ...parts, closer }),
-    owedAnswers: new OwedAnswers({ ...below, requests }),
+    lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
+    owedAnswers,
     refusedCalls: new RefusedCalls(runtime, parts),
     replaced: new ReplacedCalls(parts),
     requests,

@@ -5,6 +5,7 @@ import type { CallCloser, Ending } from './call-closer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
 import type { CallEnd } from './cdr/cdr.ts';
 import type { Server } from '../routes/server.ts';
+import type { OwedAnswers } from './owed-answers.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
 import type { ServerCalls } from './server-calls.ts';
 
@@ -33,6 +34,7 @@ export interface Rescuer {
 /** Dependencies of `LostCalls`. */
 export interface LostCallParts extends MediaLayer {
   readonly closer: CallCloser;
+  readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly serverCalls: ServerCalls;
 }
@@ -112,7 +114,7 @@ export class LostCalls {
 
   /** The server may be back by the time of a call's turn. */
   #take(call: Call): Turn {
-    const { phase, record } = call;
+    const { phase } = call;
     const loss = this.#lossOf(call);
     if (phase.name === 'ringing') {
       const [, callee] = call.servers;
@@ -122,8 +124,17 @@ export class LostCalls {
       else return 'needless';
       return 'sent';
     }
-    if (!loss) return 'needless';
-    if (phase.name !== 'up' || !this.#parts.mesh.mayAct(record.shard)) return 'later';
+    return loss ? this.#takeAnswered(call, loss) : 'needless';
+  }
+
+  /** A caller can take neither an offer nor a BYE before it has the 2xx, which a lost callee no longer repeats (RFC 3261 §15). */
+  #takeAnswered(call: Call, loss: Loss): Turn {
+    const { mesh, owedAnswers } = this.#parts;
+    if (call.phase.name !== 'up' || !mesh.mayAct(call.record.shard)) return 'later';
+    if (loss.leg === 1 && owedAnswers.awaitsFirstAck(call)) {
+      owedAnswers.repeat(call);
+      return 'later';
+    }
     return this.rescue(call, loss) || this.isInDoubt(call, loss) ? 'needless' : this.hangUp(call, loss);
   }
 

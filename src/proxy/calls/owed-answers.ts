@@ -66,7 +66,7 @@ export class OwedAnswers {
    * lost, or still be on its way through another pod.
    */
   isEarly(call: Call, request: SipMessage): boolean {
-    if (request.method === 'ACK' || !(call.repeats?.early ?? this.#awaitsFirstAck(call))) return false;
+    if (request.method === 'ACK' || !(call.repeats?.early ?? this.awaitsFirstAck(call))) return false;
     return legOfRequest(call.record, request) === 1;
   }
 
@@ -90,11 +90,14 @@ export class OwedAnswers {
     const { record, repeats } = call;
     if (!repeats) return;
     if (!hasOwedAnswer(record) || !isHere(call)) call.repeats = undefined;
-    if (!this.#awaitsFirstAck(call)) repeats.release?.();
+    if (!this.awaitsFirstAck(call)) repeats.release?.();
   }
 
-  /** An acknowledged INVITE stays among the open requests, so the first of the caller has a 2xx only before the first ACK. */
-  #awaitsFirstAck(call: Call): boolean {
+  /**
+   * Whether the caller may not know the dialog yet. An acknowledged INVITE stays among the open requests, so the first of the caller has a
+   * 2xx only before the first ACK.
+   */
+  awaitsFirstAck(call: Call): boolean {
     const {
       answeredMs,
       open: [first],

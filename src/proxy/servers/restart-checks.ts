@@ -94,6 +94,7 @@ export class RestartChecks {
     if (call.phase.name !== 'up' || call.servers[leg] !== server) return 'needless';
     const asked = call.record.legs[leg];
     if (this.#asked.has(asked) || call.slot.offers?.isDue(leg)) return 'needless';
+    if (leg === 0 && this.#parts.owedAnswers.awaitsFirstAck(call)) return 'later';
     if (!mesh.mayAct(call.record.shard) || !writer.prepareCSeq(call, leg)) return 'later';
     this.#asked.add(asked);
     const checks = this.#checksOf(server);

@@ -172,6 +172,28 @@ describe('a server that answers 481 within calls', () => {
     ({ callId }) =>
       callIds.includes(callId) ? 481 : 200;
 
+  test('has its 2xx repeated until the caller knows the dialog that the BYE ends', () => {
+    const farm = withCalls(1);
+    farm.isAnswerHeard = false;
+    farm.behaviours.set(ONE, forgetting(['call-1', farm.call()]));
+    farm.run(7_000);
+    expect(farm.byes).toHaveLength(1);
+    farm.isAnswerHeard = true;
+    farm.run(5_000);
+    expect(farm.byes).toHaveLength(2);
+  });
+
+  test('keeps a call of its own whose 2xx it has not got yet', () => {
+    const farm = withCalls(1);
+    farm.isAnswerHeard = false;
+    farm.behaviours.set(
+      ONE,
+      forgetting(['call-1', farm.call({ ...CALLER, listener: 'trunk', address: ONE })]),
+    );
+    farm.run(7_000);
+    expect(farm.cdrs.map(({ callId }) => callId)).toEqual(['call-1']);
+  });
+
   test('loses the calls from before its restart, although no probe has failed, and keeps later ones', () => {
     const farm = withCalls(3);
     farm.behaviours.set(ONE, forgetting(['call-1', 'call-2', 'call-3']));

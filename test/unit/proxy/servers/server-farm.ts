@@ -37,6 +37,8 @@ export class ServerFarm extends TestPod {
   readonly behaviours: Map<string, Behaviour> = new Map();
   /** What other pods keep saying. */
   readonly said: Map<string, PodMessage> = new Map();
+  /** Whether callers get the 2xx, and acknowledge it. */
+  isAnswerHeard = true;
   #answered = 0;
   #calls = 0;
 
@@ -98,11 +100,17 @@ export class ServerFarm extends TestPod {
     while (this.#answered < this.sent.length) {
       const { flow, text } = this.sent[this.#answered++] ?? { flow: CALLER, text: '' };
       const request = message(text);
+      if (this.isAnswerHeard && request.method === 'INVITE' && request.status === 200)
+        this.receive(ackOf(request), flow);
       if (!request.isRequest || request.method === 'ACK') continue;
       const status = (this.behaviours.get(flow.address) ?? (() => 200))(request);
       if (status !== undefined) this.receive(responseTo(request, status, flow), flow);
     }
   }
+}
+
+function ackOf({ callId, contact, toTag }: SipMessage): string {
+  return requestText('ACK', contact.uri, { toTag }).replace('Call-ID: x', `Call-ID: ${callId}`);
 }
 
 function responseTo(request: SipMessage, status: number, { address, port }: Flow): string {
