@@ -55,8 +55,9 @@ export class LateByes {
     const wasBlocked = mesh.isBlocked(call.record.shard);
     new SilenceTimer(this.#runtime, LATE_BYE_MS, () => {
       backlog.append(() => {
-        const mayHaveBye = wasBlocked || mesh.isBlocked(call.record.shard) || call.phase.name === 'ending';
-        if (mayHaveBye) this.#waitHere(call, done);
+        const mayHoldBye =
+          wasBlocked || mesh.isBlocked(call.record.shard) || call.repeats?.early !== undefined;
+        if (mayHoldBye || call.phase.name === 'ending') this.#waitHere(call, done);
         else done();
       });
     });

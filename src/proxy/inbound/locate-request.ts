@@ -59,6 +59,8 @@ const EXTENSIONS: readonly string[] = [
 /** Methods that are allowed only inside dialogs. */
 const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']);
 
+/** Methods that belong to an open exchange. After a takeover, a former owner handles no others. */
+const ENDS_EXCHANGE: ReadonlySet<string> = new Set(['ACK', 'PRACK']);
 /** Methods whose Contact is the sender's new address (RFC 3261 §12.2, RFC 3311). */
 const WITH_CONTACT: ReadonlySet<string> = new Set(['INVITE', 'UPDATE', 'SUBSCRIBE', 'REFER']);
 
@@ -216,7 +218,8 @@ export class RequestLocator {
   #isHandledHere(call: Call, { method }: SipMessage): boolean {
     const { phase, record } = call;
     if (phase.name === 'ringing' || phase.name === 'ended') return true;
-    if (phase.name === 'finishing') return method === 'ACK' || !call.needsLease;
+    if (phase.name === 'finishing')
+      return ENDS_EXCHANGE.has(method) || !(call.needsLease || call.isTakenOver);
     return phase.name !== 'awaited' && this.#parts.mesh.isReady(record.shard) && !this.#isOutdated(call);
   }
 

@@ -1,3 +1,4 @@
+import { tokenOfUri } from '../../dialog/token.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -13,9 +14,9 @@ export const MAX_PENDING_BYTES: number = 16 * 1024 * 1024;
 /** How long a request waits for another pod, in ms: longer than a stall and the takeover after it. */
 export const POD_WAIT_MS = 7_500;
 
-/** Names the endpoint and dialog of a request; undefined outside dialogs. The Request-URI has a secret that the other endpoint lacks. */
+/** Names the endpoint and dialog of a request; undefined outside dialogs. The token has a secret that the other endpoint lacks, and outlasts a re-home. */
 export function senderOf({ callId, fromTag, requestUri, toTag }: SipMessage): string | undefined {
-  return toTag === '' ? undefined : `${requestUri} ${callId} ${fromTag} ${toTag}`;
+  return toTag === '' ? undefined : `${tokenOfUri(requestUri)?.secret ?? ''} ${callId} ${fromTag} ${toTag}`;
 }
 
 /** Whether the sender of a request tries another server after a 503. */

@@ -81,8 +81,15 @@ export class InDialogExchange implements WaitingRequest {
 
   #withNextHop(use: (onward: Flow) => void): void {
     const { call, from } = this.#start;
-    const { nextHops } = this.#parts;
-    call.outbox.after(nextHops.ofLeg.bind(nextHops, call.record, otherLeg(from)), use);
+    const { nextHops, stalled, transactions } = this.#parts;
+    const { connectedTo } = call.record.legs[otherLeg(from)];
+    const find = nextHops.ofLeg.bind(nextHops, call.record, otherLeg(from));
+    // Over a new connection, this request would overtake one that waits at the pod with the old one.
+    if (stalled.has(connectedTo) && transactions.waitsAt(connectedTo, call.transactions))
+      call.outbox.after<Flow>((done) => {
+        stalled.wait(connectedTo, find.bind(undefined, done));
+      }, use);
+    else call.outbox.after(find, use);
   }
 
   interrupt(): void {
@@ -166,6 +173,7 @@ export class InDialogExchange implements WaitingRequest {
       mayAct,
     };
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
+
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
     if (mayAct?.() === false) return;
     if (server.isCancelled) this.#failed('transport');

@@ -35,10 +35,11 @@ export type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
  * overtaken this one; without the lease, also one of a new owner (protocol §4). Undefined if the sender gets the 500.
  */
 export function remedyFor500(
-  { phase, record }: Call,
+  call: Call,
   passed: PassedRequest,
   { hasEnded, hasLease }: Ownership,
 ): Remedy | undefined {
+  const { phase, record } = call;
   const { cseq, from, request } = passed;
   const ended = request.method === 'BYE' ? 'confirm' : undefined;
   if (phase.name === 'ended') return ended;
@@ -47,7 +48,14 @@ export function remedyFor500(
   if (isLast && hasEnded) return ended;
   if (isLast && hasLease) return undefined;
   if (makesOffer(request)) return 'refuse';
-  return hasLease || hasEnded ? repeatUnlessOutdated(record, passed) : 'postpone';
+  return hasLease || hasEnded || mayBeOwnFault(call, passed)
+    ? repeatUnlessOutdated(record, passed)
+    : 'postpone';
+}
+
+/** Without the lease, only a second 500 tells a new owner from a datagram that this pod's next one has overtaken. */
+function mayBeOwnFault({ phase, record }: Call, { cseq, from, sendings }: PassedRequest): boolean {
+  return phase.name === 'up' && sendings === 1 && record.legs[otherLeg(from)].localCSeq > cseq;
 }
 
 function repeatUnlessOutdated(

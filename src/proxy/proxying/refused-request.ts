@@ -2,7 +2,7 @@ import { makesOffer, refusalOf } from '../../dialog/in-dialog-check.ts';
 import { findOpen, hasRoomFor } from '../../dialog/open-request.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { isSkipped } from '../../dialog/skipped-cseqs.ts';
-import type { SipMessage } from '../../sip/index.ts';
+import { sdpOf, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import { entersDialog } from './enter-dialog.ts';
 
@@ -16,7 +16,15 @@ export function statusOfRefusal(call: Call, from: LegIndex, request: SipMessage)
   // RFC 3261 §14.1: no second INVITE before the first one has its final response.
   if (request.method === 'INVITE' && call.phase.name === 'ringing') return 491;
 
-  return hasRoomFor(call.record, request) ? undefined : 491;
+  return hasRoomFor(call.record, request) && !crossesLateOffer(call.record, request) ? undefined : 491;
+}
+
+/** RFC 3264 §4: no offer before the one in a 2xx has its answer. The ACK with that would put the older session back. */
+function crossesLateOffer({ open }: DialogRecord, request: SipMessage): boolean {
+  const awaitsAnswer = open.some(
+    ({ answer, lateOffer, offer }) => lateOffer && answer !== '' && offer !== '',
+  );
+  return awaitsAnswer && makesOffer(request) && sdpOf(request) !== '';
 }
 
 /** Whether this repeats an INVITE that was refused without a transaction here: by a former owner, or as inherited from one. */

@@ -208,6 +208,13 @@ export class Transactions {
     if (running) this.#notSent(running);
   }
 
+  /** Whether a request of a call has gone to the connection of another pod, and has had no response. */
+  waitsAt(pod: string, call: TransactionAccount): boolean {
+    for (const { account, handle } of this.#overOtherPods)
+      if (account === call && handle.flow.via === pod && isWithoutResponse(handle)) return true;
+    return false;
+  }
+
   /** A pod has died, and the connections over which it sent requests of this pod with it. */
   podDied(pod: string): void {
     for (const running of [...this.#overOtherPods]) {
