@@ -7,6 +7,8 @@ const PEAK_PERCENT = 94;
 const OVERHEAD = 2;
 /** How long a reading is used, in ms. */
 const READING_MS = 100;
+/** The same while most of the memory is free: a reading takes as long as a call. */
+const RELAXED = { belowShare: 0.4, readingMs: 1_000 };
 
 /** What the system says of the memory of this process. */
 export interface MemoryGauge {
@@ -27,7 +29,7 @@ export function spareBytes(gauge: MemoryGauge): number {
  */
 export class ResidentMemory {
   readonly #gauge: MemoryGauge;
-  #readAtMs = -Infinity;
+  #readAgainAtMs = -Infinity;
   #poolBytes = Infinity;
   #isCritical = false;
 
@@ -43,10 +45,11 @@ export class ResidentMemory {
   /** How large the pool may be, if `usedBytes` of it are in use. */
   poolBytes(usedBytes: number): number {
     const nowMs = this.#gauge.nowMs();
-    if (nowMs - this.#readAtMs < READING_MS) return this.#poolBytes;
-    this.#readAtMs = nowMs;
+    if (nowMs < this.#readAgainAtMs) return this.#poolBytes;
     const { limitBytes } = this.#gauge;
     const residentBytes = this.#gauge.residentBytes();
+    this.#readAgainAtMs =
+      nowMs + (residentBytes < RELAXED.belowShare * limitBytes ? RELAXED.readingMs : READING_MS);
     const freeBytes = FULL * limitBytes - residentBytes;
     this.#isCritical = residentBytes >= CRITICAL * limitBytes;
     // In between, the size stays: the process keeps memory that was freed, and uses it again.
