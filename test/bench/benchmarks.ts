@@ -17,6 +17,7 @@ import { benchMediaGaps } from './media-gaps.ts';
 import { benchMediaReturn } from './media-return.ts';
 import { benchMove } from './move-time.ts';
 import { benchOperatorAtRest } from './operator-rest.ts';
+import { benchOverload } from './overload.ts';
 import { benchParse } from './parse.ts';
 import { benchPeer, type PeerOptions } from './peer-ratios.ts';
 import { benchRecorded } from './recorded-time.ts';
@@ -66,6 +67,8 @@ export const BENCHMARKS: readonly Benchmark[] = [
     isPossible: sippThere,
     run: (short) => benchCallCost({ ...lengths(short), perSecond: short ? 100 : 500, standby: true }),
   },
+  // A short run would not reach the capacity.
+  { name: 'overload', isPossible: sippThere, run: async (short) => (short ? [] : benchOverload()) },
   { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90, !short) },
   {
     name: 'disk',

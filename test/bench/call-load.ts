@@ -57,6 +57,8 @@ export interface LoadResult {
   successful: number;
   /** Includes calls that had not ended when the time was up. */
   failed: number;
+  /** Those of the failed calls that got an unexpected response, such as 503. */
+  readonly refused: number;
   /** Messages that sipp has repeated. */
   repeats: number;
 }
@@ -120,9 +122,9 @@ export class CallLoad {
       rate: perSecond,
       timeoutS: seconds + talkSeconds + LATE_S,
     });
-    const { successful, retransmissions } = await this.#calling.result;
+    const { successful, retransmissions, unexpected } = await this.#calling.result;
     if (successful === 0) throw new Error(`no call through ${hostPort(proxy)} succeeded`);
-    return { successful, failed: calls - successful, repeats: retransmissions };
+    return { successful, failed: calls - successful, refused: unexpected, repeats: retransmissions };
   }
 
   async stop(): Promise<void> {

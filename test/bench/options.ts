@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 export const USAGE = `npm run bench [-- options]
 
   --short           a quick run that shows that everything works; its figures mean little
-  --only NAME       only the benchmarks whose name contains NAME: parse, cost, tcp, standby, long, kill, stop, move,
+  --only NAME       only the benchmarks whose name contains NAME: parse, cost, tcp, standby, overload, long, kill, stop, move,
                     drain, recorded, operator, idle, growth, media, servers, sites, memory, peer, rehome;
                     with --against: cost, kill, cold
   --peer NAME       only the ratios of CPU time, with this other proxy: kamailio

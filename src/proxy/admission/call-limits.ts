@@ -53,11 +53,7 @@ export class CallLimits {
     const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? ofRoute : [])];
     const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs));
     if (full) return full.reason;
-    if (LIMITED.has(method) && !this.#passesOverloadLimit(nowMs)) {
-      // This rejection keeps a transaction for 32 s, so the rates must limit it as they limit calls.
-      for (const meter of meters) meter.spend(nowMs);
-      return 'overload';
-    }
+    if (LIMITED.has(method) && !this.#passesOverloadLimit(nowMs)) return 'overload';
     for (const meter of meters) meter.enter(nowMs);
     return () => {
       for (const meter of meters) meter.leave();

@@ -48,7 +48,7 @@ export class RequestLimits {
       if (route.next) return this.enter({ kind: 'route', route: route.next }, request, flow);
     }
     limitReports.add(left, flow.address);
-    responder.answer(request, flow, overloaded(left), left === 'overload');
+    responder.answer(request, flow, overloaded(left));
     return false;
   }
 }

@@ -5,12 +5,12 @@ import type { Clock } from '../../runtime/clock.ts';
 export const DATAGRAMS_PER_MARKER = 128;
 /** A marker that waits longer is late, in ms. A request and its response then take nearly T1 (RFC 3261 §17.1.1.1), and retransmissions begin. */
 export const MAX_DELAY_MS = 200;
+/** The same once the socket is congested. With so short a queue, the pod stays busy, and nothing is retransmitted. */
+export const TARGET_DELAY_MS = 50;
 /** How long markers must be late or lost before the socket is congested, in ms. A burst or a pause is shorter. */
 export const ONSET_MS = 2000;
 /** An episode of late or lost markers ends after this long without one, in ms. */
 export const EPISODE_GAP_MS = 1000;
-/** How long the socket stays congested after a late or lost marker, in ms. */
-export const HOLD_MS = 200;
 
 /**
  * Detects that datagrams arrive at a UDP socket faster than the pod reads them. Node reports neither the length of a receive queue nor its
@@ -27,6 +27,8 @@ export class CongestionDetector {
   #lastReceived = 0;
   #episodeStartMs = -Infinity;
   #lateOrLostAtMs = -Infinity;
+  /** Whether the last marker that has arrived was late, or followed a lost one. */
+  #isBehind = false;
 
   /** `sendMarker` sends a datagram to the socket itself. */
   constructor(clock: Pick<Clock, 'nowMs'>, sendMarker: (text: string) => void) {
@@ -35,8 +37,7 @@ export class CongestionDetector {
   }
 
   get isCongested(): boolean {
-    const atMs = this.#lateOrLostAtMs;
-    return atMs - this.#episodeStartMs >= ONSET_MS && this.#clock.nowMs() - atMs < HOLD_MS;
+    return this.#isBehind && this.#hasLasted(this.#clock.nowMs());
   }
 
   /** Takes note of a received datagram. Returns true for a marker, which needs no further handling. */
@@ -45,9 +46,15 @@ export class CongestionDetector {
       this.#readMarker(text);
       return true;
     }
-    if (++this.#datagrams % DATAGRAMS_PER_MARKER === 0)
-      this.#sendMarker(`${this.#prefix}${String(++this.#lastSent)} ${String(this.#clock.nowMs())}`);
+    if (++this.#datagrams % DATAGRAMS_PER_MARKER === 0) this.#mark();
     return false;
+  }
+
+  #mark(): void {
+    const nowMs = this.#clock.nowMs();
+    // A full socket drops most markers, so their absence must not end an episode.
+    if (this.#isBehind && this.#lastReceived < this.#lastSent) this.#noteBehind(nowMs);
+    this.#sendMarker(`${this.#prefix}${String(++this.#lastSent)} ${String(nowMs)}`);
   }
 
   #readMarker(text: string): void {
@@ -56,8 +63,19 @@ export class CongestionDetector {
     // A small buffer overflows before any datagram is late.
     const followsLoss = number > this.#lastReceived + 1;
     this.#lastReceived = Math.max(this.#lastReceived, number);
-    if (!followsLoss && nowMs - sentAtMs <= MAX_DELAY_MS) return;
+    this.#isBehind =
+      followsLoss || nowMs - sentAtMs > (this.#hasLasted(nowMs) ? TARGET_DELAY_MS : MAX_DELAY_MS);
+    if (this.#isBehind) this.#noteBehind(nowMs);
+  }
+
+  #noteBehind(nowMs: number): void {
     if (nowMs - this.#lateOrLostAtMs > EPISODE_GAP_MS) this.#episodeStartMs = nowMs;
     this.#lateOrLostAtMs = nowMs;
+  }
+
+  /** Whether an episode is under way that is too long for a burst or a pause. */
+  #hasLasted(nowMs: number): boolean {
+    const atMs = this.#lateOrLostAtMs;
+    return atMs - this.#episodeStartMs >= ONSET_MS && nowMs - atMs <= EPISODE_GAP_MS;
   }
 }

@@ -81,25 +81,17 @@ describe('a congested pod', () => {
     expect(pod.sentTo('10.0.0.9')).toEqual([]);
   });
 
+  test('keeps no transaction for a call that it rejects', () => {
+    const { count } = pod.pod.transactions;
+    expect([call(), pod.pod.transactions.count]).toEqual(['503', count]);
+  });
+
   test('still relays other requests, and lets callers cancel', () => {
     cancelLast();
     expect(pod.sent.map(({ text }) => text.slice(0, 11))).toContain('SIP/2.0 487');
     call(CALLER.address, 'PUBLISH');
     expect(pod.sentTo('10.0.0.9')).toHaveLength(1);
   });
-});
-
-test.each([
-  ['source', { limits: { callsPerSource: 1000, callsPerSecondPerSource: 150 } }],
-  ['route', { routes: [{ ...ROUTE, callsPerSecond: 150 }] }],
-  ['target', { targets: [{ ...TARGET, callsPerSecond: 150 }] }],
-])('the rate of a %s also limits the transactions of overload rejections', async (what, rate) => {
-  const limits = { callsPerSource: 1000, callsPerSecondPerSource: 1000 };
-  pod = new TestPod(proxyConfig({ limits, routes: [ROUTE], targets: [TARGET], ...rate }));
-  pod.isCongested = true;
-  for (let count = 0; count < 200; count++) call();
-  expect(await pod.metric('rehome_drops_total{reason="overload"}')).toBe(150 - CONGESTED_CALLS_PER_SECOND);
-  expect(await pod.metric(`rehome_drops_total{reason="${what}_call_limit"}`)).toBe(50);
 });
 
 test('a target that is full of calls takes other requests, and only MESSAGEs count towards its rate', () => {

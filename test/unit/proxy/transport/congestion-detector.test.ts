@@ -3,7 +3,7 @@ import {
   CongestionDetector,
   DATAGRAMS_PER_MARKER,
   EPISODE_GAP_MS,
-  HOLD_MS,
+  TARGET_DELAY_MS,
   MAX_DELAY_MS,
   ONSET_MS,
 } from '../../../../src/proxy/transport/congestion-detector.ts';
@@ -78,13 +78,24 @@ test('a socket that gets none of its markers is not congested', () => {
   expect(detector.isCongested).toBe(false);
 });
 
-test('congestion ends by itself, and returns at once only within the same episode', () => {
+test('once congested, a socket has to keep its queue short, until the episode is over', () => {
   run(2 * ONSET_MS, LATE_MS);
-  clock.advance(HOLD_MS);
+  const states = [MAX_DELAY_MS, TARGET_DELAY_MS, MAX_DELAY_MS].map((delayMs) => {
+    run(delayMs, delayMs);
+    return detector.isCongested;
+  });
+  expect(states).toEqual([true, false, true]);
+  clock.advance(EPISODE_GAP_MS + 1);
   expect(detector.isCongested).toBe(false);
   run(LATE_MS, LATE_MS);
+  expect(detector.isCongested).toBe(false);
+});
+
+test('a socket that is too full for any further marker is congested', () => {
+  run(LATE_MS, LATE_MS);
+  for (let index = 0; index < 20; index++) {
+    nextMarker();
+    clock.advance(LATE_MS);
+  }
   expect(detector.isCongested).toBe(true);
-  clock.advance(EPISODE_GAP_MS);
-  run(LATE_MS, LATE_MS);
-  expect(detector.isCongested).toBe(false);
 });
