@@ -19,13 +19,9 @@ export class AcceptedIds {
     this.#credits[slot] = traffic === 'calls' ? MAX_CALL_ENTRIES : 0;
   }
 
-  has(key: number): boolean {
-    return this.#keys[key % SLOTS] === key;
-  }
-
   /** Counts an entry of a Call-ID, and returns its kind; undefined if the Call-ID is not known. */
   count(key: number): Traffic | undefined {
-    if (!this.has(key)) return undefined;
+    if (this.#keys[key % SLOTS] !== key) return undefined;
     const credit = this.#credits[key % SLOTS] ?? 0;
     if (credit === 0) return 'requests';
     this.#credits[key % SLOTS] = credit - 1;

@@ -22,7 +22,13 @@ import { ALL_TRAFFIC, type Traffic } from './event-buffer.ts';
 import type { TraceFetch } from './trace-query.ts';
 
 /** How many of its newest entries a Call-ID gets into a report, of each kind of traffic. */
-const MAX_ENTRIES: Readonly<Record<Traffic, number>> = { calls: 300, requests: 60, refused: 30, noise: 12 };
+const MAX_ENTRIES: Readonly<Record<Traffic, number>> = {
+  calls: 300,
+  failed: 300,
+  requests: 60,
+  refused: 30,
+  noise: 12,
+};
 /** And how many bytes, of all kinds together. */
 const MAX_CALL_BYTES = 262_144;
 
@@ -100,7 +106,7 @@ export class CallEvents {
   }
 
   #eventOf(entry: Entry): TracedEvent {
-    if (entry.head === DECISION_HEAD) return this.#decisionEvent(readDecision(entry), entry.atMs);
+    if (entry.head.startsWith(DECISION_HEAD)) return this.#decisionEvent(readDecision(entry), entry.atMs);
     const { direction, flow } = readMessageHead(entry);
     return {
       kind: 'message',

@@ -81,7 +81,7 @@ export class CallSearch {
 
   #selects(entry: Entry): boolean {
     if (entry.atMs + this.#offsetMs > this.#search.untilMs) return false;
-    if (entry.head === DECISION_HEAD) return this.#selectsCall(readDecision(entry).facts);
+    if (entry.head.startsWith(DECISION_HEAD)) return this.#selectsCall(readDecision(entry).facts);
     const request = entry.text.startsWith('SIP/') ? undefined : parseMessage(entry.text);
     if (!(request instanceof SipMessage) || request.toTag !== '' || FOLLOWING.has(request.method))
       return false;

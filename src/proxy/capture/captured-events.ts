@@ -49,13 +49,17 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   received(message: string, flow: Flow): void {
     const text = this.masksInput ? maskInput(message) : message;
     this.#parts.recent.received(text, flow);
-    this.#showMessage('received', text, flow);
+    if (this.#listeners.length > 0) this.#showMessage('received', text, flow);
+  }
+
+  parsed(message: DecidedRequest): void {
+    this.#parts.recent.parsed(message);
   }
 
   sent(message: string, flow: Flow): void {
     const text = this.masksInput ? maskInput(message) : message;
     this.#parts.recent.sent(text, flow);
-    this.#showMessage('sent', text, flow);
+    if (this.#listeners.length > 0) this.#showMessage('sent', text, flow);
   }
 
   aboutRequest(request: DecidedRequest, code: DecisionCode, text: string): void {
@@ -74,7 +78,6 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   }
 
   #showMessage(direction: Direction, text: string, flow: Flow): void {
-    if (this.#listeners.length === 0) return;
     const { listener, local, remote, target, transport } = endsOf(flow, this.#parts.listeners);
     const correlationId = this.#correlationOf(callIdIn(text));
     const atMs = this.#nowMs();

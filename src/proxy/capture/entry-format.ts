@@ -12,8 +12,10 @@ import type { Flow } from '../transport/flow.ts';
 import type { Direction } from './captured-event.ts';
 import { MAX_TEXT_BYTES, type Entry } from './event-block.ts';
 
-/** The head of each decision. That of a message is its direction and flow. */
-export const DECISION_HEAD = 'decision';
+/** How the head of a decision begins; its code follows. That of a message is its direction and flow. */
+export const DECISION_HEAD = 'decision ';
+/** The head of a decision that is stored as JSON, with its outline. */
+export const OUTLINE_HEAD = `${DECISION_HEAD}outline`;
 
 /** A decision as it is stored. */
 export interface StoredDecision extends Omit<TracedDecision, 'atMs' | 'kind'> {
@@ -36,19 +38,26 @@ export function readMessageHead({ head }: Entry): { direction: Direction; flow: 
   };
 }
 
-/** The text of the entry for a decision. One that would be too long loses its details. */
+/** The text of the entry for a decision with an outline. One that would be too long loses its details. */
 export function decisionText(decision: StoredDecision): string {
   const text = JSON.stringify(decision);
   if (text.length <= MAX_TEXT_BYTES) return text;
   return JSON.stringify({ code: decision.code, text: decision.text.slice(0, 1_000), callIds: [] });
 }
 
-export function readDecision({ text }: Entry): StoredDecision {
-  return JSON.parse(text) as StoredDecision;
+/** Any other decision has a line for the Call-ID of each leg, and then its text. */
+export function readDecision({ head, text }: Entry): StoredDecision {
+  if (head === OUTLINE_HEAD) return JSON.parse(text) as StoredDecision;
+  const [callId = '', otherId = callId, ...lines] = text.split('\n');
+  return {
+    code: head.slice(DECISION_HEAD.length) as DecisionCode,
+    text: lines.join('\n'),
+    callIds: [...new Set([callId, otherId])],
+  };
 }
 
 /** The Call-IDs of a call, the caller's first. */
-export function callIdsOf({ legs: [caller, callee] }: DialogRecord): string[] {
+function callIdsOf({ legs: [caller, callee] }: DialogRecord): string[] {
   return callee.callId === caller.callId ? [caller.callId] : [caller.callId, callee.callId];
 }
 

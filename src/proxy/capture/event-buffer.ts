@@ -3,7 +3,9 @@ import { BLOCK_BYTES, EventBlock, type Entry } from './event-block.ts';
 /** How many sixteenths of the buffer each kind of traffic keeps, however much there is of the others. */
 const SIXTEENTHS = {
   /** Calls that a pod has accepted. */
-  calls: 11,
+  calls: 8,
+  /** Those of them that have failed, when their time there is over. */
+  failed: 3,
   /** Other requests that it has accepted or made, such as registrations. */
   requests: 2,
   /** Requests that it has refused, and what belongs to nothing. */
@@ -16,6 +18,11 @@ const SIXTEENTHS = {
 export type Traffic = keyof typeof SIXTEENTHS;
 export const ALL_TRAFFIC = Object.keys(SIXTEENTHS) as readonly Traffic[];
 
+/** For so long after the end of a call, its last messages may be repeated (64*T1), in ms. */
+const AFTERMATH_MS = 32_000;
+/** Bounds the work for one entry, in blocks. */
+const MAX_KEPT_IN_A_ROW = 8;
+
 /**
  * The newest entries that fit into a fixed number of blocks. Each kind of traffic may use what the others leave. When all blocks are
  * used, the kind that is furthest beyond its share loses its oldest one.
@@ -24,10 +31,13 @@ export class EventBuffer {
   /** The oldest first. */
   readonly #blocks: Readonly<Record<Traffic, EventBlock[]>> = {
     calls: [],
+    failed: [],
     requests: [],
     refused: [],
     noise: [],
   };
+  /** When calls have failed that may still have entries among `calls`, by key; the oldest first. */
+  readonly #failedMs = new Map<number, number>();
   #maxBlocks = 0;
   #callsLostMs = 0;
 
@@ -46,14 +56,48 @@ export class EventBuffer {
     while (this.#usedBlocks() > this.#maxBlocks) this.#takeOldest();
   }
 
+  /** Keeps the entries of a call for longer. Nothing is copied until they would be overwritten. */
+  markFailed(key: number, atMs: number): void {
+    this.#failedMs.delete(key);
+    this.#failedMs.set(key, atMs);
+  }
+
   /** The buffer must have a size. */
   add(traffic: Traffic, entry: Entry): void {
     const blocks = this.#blocks[traffic];
     if (blocks.at(-1)?.add(entry) === true) return;
-    const oldest = this.#usedBlocks() < this.#maxBlocks ? undefined : this.#takeOldest();
-    const block = oldest?.reuse() ?? new EventBlock();
+    const block = this.#freeBlock();
     block.add(entry);
     blocks.push(block);
+  }
+
+  /** The entries of failed calls may need the block that they were in. Then the next one is taken, but only a few in a row. */
+  #freeBlock(): EventBlock {
+    const { calls, failed } = this.#blocks;
+    for (let taken = 1; this.#usedBlocks() >= this.#maxBlocks; taken++) {
+      const [oldestOfCalls] = calls;
+      const oldest = taken > MAX_KEPT_IN_A_ROW ? failed.shift() : this.#takeOldest();
+      if (!oldest) break;
+      const kept = oldest === oldestOfCalls ? this.#failedIn(oldest) : [];
+      const block = oldest.reuse();
+      for (const entry of kept) {
+        if (failed.at(-1)?.add(entry) === true) continue;
+        block.add(entry);
+        failed.push(block);
+      }
+      if (failed.at(-1) !== block) return block;
+    }
+    return new EventBlock();
+  }
+
+  #failedIn(block: EventBlock): Entry[] {
+    if (this.#failedMs.size === 0) return [];
+    const entries = [...block.entries((key) => this.#failedMs.has(key))].reverse();
+    for (const [key, atMs] of this.#failedMs) {
+      if (atMs + AFTERMATH_MS > this.#callsLostMs) break;
+      this.#failedMs.delete(key);
+    }
+    return entries;
   }
 
   /** The blocks that a kind of traffic has now, the newest first. */

@@ -96,6 +96,30 @@ describe('the buffer of recent events', () => {
     expect(await phones.lastLine('--from', 'caller@')).toBe('The caller hung up after 60 s.');
   });
 
+  test('keeps the messages of a failed call, in order, after those of later good ones have gone', async () => {
+    const phones = newPod();
+    phones.receive(padded('INVITE', 'cfailed', 0));
+    phones.calleeAnswers(phones.atCallee('INVITE'), 403);
+    const before = (await eventsOf(phones, 'cfailed0')).events;
+    for (let index = 0; index < FLOOD; index++) phones.receive(padded('INVITE', 'c', index));
+    expect(before.length).toBeGreaterThan(5);
+    expect((await eventsOf(phones, 'cfailed0')).events).toEqual(before);
+    expect((await eventsOf(phones, 'c0')).events).toEqual([]);
+  });
+
+  test('keeps the newest calls, within its size, if all of them fail', async () => {
+    const phones = newPod();
+    for (let index = 0; index < FLOOD; index++) {
+      phones.sent.length = 0;
+      phones.receive(padded('INVITE', 'c', index));
+      phones.calleeAnswers(phones.atCallee('INVITE'), 403);
+    }
+    const { matches } = await search(phones, 'status=403&limit=1000');
+    expect(matches.length * 2 * PADDING.length).toBeGreaterThan(0.6 * MIB);
+    expect(matches.length * 2 * PADDING.length).toBeLessThan(MIB);
+    expect((await eventsOf(phones, 'c0')).events).toEqual([]);
+  });
+
   test('cuts a message that is longer than a block', async () => {
     const phones = newPod();
     phones.receive(requestText('MESSAGE', 'sip:c@d') + 'x'.repeat(65_000), CALLER);
