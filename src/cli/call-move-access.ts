@@ -5,10 +5,11 @@ import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { parseCallMove, parseOrderedCallMove, type CallMove } from '../schema/reports/call-move.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import type { CallMoveStatus } from '../schema/resources/sip-cluster.ts';
-import { askPods, directPods, proxiesIn, type DirectPod, type PodSource } from './ask-pods.ts';
+import { askPods, type DirectPod, type PodSource } from './ask-pods.ts';
 import { bareName } from './bare-name.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
+import { directPods, proxiesIn, withPeers } from './find-pods.ts';
 import { giveOrder, OrderError } from './give-order.ts';
 
 const { key } = ANNOTATIONS.moveCalls;
@@ -33,9 +34,10 @@ export async function callMoveReader(
   line: CommandLine,
   context: ConsoleContext,
 ): Promise<() => Promise<LastCallMove>> {
-  const pods = directPods(line);
-  if (pods.length > 0) return () => readFromPods(pods, context);
   const [name] = line.operands;
+  const pods = await directPods(line, name);
+  const findPods = withPeers(pods);
+  if (pods.length > 0) return async () => readFromPods(await findPods(), context);
   if (name === undefined) throw new UsageError('SIPCLUSTER is missing');
   const session = await context.connect(line);
   return () => readFromSipCluster(session, bareName(name));

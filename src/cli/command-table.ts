@@ -20,20 +20,24 @@ const CLUSTER_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   kubeconfig: { value: 'FILE', help: 'kubeconfig instead of $KUBECONFIG or ~/.kube/config' },
 };
 
-const URL_OPTION: OptionSpec = {
-  value: 'URL',
-  repeats: true,
-  help: 'ask these pods directly, such as 127.0.0.11:9090; may be repeated, or separated by commas',
+/** Which cluster, with or without Kubernetes. */
+const CHANGE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
+  url: {
+    value: 'URL',
+    repeats: true,
+    help: 'without Kubernetes: a pod, such as 10.0.0.11:9090, or several with commas ($REHOME_URL, with the token in $REHOME_TOKEN)',
+  },
+  config: {
+    value: 'FILE',
+    help: 'take pods and token from the config of a proxy; without a kubeconfig, /etc/rehome/config.yaml',
+  },
+  ...CLUSTER_OPTIONS,
 };
-
-/** Which cluster is changed. */
-const CHANGE_OPTIONS: Readonly<Record<string, OptionSpec>> = { url: URL_OPTION, ...CLUSTER_OPTIONS };
 
 /** Which pods are asked. */
 const SOURCE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
-  url: URL_OPTION,
+  ...CHANGE_OPTIONS,
   'all-namespaces': { short: 'A', help: 'pods of all namespaces' },
-  ...CLUSTER_OPTIONS,
 };
 
 const POD_OPTIONS: Readonly<Record<string, OptionSpec>> = {
@@ -187,8 +191,7 @@ const SPECS = {
     options: {
       port: { value: 'N', default: '0', help: 'port on 127.0.0.1 (any free port)' },
       open: { help: 'open the page with $BROWSER, or else in the default browser' },
-      url: URL_OPTION,
-      ...CLUSTER_OPTIONS,
+      ...CHANGE_OPTIONS,
     },
     notes: ['It prints the URL, which has a secret, and runs until Ctrl-C. The page changes nothing.'],
   },
@@ -227,6 +230,23 @@ const SPECS = {
       'A call with a private address in one site does not move to another one. A SipCluster moves the calls of its own site.',
       'TEXT selects calls that contain it as it is written. A number in another spelling has to be complete.',
       'To empty a pod, a site or a relay, use "rehome cordon".',
+    ],
+  },
+  hangup: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'end selected calls, answered or ringing',
+    options: {
+      ...SELECTION_OPTIONS,
+      count: { value: 'N', help: 'only this many of these calls, chosen at random' },
+      'dry-run': { help: 'only list the calls that would end' },
+      yes: { short: 'y', help: 'end several calls without asking' },
+      ...CHANGE_OPTIONS,
+    },
+    notes: [
+      'It needs a filter, and waits until the calls have ended. Later calls go on. The exit code is 1 if none matches, or one may be left.',
+      'TEXT selects calls that contain it as it is written. A number in another spelling has to be complete.',
+      'In Kubernetes, you need the right to patch the SipCluster. Elsewhere, the token has to be http.adminToken.',
     ],
   },
   cordon: {

@@ -17,6 +17,8 @@ export interface ConsoleContext extends ConsoleOutput {
   readonly connect: (line: CommandLine) => Promise<Session>;
   /** Waits, at most until `interrupted`. */
   readonly pause: (ms: number) => Promise<void>;
+  /** Asks the user for a yes; undefined without a terminal. */
+  confirm: ((question: string) => Promise<boolean>) | undefined;
   /** Aborted by Ctrl-C. */
   readonly interrupted: AbortSignal;
 }

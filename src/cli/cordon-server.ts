@@ -4,8 +4,9 @@ import { UsageError } from '../runtime/usage-error.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { cordonedServers } from '../reconcile/config/cordoned-servers.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
-import { askPods, proxiesIn } from './ask-pods.ts';
+import { askPods } from './ask-pods.ts';
 import type { Session } from './console-context.ts';
+import { proxiesIn } from './find-pods.ts';
 
 /** Cordons or uncordons a server in each SipCluster of the namespace that has it. Resolves to whether one has changed. Rejects with UsageError. */
 export async function cordonServer(session: Session, server: string, isCordoned: boolean): Promise<boolean> {

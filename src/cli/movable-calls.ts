@@ -5,7 +5,7 @@ import { typedNumber } from '../proxy/base/party-pattern.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import type { MoveDestination } from '../schema/reports/call-move.ts';
 import type { DialogReport, DialogsReport } from '../schema/reports/pod-report.ts';
-import { askPods, type PodSource } from './ask-pods.ts';
+import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import { rulesOf } from './move-rules.ts';
 import type { ConsoleOutput } from './output.ts';
 
@@ -26,13 +26,9 @@ export async function movableCalls(
   }: { query: URLSearchParams; destination: MoveDestination; count: number | undefined },
   context: ConsoleOutput,
 ): Promise<DialogsReport[]> {
-  const filters = new URLSearchParams([...query, ['limit', String(MAX_LISTED)]]);
-  const parties = PARTY_FILTERS.flatMap((filter) => query.getAll(filter));
-  // Pods select the calls of a move in the same way.
-  if (parties.length > 0) filters.set('numbers', 'whole');
-  const { reports, failures } = await askPods<DialogsReport>(pods, `/debug/dialogs?${filters.toString()}`);
+  const { reports, failures } = await askForAction<DialogsReport>(pods, '/debug/dialogs', query);
   for (const failure of failures) context.stderr.write(`${failure}\n`);
-  for (const party of parties) checkCountry(party, reports);
+  checkCountries(query, reports);
   const { isAway, whyNot } = await rulesOf(destination, pods, reports);
   const away = reports.map(({ pod, dialogs }) => ({
     pod,
@@ -57,7 +53,23 @@ export async function movableCalls(
   });
 }
 
-/** A number without a country code must not select the calls of strangers in another country. */
+/** Asks for all calls that a query selects for an action, for which a part of a number is not enough. */
+export function askForAction<Report>(
+  pods: readonly PodSource[],
+  page: string,
+  query: URLSearchParams,
+): Promise<Answers<Report>> {
+  const filters = new URLSearchParams([...query, ['limit', String(MAX_LISTED)]]);
+  // Pods select the calls of a move in the same way.
+  if (PARTY_FILTERS.some((filter) => query.has(filter))) filters.set('numbers', 'whole');
+  return askPods(pods, `${page}?${filters.toString()}`);
+}
+
+/** A number without a country code must not select the calls of strangers in another country. Throws UsageError. */
+export function checkCountries(query: URLSearchParams, reports: readonly DialogsReport[]): void {
+  for (const party of PARTY_FILTERS.flatMap((filter) => query.getAll(filter))) checkCountry(party, reports);
+}
+
 function checkCountry(party: string, reports: readonly DialogsReport[]): void {
   const wanted = typedNumber(party)?.number;
   if (wanted === undefined) return;

@@ -1,4 +1,6 @@
+import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import { isatty } from 'node:tty';
 import { findAccess } from '../kube/credentials/find-access.ts';
 import { KubeconfigError } from '../kube/credentials/kubeconfig.ts';
 import { RestClient } from '../kube/rest-client.ts';
@@ -13,8 +15,16 @@ export function processContext(local?: string): ConsoleContext {
     stderr: process.stderr,
     connect: (line) => connect(line, local),
     pause: (ms) => setTimeout(ms, undefined, { signal: interrupted }).catch(() => undefined),
+    confirm: isatty(0) ? (question) => confirm(question, interrupted) : undefined,
     interrupted,
   };
+}
+
+async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
+  process.stderr.write(`${question} [y/N] `);
+  for await (const answer of createInterface({ input: process.stdin, signal }))
+    return /^y(?:es)?$/i.test(answer.trim());
+  return false;
 }
 
 async function connect(line: CommandLine, local: string | undefined): Promise<Session> {
@@ -25,7 +35,9 @@ async function connect(line: CommandLine, local: string | undefined): Promise<Se
     (await findAccess(named, process.env)) ??
     (await findAccess({ ...named, kubeconfig: local }, process.env));
   if (access === undefined)
-    throw new KubeconfigError('there is no kubeconfig; "rehome local" starts a cluster on this machine');
+    throw new KubeconfigError(
+      'there is no kubeconfig; "rehome local" starts a cluster on this machine. Without Kubernetes, name a pod with --url, --config or REHOME_URL',
+    );
   const api = new RestClient({ ...access, random: Math.random });
   return {
     api,

@@ -1,6 +1,7 @@
-import { askPods, podFinder } from './ask-pods.ts';
+import { askPods } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext } from './console-context.ts';
+import { podFinder } from './find-pods.ts';
 import { EXIT_FAILED } from './output.ts';
 import { printableJson } from '../common/printable.ts';
 
@@ -12,6 +13,8 @@ const CLEAR = '\u001b[H\u001b[2J';
 /** A page that pods serve, and how its reports are printed. */
 export interface ReportView<T> {
   page: string;
+  /** Whether the exit code tells only of the pods in `--url`, as a check of one pod's health expects. */
+  judgesNamedPods?: true;
   readonly text: (reports: readonly T[]) => string;
 }
 
@@ -19,14 +22,14 @@ export interface ReportView<T> {
 export async function showReports<T>(
   line: CommandLine,
   context: ConsoleContext,
-  { page, text }: ReportView<T>,
+  { judgesNamedPods, page, text }: ReportView<T>,
 ): Promise<number> {
   const { stdout, stderr, interrupted, pause } = context;
   const findPods = await podFinder(line, context);
   let shown = '';
   for (;;) {
     const pods = await findPods();
-    const { reports, failures } = await askPods<T>(pods, page);
+    const { reports, failures, silent } = await askPods<T>(pods, page);
     const body =
       line.text('output') === 'json'
         ? `${printableJson(JSON.stringify(reports, undefined, 2))}\n`
@@ -35,7 +38,9 @@ export async function showReports<T>(
       if (pods.length === 0) stderr.write('No proxies found.\n');
       for (const failure of failures) stderr.write(`${failure}\n`);
       stdout.write(body);
-      return failures.length === 0 ? 0 : EXIT_FAILED;
+      const counts = ({ member }: PodSource): boolean =>
+        member === undefined || !judgesNamedPods || !line.has('url');
+      return [...silent.keys()].some(counts) ? EXIT_FAILED : 0;
     }
     const whole = [body, ...failures.map((failure) => `${failure}\n`)].join('');
     if (whole !== shown)

@@ -6,11 +6,12 @@ import { NODES, PODS } from '../../kube/kinds.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { serverName } from '../../reconcile/config/cordoned-servers.ts';
 import type { OrderRequest, SiteCordon } from '../../schema/reports/orders.ts';
-import { directPods, type DirectPod } from '../ask-pods.ts';
+import type { DirectPod } from '../ask-pods.ts';
 import { bareName } from '../bare-name.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
 import { cordonServer } from '../cordon-server.ts';
+import { directPods } from '../find-pods.ts';
 import { giveOrder } from '../give-order.ts';
 
 const NO_REASON = 'no reason given';
@@ -37,7 +38,7 @@ async function setCordon(
   context: ConsoleContext,
   reason: string | undefined,
 ): Promise<number> {
-  const pods = directPods(line);
+  const pods = await directPods(line);
   const word = reason === undefined ? 'uncordoned' : 'cordoned';
   if (line.has('site')) {
     const isChanged = await giveOrder(pods, siteOrder(line, pods, reason), context);

@@ -3,7 +3,7 @@ import { isPodName } from '../../schema/base/member-id.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { bareName } from '../bare-name.ts';
 import { callMoveReader, type CallMoveProgress, type LastCallMove } from '../call-move-access.ts';
-import { selectedCalls } from '../call-selection.ts';
+import { numberIn, selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { wideCallsText } from '../live-calls-text.ts';
@@ -83,12 +83,6 @@ function destinationIn(line: CommandLine, option: keyof typeof DESTINATIONS): Mo
 function fail({ stderr }: ConsoleContext, problem: string): number {
   stderr.write(`error: ${problem}\n`);
   return EXIT_FAILED;
-}
-
-function numberIn(line: CommandLine, option: string): number | undefined {
-  if (!line.has(option)) return undefined;
-  if (/^[1-9]\d{0,3}$/.test(line.text(option))) return Number(line.text(option));
-  throw new UsageError(`--${option} must be a number from 1 to 9999`);
 }
 
 /** Shows the progress once or, with --watch, until the move has ended. */

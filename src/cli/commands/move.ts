@@ -1,16 +1,16 @@
 import { annotationPatch } from '../../kube/patches.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { DIALOG_SHARDS, PODS } from '../../kube/kinds.ts';
-import { directPods } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { bareName } from '../bare-name.ts';
+import { directPods } from '../find-pods.ts';
 import { giveOrder } from '../give-order.ts';
 
 /** `rehome move` */
 export async function runMove(line: CommandLine, context: ConsoleContext): Promise<number> {
   const [name = '', pod = ''] = line.operands.map(bareName);
-  const pods = directPods(line);
+  const pods = await directPods(line);
   if (pods.length > 0) {
     await giveOrder(pods, { kind: 'move', name, value: pod }, context);
     context.stdout.write(`shard/${name} moves to pod/${pod}\n`);

@@ -18,7 +18,11 @@ const LEGS_AWAY =
 
 /** `rehome status` */
 export function runStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
-  return showReports<PodDetails>(line, context, { page: '/debug/status', text: statusText });
+  return showReports<PodDetails>(line, context, {
+    page: '/debug/status',
+    text: statusText,
+    judgesNamedPods: true,
+  });
 }
 
 function statusText(pods: readonly PodDetails[]): string {

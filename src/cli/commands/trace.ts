@@ -2,10 +2,11 @@ import { printableJson } from '../../common/printable.ts';
 import { readTraceSearch } from '../../proxy/capture/trace-query.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { Ladder } from '../../schema/reports/ladder.ts';
-import { podFinder, type PodSource } from '../ask-pods.ts';
+import type { PodSource } from '../ask-pods.ts';
 import { selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
+import { podFinder } from '../find-pods.ts';
 import { EXIT_FAILED } from '../output.ts';
 import { WATCH_EVERY_MS } from '../show-reports.ts';
 import { sinceMs } from '../since.ts';
@@ -90,6 +91,8 @@ function notesOn(
 ): string[] {
   if (pods.length === 0) return ['No proxies found.'];
   if (hasMore) return [...failures, 'Older calls match, too; see them with --limit or --until.'];
-  if (ladders.length > 0 || keptSinceMs === undefined) return failures;
+  if (ladders.length > 0) return failures;
+  if (keptSinceMs === undefined)
+    return [...failures, 'Nothing was found, but the call may be on a pod named above.'];
   return [...failures, `Nothing matches. The pods have all calls since ${timeText(keptSinceMs)}.`];
 }

@@ -25,7 +25,7 @@ export interface FoundLadders {
   failures: string[];
   /** Whether older calls match, too. */
   hasMore: boolean;
-  /** All pods that answered have the messages of calls since this time; undefined if none keeps any. */
+  /** The pods have the messages of all calls since this time; undefined if a pod is missing or keeps none. */
   keptSinceMs: number | undefined;
 }
 
@@ -35,21 +35,15 @@ export async function findLadders(pods: readonly PodSource[], query: URLSearchPa
   const search = new URLSearchParams(query);
   search.delete('secrets');
   search.set('limit', String(MATCHES_PER_CALL * limit + 1));
-  const answers = await Promise.all(
-    pods.map((pod) => askPods<TraceSearchReport>([pod], `/debug/trace?${search.toString()}`)),
-  );
-  const reports = answers.flatMap((answer) => answer.reports);
+  const answers = await askPods<TraceSearchReport>(pods, `/debug/trace?${search.toString()}`);
+  const { reports, silent } = answers;
   const reader = new StoryReader(
-    pods.filter((_pod, index) => answers[index]?.failures.length === 0),
+    pods.filter((pod) => !silent.has(pod)),
     query.get('secrets') === 'true',
   );
   const matches = reports.flatMap((report) => report.matches).sort((one, other) => other.atMs - one.atMs);
   const { stories, hasMore } = await reader.read([...new Set(matches.map(({ key }) => key))], limit);
-  const failures = [
-    ...answers.flatMap((answer) => answer.failures),
-    ...reader.failures,
-    ...reports.flatMap(withoutBuffer),
-  ];
+  const failures = [...answers.failures, ...reader.failures, ...reports.flatMap(withoutBuffer)];
   const asked = {
     answered: new Set(reports.map(({ pod }) => podNameOf(pod))),
     haveAllAnswered: failures.length === 0,
@@ -57,8 +51,13 @@ export async function findLadders(pods: readonly PodSource[], query: URLSearchPa
   const ladders = stories
     .map((story) => ladderOf(story, asked))
     .sort((one, other) => one.startMs - other.startMs);
-  const kept = reports.filter(({ bufferBytes }) => bufferBytes > 0).map(({ keptSinceMs }) => keptSinceMs);
-  return { ladders, failures, hasMore, keptSinceMs: kept.length === 0 ? undefined : Math.max(...kept) };
+  const kept = reports.map(({ keptSinceMs }) => keptSinceMs);
+  return {
+    ladders,
+    failures,
+    hasMore,
+    keptSinceMs: kept.length === 0 || failures.length > 0 ? undefined : Math.max(...kept),
+  };
 }
 
 function withoutBuffer({ bufferBytes, pod }: TraceSearchReport): string[] {

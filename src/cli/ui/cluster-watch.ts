@@ -42,8 +42,8 @@ async function briefly(work: Promise<unknown>): Promise<void> {
 }
 
 async function statusOf(pod: PodSource): Promise<PodDetails> {
-  const { reports, failures } = await askPods<PodDetails | null>([pod], '/debug/status');
+  const { reports, silent } = await askPods<PodDetails | null>([pod], '/debug/status');
   const [report] = reports;
   if (report?.shards !== undefined) return report;
-  throw new Error(failures[0]?.slice(`${pod.name}: `.length) ?? 'the answer is not the status of a pod');
+  throw new Error(silent.get(pod) ?? 'the answer is not the status of a pod');
 }

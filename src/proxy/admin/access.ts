@@ -8,6 +8,8 @@ export interface Protection {
   readonly isPrivate?: true;
   /** Whether a request for it changes something. */
   readonly changes?: true;
+  /** Whether it needs more than `http.token`. */
+  readonly endsCalls?: true;
 }
 
 /** Who has sent a request. */
@@ -16,20 +18,41 @@ export interface Client {
   readonly hasToken: boolean;
   /** Whether it has the token, or runs on the machine of the pod. */
   readonly hasAccess: boolean;
+  /** Whether it has `http.adminToken`, or runs there and shows no lesser token. */
+  readonly isAdmin: boolean;
 }
 
-/** `given` is the token of the request, and `token` that of the pod. */
-export function clientOf(request: IncomingMessage, given: string | null, token: string | undefined): Client {
+/** `given` is the token of the request, and the others are those of the pod. */
+export function clientOf(
+  request: IncomingMessage,
+  given: string | null,
+  token: string | undefined,
+  adminToken?: string,
+): Client {
   const { localAddress, remoteAddress = '' } = request.socket;
   const isLocal = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
-  const hasToken = given !== null && token !== undefined && areEqualSecrets(given, token);
-  return { request, hasToken, hasAccess: isLocal || hasToken };
+  const has = (secret?: string): boolean =>
+    given !== null && secret !== undefined && areEqualSecrets(given, secret);
+  const hasToken = has(token) || has(adminToken);
+  return {
+    request,
+    hasToken,
+    hasAccess: isLocal || hasToken,
+    isAdmin: has(adminToken) || (isLocal && given === null),
+  };
 }
 
 /** Why a client may not use a page; undefined if it may. */
-export function refusalOf({ changes, isPrivate }: Protection, client: Client): string | undefined {
+export function refusalOf(page: Protection, client: Client): string | undefined {
+  if (page.endsCalls && !client.isAdmin)
+    return 'only with the http.adminToken of the pod, or from its machine without a token';
+  if (page.isPrivate && !client.hasAccess)
+    return 'only for clients on the machine of the pod, or with its token (http.token; commands read REHOME_TOKEN)';
+  return refusalOfBrowser(page, client);
+}
+
+function refusalOfBrowser({ changes, isPrivate }: Protection, client: Client): string | undefined {
   const { headers } = client.request;
-  if (isPrivate && !client.hasAccess) return 'only for clients on the machine of the pod, or with its token';
   if (changes && isFromPage(headers)) return 'not for web pages';
   if (client.hasToken) return undefined;
   if (changes && isFromBrowser(headers))

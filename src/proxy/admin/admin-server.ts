@@ -6,6 +6,13 @@ import { endServer, listenAt } from '../../runtime/listen.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { METRICS_PAUSE_MS, openHttpServer } from '../../runtime/open-http-server.ts';
 import { sharedWork } from '../../runtime/shared-work.ts';
+import {
+  CANDIDATES_PAGE,
+  HANG_UP_PAGE,
+  MAX_HANG_UPS,
+  parseHangUps,
+  type HangUpCandidates,
+} from '../../schema/reports/hang-ups.ts';
 import { ORDERS_PAGE } from '../../schema/reports/orders.ts';
 import type {
   BindingsReport,
@@ -15,11 +22,14 @@ import type {
 } from '../../schema/reports/pod-report.ts';
 import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
-import type { OrderDesk } from '../steering/order-desk.ts';
+import type { HangUps } from '../steering/hang-ups.ts';
+import type { OrderDesk, OrderRefusal } from '../steering/order-desk.ts';
 import { clientOf, refusalOf, type Client, type Protection } from './access.ts';
 import type { DrainRequests } from './drain-requests.ts';
 
 const MAX_BODY_BYTES = 4096;
+/** Room for `MAX_HANG_UPS` keys. */
+const MAX_KEYS_BYTES = 32_768;
 const JSON_TYPE = 'application/json';
 
 /** Where the pages get their content. */
@@ -28,6 +38,9 @@ export interface AdminSource {
   unreadyReason(): string;
   details(): PodDetails;
   dialogs(filter: DialogFilter): DialogsReport;
+  candidates(filter: DialogFilter): HangUpCandidates;
+  /** Undefined under an operator, which alone may ask for them. */
+  readonly hangUps: HangUps | undefined;
   /** The report, or what is wrong with the query. */
   endedCalls(query: URLSearchParams): Promise<CdrsReport | string>;
   bindings(query: URLSearchParams): Promise<BindingsReport | string>;
@@ -45,6 +58,9 @@ interface Answer {
   readonly body: string;
 }
 
+/** A report, a refusal, or what is wrong with the request. */
+type Result = object | OrderRefusal | QueryRefusal | string;
+
 interface Page extends Protection {
   readonly method: 'GET' | 'PUT';
   answer(query: URLSearchParams, body: string, client: Client): Answer | Promise<Answer>;
@@ -54,6 +70,8 @@ interface Page extends Protection {
 export class AdminServer {
   /** Gives access to the private pages from elsewhere. */
   token: string | undefined;
+  /** The same, and allows to end calls. */
+  adminToken: string | undefined;
   readonly #server: Server;
   readonly #pages: ReadonlyMap<string, Page>;
   readonly #source: AdminSource;
@@ -106,14 +124,14 @@ export class AdminServer {
   }
 
   async #answer(page: Page, request: IncomingMessage, { searchParams }: URL): Promise<Answer> {
-    const client = clientOf(request, searchParams.get('token'), this.token);
+    const client = clientOf(request, searchParams.get('token'), this.token, this.adminToken);
     const refusal = refusalOf(page, client);
     if (refusal !== undefined) {
       this.#source.limitReached('http_forbidden', request.socket.remoteAddress ?? '');
       return text(403, refusal);
     }
     searchParams.delete('token');
-    const body = await bodyOf(request);
+    const body = await bodyOf(request, page.endsCalls ? MAX_KEYS_BYTES : MAX_BODY_BYTES);
     if (body === undefined) return text(413, 'too long');
     return page.answer(searchParams, body, client);
   }
@@ -131,23 +149,19 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
         answer: async () => ({ status: 200, type: METRICS_TYPE, body: await metrics() }),
       },
     ],
-    [
-      '/debug/status',
-      { method: 'GET', isPrivate: true, answer: () => json(200, statusWithFormerNames(source.details())) },
-    ],
-    ['/debug/dialogs', { method: 'GET', isPrivate: true, answer: (query) => dialogs(source, query) }],
-    ['/debug/cdrs', { method: 'GET', isPrivate: true, answer: (query) => listed(source.endedCalls(query)) }],
-    [
-      '/debug/registrations',
-      { method: 'GET', isPrivate: true, answer: (query) => listed(source.bindings(query)) },
-    ],
-    ['/debug/trace', tracePage((query) => source.traces.search(query))],
-    ['/debug/trace/events', tracePage((query) => source.traces.events(query))],
+    ['/debug/status', reportPage(() => statusWithFormerNames(source.details()))],
+    ['/debug/dialogs', dialogsPage((filter) => dialogsWithFormerNames(source.dialogs(filter)))],
+    ['/debug/cdrs', reportPage((query) => source.endedCalls(query))],
+    ['/debug/registrations', reportPage((query) => source.bindings(query))],
+    ['/debug/trace', reportPage((query) => source.traces.search(query))],
+    ['/debug/trace/events', reportPage((query) => source.traces.events(query))],
+    [CANDIDATES_PAGE, dialogsPage((filter) => source.candidates(filter))],
+    [HANG_UP_PAGE, { ...orderPage((body, client) => hangUp(source, body, client)), endsCalls: true }],
     [
       '/log/level',
       { method: 'PUT', isPrivate: true, changes: true, answer: (_query, body) => setLevel(log, body) },
     ],
-    [ORDERS_PAGE, ordersPage(source)],
+    [ORDERS_PAGE, orderPage((body, client) => source.desk.take(body, client))],
     [
       '/servers/drain',
       {
@@ -164,31 +178,35 @@ function readiness(source: AdminSource): Answer {
   return json(reason === '' ? 200 : 503, { ready: reason === '', reason });
 }
 
-function dialogs(source: AdminSource, query: URLSearchParams): Answer {
-  const filter = readDialogFilter(upgradedQuery(query));
-  if (typeof filter === 'string') return text(400, filter);
-  return json(200, dialogsWithFormerNames(source.dialogs(filter)));
+function reportPage(report: (query: URLSearchParams) => Result | Promise<Result>): Page {
+  return { method: 'GET', isPrivate: true, answer: async (query) => answerOf(await report(query)) };
 }
 
-async function listed(search: Promise<object | string>): Promise<Answer> {
-  const report = await search;
-  return typeof report === 'string' ? text(400, report) : json(200, report);
+function dialogsPage(report: (filter: DialogFilter) => object): Page {
+  return reportPage((query) => {
+    const filter = readDialogFilter(upgradedQuery(query));
+    return typeof filter === 'string' ? filter : report(filter);
+  });
 }
 
-function tracePage(report: (query: URLSearchParams) => Promise<QueryRefusal | { pod: string }>): Page {
-  const answer = async (query: URLSearchParams): Promise<Answer> => {
-    const found = await report(query);
-    return 'problem' in found ? text(found.status, found.problem) : json(200, found);
-  };
-  return { method: 'GET', isPrivate: true, answer };
-}
-
-function ordersPage(source: AdminSource): Page {
-  const answer = async (_query: URLSearchParams, body: string, { request }: Client): Promise<Answer> => {
-    const taken = await source.desk.take(body, request.socket.remoteAddress ?? '');
-    return 'problem' in taken ? text(taken.status, taken.problem) : json(200, taken);
-  };
+function orderPage(take: (body: string, client: string) => Result | Promise<Result>): Page {
+  const answer: Page['answer'] = async (_query, body, { request }) =>
+    answerOf(await take(body, request.socket.remoteAddress ?? ''));
   return { method: 'PUT', isPrivate: true, changes: true, answer };
+}
+
+function answerOf(result: Result): Answer {
+  if (typeof result === 'string') return text(400, result);
+  return 'problem' in result ? text(result.status, result.problem) : json(200, result);
+}
+
+function hangUp({ hangUps }: AdminSource, body: string, client: string): Result {
+  if (!hangUps) return { status: 409, problem: 'an operator controls this pod; leave out --url' };
+  const keys = parseHangUps(body);
+  if (!keys)
+    return `the body must be up to ${MAX_HANG_UPS} keys from ${CANDIDATES_PAGE}, separated by commas`;
+  hangUps.request(keys, client);
+  return { calls: keys.length };
 }
 
 function setLevel(log: Logger, body: string): Answer {
@@ -199,12 +217,12 @@ function setLevel(log: Logger, body: string): Answer {
 }
 
 /** Undefined if the body is too long. */
-async function bodyOf(request: IncomingMessage): Promise<string | undefined> {
+async function bodyOf(request: IncomingMessage, maxBytes: number): Promise<string | undefined> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > MAX_BODY_BYTES) return undefined;
+    if (length > maxBytes) return undefined;
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

@@ -4,6 +4,7 @@ import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { LegIndex } from '../../dialog/record.ts';
 import { boundSites } from '../../dialog/site-binding.ts';
 import { publicPartOf } from '../../dialog/token.ts';
+import type { HangUpCandidates } from '../../schema/reports/hang-ups.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../../schema/reports/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
@@ -13,8 +14,10 @@ import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
+import { hangUpKey } from '../steering/hang-ups.ts';
 
 /** Dependencies of `reportDialogs`. */
 export interface ListedCalls {
@@ -26,23 +29,39 @@ export interface ListedCalls {
 
 /** Lists dialogs of this pod, oldest first. */
 export function reportDialogs(listed: ListedCalls, filter: DialogFilter, nowMs: number): DialogsReport {
-  const { pod } = listed.mesh;
-  const dialogs: DialogReport[] = [];
-  let total = 0;
-  for (const call of listed.calls.values()) {
-    const { record } = call;
-    if (record.state === 'ended' || record.subscription) continue;
-    if (!matches(record, filter, pod, nowMs)) continue;
-    total++;
-    if (dialogs.length < filter.limit) dialogs.push(reportDialog(listed, call, record.state, nowMs));
-  }
-  return { pod, total, dialogs };
+  const calls = selected(listed, filter, nowMs);
+  const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(listed, call, nowMs));
+  return { pod: listed.mesh.pod, total: calls.length, dialogs };
+}
+
+/** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */
+export function reportCandidates(pod: CallsLayer, filter: DialogFilter, nowMs: number): HangUpCandidates {
+  const { config, mesh, sites, stalled } = pod;
+  const calls = selected(pod, filter, nowMs).filter(({ phase }) => phase.name !== 'relayed');
+  const dialogs = calls
+    .slice(0, filter.limit)
+    .map((call) => ({ ...reportDialog(pod, call, nowMs), key: hangUpKey(call.record) }));
+  const unlisted = mesh
+    .report()
+    .shards.map(({ shard }) => shard)
+    // An operator reaches only the pods of its own site.
+    .filter((shard) => !config.managed || !sites.exist || sites.homeOf(shard) === sites.own)
+    .filter((shard) => stalled.areCallsInDoubt || !mesh.isReady(shard) || !mesh.mayAct(shard));
+  return { pod: mesh.pod, total: calls.length, dialogs, unlisted };
+}
+
+function selected({ calls, mesh }: ListedCalls, filter: DialogFilter, nowMs: number): Call[] {
+  const found = [...calls.values()].filter(
+    ({ record }) =>
+      record.state !== 'ended' && !record.subscription && matches(record, filter, mesh.pod, nowMs),
+  );
+  return found;
 }
 
 function reportDialog(
   { absent, mesh, sites }: ListedCalls,
   call: Call,
-  state: DialogReport['state'],
+
   nowMs: number,
 ): DialogReport {
   const { record } = call;
@@ -52,7 +71,7 @@ function reportDialog(
     owner: mesh.ownerOf(record.shard)?.pod ?? '',
     epoch: record.epoch,
     version: record.version,
-    state,
+    state: record.state === 'early' ? 'early' : 'confirmed',
     ageSeconds: ageSeconds(record, nowMs),
     relay: relayOf(record),
     target: record.target,

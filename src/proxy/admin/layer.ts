@@ -1,10 +1,12 @@
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { CheckedStore } from '../../mesh/node/voter-check.ts';
 import type { NumbersLayer } from '../numbers/layer.ts';
+import { hasOperator } from '../steering/has-operator.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { AdminServer, type AdminSource } from './admin-server.ts';
 import { reportBindings } from './binding-reports.ts';
+import { reportCandidates } from './call-reports.ts';
 import { DrainRequests } from './drain-requests.ts';
 import { reportEndedCalls } from './ended-call-reports.ts';
 import { PodReports } from './pod-reports.ts';
@@ -37,6 +39,8 @@ export function newAdminLayer(
     unreadyReason: () => reports.unreadyReason(),
     details: () => reports.details(),
     dialogs: (filter) => reports.dialogs(filter),
+    candidates: (filter) => reportCandidates(below, filter, runtime.wallMs()),
+    hangUps: hasOperator(config) ? undefined : below.hangUps,
     endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),
     bindings: (query) => reportBindings(config.pod, registrations.all, query, runtime.wallMs()),
     traces,
@@ -48,6 +52,7 @@ export function newAdminLayer(
   const server = new AdminServer(source, runtime.log);
   live.follow(['http'], ({ http }) => {
     server.token = http.token;
+    server.adminToken = http.adminToken;
   });
   return { readiness, reports, server };
 }

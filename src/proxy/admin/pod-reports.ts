@@ -1,6 +1,7 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import { VERSION } from '../../runtime/version.ts';
+import { httpAddresses } from '../../schema/config/http-addresses.ts';
 import type {
   ConfigFileStatus,
   DialogsReport,
@@ -94,11 +95,12 @@ export class PodReports {
 
   /** The status with what only users ask for. */
   details(): PodDetails {
-    const { callMove, orders, relays, replacements, targets } = this.#pod;
+    const { callMove, config, orders, relays, replacements, targets } = this.#pod;
     return defined({
       ...this.status(),
       targets: targets.reports,
       mediaRelays: relays.reports,
+      httpAddresses: config.managed ? undefined : httpAddresses(config),
       replacementsOff: unlessEmpty(replacements.reports),
       orders: unlessEmpty(orders.inForce),
       callMove: callMove.report,

@@ -11,6 +11,7 @@ import type { ControlState } from '../../schema/reports/control.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { NewCallPlacement } from '../cluster/placement.ts';
 import { usableRouting } from '../routes/usable-routing.ts';
+import type { HangUps } from '../steering/hang-ups.ts';
 import type { Handovers } from '../takeover/handovers.ts';
 import type { RequestedMoves } from '../takeover/requested-moves.ts';
 import { withAddresses, type AddressAssignment, type Listeners } from '../transport/listeners.ts';
@@ -54,6 +55,7 @@ export interface ConfiguredPod {
   readonly listeners: Listeners;
   readonly live: LiveConfig;
   readonly handovers: Handovers;
+  readonly hangUps: HangUps;
   readonly node: Pick<MeshNode, 'adoptRoster' | 'publishList' | 'setPeers' | 'setShards'>;
   readonly placement: NewCallPlacement;
   readonly readiness: { cordon: string | undefined; readonly isDraining: boolean };
@@ -81,6 +83,7 @@ export class StateApplier {
     this.#pod.assignment.assign(state.addresses ?? {}, state.changeAddresses);
     this.#pod.listeners.learnNames(state.renamedListeners ?? []);
     this.#applySettings(state);
+    if (state.hangUp) this.#pod.hangUps.request(state.hangUp, 'operator');
     if (state.paused === true) return;
     if (state.siteList) this.#publishList(state, state.siteList);
     else this.#applyMesh(state);

@@ -1,6 +1,7 @@
 import type { PlannedMove } from '../takeover/handovers.ts';
 import type { TakeoverLayer } from '../takeover/layer.ts';
 import { CallMoveOrder } from './call-move-order.ts';
+import { HangUps } from './hang-ups.ts';
 import { hasOperator } from './has-operator.ts';
 import { MoveList } from './move-list.ts';
 import { OrderChecks } from './order-checks.ts';
@@ -19,6 +20,7 @@ import { Steering, type SteeredProcess } from './steering.ts';
 export interface SteeringLayer extends TakeoverLayer {
   readonly callMove: CallMoveOrder;
   readonly desk: OrderDesk;
+  readonly hangUps: HangUps;
   readonly orders: Orders;
   readonly siteDrain: SiteDrain;
   /** Without an operator, a proxy follows orders and evens out the shards with the other proxies. It always steers between sites. */
@@ -53,6 +55,7 @@ export function newSteeringLayer(below: TakeoverLayer): SteeringLayer {
     ...below,
     callMove,
     desk,
+    hangUps: new HangUps(below),
     orders,
     siteDrain,
     startSteering: async (process) => {

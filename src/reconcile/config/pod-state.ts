@@ -1,3 +1,5 @@
+import { parseHangUps } from '../../schema/reports/hang-ups.ts';
+import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { rosterOf } from '../../schema/resources/cluster-sites.ts';
 import type { ControlPeer, ControlState } from '../../schema/reports/control.ts';
 import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
@@ -76,7 +78,7 @@ function hasState({ object, report }: PodView, state: DesiredState, term: number
 
 type OwnState = Pick<
   DesiredState,
-  'handOver' | 'cordoned' | 'cordonReason' | 'addresses' | 'changeAddresses'
+  'handOver' | 'cordoned' | 'cordonReason' | 'addresses' | 'changeAddresses' | 'hangUp'
 >;
 type SharedState = Omit<DesiredState, keyof OwnState>;
 
@@ -128,6 +130,7 @@ function renamedIn({ observed, spec }: World): NonNullable<ControlState['renamed
 
 function ownState({ world, draining, moves }: StateView, pod: PodView): OwnState {
   const found = draining.get(pod.name);
+  const hangUp = hangUpsFor(world, pod);
   const cordoned =
     makesUnready(found) && !(found?.cause === 'NodeCordoned' && awaitsLocalSuccessor(pod, world));
   return {
@@ -136,9 +139,17 @@ function ownState({ world, draining, moves }: StateView, pod: PodView): OwnState
       .map(({ shard, to, cause, reason }) => ({ shard: shard.name, to: to.member, cause, reason }))
       .sort((left, right) => compareText(left.shard, right.shard)),
     ...addressState(world, pod, draining),
+    ...(hangUp && { hangUp }),
     cordoned,
     cordonReason: cordoned && found !== undefined ? found.reason : '',
   };
+}
+
+function hangUpsFor({ observed }: World, { report }: PodView): string[] | undefined {
+  const text = observed.cluster.metadata.annotations?.[ANNOTATIONS.hangUp.key];
+  return text !== undefined && report?.understands?.includes('hangUp[]') === true
+    ? parseHangUps(text)
+    : undefined;
 }
 
 /** All living pods, and the operator while it is a voter. */

@@ -192,6 +192,7 @@ export const controlStateSchema = object({
     doc: 'Which servers of targets drain or are unready; absent without Services and cordons.',
     optional: true,
   },
+  hangUp: { schema: list(anyText), doc: 'Keys of the calls that a user wants to end.', optional: true },
   callMove: {
     schema: startedCallMoveSchema,
     doc: 'Move of calls that a user has requested; absent if there is none.',

@@ -250,6 +250,8 @@ export interface RelayReport {
 export interface PodDetails extends PodStatus {
   targets?: TargetReport[];
   mediaRelays?: RelayReport[];
+  /** In static mode, host:port at which the other members probably serve HTTP, by name. */
+  httpAddresses?: Record<string, string>;
   /** Targets whose servers are not replaced although their settings say so, and why; absent if there are none. */
   replacementsOff?: { target: string; why: string }[];
   /** In static mode, the cordons and moves that are in force. */

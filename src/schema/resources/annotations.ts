@@ -32,6 +32,13 @@ export const ANNOTATIONS = {
     meaning:
       'Moves selected calls to one pod or server, or their media to one media relay; `status.callMove` shows the progress. Remove it to cancel the move.',
   },
+  hangUp: {
+    key: 'sip.rehome.dev/hang-up',
+    on: 'SipCluster',
+    by: 'you',
+    value: 'keys of calls, as `rehome hangup` writes them',
+    meaning: 'Ends these calls. The command removes it when they have ended.',
+  },
   newRoster: {
     key: 'sip.rehome.dev/new-roster',
     on: 'SipCluster',

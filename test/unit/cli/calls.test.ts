@@ -170,6 +170,7 @@ describe('rehome calls', () => {
     ];
     await run(['--url', pod.url, ...filters]);
     expect(pod.asked).toEqual([
+      '/debug/status',
       '/debug/dialogs?shard=edge-07&from=%2B49&to=bob&source=192.0.2.1&endpoint=192.0.2.2&listener=trunk' +
         '&relay=192.0.2.3%3A2223&minAge=60&callId=a+b%26c&state=early&limit=5&away=true',
     ]);
@@ -178,6 +179,6 @@ describe('rehome calls', () => {
   test('sends no query without filters', async () => {
     const pod = await serve(0, []);
     await run(['--url', pod.url]);
-    expect(pod.asked).toEqual(['/debug/dialogs']);
+    expect(pod.asked).toEqual(['/debug/status', '/debug/dialogs']);
   });
 });

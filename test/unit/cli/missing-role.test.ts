@@ -13,7 +13,7 @@ function forbidden(name: string, message = `pods "${name}:9090" is forbidden: ${
 
 test('pods that may not be asked share one line, and the others are still shown', async () => {
   const pods = [forbidden('a'), forbidden('b'), { name: 'c', read: () => Promise.resolve('{}') }];
-  expect(await askPods(pods, '/')).toEqual({
+  expect(await askPods(pods, '/')).toMatchObject({
     reports: [{}],
     failures: [expect.stringContaining(`${REFUSAL}; ask for a binding to the role`)],
   });

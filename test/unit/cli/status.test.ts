@@ -65,7 +65,7 @@ describe('rehome status', () => {
   test('prints pods and shards', async () => {
     const url = await serve(200, JSON.stringify(report('edge-0', { shards: [shard({})] })));
     const ran = await run(['--url', url]);
-    expect(ran).toMatchObject({ code: 0, stderr: '' });
+    expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('edge-1: was not asked') });
     expect(ran.stdout.split('\n')).toEqual([
       'POD     ROLE   READY  ANSWERED  RINGING  LEGS AWAY  SHARDS  PEERS UP  VERSION  REASON',
       'edge-0  proxy  yes    41        2        6          1       1 of 2    0.4.1',
@@ -134,7 +134,10 @@ describe('rehome status', () => {
 
   test('takes a URL without a scheme', async () => {
     const url = await serve(200, JSON.stringify(report('edge-0')));
-    expect(await run(['--url', url.replace('http://', '')])).toMatchObject({ code: 0, stderr: '' });
+    expect(await run(['--url', url.replace('http://', '')])).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('edge-1: was not asked'),
+    });
   });
 
   test.each(['ftp://127.0.0.1:9090', '127.0.0.1:99999'])('refuses the URL %s', async (url) => {

@@ -1,5 +1,6 @@
 import { runTrace } from '../../../../src/cli/commands/trace.ts';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
+import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
 import type { Pod } from '../../../../src/proxy/pod.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
 import type { Ladder } from '../../../../src/schema/reports/ladder.ts';
@@ -44,8 +45,13 @@ export async function trace(
   const servers: AdminServer[] = [];
   const urls: string[] = [];
   try {
-    for (const { runtime, traces } of pods) {
-      const source = { traces, limitReached: () => undefined } as unknown as AdminSource;
+    for (const { mesh, recentCdrs, runtime, traces } of pods) {
+      const source = {
+        traces,
+        details: () => ({ pod: mesh.pod, members: [], shards: [] }),
+        endedCalls: (query) => reportEndedCalls(mesh.pod, recentCdrs, query),
+        limitReached: () => undefined,
+      } as unknown as AdminSource;
       const server = new AdminServer(source, runtime.log);
       const port = await freePort('127.0.0.1');
       await server.start({ address: '127.0.0.1', port });

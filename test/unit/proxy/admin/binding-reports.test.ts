@@ -38,7 +38,7 @@ test('rehome registrations says where a phone is, and when it has to register ag
   const argv = ['--url', served.url, '--party', 'alice'];
   const { stdout } = await new TestCluster().run('registrations', runRegistrations, argv);
   await served.stop();
-  expect(served.asked).toEqual(['/debug/registrations?party=alice']);
+  expect(served.asked).toEqual(['/debug/status', '/debug/registrations?party=alice']);
   expect(stdout).toMatch(
     /^Alice@example\.com +198\.51\.100\.7:40000 +UDP +public +\S+ +45s\nedge-0: 1 registration$/m,
   );

@@ -1,0 +1,146 @@
+import { readDialogFilter } from '../../proxy/calls/dialog-filter.ts';
+import { UsageError } from '../../runtime/usage-error.ts';
+import { CANDIDATES_PAGE, MAX_HANG_UPS, type HangUpCandidates } from '../../schema/reports/hang-ups.ts';
+import type { Answers } from '../ask-pods.ts';
+import { numberIn, selectedCalls } from '../call-selection.ts';
+import type { CommandLine } from '../command-line.ts';
+import type { ConsoleContext } from '../console-context.ts';
+import { OrderError } from '../give-order.ts';
+import { hangUpAccess, type HangUpAccess } from '../hang-up-access.ts';
+import { callsText } from '../live-calls-text.ts';
+import { askForAction, checkCountries } from '../movable-calls.ts';
+import { EXIT_FAILED } from '../output.ts';
+
+const ROUND_MS = 500;
+/** How long the command waits for a failover, and then for the next call to end, in rounds. */
+const PATIENCE_ROUNDS = 40;
+
+/** The selected calls at one moment. */
+interface Look extends Answers<HangUpCandidates> {
+  keys: Set<string>;
+  /** Whether the owner of each shard has listed its calls. */
+  isComplete: boolean;
+}
+
+/** `rehome hangup` */
+export async function runHangUp(line: CommandLine, context: ConsoleContext): Promise<number> {
+  const query = selectedCalls(line);
+  // An unset variable in a script must not select all calls.
+  if (query.size === 0 || [...query.values()].some((value) => value.trim() === ''))
+    throw new UsageError('name the calls with a filter that is not empty, such as --call-id or --from');
+  const filter = readDialogFilter(query);
+  if (typeof filter === 'string') throw new UsageError(`--${filter.replace('minAge', 'min-age')}`);
+  const count = numberIn(line, 'count');
+  const run = new HangUpRun(await hangUpAccess(line, context), query, context);
+  const { keys, isWhole } = await run.select(count);
+  if (line.has('dry-run')) return isWhole ? 0 : EXIT_FAILED;
+  if (keys.length === 0) throw new OrderError('no call was found');
+  if (!line.has('yes')) await confirm(keys.length, context);
+  await run.end(keys);
+  return isWhole ? 0 : EXIT_FAILED;
+}
+
+async function confirm(calls: number, context: ConsoleContext): Promise<void> {
+  if (calls === 1) return;
+  if (!context.confirm) throw new UsageError(`${calls} calls match; add --yes to end them all`);
+  if (!(await context.confirm(`Hang up these ${calls} calls?`))) throw new OrderError('no call was ended');
+}
+
+class HangUpRun {
+  readonly #access: HangUpAccess;
+  readonly #query: URLSearchParams;
+  readonly #context: ConsoleContext;
+  /** The shard in which each call was last seen, by its key. */
+  readonly #shards = new Map<string, string>();
+
+  constructor(access: HangUpAccess, query: URLSearchParams, context: ConsoleContext) {
+    this.#access = access;
+    this.#query = query;
+    this.#context = context;
+  }
+
+  /** Prints the selected calls. During a failover, it waits until they have their new owners. */
+  async select(count: number | undefined): Promise<{ keys: string[]; isWhole: boolean }> {
+    const { stderr, stdout } = this.#context;
+    const mayWait = this.#patience();
+    let look = await this.#look();
+    if (mayImprove(look)) stderr.write('Waiting for the calls of a pod that is missing...\n');
+    while (mayImprove(look) && (await mayWait())) look = await this.#look();
+    const { failures, isComplete, reports } = look;
+    checkCountries(this.#query, reports);
+    // Keys are hashes, so their order is random.
+    const keys = new Set([...look.keys].sort().slice(0, count));
+    const chosen = reports.map(({ dialogs, pod }) => ({
+      pod,
+      dialogs: dialogs.filter(({ key }) => keys.has(key)),
+    }));
+    stdout.write(callsText(chosen.map((report) => ({ ...report, total: report.dialogs.length }))));
+    for (const failure of failures) stderr.write(`${failure}\n`);
+    const isWhole = isComplete && reports.every(({ dialogs, total }) => dialogs.length === total);
+    if (!isWhole) stderr.write('warning: not all calls could be listed, and those that are missing go on\n');
+    return { keys: [...keys], isWhole };
+  }
+
+  /** Repeats the request until the calls are gone. Rejects with OrderError if some stay. */
+  async end(keys: readonly string[]): Promise<void> {
+    const { interrupted, stdout } = this.#context;
+    let left = keys;
+    let mayWait = this.#patience();
+    while (left.length > 0 && !interrupted.aborted) {
+      await this.#access.request(left.slice(0, MAX_HANG_UPS));
+      if (!(await mayWait())) break;
+      const look = await this.#look();
+      const staying = left.filter((key) => look.keys.has(key) || this.#isOutOfSight(key, look));
+      if (staying.length < left.length) mayWait = this.#patience();
+      left = staying;
+    }
+    await this.#access.request([]);
+    stdout.write(
+      `Ended ${keys.length - left.length} of ${keys.length} ${keys.length === 1 ? 'call' : 'calls'}.\n`,
+    );
+    if (left.length > 0)
+      throw new OrderError(
+        'the others may still be up: a hang-up needs a majority of the pods, and in Kubernetes an operator of 0.4 or later',
+      );
+  }
+
+  /** A call that no pod lists may be on its way to another one. */
+  #isOutOfSight(key: string, { reports }: Look): boolean {
+    return isUnlisted(this.#shards.get(key) ?? '', reports);
+  }
+
+  async #look(): Promise<Look> {
+    const answers = await askForAction<HangUpCandidates>(
+      await this.#access.pods(),
+      CANDIDATES_PAGE,
+      this.#query,
+    );
+    const { reports } = answers;
+    const dialogs = reports.flatMap((report) => report.dialogs);
+    for (const { key, shard } of dialogs) this.#shards.set(key, shard);
+    const isComplete = reports[0]?.unlisted.some((shard) => isUnlisted(shard, reports)) === false;
+    return { ...answers, keys: new Set(dialogs.map(({ key }) => key)), isComplete };
+  }
+
+  /** Returns what waits for the next round, and resolves to whether there is one. A silent pod makes rounds longer. */
+  #patience(): () => Promise<boolean> {
+    const { interrupted, pause } = this.#context;
+    const untilMs = performance.now() + PATIENCE_ROUNDS * ROUND_MS;
+    let rounds = 0;
+    return async () => {
+      await pause(ROUND_MS);
+      return ++rounds < PATIENCE_ROUNDS && performance.now() < untilMs && !interrupted.aborted;
+    };
+  }
+}
+
+function isUnlisted(shard: string, reports: readonly HangUpCandidates[]): boolean {
+  return reports.every(({ unlisted }) => unlisted.includes(shard));
+}
+
+/** No failover brings the calls of a pod that is too old, or may not be asked. */
+function mayImprove({ failures, isComplete, reports }: Look): boolean {
+  return (
+    !isComplete && reports.length > 0 && !failures.some((each) => /earlier release|HTTP 403|--url/.test(each))
+  );
+}
