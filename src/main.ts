@@ -38,6 +38,7 @@ const RUN: Readonly<Record<CommandName, Command>> = {
     const { runPlan } = await import('./cli/commands/plan.ts');
     return (line, context) => runPlan(line, context, Date.now());
   }),
+  init: async (line) => (await import('./cli/commands/init.ts')).runInit(line, process),
   crds: async () => (await import('./cli/commands/crds.ts')).runCrds(process),
   completion: async ({ operands: [shell = ''] }) =>
     (await import('./cli/completion-scripts.ts')).printCompletionScript(shell, process),
@@ -95,9 +96,9 @@ async function runProxy(line: CommandLine): Promise<number> {
     return (await import('./proxy/main.ts')).runProxy(config.value, watched);
   }
   const { warningsAbout } = await import('./proxy/base/config-warnings.ts');
-  const { checkNamedFiles } = await import('./cli/named-files-check.ts');
+  const { checkNamedFiles, setupWarnings } = await import('./cli/named-files-check.ts');
   const tables = await (await import('./cli/offline-tables.ts')).tablesOfConfig(config.value, file);
-  for (const warning of [...warningsAbout(config.value), ...tables.warnings])
+  for (const warning of [...warningsAbout(config.value), ...setupWarnings(config.value), ...tables.warnings])
     process.stderr.write(`${file}: warning: ${warning}\n`);
   const problems = [...(await checkNamedFiles(config.value, Date.now())), ...tables.problems];
   if (problems.length > 0) return print(problemsText(file, problems), process.stderr, EXIT_USAGE);

@@ -1,5 +1,20 @@
 import { UsageError } from '../runtime/usage-error.ts';
 import type { CommandLine } from './command-line.ts';
+import type { OptionSpec } from './command-spec.ts';
+
+/** Which calls. */
+export const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
+  shard: { value: 'SHARD', help: 'only calls of this shard' },
+  from: { value: 'TEXT', help: 'only calls with this number or address in From or asserted identity' },
+  to: { value: 'TEXT', help: 'only calls with this number or address in To, or dialled' },
+  party: { value: 'TEXT', help: 'only calls that --from or --to would select' },
+  source: { value: 'ADDRESS', help: 'only calls whose caller sends from this IP address' },
+  endpoint: { value: 'ADDRESS', help: 'only calls with a caller or callee that sends from this IP address' },
+  listener: { value: 'NAME', help: 'only calls with a caller or callee at this listener' },
+  relay: { value: 'HOST:PORT', help: 'only calls whose media passes through this relay' },
+  'min-age': { value: 'SECONDS', help: 'only calls that were answered at least this long ago' },
+  'call-id': { value: 'ID', help: 'only the call with this Call-ID' },
+};
 
 /** Filters of GET /debug/dialogs, by the name of their option. */
 const FILTERS = {

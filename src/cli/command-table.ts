@@ -1,4 +1,6 @@
+import { SELECTION_OPTIONS } from './call-selection.ts';
 import type { CommandSpec, OptionSpec } from './command-spec.ts';
+import { INIT_OPTIONS } from './init-options.ts';
 import { PLAN_OPTIONS } from './plan/plan-options.ts';
 import { TRACE_OPTIONS } from './trace/trace-options.ts';
 
@@ -56,20 +58,6 @@ const LIST_OUTPUT: OptionSpec = {
   value: 'FORMAT',
   choices: ['wide', 'json'],
   help: 'wide: more columns, and nothing cut off; json: the reports of the pods as they are',
-};
-
-/** Which calls. */
-const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
-  shard: { value: 'SHARD', help: 'only calls of this shard' },
-  from: { value: 'TEXT', help: 'only calls with this number or address in From or asserted identity' },
-  to: { value: 'TEXT', help: 'only calls with this number or address in To, or dialled' },
-  party: { value: 'TEXT', help: 'only calls that --from or --to would select' },
-  source: { value: 'ADDRESS', help: 'only calls whose caller sends from this IP address' },
-  endpoint: { value: 'ADDRESS', help: 'only calls with a caller or callee that sends from this IP address' },
-  listener: { value: 'NAME', help: 'only calls with a caller or callee at this listener' },
-  relay: { value: 'HOST:PORT', help: 'only calls whose media passes through this relay' },
-  'min-age': { value: 'SECONDS', help: 'only calls that were answered at least this long ago' },
-  'call-id': { value: 'ID', help: 'only the call with this Call-ID' },
 };
 
 const ONLY_LOCAL = 'Works with "rehome local" only.';
@@ -275,6 +263,13 @@ const SPECS = {
       ...CHANGE_OPTIONS,
     },
     notes: [],
+  },
+  init: {
+    group: OFFLINE,
+    operands: [],
+    summary: 'write configs, a key and a systemd unit for machines without Kubernetes',
+    options: INIT_OPTIONS,
+    notes: ['Calls of the trunk go to the servers, and theirs to the trunk. It overwrites nothing.'],
   },
   plan: {
     group: OFFLINE,

@@ -1,3 +1,5 @@
+import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { DocumentPosition } from '../schema/base/document-position.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import type { ProxyConfig } from '../schema/config/proxy-config.ts';
@@ -9,6 +11,35 @@ import {
   type DirectoryKind,
 } from '../proxy/transport/certificate-directory.ts';
 import { FileError } from '../runtime/text-file.ts';
+
+const EXAMPLE_KEY = 'an-example-that-everyone-knows';
+
+/** What a pod starts with, but should not run with on this machine; one line each. */
+export function setupWarnings({ dataDir, http, mesh, tokens }: ProxyConfig): string[] {
+  const secrets = [...mesh.keys, ...(tokens.keys ?? [])].map(({ secret }) => secret);
+  const warnings: string[] = [];
+  if ([...secrets, http.token, http.adminToken].includes(EXAMPLE_KEY))
+    warnings.push(
+      'the key of the examples is public, and lets anybody read and take over calls: make your own with "openssl rand -hex 32"',
+    );
+  const why = whyUnwritable(resolve(dataDir));
+  if (why !== undefined)
+    warnings.push(
+      `dataDir: this user cannot write to ${resolve(dataDir)} (${why}), so its pod could neither vote nor save calls`,
+    );
+  return warnings;
+}
+
+/** A pod makes the folders that are missing. Only an attempt tells, because root has all permissions even where nobody can write. */
+function whyUnwritable(folder: string): string | undefined {
+  if (!existsSync(folder)) return whyUnwritable(dirname(folder));
+  try {
+    rmdirSync(mkdtempSync(join(folder, '.rehome-check-')));
+    return undefined;
+  } catch (error) {
+    return `${(error as NodeJS.ErrnoException).code ?? ''} in ${folder}`;
+  }
+}
 
 /** Opens the certificates, keys and credentials that a config names, as a pod does; their problems, each at its setting. */
 export async function checkNamedFiles(

@@ -1,4 +1,5 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { cleanSpelling } from '../schema/base/clean-spelling.ts';
 import type { Parsed, Problem } from '../schema/base/problem.ts';
 import { parseProxyConfig, type MeshKey, type ProxyConfig } from '../schema/config/proxy-config.ts';
@@ -36,7 +37,7 @@ export function readProxyConfig(
   const loaded = loadDocument(file, memoryBytes);
   if (!loaded.ok) return loaded;
   const { lineOf, typed, value } = loaded.value;
-  const read = readDocument(cleanSpelling(value, typed, proxySchema.json), environment);
+  const read = readDocument(cleanSpelling(value, typed, proxySchema.json), environment, dirname(file));
   const placed = (problem: Problem): Problem => ({ ...problem, line: lineOf(problem.path) });
   if (!read.ok) return { ok: false, problems: read.problems.map(placed) };
   const excess = checkRoutingMemory(read.value, Math.min(heapBytes, WHOLE_PROCESS.heapBytes));
@@ -46,8 +47,9 @@ export function readProxyConfig(
   return { ok: true, value: { ...read.value, mistakes } };
 }
 
-function readDocument(written: unknown, environment: Environment): Parsed<ProxyConfig> {
+function readDocument(written: unknown, environment: Environment, folder: string): Parsed<ProxyConfig> {
   const { document, problems: unknown } = expandEnvironment(written, podEnvironment(environment));
+  findKeyFiles(document, folder);
   const parsed = parseProxyConfig(document);
   const mesh = readKeyFile(document, 'mesh') ?? { ok: true, value: undefined };
   const tokens = readKeyFile(document, 'tokens') ?? { ok: true, value: undefined };
@@ -138,6 +140,15 @@ function withKeys(
     tokens: { ...config.tokens, ...(tokens && { keys: tokens }) },
     ...(config.control && control && { control: { ...config.control, keys: control } }),
   };
+}
+
+/** A relative key file that is not in the working directory may be beside the config, like a number table. */
+function findKeyFiles(document: unknown, folder: string): void {
+  for (const section of ['mesh', 'tokens', 'control'] as const) {
+    const path = keyFileOf(document, section);
+    if (path !== undefined && !existsSync(path) && existsSync(resolve(folder, path)))
+      (document as Record<KeySection, { keyFile: string }>)[section].keyFile = resolve(folder, path);
+  }
 }
 
 /** Undefined if the section of the document names no key file. */

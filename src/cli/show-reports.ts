@@ -1,4 +1,4 @@
-import { askPods } from './ask-pods.ts';
+import { askPods, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext } from './console-context.ts';
 import { podFinder } from './find-pods.ts';

@@ -20,8 +20,7 @@ export function podEnvironment(
 ): Record<string, string> {
   const used: Record<string, string> = {};
   for (const [name, value] of Object.entries(environment))
-    if (value !== undefined && (NAMES.includes(name) || name.startsWith(ADVERTISE_PREFIX)))
-      used[name] = value;
+    if (value !== undefined && isAllowed(name)) used[name] = value;
   return used;
 }
 
@@ -72,7 +71,7 @@ function expandText(
     if (reference.startsWith('$$')) return reference.slice(1);
     const value = Object.hasOwn(environment, name) ? environment[name] : undefined;
     if (value === undefined) {
-      at.problem('CONFIG_VALUE', `${reference} is not in the environment${adviceOn(name, environment)}`);
+      at.problem('CONFIG_VALUE', `${reference} ${whyUnknown(name, environment)}`);
       return reference;
     }
     // `$(POD_IP):7946` must work for IPv4 and IPv6 (RFC 3986 §3.2.2).
@@ -81,7 +80,14 @@ function expandText(
   });
 }
 
-function adviceOn(name: string, environment: Readonly<Record<string, string>>): string {
+function whyUnknown(name: string, environment: Readonly<Record<string, string>>): string {
   const near = didYouMean(name, Object.keys(environment));
-  return near === undefined ? '' : `; did you mean $(${near})?`;
+  if (near !== undefined) return `is not in the environment; did you mean $(${near})?`;
+  return isAllowed(name)
+    ? 'is not in the environment'
+    : `cannot be used: the variables are ${NAMES.join(', ')} and ${ADVERTISE_PREFIX}*`;
+}
+
+function isAllowed(name: string): boolean {
+  return NAMES.includes(name) || name.startsWith(ADVERTISE_PREFIX);
 }

@@ -1,0 +1,89 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runInit } from '../../../src/cli/commands/init.ts';
+import { podsOfConfig } from '../../../src/cli/local-pods.ts';
+import { setupWarnings } from '../../../src/cli/named-files-check.ts';
+import { readProxyConfig } from '../../../src/cli/proxy-config-file.ts';
+import { warningsAbout } from '../../../src/proxy/base/config-warnings.ts';
+import { TestCluster } from './cluster.ts';
+
+let dir: string;
+const PLAIN = {
+  machines: '10.0.0.11,10.0.0.12,10.0.0.13',
+  trunk: '198.51.100.9',
+  servers: '10.0.0.21,10.0.0.22:5080',
+};
+const init = (options = {}) =>
+  new TestCluster().run(
+    'init',
+    runInit,
+    Object.entries({ ...PLAIN, dir, ...options }).map(([name, value]) => `--${name}=${value}`),
+  );
+const fileOf = (pod: string) => join(dir, pod, 'config.yaml');
+const configOf = (pod: string) => readProxyConfig(fileOf(pod), {}).value;
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'rehome-init-'));
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+test.each([
+  {},
+  { machines: 'fd00::1,fd00::2,fd00::3', trunk: '2001:db8::1', servers: '[fd00::9]:5060' },
+  {
+    trunk: 'sip.example.com;transport=tcp',
+    'trunk-sources': '198.51.100.0/24',
+    public: '203.0.113.1,203.0.113.2,203.0.113.3',
+  },
+])('the configs for %j have no warning, and share a key that only their owner reads', async (options) => {
+  expect(await init(options)).toMatchObject({ code: 0, stderr: '' });
+  expect(warningsAbout(configOf('edge-0'))).toEqual([]);
+  expect(configOf('edge-2').mesh.keys).toEqual(configOf('edge-0').mesh.keys);
+  expect(statSync(fileOf('edge-1')).mode & 0o777).toBe(0o600);
+});
+
+test('each cluster gets its own key, and none is overwritten', async () => {
+  await init();
+  await init({ name: 'other' });
+  expect(configOf('other-0').mesh.keys).not.toEqual(configOf('edge-0').mesh.keys);
+  expect((await init()).stderr).toContain('edge-0 exists');
+});
+
+test.each([
+  { machines: '10.0.0.1,10.0.0.2' },
+  { machines: 'a,b,c' },
+  { trunk: 'sip.example.com' },
+  { servers: '' },
+  { name: "../'" },
+  { public: '203.0.113.1' },
+  { 'trunk-sources': 'x"y' },
+])('%j is refused, and nothing is written', async (options) => {
+  expect([(await init(options)).code, readdirSync(dir)]).toEqual([2, []]);
+});
+
+test('commands find all pods and the token in a config, with its variables and key file beside it', async () => {
+  await init();
+  const { adminToken } = configOf('edge-1').http;
+  const text = readFileSync(fileOf('edge-1'), 'utf8');
+  writeFileSync(
+    fileOf('edge-1'),
+    text.replace('pod: edge-1', 'pod: $(POD_NAME)').replace(/keys:.*\n.*/, 'keyFile: mesh.keys'),
+  );
+  writeFileSync(join(dir, 'edge-1/environment'), 'POD_NAME=edge-1\n');
+  writeFileSync(join(dir, 'edge-1/mesh.keys'), `first ${'k'.repeat(32)}\n`);
+  expect(podsOfConfig(fileOf('edge-1'), null).map(({ token, url }) => [url.host, token])).toEqual(
+    [12, 11, 13].map((host) => [`10.0.0.${host}:9090`, adminToken]),
+  );
+});
+
+test('a check warns about the key of the examples, and a dataDir that cannot be written', async () => {
+  await init();
+  const example = readProxyConfig('examples/static/edge-0.yaml', {}).value;
+  expect(setupWarnings({ ...configOf('edge-0'), dataDir: join(dir, 'new/folder') })).toEqual([]);
+  expect(setupWarnings({ ...example, dataDir: join(fileOf('edge-0'), 'data') })).toEqual([
+    expect.stringContaining('key of the examples'),
+    expect.stringContaining('ENOTDIR'),
+  ]);
+});
