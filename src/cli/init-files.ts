@@ -67,11 +67,13 @@ listeners:
   - name: outside
     bind: '${address}'
     port: ${SIP_PORT}
+    transports: [UDP, TCP]
     sources: ${listOf(trunkSources)} # who may call
     advertise: { address: '${advertised ?? address}' } # behind NAT, the public address
   - name: inside
     bind: '${address}'
     port: ${INSIDE_PORT}
+    transports: [UDP, TCP]
     sources: ${listOf(servers.map((server) => server.address))}
 routes:
   - { from: outside, to: servers, via: inside }

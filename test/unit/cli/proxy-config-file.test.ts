@@ -137,7 +137,7 @@ describe('a config file has one problem, with its line,', () => {
     ['to: pbx', 'hook: null, to: pbx', 18, 'routes[0].hook: is empty: add its settings or remove it'],
     ['intervalSeconds: 5', 'intervalSeconds: 1500ms', 22, 'must be whole seconds'],
     ['4930123@', 'sips:4930123@', 23, 'asks for TLS'],
-    ['dataDir: data', 'dataDir: $(HOME)', 3, 'is not in the environment'],
+    ['dataDir: data', 'dataDir: $(HOME)', 3, 'the variables are POD_NAME'],
     ["strip: '011'", 'strip: *67', 25, 'if it is text, put it in quotes'],
     ['pod: edge-0', 'pod:\u00a0edge-0', 2, 'no-break space'],
     ['  members:', '\tmembers:', 5, 'indented with a tab'],
