@@ -3,6 +3,10 @@ import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { CommandLine } from '../../src/cli/command-line.ts';
+import { COMMANDS } from '../../src/cli/command-table.ts';
+import { hangUpAccess } from '../../src/cli/hang-up-access.ts';
+import { processContext } from '../../src/cli/process-context.ts';
 import { until } from '../../workbench/until.ts';
 import { ROOT } from '../repo/repository.ts';
 import { ChartApi } from './chart-api.ts';
@@ -146,12 +150,16 @@ describe('the role for the commands', () => {
   /** In the operator's namespace, rbac.test.ts would take their requests for those of an operator. */
   const PEOPLE = 'default';
 
-  /** Runs a command as a ServiceAccount. */
-  async function rehome(account: string, ...args: string[]): Promise<Ended> {
+  async function kubeconfigOf(account: string): Promise<string> {
     const config = JSON.parse(readFileSync(api.address.kubeconfig, 'utf8'));
     config.users[0].user.token = (await outputOf(kubectl('create', 'token', account, '-n', PEOPLE))).trim();
-    const env = { KUBECONFIG: join(folder, account), NODE_OPTIONS: '' };
-    writeFileSync(env.KUBECONFIG, JSON.stringify(config));
+    writeFileSync(join(folder, account), JSON.stringify(config));
+    return join(folder, account);
+  }
+
+  /** Runs a command as a ServiceAccount. */
+  async function rehome(account: string, ...args: string[]): Promise<Ended> {
+    const env = { KUBECONFIG: await kubeconfigOf(account), NODE_OPTIONS: '' };
     return runTool(join(ROOT, 'bin/rehome'), [...args, '-n', OTHER], { env });
   }
 
@@ -177,6 +185,34 @@ describe('the role for the commands', () => {
     const { stderr } = await rehome('support', 'status');
     expect(stderr).toBe(PROXIES.map((pod) => `${pod}: address not allowed\n`).join(''));
     expect(await may('tenant', 'get pods --subresource=proxy', SERVED, PEOPLE)).toBe('yes');
+  });
+
+  test('does not allow a hang-up, which the role edit does', async () => {
+    await helm('install', 'edge', 'helm/rehome-cluster', '-n', OTHER, '--set', 'fullnameOverride=edge');
+    await bind('night-shift', `--clusterrole=${SYSTEM}:wide-edit`, OTHER);
+    const binding = ['reads', `--clusterrole=${SYSTEM}:wide-view`, `--serviceaccount=${PEOPLE}:support`];
+    await outputOf(kubectl('create', 'rolebinding', ...binding, '-n', OTHER));
+    const key = '0123456789abcdef';
+    const request = async (account: string, keys: string[]): Promise<string> => {
+      const line = new CommandLine(COMMANDS.hangup, [
+        'edge',
+        '-n',
+        OTHER,
+        '--kubeconfig',
+        await kubeconfigOf(account),
+      ]);
+      await (await hangUpAccess(line, processContext())).request(keys);
+      return outputOf(
+        kubectl('get', 'sipcluster', 'edge', '-n', OTHER, '-o', 'jsonpath={.metadata.annotations}'),
+      );
+    };
+    try {
+      await expect(request('support', [key])).rejects.toThrow('patch the SipCluster edge');
+      expect(await request('night-shift', [key])).toContain(`"sip.rehome.dev/hang-up":"${key}"`);
+      expect(await request('night-shift', [])).not.toContain('hang-up');
+    } finally {
+      await helm('uninstall', 'edge', '-n', OTHER);
+    }
   });
 
   test('has two permissions, and is part of no standard role', async () => {
