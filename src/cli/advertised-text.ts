@@ -1,14 +1,19 @@
 import { formatHostPort } from '../common/host-port.ts';
 import { printable } from '../common/printable.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
-import type { PodStatus } from '../schema/reports/pod-report.ts';
+import type { PodDetails, PodStatus } from '../schema/reports/pod-report.ts';
 import { table } from './table.ts';
 
 /** The addresses that pods advertise, and for each listener a line of them that can be pasted into an allow list. */
-export function advertisedText(pods: readonly PodStatus[]): string {
+export function advertisedText(pods: readonly PodDetails[]): string {
   const hasSeveral = new Set(pods.map(({ cluster }) => cluster)).size > 1;
-  const all = pods.flatMap(({ advertised = [], cluster, pod }) =>
-    advertised.map((each) => ({ ...each, pod, listener: (hasSeveral ? `${cluster}/` : '') + each.listener })),
+  const all = pods.flatMap(({ advertised = [], cluster, pod, sources }) =>
+    advertised.map((each) => ({
+      ...each,
+      pod,
+      sources: sources?.[each.listener] ?? [],
+      listener: (hasSeveral ? `${cluster}/` : '') + each.listener,
+    })),
   );
   if (all.length === 0) return '';
   const listeners = [...new Set(all.map(({ listener }) => listener))];
@@ -23,7 +28,9 @@ export function advertisedText(pods: readonly PodStatus[]): string {
     ]);
   const lists = listeners.map((name) => {
     const addresses = new Set(of(name).map(({ address, ip }) => ip ?? address));
-    return `${printable(`Allow list for ${name}: ${[...addresses].join(', ')}`)}\n`;
+    const sources = [...new Set(of(name).flatMap((each) => each.sources))];
+    const accepts = sources.length > 0 ? `, and accepts calls from ${sources.join(', ')}` : '';
+    return `${printable(`Listener ${name} sends from ${[...addresses].join(', ')}${accepts}`)}\n`;
   });
   return `${table(['LISTENER', 'POD', 'ADVERTISES', 'TRANSPORTS'], rows)}\n${lists.join('')}${missingSitesText(pods)}`;
 }

@@ -13,6 +13,7 @@ export interface PodSource {
   name: string;
   /** The member that has to answer, if its address is a guess. */
   member?: string;
+  url?: URL;
   readonly read: (path: string) => Promise<string>;
 }
 

@@ -57,7 +57,7 @@ const LIST_OUTPUT: OptionSpec = {
   short: 'o',
   value: 'FORMAT',
   choices: ['wide', 'json'],
-  help: 'wide: more columns, and nothing cut off; json: the reports of the pods as they are',
+  help: 'wide: more details, and nothing cut off; json: the reports of the pods as they are',
 };
 
 const ONLY_LOCAL = 'Works with "rehome local" only.';
@@ -115,7 +115,7 @@ const SPECS = {
   status: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],
-    summary: 'show pods, shards, targets, trunk registrations and media relays',
+    summary: 'show calls, trunks, servers, media relays, pods and shards',
     options: POD_OPTIONS,
     notes: ['The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.'],
   },
@@ -133,9 +133,14 @@ const SPECS = {
       away: { help: 'only calls with an endpoint that may still send elsewhere' },
       ended: { help: 'list ended and refused calls instead, as far as the pods remember them' },
       since: { value: 'TIME', help: 'list the calls that have ended since then, such as 10m or 14:03' },
-      limit: { value: 'N', help: 'maximum number of calls of each pod (100)' },
+      until: { value: 'TIME', help: 'list the ended calls that began before then' },
+      limit: { value: 'N', help: 'maximum number of calls of each pod (100, or 10000 as CSV)' },
       ...POD_OPTIONS,
-      output: LIST_OUTPUT,
+      output: {
+        ...LIST_OUTPUT,
+        choices: ['wide', 'json', 'csv'],
+        help: `${LIST_OUTPUT.help}; csv: for a spreadsheet`,
+      },
     },
     notes: [
       'The pods are asked through the Kubernetes API; without SIPCLUSTER, those of all SipClusters.',

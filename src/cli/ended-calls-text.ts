@@ -3,12 +3,12 @@ import { SECOND_MS } from '../common/time-units.ts';
 import type { Cdr } from '../schema/reports/cdr.ts';
 import type { CdrsReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from './list-text.ts';
-import { tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
+import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from './table.ts';
 
 /** The fields that earlier releases lack may be missing. */
 const COLUMNS: Columns<Cdr> = {
   BEGAN: ({ start }) => localTimeText(new Date(start), new Date()),
-  TALK: ({ answer, durationMs }) => (answer === '' ? '' : durationText(Math.round(durationMs / SECOND_MS))),
+  TALK: talkOf,
   FROM: ({ from }) => userOf(from),
   TO: ({ to }) => userOf(to),
   TARGET: ({ target }) => target,
@@ -17,50 +17,75 @@ const COLUMNS: Columns<Cdr> = {
   END: endOf,
 };
 
-const WIDE_COLUMNS: Columns<Cdr> = {
-  ...COLUMNS,
-  FROM: ({ from }) => from,
-  TO: ({ to }) => to,
-  'CALLEE SAID': ({ calleeStatusLine }) => calleeStatusLine,
-  'CALL-ID': ({ callId }) => callId,
-  SOURCE: ({ source }) => source,
-  DESTINATION: ({ destination }) => destination,
-  PODS: ({ pods }) => pods.join(','),
-  CODEC: ({ codec }) => codec,
-  'CALLER MEDIA': ({ callerMedia }) => callerMedia,
-  'CALLEE MEDIA': ({ calleeMedia }) => calleeMedia,
-  'MEDIA RELAY': ({ mediaRelay }) => mediaRelay,
-  PACKETS: (cdr) => (cdr.mediaRelay === '' ? '' : `${cdr.callerPackets}/${cdr.calleePackets}`),
-};
+/** The lines under a call in the wide list, which would not fit a screen as columns. */
+function detailsOf(cdr: Cdr): string[] {
+  const packets = cdr.mediaRelay && `${cdr.callerPackets}/${cdr.calleePackets}`;
+  const lines: Record<string, string | number>[] = [
+    { from: cdr.from, at: cdr.source, media: cdr.callerMedia },
+    { to: cdr.to, at: cdr.destination, media: cdr.calleeMedia },
+    { 'Call-ID': cdr.callId, pods: cdr.pods.join(','), codec: cdr.codec },
+    { relay: cdr.mediaRelay, packets, MOS: cdr.mos },
+    { 'callee said': cdr.calleeStatusLine, Reason: cdr.reason },
+  ];
+  return lines.map((facts) =>
+    Object.entries(facts)
+      .flatMap(([name, value]) => (value ? `${name} ${value}` : []))
+      .join('  '),
+  );
+}
+
+/** The last revision of each CDR, by its start. Two pods may have written the CDR of one call. */
+export function newestCdrs(reports: readonly CdrsReport[]): Cdr[] {
+  const all = sortedBy(
+    reports.flatMap(({ cdrs }) => cdrs),
+    ({ revision = 0 }: Cdr & { revision?: number }) => [revision],
+  );
+  return sortedBy(new Map(all.map((cdr) => [cdr.cdr, cdr])).values(), ({ start }) => [Date.parse(start)]);
+}
+
+/** The text of the Reason header that has ended a call, or else its value; '' for a normal clearing. */
+export function reasonIn({ reason }: Cdr): string {
+  if (/^Q\.850 *; *cause=16(?: *; *text="normal[^"]*")?$/i.test(reason)) return '';
+  return /text="([^"]*)"/.exec(reason)?.[1] ?? reason;
+}
+
+/** The time from answer to end, with `~` if the end is a guess. */
+export function talkOf({ answer, durationMs, endGuessed }: Cdr & { endGuessed?: boolean }): string {
+  return answer === '' ? '' : (endGuessed ? '~' : '') + durationText(Math.round(durationMs / SECOND_MS));
+}
 
 /** A table of ended calls that fits a terminal. */
 export function endedCallsText(reports: readonly CdrsReport[]): string {
-  return textOf(reports, COLUMNS, TERMINAL_COLUMNS);
+  return textOf(reports, (calls) =>
+    withNotes(
+      tableOf(calls, COLUMNS, TERMINAL_COLUMNS),
+      calls.map((cdr) => (reasonIn(cdr) ? [`^ ${reasonIn(cdr)}`] : [])),
+    ),
+  );
 }
 
 /** The same with addresses and media. */
 export function wideEndedCallsText(reports: readonly CdrsReport[]): string {
-  return textOf(reports, WIDE_COLUMNS, Infinity);
+  return textOf(reports, (calls) => withNotes(tableOf(calls, COLUMNS), calls.map(detailsOf)));
 }
 
-function textOf(reports: readonly CdrsReport[], columns: Columns<Cdr>, width: number): string {
-  // Two pods may have written the CDR of one call.
-  const byId = new Map(reports.flatMap(({ cdrs }) => cdrs).map((cdr) => [cdr.cdr, cdr]));
-  const calls = sortedBy(byId.values(), ({ start }) => [Date.parse(start)]);
+function textOf(reports: readonly CdrsReport[], listOf: (calls: Cdr[]) => string): string {
+  const calls = newestCdrs(reports);
   const counts = reports.map(({ cdrs, keptSince, pod, total }) => {
     const count = countText({ pod, total, shown: cdrs.length, end: 'last' }, 'ended call');
     return `${count}; it remembers back to ${localTimeText(new Date(keptSince), new Date())}\n`;
   });
-  return `${tableOf(calls, columns, width)}${counts.join('')}`;
+  return `${listOf(calls)}${counts.join('')}`;
 }
 
-function endOf({ cause, endedBy, rule }: Cdr): string {
+/** Who or what has ended a call, in a few words. */
+export function endOf({ cause, endedBy, rule }: Cdr): string {
   if (rule) return `${cause}: ${rule}`;
   return cause === 'bye' ? `${endedBy} hung up` : cause;
 }
 
 /** The user or number in a header value, or else its host. */
-function userOf(address: string): string {
+export function userOf(address: string): string {
   const uri = /<([^<>]*)>[^<>]*$/.exec(address)?.[1] ?? address;
   return uri.replace(/^\w+:/, '').replace(/[@;].*/s, '');
 }

@@ -94,6 +94,13 @@ function peersIn(known: ReadonlyMap<DirectPod, PodDetails>): DirectPod[] {
   return [...peers.values()];
 }
 
+/** The name of a pod that has not answered, if the others tell it; or else its address. */
+export function nameOfSource({ member, name, url }: PodSource, others: readonly PodDetails[]): string {
+  const known = others.flatMap(({ httpAddresses = {} }) => Object.entries(httpAddresses));
+  const pod = member ?? known.find(([, address]) => address === url?.host)?.[0];
+  return pod === undefined ? name : podNameOf(pod);
+}
+
 /** Another member of the cluster of `via`. A token that was given for HTTPS is not sent in the clear. */
 export function peerAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
   if (address !== undefined && via.url.protocol === 'http:' && URL.canParse(`http://${address}`))

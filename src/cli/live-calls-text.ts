@@ -1,12 +1,12 @@
-import { printable } from '../common/printable.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { DialogReport, DialogsReport, LegReport } from '../schema/reports/pod-report.ts';
 import { countText, durationText } from './list-text.ts';
-import { tableOf, TERMINAL_COLUMNS, type Columns } from './table.ts';
+import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from './table.ts';
 
 /** A leg of a call on a pod. What is common to both legs stands in the row of the first, which alone has `call`. */
 interface Row extends LegReport {
   readonly call: (DialogReport & { pod: string }) | undefined;
+  media: string | undefined;
 }
 
 const COLUMNS = {
@@ -35,6 +35,8 @@ const WIDE_COLUMNS: Columns<Row> = {
   'MEDIA RELAY': ({ call }) => call?.relay,
   TARGET: COLUMNS.TARGET,
   TRANSPORT: COLUMNS.TRANSPORT,
+  MEDIA: ({ media }) => media,
+  CODEC: ({ call }) => call?.codec,
 };
 const WIDE_LEGEND =
   'OWNER is the pod that acts for the call, and SENDS TO the pod that the endpoint sends its requests to.\n' +
@@ -45,18 +47,26 @@ const STATES = { early: 'ringing', confirmed: 'answered' } as const;
 export function callsText(reports: readonly DialogsReport[]): string {
   const calls = reports.flatMap(({ dialogs }) => dialogs);
   const notes = calls.flatMap((dialog) => dialog.legs.map((leg) => noteOn(leg, dialog)));
-  const lines = tableOf(reports.flatMap(rowsOf), COLUMNS, TERMINAL_COLUMNS).split(/(?<=\n)/);
-  const noted = lines.map((line, index) => {
-    const note = notes[index - 1] ?? '';
-    return note === '' ? line : `${line}  ^ ${printable(note)}\n`;
-  });
-  return `${noted.join('')}${countsText(reports)}`;
+  const rows = tableOf(reports.flatMap(rowsOf), COLUMNS, TERMINAL_COLUMNS);
+  return `${withNotes(
+    rows,
+    notes.map((note) => [note && `^ ${note}`]),
+  )}${countsText(reports)}`;
 }
 
 /** A table of calls with all that pods report. */
 export function wideCallsText(reports: readonly DialogsReport[]): string {
   const rows = reports.flatMap(rowsOf);
   return `${tableOf(rows, WIDE_COLUMNS)}${countsText(reports)}${rows.length > 0 ? WIDE_LEGEND : ''}`;
+}
+
+/** Each call once, from its owner if that has answered. A former owner lists a call while it relays for it. */
+export function liveCalls(reports: readonly DialogsReport[]): DialogReport[] {
+  const byId = new Map<string, DialogReport>();
+  for (const { dialogs, pod } of reports)
+    for (const dialog of dialogs)
+      if (dialog.owner === pod || !byId.has(dialog.id)) byId.set(dialog.id, dialog);
+  return [...byId.values()];
 }
 
 function countsText(reports: readonly DialogsReport[]): string {
@@ -70,7 +80,11 @@ function countsText(reports: readonly DialogsReport[]): string {
 
 function rowsOf({ dialogs, pod }: DialogsReport): Row[] {
   return dialogs.flatMap((dialog) =>
-    dialog.legs.map((leg, index) => ({ ...leg, call: index === 0 ? { ...dialog, pod } : undefined })),
+    dialog.legs.map((leg, index) => ({
+      ...leg,
+      media: index === 0 ? dialog.callerMedia : dialog.calleeMedia,
+      call: index === 0 ? { ...dialog, pod } : undefined,
+    })),
   );
 }
 

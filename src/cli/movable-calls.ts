@@ -10,7 +10,7 @@ import { rulesOf } from './move-rules.ts';
 import type { ConsoleOutput } from './output.ts';
 
 /** Maximum number of calls that a pod lists. */
-const MAX_LISTED = 10_000;
+export const MAX_LISTED = 10_000;
 const PARTY_FILTERS = ['from', 'to', 'party'];
 
 /**

@@ -1,4 +1,4 @@
-import { askPods, type PodSource } from './ask-pods.ts';
+import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext } from './console-context.ts';
 import { podFinder } from './find-pods.ts';
@@ -15,7 +15,7 @@ export interface ReportView<T> {
   page: string;
   /** Whether the exit code tells only of the pods in `--url`, as a check of one pod's health expects. */
   judgesNamedPods?: true;
-  readonly text: (reports: readonly T[]) => string;
+  readonly text: (reports: readonly T[], silent: Answers<T>['silent']) => string;
 }
 
 /** Shows a page of the pods that a command line asks for, once or until Ctrl-C; resolves to the exit code. */
@@ -33,7 +33,7 @@ export async function showReports<T>(
     const body =
       line.text('output') === 'json'
         ? `${printableJson(JSON.stringify(reports, undefined, 2))}\n`
-        : text(reports);
+        : text(reports, silent);
     if (!line.has('watch')) {
       if (pods.length === 0) stderr.write('No proxies found.\n');
       for (const failure of failures) stderr.write(`${failure}\n`);

@@ -32,6 +32,16 @@ export function tableOf<Item>(items: readonly Item[], columns: Columns<Item>, ma
   return table(Object.keys(columns), rows, maxWidth);
 }
 
+/** A table with further lines under each of its rows. Empty ones are left out. */
+export function withNotes(text: string, notes: readonly (readonly string[])[]): string {
+  const under = (row: number): string[] =>
+    (notes[row] ?? []).filter(Boolean).map((note) => `  ${printable(note)}\n`);
+  return text
+    .split(/(?<=\n)/)
+    .flatMap((line, index) => [line, ...under(index - 1)])
+    .join('');
+}
+
 /** Takes from the widest columns until all fit. */
 function narrowed(needed: readonly number[], room: number): number[] {
   const widths = needed.map((width) => Math.min(width, room));

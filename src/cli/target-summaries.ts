@@ -17,6 +17,8 @@ export interface TargetSummary extends RelaySummary {
   readonly registration: string;
   /** Its calls on all pods, ringing ones included. */
   readonly calls: number;
+  /** The new calls of its whole target in the last minute, such as "2.5 calls/s, 4 % failed"; '' if there were none. */
+  traffic: string;
 }
 
 /** What one pod says about an address. */
@@ -59,10 +61,24 @@ export function targetSummaries(pods: readonly PodDetails[]): TargetSummary[] {
     return {
       ...summary,
       calls: counts.get(keyOf(summary)) ?? 0,
+      traffic: trafficText(pods, summary.target),
       registration: [...new Set(texts)].join(', '),
       isWell,
     };
   });
+}
+
+function trafficText(pods: readonly PodDetails[], name: string): string {
+  const own = pods.flatMap(({ traffic = [] }) => traffic.filter(({ target }) => target === name));
+  const failures = own.reduce((sum, { failuresPerSecond }) => sum + failuresPerSecond, 0);
+  // A call also fails if its target has no address to try.
+  const calls = Math.max(
+    failures,
+    own.reduce((sum, { callsPerSecond }) => sum + callsPerSecond, 0),
+  );
+  return calls === 0
+    ? ''
+    : `${calls.toFixed(calls < 1 ? 2 : 1)} calls/s, ${Math.round((100 * failures) / calls)} % failed`;
 }
 
 /** The media relays of one cluster's pods. */

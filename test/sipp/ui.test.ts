@@ -43,8 +43,9 @@ const chromium = findChromium();
     await page.keyboard.press('/');
     await page.keyboard.type('+44 20 7946 0123\n');
     await page.getByRole('status').getByText('1 result ').waitFor();
-    // The other fields, the button, the result, the link and the first arrow.
-    for (let stop = 0; stop < 7; stop++) await page.keyboard.press('Tab');
+    await page.locator('summary').first().waitFor();
+    // The other fields, the button, the result, the links and the first arrow.
+    for (let stop = 0; stop < 11; stop++) await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     expect(await page.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
     expect(await page.getByRole('heading', { name: 'INVITE from' }).innerText()).toContain(NAME);
@@ -63,6 +64,23 @@ const chromium = findChromium();
     expect(await file.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
     expect(await file.locator('img').count()).toBe(0);
     await file.close();
+  });
+
+  test('offers the pcap of a call, and a link that opens it within the width of a phone', async () => {
+    const { page } = ui;
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByText('Save as pcap').click(),
+    ]);
+    expect(readFileSync(await download.path(), 'latin1')).toContain(`From: "${NAME}"`);
+    const phone = await page
+      .context()
+      .browser()
+      .newPage({ viewport: { width: 390, height: 800 } });
+    await phone.goto(await page.getByRole('link', { name: 'Link' }).evaluate((link) => link.href));
+    expect(await phone.getByRole('heading', { name: 'INVITE from' }).innerText()).toContain(NAME);
+    expect(await phone.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await phone.close();
   });
 
   test('rehome trace -o html writes the same ladder', async () => {
@@ -85,6 +103,19 @@ const chromium = findChromium();
     expect(await outcome.getAttribute('class')).toBe('outcome ended');
     expect(await page.locator('.gap').first().innerText()).toContain('edge-0');
     expect(ui.errors).toEqual([]);
+  });
+
+  test('lists new calls and ends by itself, and pages through them', async () => {
+    const { page } = ui;
+    await page.locator('.results').getByText('caller hung up').waitFor();
+    await page.getByLabel('Search', { exact: true }).fill('');
+    await page.keyboard.press('Enter');
+    await fleet.hold(25, fleet.pod(1));
+    await page.getByRole('button', { name: 'Older' }).click();
+    await page.getByRole('status').getByText('Page 2').waitFor();
+    expect(await page.locator('.results label').last().innerText()).toMatch(
+      /\+442079460123[^]*callees[^]*caller hung up/,
+    );
   });
 
   test('says that it is out of date when the command has ended', async () => {

@@ -4,8 +4,10 @@ import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
 import type { PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
 import { advertisedText } from '../advertised-text.ts';
+import type { PodSource } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
+import { nameOfSource } from '../find-pods.ts';
 import { newestShards } from '../newest-shards.ts';
 import { numberTablesText } from '../number-tables-text.ts';
 import { showReports } from '../show-reports.ts';
@@ -13,8 +15,10 @@ import { siteSummaries } from '../site-summaries.ts';
 import { table, tableOf, TERMINAL_COLUMNS } from '../table.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
 
-const LEGS_AWAY =
-  'LEGS AWAY are endpoints that may still send to another pod; "rehome calls --away" lists them.\n';
+const SHARDS_LEGEND = 'A shard is a share of the calls. If its pod fails, a pod with a copy takes it over.\n';
+
+/** A pod that has sent no report. */
+type MissingPod = Pick<PodStatus, 'pod' | 'reason' | 'role' | 'site'> & { state: string };
 
 /** `rehome status` */
 export function runStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
@@ -25,24 +29,63 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
   });
 }
 
-function statusText(pods: readonly PodDetails[]): string {
+function statusText(pods: readonly PodDetails[], silent: ReadonlyMap<PodSource, string>): string {
+  if (pods.length === 0) return '';
+  const missing = missingPods(pods, silent);
+  const shards = table(
+    ['SHARD', 'POD', 'EPOCH', 'IN SERVICE', 'COPIES ON'],
+    newestShards(pods).map(shardRow),
+  );
   const clusters = [...groupBy(pods, ({ cluster }) => cluster)];
   const ofEachCluster = (tables: (own: PodDetails[], prefix: string) => string[]): string[] =>
     clusters.flatMap(([name, own]) => tables(own, clusters.length > 1 ? `${name}/` : ''));
   const parts = [
-    ...ofEachCluster(siteTables),
-    podTable(pods),
-    pods.some(({ legs }) => legs.away > 0) ? LEGS_AWAY : '',
-    table(['SHARD', 'OWNER', 'EPOCH', 'ACTING', 'STANDBYS IN SYNC'], newestShards(pods).map(shardRow)),
-    table(['ORDER', 'OF', 'DETAIL'], orderRows(pods)),
+    headline(pods, missing),
     ...ofEachCluster(addressTables),
     table(['TARGET', 'POD', 'PROBLEM'], pods.flatMap(targetRows)),
+    ...ofEachCluster(siteTables),
+    podTable(pods, missing),
+    table(['ORDER', 'OF', 'DETAIL'], orderRows(pods)),
     table(['POD', 'CONFIG FILE', 'WHY'], pods.flatMap(configRows)),
     numberTablesText(pods),
     advertisedText(pods),
+    shards && shards + SHARDS_LEGEND,
     outdatedText(pods),
   ];
   return parts.filter((each) => each !== '').join('\n');
+}
+
+function headline(pods: readonly PodDetails[], missing: readonly MissingPod[]): string {
+  const sum = (of: (pod: PodDetails) => number): number => pods.reduce((total, pod) => total + of(pod), 0);
+  const without = missing.filter(({ role }) => role === 'proxy').map(({ pod }) => pod);
+  const unknown = missing.filter(({ state }) => state === 'unknown').length;
+  const away = sum(({ legs }) => legs.away);
+  return [
+    `Calls: ${sum(({ dialogs }) => dialogs.confirmed)} answered, ${sum(({ dialogs }) => dialogs.early)} ringing`,
+    without.length > 0 ? printable(`, not counting ${without.join(', ')}`) : '',
+    `. Pods: ${sum(({ ready }) => Number(ready))} of ${pods.length + missing.length} ready`,
+    unknown > 0 ? `, ${unknown} unknown.\n` : '.\n',
+    away > 0
+      ? `Endpoints that may still send to their former pod: ${away} ("rehome calls --away" lists them).\n`
+      : '',
+  ].join('');
+}
+
+/** The pods that were asked in vain, and the members that the others miss. */
+function missingPods(pods: readonly PodDetails[], silent: ReadonlyMap<PodSource, string>): MissingPod[] {
+  const reasons = new Map([...silent].map(([source, why]) => [nameOfSource(source, pods), why]));
+  const views = groupBy(
+    pods.flatMap(({ members }) => members),
+    ({ pod }) => podNameOf(pod),
+  );
+  for (const { pod } of pods) views.delete(podNameOf(pod));
+  return [...new Set([...views.keys(), ...reasons.keys()])].flatMap((pod) => {
+    const seen = views.get(pod) ?? [];
+    const isDead = seen.length > 0 && !seen.some(({ alive }) => alive);
+    if (!isDead && !reasons.has(pod)) return [];
+    const reason = isDead ? 'the pods above do not hear it' : (reasons.get(pod) ?? '');
+    return { role: 'proxy' as const, ...seen[0], pod, state: isDead ? 'dead' : 'unknown', reason };
+  });
 }
 
 /** The sites of one cluster, also those whose pods were not asked. */
@@ -62,26 +105,38 @@ function siteTables(pods: readonly PodDetails[], prefix: string): string[] {
   return [overview, notes.join('')];
 }
 
-function podTable(pods: readonly PodStatus[]): string {
+function podTable(pods: readonly PodStatus[], missing: readonly MissingPod[]): string {
   const hasSites = pods.some(({ site }) => site !== undefined);
-  return tableOf(pods, {
-    POD: ({ pod }) => podNameOf(pod),
+  const rows: (MissingPod & Partial<PodStatus>)[] = [
+    ...pods.map((pod) => ({
+      version: '<0.4',
+      ...pod,
+      pod: podNameOf(pod.pod),
+      state: pod.ready ? 'yes' : 'no',
+    })),
+    ...missing,
+  ];
+  return tableOf(rows, {
+    POD: ({ pod }) => pod,
     ...(hasSites && { SITE: ({ site }) => site }),
     ROLE: ({ role }) => role,
-    READY: ({ ready }) => (ready ? 'yes' : 'no'),
-    ANSWERED: ({ dialogs }) => dialogs.confirmed,
-    RINGING: ({ dialogs }) => dialogs.early,
-    'LEGS AWAY': ({ legs }) => legs.away,
-    SHARDS: ({ shards }) => shards.filter(({ acting }) => acting).length,
-    'PEERS UP': ({ members }) => `${members.filter(({ alive }) => alive).length} of ${members.length}`,
-    VERSION: ({ version }) => version ?? '<0.4',
+    READY: ({ state }) => state,
+    ANSWERED: ({ dialogs }) => dialogs?.confirmed,
+    RINGING: ({ dialogs }) => dialogs?.early,
+    'TO RE-INVITE': ({ legs }) => legs?.away,
+    SHARDS: ({ shards }) => shards?.filter(({ acting }) => acting).length,
+    'PEERS UP': ({ members }) =>
+      members && `${members.filter(({ alive }) => alive).length} of ${members.length}`,
+    VERSION: ({ version }) => version,
     REASON: ({ reason }) => reason,
   });
 }
 
 /** The targets and the media relays of one cluster. */
 function addressTables(pods: readonly PodDetails[], prefix: string): string[] {
-  const targets = targetSummaries(pods).map((each) => [
+  const summaries = targetSummaries(pods);
+  const traffic = new Map(summaries.map((each) => [prefix + each.target, each.traffic]));
+  const targets = summaries.map((each) => [
     prefix + each.target,
     each.address,
     String(each.calls),
@@ -91,6 +146,10 @@ function addressTables(pods: readonly PodDetails[], prefix: string): string[] {
   const relays = relaySummaries(pods).map((each) => [prefix + each.target, each.address, each.health]);
   return [
     table(['TARGET', 'ADDRESS', 'CALLS', 'HEALTH', 'REGISTRATION'], targets, TERMINAL_COLUMNS),
+    table(
+      ['TARGET', 'LAST MINUTE'],
+      [...traffic].filter(([, text]) => text !== ''),
+    ),
     table(['MEDIA RELAYS', 'ADDRESS', 'HEALTH'], relays),
   ];
 }

@@ -1,13 +1,18 @@
 import { fnv1a } from '../../common/fnv.ts';
+import { SECOND_MS } from '../../common/time-units.ts';
+import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { Ladder } from '../../schema/reports/ladder.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import {
   MAX_TRACE_KEYS,
   type TraceEventsReport,
   type TraceSearchReport,
 } from '../../schema/reports/trace-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
-import { storiesOf, type CallStory } from './call-story.ts';
+import { newestCdrs } from '../ended-calls-text.ts';
+import { isFirstRequest, messagesOf, storiesOf, type CallStory } from './call-story.ts';
+import { asBytes, storyOfCdr } from './cdr-story.ts';
 import { ladderOf } from './ladder-of.ts';
 
 const DEFAULT_LADDERS = 10;
@@ -42,7 +47,8 @@ export async function findLadders(pods: readonly PodSource[], query: URLSearchPa
     query.get('secrets') === 'true',
   );
   const matches = reports.flatMap((report) => report.matches).sort((one, other) => other.atMs - one.atMs);
-  const { stories, hasMore } = await reader.read([...new Set(matches.map(({ key }) => key))], limit);
+  const found = await reader.read([...new Set(matches.map(({ key }) => key))], limit);
+  const { stories, hasMore } = await reader.addCdrs(found, search, limit);
   const failures = [...answers.failures, ...reader.failures, ...reports.flatMap(withoutBuffer)];
   const asked = {
     answered: new Set(reports.map(({ pod }) => podNameOf(pod))),
@@ -64,6 +70,15 @@ function withoutBuffer({ bufferBytes, pod }: TraceSearchReport): string[] {
   return bufferBytes === 0 ? [`${podNameOf(pod)}: keeps no messages, because capture.recent is 0`] : [];
 }
 
+interface Stories {
+  stories: CallStory[];
+  hasMore: boolean;
+}
+
+function lacksStart({ outlined, steps }: CallStory): boolean {
+  return outlined?.code !== 'live' && !messagesOf(steps).some(isFirstRequest);
+}
+
 /** Asks all pods for the events of some calls, and for those of their other legs. */
 class StoryReader {
   readonly failures: Set<string> = new Set();
@@ -78,7 +93,7 @@ class StoryReader {
   }
 
   /** The stories of the first `limit` calls among the keys. */
-  async read(keys: readonly number[], limit: number): Promise<{ stories: CallStory[]; hasMore: boolean }> {
+  async read(keys: readonly number[], limit: number): Promise<Stories> {
     const unasked = (): number[] => keys.filter((key) => !this.#asked.has(key));
     let stories: CallStory[] = [];
     while (stories.length < limit && unasked().length > 0) {
@@ -86,6 +101,37 @@ class StoryReader {
       stories = storiesOf(this.#reports);
     }
     return { stories: stories.slice(-limit), hasMore: unasked().length > 0 };
+  }
+
+  /** Lets CDRs stand in for the messages that are gone. */
+  async addCdrs(found: Stories, search: URLSearchParams, limit: number): Promise<Stories> {
+    const room = limit - found.stories.length;
+    if (room === 0 && !found.stories.some(lacksStart)) return found;
+    const cdrs = new Map((await this.#cdrs(search)).map((cdr) => [asBytes(cdr.callId), cdr]));
+    const known = found.stories.map(({ callIds: [callId = ''] }) => callId);
+    const further = [...cdrs.keys()].filter((callId) => !known.includes(callId)).reverse();
+    // Pods may have messages of these calls that do not show what the search asks for, such as the shard.
+    await this.#askWithOtherLegs(further.slice(0, room).map((callId) => fnv1a(callId)));
+    const all = storiesOf(this.#reports);
+    const stories = [...known, ...further.slice(0, room)].flatMap((callId) => {
+      const [cdr, story] = [cdrs.get(callId), all.find(({ callIds }) => (callIds[0] ?? '') === callId)];
+      return cdr && (!story || lacksStart(story)) ? storyOfCdr(cdr, story) : (story ?? []);
+    });
+    return { stories, hasMore: found.hasMore || further.length > room };
+  }
+
+  async #cdrs(search: URLSearchParams): Promise<Cdr[]> {
+    const { method = 'INVITE', minAge, ...filters } = Object.fromEntries(search);
+    if (method.toUpperCase() !== 'INVITE') return [];
+    if (minAge !== undefined)
+      filters['until'] ??= String(Math.max(0, Date.now() - SECOND_MS * Number(minAge)));
+    const { failures, reports } = await askPods<CdrsReport>(
+      this.#pods,
+      `/debug/cdrs?${new URLSearchParams(filters).toString()}`,
+    );
+    // Pods of 0.3 lack some of the filters.
+    for (const failure of failures) if (!failure.includes('unknown filter')) this.failures.add(failure);
+    return newestCdrs(reports);
   }
 
   async #askWithOtherLegs(keys: readonly number[]): Promise<void> {

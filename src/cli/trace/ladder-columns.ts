@@ -1,7 +1,7 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import type { LadderColumn } from '../../schema/reports/ladder.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import type { LegOutline, SocketAddress } from '../../schema/reports/trace-report.ts';
+import type { CallOutline, LegOutline, SocketAddress } from '../../schema/reports/trace-report.ts';
 import { isFirstRequest, messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 
 export type Side = 'caller' | 'callee';
@@ -25,8 +25,7 @@ export class LadderColumns {
     const legs = story.outlined?.outline.legs;
     this.#story = story;
     this.#callerTag = legs?.[0].tag ?? (messages.find(isFirstRequest) ?? messages[0])?.sip?.fromTag ?? '';
-    if (legs && !messages.some(isFirstRequest))
-      this.#endpoints.push({ ...legs[0], side: 'caller' }, { ...legs[1], side: 'callee' });
+    if (legs && !messages.some(isFirstRequest)) this.#endpoints.push(...endpointsOf(legs));
     for (const message of messages) this.#ofMessages.set(message, this.#endpointOf(message));
     for (const endpoint of this.#endpoints) this.#ofEndpoints.set(endpoint, columnOf(endpoint));
     const ofSide = (side: Side): LadderColumn[] =>
@@ -68,6 +67,15 @@ export class LadderColumns {
     this.#endpoints.push(endpoint);
     return endpoint;
   }
+}
+
+/** A call that a pod has refused has no callee. */
+function endpointsOf([caller, callee]: CallOutline['legs']): Endpoint[] {
+  const both: Endpoint[] = [
+    { ...caller, side: 'caller' },
+    { ...callee, side: 'callee' },
+  ];
+  return both.filter(({ address }) => address !== '');
 }
 
 function columnOf(endpoint: Endpoint): LadderColumn {

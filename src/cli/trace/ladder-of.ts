@@ -25,6 +25,7 @@ export function ladderOf(story: CallStory, pods: AskedPods): Ladder {
   const startMs = startOf(story);
   for (const gap of gaps.toReversed())
     rows.splice(gap.atMs === startMs ? 0 : rows.findLastIndex(({ atMs }) => atMs <= gap.atMs) + 1, 0, gap);
+  if (gaps.length > 0) rows.push(...audioRows(story, columns));
   const { from, method, to } = headOf(story);
   const outcome = new Outcome(story, columns, pods.haveAllAnswered && gaps.length === 0);
   return {
@@ -49,6 +50,18 @@ function rowsOf({ steps }: CallStory, columns: LadderColumns): LadderRow[] {
       ? []
       : [{ kind: 'decision', atMs, column: columns.ofPod(pod), code, text: shown(text) }];
   });
+}
+
+/** What the missing messages would show of the audio. */
+function audioRows({ outlined }: CallStory, columns: LadderColumns): LadderRow[] {
+  if (!outlined?.outline.audio) return [];
+  const { calleeMedia, callerMedia, codec, mediaRelay } = outlined.outline.audio;
+  const facts = { "caller's media": callerMedia, "callee's media": calleeMedia, codec, relay: mediaRelay };
+  const text = Object.entries(facts)
+    .flatMap(([name, value]) => (value ? `${name} ${value}` : []))
+    .join(', ');
+  const { atMs, code, pod } = outlined;
+  return text === '' ? [] : [{ kind: 'decision', atMs, column: columns.ofPod(pod), code, text }];
 }
 
 /** The first request, or else the outline, or else any message tells who calls whom. */

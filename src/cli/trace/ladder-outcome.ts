@@ -2,6 +2,7 @@ import type { LadderOutcome } from '../../schema/reports/ladder.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { shown } from './decoded.ts';
+import { hintsOn } from './hints.ts';
 import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
 import { LastAttempt } from './last-attempt.ts';
 import { labelOf } from './message-rows.ts';
@@ -29,14 +30,20 @@ export class Outcome {
     this.#isComplete = isComplete;
     this.#attempt = new LastAttempt(story);
     this.#final = this.#attempt.final(this.#attempt.request?.direction === 'sent' ? 'received' : 'sent');
-    const isAnswered = this.#attempt.decision('takeover', 'ended', 'live')?.outline?.isAnswered === true;
-    this.status = this.#final?.sip?.status ?? (isAnswered ? 200 : 0);
+    const { isAnswered, status = isAnswered ? 200 : 0 } =
+      this.#attempt.decision('takeover', 'ended', 'live')?.outline ?? {};
+    this.status = this.#final?.sip?.status ?? status;
   }
 
   of(method: string): LadderOutcome {
-    const { state, text } = this.#find(method);
+    const { text, ...verdict } = this.#find(method);
+    const hints = hintsOn(this.#story, this.#columns);
     const sentence = text.charAt(0).toUpperCase() + text.slice(1);
-    return { state, text: shown(`${sentence}.${this.#takeoverText()}`) };
+    return {
+      ...verdict,
+      text: shown(`${sentence}.${this.#takeoverText()}`),
+      ...(hints.length > 0 && { hints }),
+    };
   }
 
   /** The last change of pods and its reason, as a further sentence. */
@@ -50,6 +57,9 @@ export class Outcome {
 
   #find(method: string): LadderOutcome {
     if (this.#final && this.status >= 300) return this.#ofFailure(this.#final);
+    const ended = this.#attempt.decision('ended');
+    if (ended && this.status >= 300)
+      return { state: this.status === 487 ? 'ended' : 'failed', text: ended.text };
     if (this.status === 0) return this.#withoutResponse();
     return method === 'INVITE' ? this.#ofAnsweredCall() : this.#ofAcceptedRequest(method);
   }
@@ -58,7 +68,10 @@ export class Outcome {
     const problem = ackProblem(this.#story, this.#columns, this.#isComplete);
     const { state, text } = this.#endOfCall();
     if (problem === undefined) return { state, text };
-    return { state: state === 'open' ? state : 'failed', text: `${problem}; ${text}` };
+    return {
+      ...(state === 'open' ? { state, hasFault: true } : { state: 'failed' }),
+      text: `${problem}; ${text}`,
+    };
   }
 
   #endOfCall(): LadderOutcome {

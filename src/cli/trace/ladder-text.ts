@@ -27,6 +27,7 @@ export function ladderText(ladder: Ladder, isFull: boolean): string {
       return isFull && row.kind === 'message' ? [...drawn, ...messageLines(row)] : drawn;
     }),
     '',
+    ...(outcome.hints ?? []).map((hint) => `Hint: ${hint}`),
     outcome.text,
   ];
   return lines.map((line) => `${printable(line).trimEnd()}\n`).join('');

@@ -1,4 +1,4 @@
-import { audioStreamOf, sdpOf, type SipMessage } from '../../sip/index.ts';
+import { audioStreamOf, H, sdpOf, type SipMessage } from '../../sip/index.ts';
 
 const DIRECTION = /^a=(sendrecv|sendonly|recvonly|inactive)\b/gm;
 
@@ -8,6 +8,7 @@ interface Told {
   media?: string;
   codecs?: string;
   direction?: string;
+  timer?: string;
 }
 
 /** Finds what messages set or change, by the way that they go. */
@@ -18,8 +19,19 @@ export class MessageMarks {
   of(message: SipMessage, way: string): string[] {
     const told = this.#told.get(way) ?? {};
     this.#told.set(way, told);
-    return [...contactMarks(message, told), ...mediaMarks(message, told)];
+    const timer = sessionTimerOf(message);
+    const timerMarks = timer === '' || timer === told.timer ? [] : [(told.timer = timer)];
+    return [...contactMarks(message, told), ...mediaMarks(message, told), ...timerMarks];
   }
+}
+
+/** The interval and the refresher in a message (RFC 4028), in words; '' if it has none. */
+export function sessionTimerOf(message: SipMessage): string {
+  const [, seconds, refresher] =
+    /^(\d+)(?:[ ;].*refresher *= *(ua[cs]))?/i.exec(message.get(H.SessionExpires) ?? '') ?? [];
+  if (seconds === undefined) return '';
+  const who = refresher?.toLowerCase() === 'uac' ? 'sender' : 'receiver';
+  return `session timer of ${seconds} s${refresher ? `, which the ${who} of the ${message.method} refreshes` : ''}`;
 }
 
 /** The first Contact of a call is no change, unless the messages with the one before are gone. */

@@ -1,5 +1,5 @@
-import type { Ladder } from '../../schema/reports/ladder.ts';
 import type { SiteSummary } from '../site-summaries.ts';
+import type { RelaySummary, TargetSummary } from '../target-summaries.ts';
 
 /** A pod on the page. */
 export interface PodView {
@@ -28,16 +28,9 @@ export interface ShardView {
 }
 
 /** A server of a target, or a media relay, as all pods together see it. */
-export interface ServerView {
-  target: string;
-  address: string;
-  health: string;
-  /** Of a server, on all pods. */
-  calls?: number;
-  registration?: string;
+export interface ServerView extends RelaySummary, Partial<Omit<TargetSummary, keyof RelaySummary>> {
   /** Why registrations or TLS handshakes with the target fail. */
   problems?: string[];
-  isWell: boolean;
 }
 
 /** Body of GET cluster. */
@@ -53,13 +46,30 @@ export interface ClusterView {
   relays: ServerView[];
 }
 
-/** Body of GET ladders. */
-export interface SearchAnswer {
-  ladders: Ladder[];
-  /** One line for each pod whose messages are missing. */
-  failures: string[];
-  /** Whether older calls match, too. */
-  hasMore: boolean;
-  /** The pods have the messages of all calls since this time. */
-  keptSinceMs: number | undefined;
+/** A line in the list of calls. */
+export interface CallRow {
+  /** The same while the call is live, and after its end. */
+  id: string;
+  callId: string;
+  startMs: number;
+  from: string;
+  to: string;
+  target: string;
+  duration: string;
+  /** How it stands, or why it has ended. */
+  result: string;
+  tone: 'open' | 'ended' | 'failed' | 'warn';
+  /** Whether the row will stay as it is. */
+  isFinal: boolean;
 }
+
+/** Body of GET calls. */
+export interface CallList {
+  /** The newest of each pod, in no order. */
+  rows: CallRow[];
+  /** One line for each pod whose calls are missing. */
+  failures: string[];
+  atMs: number;
+}
+
+export const ROWS_PER_PAGE = 25;

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
+import { nameOfSource } from '../find-pods.ts';
 import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
 import { Polled } from './polled.ts';
@@ -30,8 +31,13 @@ export class ClusterWatch {
     }));
     this.#reports = new Map(pods.map(({ source, report }) => [source.name, report]));
     await briefly(Promise.all(pods.map(({ source, report }) => report.refresh(() => statusOf(source)))));
+    const known = pods.flatMap(({ report }) => report.value ?? []);
     return clusterView(
-      pods.map(({ source, report }) => ({ name: source.name, last: report.value, problem: report.problem })),
+      pods.map(({ source, report }) => ({
+        name: nameOfSource(source, known),
+        last: report.value,
+        problem: report.problem,
+      })),
       this.#list.problem,
     );
   }

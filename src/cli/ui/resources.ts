@@ -3,8 +3,9 @@ import { sharedWork } from '../../runtime/shared-work.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { PodSource } from '../ask-pods.ts';
 import { sinceMs } from '../since.ts';
-import { findLadders } from '../trace/find-ladders.ts';
-import type { SearchAnswer } from './answers.ts';
+import { findLadders, type FoundLadders } from '../trace/find-ladders.ts';
+import { pcapOf } from '../trace/pcap.ts';
+import { listCalls } from './call-list.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import { compiled } from './compiled.ts';
 import { laddersHtml } from './ladders-html.ts';
@@ -15,7 +16,7 @@ const LOOK_PAUSE_MS = 250;
 /** Ladders of one search. */
 const MAX_LADDERS = 20;
 /** What the page may ask the pods for. It cannot have secrets unmasked. */
-const SEARCH_KEYS = ['party', 'callId', 'endpoint', 'status', 'since'];
+const SEARCH_KEYS = ['party', 'callId', 'endpoint', 'status', 'since', 'until', 'method'];
 
 const INDEX = `<!doctype html>
 <html lang="en">
@@ -39,13 +40,18 @@ export async function uiResources(findPods: () => Promise<PodSource[]>): Promise
   const [script, style] = await Promise.all([compiled('main.ts'), compiled('page.css')]);
   const watch = new ClusterWatch(findPods, () => performance.now());
   const look = sharedWork(() => watch.look(), LOOK_PAUSE_MS);
-  const search = async (form: URLSearchParams): Promise<SearchAnswer> => {
+  const search = async (form: URLSearchParams): Promise<FoundLadders> => {
     const query = ladderQuery(form);
     return findLadders(await findPods(), query);
   };
   const ticket = async (form: URLSearchParams): Promise<Content> => {
     const { ladders, failures } = await search(form);
     return text('text/html', await laddersHtml(ladders, failures));
+  };
+  const calls = async (form: URLSearchParams): Promise<Content> => {
+    const knownMs = Number(form.get('known')) || 0;
+    form.delete('known');
+    return json(await listCalls(await findPods(), ladderQuery(form), knownMs));
   };
   return new Map<string, (query: URLSearchParams) => Content | Promise<Content>>([
     ['', () => text('text/html', INDEX)],
@@ -55,15 +61,20 @@ export async function uiResources(findPods: () => Promise<PodSource[]>): Promise
     ['cluster', async () => json(await look())],
     ['ladders', async (form) => json(await search(form))],
     ['ladders.html', ticket],
+    [
+      'ladders.pcap',
+      async (form) => ({ type: 'application/vnd.tcpdump.pcap', body: pcapOf((await search(form)).ladders) }),
+    ],
+    ['calls', calls],
   ]);
 }
 
 /** Throws UsageError. */
 function ladderQuery(form: URLSearchParams): URLSearchParams {
-  const query = new URLSearchParams({ limit: String(MAX_LADDERS) });
+  const query = new URLSearchParams({ limit: String(form.has('callId') ? 1 : MAX_LADDERS) });
   for (const [key, value] of form) {
     if (!SEARCH_KEYS.includes(key)) throw new UsageError(`no such filter: ${key}`);
-    query.set(key, key === 'since' ? String(sinceMs(value, Date.now())) : value);
+    query.set(key, key === 'since' || key === 'until' ? String(sinceMs(value, Date.now(), key)) : value);
   }
   const search = readTraceSearch(query, Date.now());
   if (typeof search === 'string') throw new UsageError(search);

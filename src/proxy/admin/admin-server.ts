@@ -20,11 +20,12 @@ import type {
   DialogsReport,
   PodDetails,
 } from '../../schema/reports/pod-report.ts';
-import { readDialogFilter, type DialogFilter } from '../calls/dialog-filter.ts';
+import { readDialogFilter } from '../calls/dialog-filter.ts';
 import type { QueryRefusal, TraceReports } from '../capture/trace-reports.ts';
 import type { HangUps } from '../steering/hang-ups.ts';
 import type { OrderDesk, OrderRefusal } from '../steering/order-desk.ts';
 import { clientOf, refusalOf, type Client, type Protection } from './access.ts';
+import type { PagedFilter } from './call-reports.ts';
 import type { DrainRequests } from './drain-requests.ts';
 
 const MAX_BODY_BYTES = 4096;
@@ -37,8 +38,8 @@ export interface AdminSource {
   /** '' if the pod is ready. */
   unreadyReason(): string;
   details(): PodDetails;
-  dialogs(filter: DialogFilter): DialogsReport;
-  candidates(filter: DialogFilter): HangUpCandidates;
+  dialogs(filter: PagedFilter): DialogsReport;
+  candidates(filter: PagedFilter): HangUpCandidates;
   /** Undefined under an operator, which alone may ask for them. */
   readonly hangUps: HangUps | undefined;
   /** The report, or what is wrong with the query. */
@@ -182,10 +183,16 @@ function reportPage(report: (query: URLSearchParams) => Result | Promise<Result>
   return { method: 'GET', isPrivate: true, answer: async (query) => answerOf(await report(query)) };
 }
 
-function dialogsPage(report: (filter: DialogFilter) => object): Page {
+function dialogsPage(report: (filter: PagedFilter) => object): Page {
   return reportPage((query) => {
+    const until = query.get('until');
+    query.delete('until');
     const filter = readDialogFilter(upgradedQuery(query));
-    return typeof filter === 'string' ? filter : report(filter);
+    if (typeof filter === 'string') return filter;
+    if (until === null) return report(filter);
+    return /^\d{1,15}$/.test(until)
+      ? report({ ...filter, untilMs: Number(until) })
+      : 'until must be a time in milliseconds since 1970';
   });
 }
 

@@ -1,7 +1,7 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { maskSecrets } from '../../dialog/mask-secrets.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { boundSites } from '../../dialog/site-binding.ts';
 import { publicPartOf } from '../../dialog/token.ts';
 import type { HangUpCandidates } from '../../schema/reports/hang-ups.ts';
@@ -13,11 +13,14 @@ import type { Sites } from '../base/sites.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
+import { audioOf } from '../calls/cdr/cdr.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import { hangUpKey } from '../steering/hang-ups.ts';
+
+const ACK_OVERDUE_MS = 2_000;
 
 /** Dependencies of `reportDialogs`. */
 export interface ListedCalls {
@@ -25,17 +28,21 @@ export interface ListedCalls {
   readonly mesh: MeshView;
   readonly absent: AbsentEndpoints;
   readonly sites: Sites;
+  readonly runtime: Runtime;
 }
 
+/** With `untilMs`, in ms since 1970, a list has the last calls that have begun by then instead of the oldest ones. */
+export type PagedFilter = DialogFilter & { untilMs?: number };
+
 /** Lists dialogs of this pod, oldest first. */
-export function reportDialogs(listed: ListedCalls, filter: DialogFilter, nowMs: number): DialogsReport {
+export function reportDialogs(listed: ListedCalls, filter: PagedFilter, nowMs: number): DialogsReport {
   const calls = selected(listed, filter, nowMs);
   const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(listed, call, nowMs));
   return { pod: listed.mesh.pod, total: calls.length, dialogs };
 }
 
 /** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */
-export function reportCandidates(pod: CallsLayer, filter: DialogFilter, nowMs: number): HangUpCandidates {
+export function reportCandidates(pod: CallsLayer, filter: PagedFilter, nowMs: number): HangUpCandidates {
   const { config, mesh, sites, stalled } = pod;
   const calls = selected(pod, filter, nowMs).filter(({ phase }) => phase.name !== 'relayed');
   const dialogs = calls
@@ -50,16 +57,20 @@ export function reportCandidates(pod: CallsLayer, filter: DialogFilter, nowMs: n
   return { pod: mesh.pod, total: calls.length, dialogs, unlisted };
 }
 
-function selected({ calls, mesh }: ListedCalls, filter: DialogFilter, nowMs: number): Call[] {
+function selected({ calls, mesh, runtime }: ListedCalls, filter: PagedFilter, nowMs: number): Call[] {
   const found = [...calls.values()].filter(
     ({ record }) =>
       record.state !== 'ended' && !record.subscription && matches(record, filter, mesh.pod, nowMs),
   );
-  return found;
+  if (filter.untilMs === undefined) return found;
+  const untilMs = filter.untilMs - runtime.clock.offsetMs();
+  return found
+    .filter(({ record }) => record.createdMs < untilMs + 1)
+    .sort((one, other) => other.record.createdMs - one.record.createdMs);
 }
 
 function reportDialog(
-  { absent, mesh, sites }: ListedCalls,
+  { absent, mesh, runtime, sites }: ListedCalls,
   call: Call,
 
   nowMs: number,
@@ -73,12 +84,19 @@ function reportDialog(
     version: record.version,
     state: record.state === 'early' ? 'early' : 'confirmed',
     ageSeconds: ageSeconds(record, nowMs),
+    startMs: Math.floor(record.createdMs + runtime.clock.offsetMs()),
+    lacksAck: lacksAck(record, nowMs) || undefined,
+    ...audioOf(record, {}),
     relay: relayOf(record),
     target: record.target,
     server: call.servers[1]?.name,
     boundTo: unlessEmpty(boundSites(record, sites)),
     legs: [reportLeg(call, 0, absent, nowMs), reportLeg(call, 1, absent, nowMs)],
   });
+}
+
+function lacksAck({ answeredMs, open }: DialogRecord, nowMs: number): boolean {
+  return nowMs - answeredMs > ACK_OVERDUE_MS && open.some(({ acked, answer }) => !acked && answer !== '');
 }
 
 function reportLeg(call: Call, leg: LegIndex, absent: AbsentEndpoints, nowMs: number): LegReport {

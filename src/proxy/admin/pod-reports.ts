@@ -13,11 +13,10 @@ import type {
 } from '../../schema/reports/pod-report.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
-import type { DialogFilter } from '../calls/dialog-filter.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
-import { CallCounter, reportDialogs, type CallCounts } from './call-reports.ts';
+import { CallCounter, reportDialogs, type CallCounts, type PagedFilter } from './call-reports.ts';
 import type { Readiness } from './readiness.ts';
 
 /** The delay of the event loop is kept for this long, since more than one server may scrape the pod. */
@@ -95,11 +94,15 @@ export class PodReports {
 
   /** The status with what only users ask for. */
   details(): PodDetails {
-    const { callMove, config, orders, relays, replacements, targets } = this.#pod;
+    const { callMove, config, events, live, orders, relays, replacements, targets } = this.#pod;
     return defined({
       ...this.status(),
       targets: targets.reports,
       mediaRelays: relays.reports,
+      traffic: events.rates.reports,
+      sources: Object.fromEntries(
+        live.current.listeners.flatMap(({ name, sources }) => (sources ? [[name, sources]] : [])),
+      ),
       httpAddresses: config.managed ? undefined : httpAddresses(config),
       replacementsOff: unlessEmpty(replacements.reports),
       orders: unlessEmpty(orders.inForce),
@@ -107,7 +110,7 @@ export class PodReports {
     });
   }
 
-  dialogs(filter: DialogFilter): DialogsReport {
+  dialogs(filter: PagedFilter): DialogsReport {
     return reportDialogs(this.#pod, filter, this.#runtime.wallMs());
   }
 

@@ -7,6 +7,8 @@ import type {
   TraceEventsReport,
 } from '../../schema/reports/trace-report.ts';
 import type { Call } from '../calls/call.ts';
+import { audioOf } from '../calls/cdr/cdr.ts';
+import { relayOf } from '../calls/dialog-filter.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { SearchedParts } from './call-search.ts';
 import { endsOf } from './captured-event.ts';
@@ -102,7 +104,9 @@ export class CallEvents {
   #liveEvent({ record }: Call): TracedDecision {
     const { nowMs } = this.#time;
     const text = record.answeredMs === 0 ? 'the call is not answered yet' : 'the call is up';
-    return this.#decisionEvent(withOutline(record, { code: 'live', text }, nowMs), nowMs);
+    const decision = withOutline(record, { code: 'live', text }, nowMs);
+    if (decision.outline) decision.outline.audio = { ...audioOf(record, {}), mediaRelay: relayOf(record) };
+    return this.#decisionEvent(decision, nowMs);
   }
 
   #eventOf(entry: Entry): TracedEvent {

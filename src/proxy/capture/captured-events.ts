@@ -10,6 +10,7 @@ import type { Listeners } from '../transport/listeners.ts';
 import type { MessageTap } from '../transport/wire.ts';
 import { endsOf, type CapturedEvent, type Direction } from './captured-event.ts';
 import type { RecentEvents } from './recent-events.ts';
+import { TargetRates } from './target-rates.ts';
 
 /** Number of masked Call-IDs that are remembered beyond the call table, for the last messages of their calls. */
 const MAX_MASKS = 1_024;
@@ -27,6 +28,7 @@ export interface CapturedEventParts {
 export class CapturedEvents implements MessageTap, DecisionTap {
   /** `capture.maskInput` */
   masksInput = false;
+  readonly rates: TargetRates;
   readonly #runtime: Runtime;
   readonly #parts: CapturedEventParts;
   /** The caller's Call-ID, by the one that hides it. */
@@ -36,6 +38,7 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   constructor(runtime: Runtime, parts: CapturedEventParts) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.rates = new TargetRates(runtime.monotonicMs);
   }
 
   /** Shows all events to a listener, until the returned function is called. An error of a listener is counted, and affects no call. */
@@ -71,6 +74,8 @@ export class CapturedEvents implements MessageTap, DecisionTap {
 
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void {
     this.#parts.recent.aboutCall(record, code, text);
+    if (code === 'target') this.rates.tried(record);
+    else if (code === 'ended') this.rates.ended(record);
     if (this.#listeners.length === 0) return;
     const [caller, callee] = record.legs;
     if (callee.callId !== caller.callId) this.#remember(callee.callId, caller.callId);

@@ -168,6 +168,6 @@ export class RecentEvents implements MessageTap, DecisionTap {
 }
 
 /** Whether the pod has ended a call, the callee has refused it, or the caller has given up before it rang. */
-function hasFailed({ answeredMs, hangUp, ringMs }: DialogRecord): boolean {
+export function hasFailed({ answeredMs, hangUp, ringMs }: DialogRecord): boolean {
   return !hangUp || (answeredMs === 0 && (hangUp.by === 1 || ringMs === 0));
 }

@@ -70,6 +70,10 @@ export interface LadderOutcome {
   state: 'open' | 'ended' | 'failed';
   /** Who ended the call and why, or what is missing. */
   text: string;
+  /** Present if the call is open, but has a fault. */
+  hasFault?: true;
+  /** What may be wrong although no message says so; absent if nothing is. */
+  hints?: string[];
 }
 
 /** One call, registration or other request across all pods. Its strings come from the network: escape them for display. */

@@ -9,6 +9,7 @@ import type { ValueOf } from '../base/schema.ts';
 import { anyText, choice, flag } from '../base/schema-value.ts';
 import { listsStatusSchema } from './site-lists.ts';
 import { count, epoch } from '../status/status-schema.ts';
+import type { CallAudio } from './trace-report.ts';
 
 export type { AdvertisedStatus } from '../resources/advertised-schema.ts';
 export type { ListsStatus } from './site-lists.ts';
@@ -236,6 +237,14 @@ export interface TargetReport {
   calls: number;
 }
 
+/** The INVITEs of new calls that one pod has lately sent to a target. */
+export interface TargetTraffic {
+  target: string;
+  callsPerSecond: number;
+  /** Those that the target has refused, or left without a response. */
+  failuresPerSecond: number;
+}
+
 /** A media relay as one pod knows it. */
 export interface RelayReport {
   target: string;
@@ -250,6 +259,9 @@ export interface RelayReport {
 export interface PodDetails extends PodStatus {
   targets?: TargetReport[];
   mediaRelays?: RelayReport[];
+  traffic?: TargetTraffic[];
+  /** The `sources` of each listener that has some, by its name. */
+  sources?: Record<string, readonly string[]>;
   /** In static mode, host:port at which the other members probably serve HTTP, by name. */
   httpAddresses?: Record<string, string>;
   /** Targets whose servers are not replaced although their settings say so, and why; absent if there are none. */
@@ -287,7 +299,7 @@ export interface LegReport {
 }
 
 /** One dialog of a pod. */
-export interface DialogReport {
+export interface DialogReport extends Partial<CallAudio> {
   id: string;
   shard: string;
   owner: string;
@@ -296,6 +308,10 @@ export interface DialogReport {
   state: 'early' | 'confirmed';
   /** Seconds since the call was answered; while it rings, since it began. */
   ageSeconds: number;
+  /** When the INVITE arrived, in ms since 1970. Like the audio, it is absent before 0.4. */
+  startMs?: number;
+  /** Present while a 2xx has no ACK, except in the first seconds of a call. */
+  lacksAck?: true;
   /** host:port of the media relay; empty if there is none. */
   relay: string;
   /** Name of the target; empty for the endpoint of another call. Pods of earlier releases leave it out. */

@@ -1,4 +1,5 @@
 import type { Transport } from '../../common/transport.ts';
+import type { Cdr } from './cdr.ts';
 
 /** A host and a port. The host of a pod is the one that it advertises, and may be a name. */
 export interface SocketAddress {
@@ -47,6 +48,9 @@ export interface LegOutline extends SocketAddress {
   target: string;
 }
 
+/** Where the endpoints want their audio, as in a CDR. */
+export type CallAudio = Pick<Cdr, 'callerMedia' | 'calleeMedia' | 'codec'>;
+
 /** What the record of a call tells without any of its messages. */
 export interface CallOutline {
   /** For how long the call had existed at the time of the decision, in ms. */
@@ -56,6 +60,10 @@ export interface CallOutline {
   isHungUp: boolean;
   /** Member ids of the pods that acted for the call before. */
   formerPods: string[];
+  /** Only of a live call or a CDR. */
+  audio?: CallAudio & { mediaRelay: string };
+  /** Of the final response to the INVITE, if a CDR tells it. */
+  status?: number;
   legs: [caller: LegOutline, callee: LegOutline];
 }
 

@@ -25,8 +25,8 @@ test('the allow list of a listener has each IP address once, also those behind n
     'public    c    203.0.113.2:5062              UDP',
     'inner     a    [fd00::1]:5060                UDP',
     '',
-    'Allow list for public: 203.0.113.1, 203.0.113.2',
-    'Allow list for inner: fd00::1',
+    'Listener public sends from 203.0.113.1, 203.0.113.2',
+    'Listener inner sends from fd00::1',
     '',
   ]);
 });

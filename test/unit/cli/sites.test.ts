@@ -57,7 +57,7 @@ async function status(...reports): Promise<string> {
 }
 
 test('rehome status shows all sites, although only one pod is asked', async () => {
-  expect((await status(report('fra-0'))).split('\n').slice(0, 7)).toEqual([
+  expect((await status(report('fra-0'))).split('\n').slice(2, 9)).toEqual([
     'SITE  STATE  PODS UP  VOTERS UP  SHARDS  REMOTE COPY IN SYNC',
     'ams   up     2 of 2   2 of 2     1       not asked',
     'fra   up     2 of 2   2 of 2     2       1 of 1, 1 not asked',

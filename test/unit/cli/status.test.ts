@@ -61,19 +61,27 @@ function report(pod: string, changes: Partial<PodDetails> = {}): PodDetails {
   };
 }
 
+function cellsBesidePods(rows: string[]): string[][] {
+  return rows.filter((row) => !/^$|^POD +ROLE|^\S+ +proxy /.test(row)).map((row) => row.split(/ {2,}/));
+}
+
 describe('rehome status', () => {
   test('prints pods and shards', async () => {
     const url = await serve(200, JSON.stringify(report('edge-0', { shards: [shard({})] })));
     const ran = await run(['--url', url]);
     expect(ran).toMatchObject({ code: 0, stderr: expect.stringContaining('edge-1: was not asked') });
     expect(ran.stdout.split('\n')).toEqual([
-      'POD     ROLE   READY  ANSWERED  RINGING  LEGS AWAY  SHARDS  PEERS UP  VERSION  REASON',
-      'edge-0  proxy  yes    41        2        6          1       1 of 2    0.4.1',
+      'Calls: 41 answered, 2 ringing, not counting edge-1, edge-2. Pods: 1 of 3 ready, 1 unknown.',
+      expect.stringContaining('may still send to their former pod: 6'),
       '',
-      expect.stringContaining('LEGS AWAY are endpoints'),
+      'POD     ROLE   READY    ANSWERED  RINGING  TO RE-INVITE  SHARDS  PEERS UP  VERSION  REASON',
+      'edge-0  proxy  yes      41        2        6             1       1 of 2    0.4.1',
+      expect.stringMatching(/^edge-1 +proxy +unknown +was not asked/),
+      expect.stringMatching(/^edge-2 +proxy +dead /),
       '',
-      'SHARD    OWNER   EPOCH  ACTING  STANDBYS IN SYNC',
-      'edge-00  edge-0  3      yes     edge-1, (edge-2)',
+      'SHARD    POD     EPOCH  IN SERVICE  COPIES ON',
+      'edge-00  edge-0  3      yes         edge-1, (edge-2)',
+      expect.stringContaining('A shard is'),
       '',
     ]);
   });
@@ -97,7 +105,7 @@ describe('rehome status', () => {
     const all = await run(['--url', `${stale},${bystander}`, '--url', owner]);
     expect(all.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}yes$/m);
     const without = await run(['--url', `${stale},${bystander}`]);
-    expect(without.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}not asked {2}not asked$/m);
+    expect(without.stdout).toMatch(/^edge-00 {2}edge-1 {2}4 {6}not asked +not asked$/m);
   });
 
   test('prints why a pod is not ready', async () => {
@@ -169,7 +177,7 @@ describe('rehome status', () => {
 
     test('asks those of one SipCluster', async () => {
       const { stdout } = await cluster.run('status', runStatus, ['core']);
-      expect(stdout.match(/^\S+-\d+(?= )/gm)).toEqual(['core-0']);
+      expect(stdout.match(/^\S+-\d+(?= +proxy +yes)/gm)).toEqual(['core-0']);
       const none = await cluster.run('status', runStatus, ['nix']);
       expect(none).toEqual({ code: 0, stdout: '', stderr: 'No proxies found.\n' });
     });
@@ -183,7 +191,7 @@ describe('rehome status', () => {
       };
       const { code, stdout } = await cluster.run('status', runStatus, ['core', '--watch']);
       expect(code).toBe(0);
-      expect(stdout).toMatch(/^POD [^]*\n\ncore-0: error trying to reach the pod\n$/);
+      expect(stdout).toMatch(/^Calls: [^]*\n\ncore-0: error trying to reach the pod\n$/);
       expect(stdout.match(/^core-0/gm)).toHaveLength(2);
     });
   });
@@ -203,7 +211,7 @@ test('rehome status lists failed registrations and TLS handshakes, each cause on
   });
   const { stdout } = await run(['--url', await serve(200, JSON.stringify(status))]);
   const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split('\n');
-  expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
+  expect(cellsBesidePods(rows)).toEqual([
     ['TARGET', 'POD', 'PROBLEM'],
     ['carrier', 'edge-0', `not registered: TLS to 192.0.2.1:5061 fails: ${why}`],
     ['pbx', 'edge-0', `TLS to 192.0.2.2:5061 fails: ${why}`],
@@ -239,7 +247,7 @@ test('rehome status shows targets, registrations and relays, and names the pods 
   const { code, stdout } = await run(['--url', urls.join(',')]);
   expect(code).toBe(0);
   const rows = stdout.slice(stdout.indexOf('TARGET')).trim().split(/\n+/);
-  expect(rows.map((row) => row.split(/ {2,}/))).toEqual([
+  expect(cellsBesidePods(rows)).toEqual([
     ['TARGET', 'ADDRESS', 'CALLS', 'HEALTH', 'REGISTRATION'],
     [
       'carrier',

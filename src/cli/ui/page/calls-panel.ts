@@ -1,93 +1,95 @@
 import { h, type ComponentChild } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Ladder } from '../../../schema/reports/ladder.ts';
-import type { SearchAnswer } from '../answers.ts';
+import { ROWS_PER_PAGE, type CallList } from '../answers.ts';
 import { ask, repeat } from './ask.ts';
-import { LadderView, LEGEND } from './ladder-view.ts';
+import { CallView, linkTo } from './call-view.ts';
 import { ResultsView } from './results-view.ts';
 import { SearchForm } from './search-form.ts';
 import { counted, reasonOf, timeOfDay } from './wording.ts';
 
-/** Pause between two questions about the chosen call, while it is open. */
-const FOLLOW_PAUSE_MS = 2000;
+const LIST_PAUSE_MS = 2000;
+/** A CDR may be written a while after the end of its call, and clocks differ. */
+const OVERLAP_MS = 60_000;
+const NOTHING: CallList = { rows: [], failures: [], atMs: 0 };
 
-interface Search {
-  /** The newest first. */
-  ladders: Ladder[];
-  failures: string[];
-  /** Index of the ladder that is shown. */
-  chosen: number;
-  /** How the search went. */
-  summary: string;
-}
-
-const NOTHING: Search = { ladders: [], failures: [], chosen: 0, summary: '' };
-
-/** The search, its results, and the ladder of the chosen call. */
+/** The search, a page of its results, and the call that the URL names. */
 export function CallsPanel(): ComponentChild {
-  const [query, setQuery] = useState(new URLSearchParams());
-  const [search, setSearch] = useState(NOTHING);
-  const ladder = search.ladders[search.chosen];
-
-  useEffect(() => {
-    const replaced = new AbortController();
-    setSearch({ ...NOTHING, summary: 'Asking the pods…' });
-    void find(query, replaced.signal).then((found) => {
-      if (!replaced.signal.aborted) setSearch(found);
-    });
-    return () => {
-      replaced.abort();
-    };
-  }, [query]);
-
-  useEffect(() => {
-    if (ladder?.outcome.state !== 'open') return undefined;
-    return repeat(async (signal) => {
-      const news = await find(new URLSearchParams({ callId: ladder.callId }), signal);
-      if (!signal.aborted) setSearch((old) => updated(old, news));
-    }, FOLLOW_PAUSE_MS);
-  }, [ladder?.callId, ladder?.outcome.state]);
-
-  const onChoose = (chosen: number): void => {
-    setSearch((old) => ({ ...old, chosen }));
+  // The query of the page that is shown, and then those of the newer ones.
+  const [pages, setPages] = useState(['']);
+  const [query = ''] = pages;
+  const list = useCallList(query);
+  const callId = useLinkedCall();
+  const rows = list.rows.slice(0, ROWS_PER_PAGE);
+  const next = list.rows[ROWS_PER_PAGE];
+  const older = new URLSearchParams(query);
+  older.set('until', new Date(next?.startMs ?? 0).toISOString());
+  const turn = (text: string, to: string[], disabled: boolean): ComponentChild =>
+    h('button', { disabled, onClick: setPages.bind(undefined, to) }, text);
+  const onSearch = (search: URLSearchParams): void => {
+    setPages([search.toString()]);
+    location.hash = '';
   };
+  const only = query !== '' && rows.length === 1 ? rows[0]?.callId : undefined;
+  // The call stays open when others join the list, or while it changes pods.
+  useEffect(() => {
+    if (only !== undefined) location.replace(`#${linkTo(only)}`);
+  }, [only, pages]);
   return [
-    h(SearchForm, { onSearch: setQuery }),
-    h('p', { class: 'dim', role: 'status' }, search.summary),
-    search.failures.map((failure) => h('p', { class: 'notice' }, failure)),
-    ladder && [
-      h(ResultsView, { ladders: search.ladders, chosen: search.chosen, onChoose }),
-      h('div', { class: 'card call' }, saveLink(ladder), h(LadderView, { key: search.chosen, ladder })),
-    ],
+    h(SearchForm, { onSearch }),
+    h(
+      'nav',
+      null,
+      h('p', { class: 'dim', role: 'status' }, summaryOf(list, pages.length)),
+      turn('Newer', pages.slice(1), pages.length === 1),
+      turn('Older', [older.toString(), ...pages], !next),
+    ),
+    list.failures.map((failure) => h('p', { class: 'notice' }, failure)),
+    rows.length > 0 &&
+      h(ResultsView, { rows, chosen: callId, onChoose: (id) => (location.hash = linkTo(id)) }),
+    callId !== '' && h(CallView, { key: callId, callId }),
   ];
 }
 
-async function find(query: URLSearchParams, signal: AbortSignal): Promise<Search> {
-  try {
-    const answer = await ask<SearchAnswer>(`ladders?${query.toString()}`, signal);
-    const { ladders, failures } = answer;
-    return { ladders: ladders.toReversed(), failures, chosen: 0, summary: summaryOf(answer) };
-  } catch (error) {
-    return { ...NOTHING, failures: [reasonOf(error)] };
-  }
+function useLinkedCall(): string {
+  const [hash, setHash] = useState(location.hash);
+  useEffect(() => {
+    addEventListener('hashchange', () => {
+      setHash(location.hash);
+    });
+  }, []);
+  return new URLSearchParams(hash.slice(1)).get('callId') ?? '';
 }
 
-function summaryOf({ ladders, hasMore, keptSinceMs }: SearchAnswer): string {
-  if (ladders.length > 0) {
-    const results = counted(ladders.length, 'result');
-    return `${hasMore ? `The newest ${results}` : results} at ${timeOfDay(Date.now())}. ${LEGEND}`;
-  }
-  if (keptSinceMs === undefined) return 'Nothing matches.';
-  return `Nothing matches. The pods have all calls since ${new Date(keptSinceMs).toLocaleString()}.`;
+/** The newest rows of a query, and one more if there is another page. Ended calls are fetched once, unless the missing pods change. */
+function useCallList(query: string): CallList {
+  const [list, setList] = useState(NOTHING);
+  useEffect(() => {
+    let known = NOTHING;
+    let knownMs = 0;
+    setList(known);
+    return repeat(async (signal) => {
+      const news = await ask<CallList>(`calls?known=${knownMs}&${query}`, signal).catch((error: unknown) => ({
+        ...NOTHING,
+        failures: [reasonOf(error)],
+      }));
+      const all = [
+        ...news.rows,
+        ...known.rows.filter(({ isFinal }) => isFinal),
+        ...news.rows.filter(({ isFinal }) => isFinal),
+      ];
+      const rows = [...new Map(all.map((row) => [row.id, row])).values()].sort(
+        (one, other) => other.startMs - one.startMs,
+      );
+      knownMs = news.failures.join() === known.failures.join() ? news.atMs - OVERLAP_MS : 0;
+      known = { ...news, rows: rows.slice(0, ROWS_PER_PAGE + 1) };
+      if (!signal.aborted) setList(known);
+    }, LIST_PAUSE_MS);
+  }, [query]);
+  return list;
 }
 
-/** A search with the newer ladder of its chosen call. The old one stays if the pods no longer have the call. */
-function updated(search: Search, { ladders, failures }: Search): Search {
-  const newer = ladders.find(({ method }) => method === search.ladders[search.chosen]?.method);
-  return { ...search, failures, ladders: newer ? search.ladders.with(search.chosen, newer) : search.ladders };
-}
-
-function saveLink({ callId }: Ladder): ComponentChild {
-  const href = `ladders.html?${new URLSearchParams({ callId }).toString()}`;
-  return h('a', { class: 'save', href, download: 'sip-trace.html' }, 'Save as HTML');
+function summaryOf({ atMs, failures, rows }: CallList, page: number): string {
+  if (atMs === 0) return failures.length > 0 ? '' : 'Asking the pods…';
+  const results = page > 1 || rows.length > ROWS_PER_PAGE ? `Page ${page}` : counted(rows.length, 'result');
+  return `${results} at ${timeOfDay(atMs)}${failures.length > 0 ? ', without these pods:' : ''}`;
 }

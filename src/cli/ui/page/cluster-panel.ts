@@ -21,8 +21,8 @@ export function ClusterPanel({ history }: { history: History }): ComponentChild 
   const { view, changes } = history;
   return [
     list('Sites', view.sites.map(siteItem)),
-    h(PodsView, { history }),
     list('Targets', view.targets.map(serverItem)),
+    h(PodsView, { history }),
     list('Media relays', view.relays.map(serverItem)),
     list(
       'Changes',
@@ -58,13 +58,15 @@ function siteItem(site: SiteView): ComponentChild {
   );
 }
 
-function serverItem(server: ServerView): ComponentChild {
+/** The first server of a target also has its heading. */
+function serverItem(server: ServerView, index: number, all: readonly ServerView[]): ComponentChild {
   const { target, address, calls, health, registration = '', problems = [], isWell } = server;
   const facts = [calls === undefined ? '' : counted(calls, 'call'), health, registration];
   return h(
     'li',
     { class: 'server' },
-    h('span', null, h('b', null, target), ' ', h('span', { class: 'dim' }, address)),
+    all[index - 1]?.target !== target && h('header', null, h('b', null, target), server.traffic),
+    h('span', { class: 'dim' }, address),
     h('span', { class: isWell ? 'dim' : 'bad' }, facts.filter(Boolean).join(' · ')),
     problems.map((problem) => h('small', { class: 'bad' }, problem)),
   );

@@ -31,8 +31,18 @@ export function LadderView({ ladder }: { ladder: Ladder }): ComponentChild {
         rows.map((row) => h('li', { key: keyOf(row), class: row.kind }, rowView(row, ladder))),
       ),
     ),
-    h('p', { class: `outcome ${outcome.state}` }, printable(outcome.text)),
+    h(
+      'p',
+      { class: `outcome ${verdictOf(outcome)}` },
+      printable(outcome.text),
+      outcome.hints?.map((hint) => h('span', null, printable(hint))),
+    ),
   );
+}
+
+function verdictOf({ hasFault, hints, state }: Ladder['outcome']): string {
+  if (hasFault || state === 'failed') return 'failed';
+  return hints ? 'warn' : state;
 }
 
 /** Text from the network, which cannot change the direction of the text around it. */

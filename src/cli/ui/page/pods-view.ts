@@ -1,7 +1,6 @@
 import { h, type ComponentChild } from 'preact';
 import type { PodView, ShardView } from '../answers.ts';
 import { CURVE_LOOKS, type History } from './history.ts';
-import { counted } from './wording.ts';
 
 const STATES: Readonly<Record<PodView['state'], { text: string; tone: string }>> = {
   ready: { text: 'ready', tone: 'good' },
@@ -30,6 +29,11 @@ export function PodsView({ history: { view, curves } }: { history: History }): C
     { 'aria-label': 'Pods' },
     h('h2', null, 'Pods'),
     pods.length === 0 ? h('p', { class: 'dim' }, 'No proxies found.') : h('ul', { class: 'pods' }, cards),
+    h(
+      'small',
+      { class: 'dim' },
+      'Each # is a shard: a share of the calls. It flashes when it changes pods, and is dashed while no pod is known to serve it.',
+    ),
     elsewhere.length > 0 &&
       h(
         'div',
@@ -60,7 +64,7 @@ function calls({ state, isWitness, answered, ringing, legsAway }: PodView): Comp
     h('b', null, total.toLocaleString('en')),
     total === 1 ? ' call' : ' calls',
     ringing > 0 && h('small', null, `${ringing} ringing`),
-    legsAway > 0 && h('small', { class: 'warn' }, `${counted(legsAway, 'leg')} away`),
+    legsAway > 0 && h('small', { class: 'warn' }, `${legsAway} to re-INVITE`),
   );
 }
 
@@ -79,8 +83,8 @@ function curveView(curve: readonly number[], most: number): ComponentChild {
 /** A shard that comes to a pod is a new element, which the style sheet lets flash. */
 function shardList(shards: readonly ShardView[]): ComponentChild {
   const items = shards.map(({ name, owner, epoch, isActing }) => {
-    const title = `owner ${owner || 'unknown'}, epoch ${epoch}${isActing ? '' : ', not known to act'}`;
-    return h('li', { key: name, class: isActing ? 'acting' : '', title }, name);
+    const title = `shard ${name}, owner ${owner || 'unknown'}, epoch ${epoch}${isActing ? '' : ', not known to act'}`;
+    return h('li', { key: name, class: isActing ? 'acting' : '', title }, name.replace(/^.*-(?=\d+$)/, '#'));
   });
   return h('ul', { class: 'shards', 'aria-label': 'Shards' }, items);
 }

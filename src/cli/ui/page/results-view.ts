@@ -1,30 +1,39 @@
 import { h, type ComponentChild } from 'preact';
-import type { Ladder } from '../../../schema/reports/ladder.ts';
+import type { CallRow } from '../answers.ts';
 import { isolated } from './ladder-view.ts';
-import { timeOfDay } from './wording.ts';
+import { timeOfDay, utcTime } from './wording.ts';
+
+const TITLES = ['Began', 'From', 'To', 'Target', 'Duration', 'State or cause'];
 
 interface Props {
-  ladders: readonly Ladder[];
-  chosen: number;
-  onChoose: (index: number) => void;
+  rows: readonly CallRow[];
+  /** A Call-ID. */
+  chosen: string;
+  onChoose: (callId: string) => void;
 }
 
 /** The calls that a search has found. They are radio buttons, so the arrow keys lead from one to the next. */
-export function ResultsView({ ladders, chosen, onChoose }: Props): ComponentChild {
-  const lines = ladders.map(({ startMs, method, from, to, status, outcome }, index) => {
+export function ResultsView({ rows, chosen, onChoose }: Props): ComponentChild {
+  const lines = rows.map(({ callId, duration, from, id, result, startMs, target, to, tone }) => {
     const onChange = (): void => {
-      onChoose(index);
+      onChoose(callId);
     };
     return h(
       'label',
-      null,
-      h('input', { type: 'radio', name: 'call', class: 'unseen', checked: index === chosen, onChange }),
-      h('time', null, timeOfDay(startMs)),
-      h('span', { class: 'dim' }, isolated(method)),
+      { key: id },
+      h('input', { type: 'radio', name: 'call', class: 'unseen', checked: callId === chosen, onChange }),
+      h('time', { title: utcTime(startMs) }, timeOfDay(startMs)),
       h('span', null, isolated(from)),
       h('span', null, '→ ', isolated(to)),
-      h('span', { class: `badge ${outcome.state}` }, `${status || ''} ${outcome.state}`),
+      h('span', { class: 'dim' }, target),
+      h('span', { class: 'dim' }, duration),
+      h('span', { class: `badge ${tone}`, title: result }, isolated(result)),
     );
   });
-  return h('div', { class: 'card results', role: 'radiogroup', 'aria-label': 'Calls' }, lines);
+  const titles = h(
+    'header',
+    { class: 'dim', 'aria-hidden': 'true' },
+    TITLES.map((title) => h('span', null, title)),
+  );
+  return h('div', { class: 'card results', role: 'radiogroup', 'aria-label': 'Calls' }, titles, lines);
 }

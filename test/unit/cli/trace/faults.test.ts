@@ -82,7 +82,7 @@ describe('the last line of a ladder names', () => {
     phones.calleeSends('BYE', 1, invite);
     phones.callerAnswers(phones.atCaller('BYE'), 200);
     const [ladder] = await phones.ladders();
-    expect(ladder?.outcome).toEqual({ state: 'failed', text: expect.stringMatching(missing) });
+    expect(ladder?.outcome).toMatchObject({ state: 'failed', text: expect.stringMatching(missing) });
     expect(ladder?.outcome.text).toMatch(/; the callee hung up after 32 s\.$/);
   });
 

@@ -1,0 +1,133 @@
+import { DAY_MS, SECOND_MS } from '../../common/time-units.ts';
+import type { Cdr } from '../../schema/reports/cdr.ts';
+import type { Ladder } from '../../schema/reports/ladder.ts';
+import type { CdrsReport, DialogReport, DialogsReport } from '../../schema/reports/pod-report.ts';
+import { askPods, type PodSource } from '../ask-pods.ts';
+import { endOf, newestCdrs, reasonIn, talkOf, userOf } from '../ended-calls-text.ts';
+import { durationText } from '../list-text.ts';
+import { liveCalls } from '../live-calls-text.ts';
+import { pageWith } from '../show-reports.ts';
+import { shown } from '../trace/decoded.ts';
+import { findLadders } from '../trace/find-ladders.ts';
+import { audioHints } from '../trace/hints.ts';
+import { ROWS_PER_PAGE, type CallList, type CallRow } from './answers.ts';
+
+/** The newest live and ended calls that a search selects. The page has those that ended before `knownMs`, so pods need not read all their CDRs. */
+export async function listCalls(
+  pods: readonly PodSource[],
+  search: URLSearchParams,
+  knownMs: number,
+): Promise<CallList> {
+  const atMs = Date.now();
+  const filters: Record<string, string> = {
+    until: String(atMs + DAY_MS),
+    ...Object.fromEntries(search),
+    limit: String(ROWS_PER_PAGE + 1),
+  };
+  if (search.has('method')) {
+    const { failures, ladders } = await findLadders(pods, new URLSearchParams(filters));
+    return { rows: ladders.map(requestRow), failures, atMs };
+  }
+  const { since = '0', status = '200', ...ofLive } = filters;
+  const ofEnded = { ...filters, since: String(Math.max(Number(since), knownMs)) };
+  const [live, ended] = await Promise.all([
+    askPods<DialogsReport>(
+      status.startsWith('2') ? pods.map(ofAnyRelease) : [],
+      pageWith('/debug/dialogs', new URLSearchParams(ofLive)),
+    ),
+    askPods<CdrsReport>(pods.map(ofAnyRelease), pageWith('/debug/cdrs', new URLSearchParams(ofEnded))),
+  ]);
+  const rows = [
+    ...liveCalls(live.reports).map((call) => liveRow(call, atMs)),
+    ...newestCdrs(ended.reports).map(endedRow),
+  ];
+  return {
+    rows: rows.filter(({ startMs }) => startMs <= Number(filters['until'])),
+    failures: [...new Set([...live.failures, ...ended.failures])],
+    atMs,
+  };
+}
+
+/** Pods of 0.3 cannot page, so they are asked for more. */
+function ofAnyRelease(pod: PodSource): PodSource {
+  const read = (path: string): Promise<string> =>
+    pod.read(path).catch((error: unknown) => {
+      if (!String(error).includes('unknown filter: until')) throw error;
+      return pod.read(path.replace(/until=\d+&/, '').replace(/limit=\d+/, 'limit=1000'));
+    });
+  return { ...pod, read };
+}
+
+function liveRow(call: DialogReport, nowMs: number): CallRow {
+  const {
+    ageSeconds,
+    id,
+    legs: [caller, callee],
+    startMs = nowMs - ageSeconds * SECOND_MS,
+    state,
+    target = '',
+  } = call;
+  const hints = call.relay
+    ? []
+    : audioHints({ ...caller, media: call.callerMedia }, { ...callee, media: call.calleeMedia });
+  const row: CallRow = {
+    id,
+    callId: shown(caller.callId),
+    startMs,
+    from: shown(userOf(caller.party)),
+    to: shown(userOf(callee.party)),
+    target,
+    duration: durationText(ageSeconds),
+    result: state === 'early' ? 'ringing' : 'answered',
+    tone: 'open',
+    isFinal: false,
+  };
+  return call.lacksAck ? { ...row, result: 'answered, no ACK', tone: 'failed' } : withHints(row, hints);
+}
+
+function endedRow(cdr: Cdr): CallRow {
+  const { answer, callId, endedBy, status, statusLine, target } = cdr;
+  const hints = cdr.mediaRelay
+    ? []
+    : audioHints(
+        { address: cdr.source, media: cdr.callerMedia },
+        { address: cdr.destination, media: cdr.calleeMedia },
+      );
+  return withHints(
+    {
+      id: cdr.cdr,
+      callId,
+      startMs: Date.parse(cdr.start),
+      from: userOf(cdr.from),
+      to: userOf(cdr.to),
+      target,
+      duration: talkOf(cdr),
+      result: [answer === '' && statusLine, endOf(cdr), reasonIn(cdr)].filter(Boolean).join(' · '),
+      tone: endedBy !== 'pod' && (answer !== '' || status === 487) ? 'ended' : 'failed',
+      isFinal: true,
+    },
+    hints,
+  );
+}
+
+function withHints(row: CallRow, hints: readonly string[]): CallRow {
+  return hints.length === 0 || row.tone === 'failed'
+    ? row
+    : { ...row, result: `${row.result} · private media address`, tone: 'warn' };
+}
+
+function requestRow({ callId, columns, from, outcome, startMs, status, to }: Ladder): CallRow {
+  const target = columns.findLast(({ role }) => role === 'callee')?.name ?? '';
+  return {
+    id: callId,
+    callId,
+    startMs,
+    from: userOf(from),
+    to: userOf(to),
+    target,
+    duration: '',
+    result: String(status || outcome.state),
+    tone: outcome.state,
+    isFinal: false,
+  };
+}
