@@ -62,11 +62,11 @@ policy:
   priorityClasses: []
   # -- ServiceAccounts that SipClusters may use, as NAME or NAMESPACE/NAME.
   serviceAccounts: []
-  # -- Secrets that SipClusters may use, as NAME or NAMESPACE/NAME: credentials of targets, hooks and registries, and environment variables.
+  # -- Secrets that SipClusters may use, as NAME or NAMESPACE/NAME: credentials of targets, hooks, CDR receivers and registries, and environment variables.
   secrets: []
   # -- Secrets that SipClusters may name in `sites.keysSecretName`, as NAME or NAMESPACE/NAME, but not `*`. The operator may read Secrets of these names.
   siteSecrets: []
-  # -- Hosts to which the hooks of routes may post, as HOST or NAMESPACE/HOST. HOST is written as in the URL, with its port if that has one.
+  # -- Hosts to which the hooks of routes and `cdr.http` may post, as HOST or NAMESPACE/HOST. HOST is written as in the URL, with its port if that has one.
   hooks: []
 
 serviceAccount:

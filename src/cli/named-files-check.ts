@@ -1,10 +1,11 @@
 import { existsSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { readConnectionUri } from '../proxy/calls/cdr/postgres-receiver.ts';
 import { DocumentPosition } from '../schema/base/document-position.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import type { ProxyConfig } from '../schema/config/proxy-config.ts';
 import { openCredentials } from '../proxy/routes/credential-files.ts';
-import { readAuthorities, readToken } from '../proxy/asking/hook-files.ts';
+import { readAuthorities, readToken } from '../proxy/transport/service-files.ts';
 import {
   AUTHORITY_DIRECTORY,
   IDENTITY_DIRECTORY,
@@ -43,7 +44,7 @@ function whyUnwritable(folder: string): string | undefined {
 
 /** Opens the certificates, keys and credentials that a config names, as a pod does; their problems, each at its setting. */
 export async function checkNamedFiles(
-  { listeners, routes, targets }: Pick<ProxyConfig, 'listeners' | 'routes' | 'targets'>,
+  { cdr, listeners, routes, targets }: Pick<ProxyConfig, 'cdr' | 'listeners' | 'routes' | 'targets'>,
   nowMs: number,
 ): Promise<Problem[]> {
   const root = new DocumentPosition();
@@ -65,6 +66,7 @@ export async function checkNamedFiles(
     if (credentials) checkCredentials(credentials.directory, at.key('credentials').key('directory'));
   }
   checkHooks(routes, root);
+  checkReceiver(cdr, root.key('cdr'));
   return root.problems;
 }
 
@@ -90,6 +92,13 @@ function checkHooks(routes: ProxyConfig['routes'], root: DocumentPosition): void
     checkFile(readToken, hook?.tokenFile, at.key('tokenFile'));
     checkFile(readAuthorities, hook?.caFile, at.key('caFile'));
   }
+}
+
+function checkReceiver({ http, postgres }: ProxyConfig['cdr'] = {}, at: DocumentPosition): void {
+  checkFile(readToken, http?.tokenFile, at.key('http').key('tokenFile'));
+  checkFile(readAuthorities, http?.caFile, at.key('http').key('caFile'));
+  checkFile(readConnectionUri, postgres?.uriFile, at.key('postgres').key('uriFile'));
+  checkFile(readAuthorities, postgres?.caFile, at.key('postgres').key('caFile'));
 }
 
 function checkFile(read: (path: string) => unknown, path: string | undefined, at: DocumentPosition): void {

@@ -18,9 +18,10 @@ import { newAdminLayer, type AdminLayer } from './admin/layer.ts';
 import { newVoterStore } from './admin/voter-store.ts';
 import { warningsAbout } from './base/config-warnings.ts';
 import { PodKeys } from './base/keys.ts';
-import type { LiveConfig } from './base/live-config.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, writeToOutput, type Runtime } from './base/runtime.ts';
+import { HttpReceiver } from './calls/cdr/http-receiver.ts';
+import { PostgresReceiver } from './calls/cdr/postgres-receiver.ts';
 import { HepExport } from './capture/hep-export.ts';
 import { MeshView } from './cluster/mesh-view.ts';
 import { ConfigReload, type ConfigFile } from './control/config-reload.ts';
@@ -129,6 +130,8 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await saved.close();
   await numbers.stop();
   await pod.stop();
+  await pod.cdrQueue.delivery.stop();
+  pod.cdrQueue.share();
   await hep.stop();
   voterFile.stop();
   await node.stop();
@@ -165,7 +168,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
   const network: PodNetwork = { assignment, targetTls, transports };
   const admin = newAdminLayer(pod, { network, node, numbers, voterFile });
   const hep = new HepExport(runtime, { config, events: pod.events });
-  followSettings(pod.live, { hep, keys, node });
+  followSettings(pod, { hep, keys, node });
   followNetworkSettings(network, pod.live);
   const control = newControlLayer(pod, { admin, feed, keys, network, node, numbers, saved });
   return {
@@ -229,11 +232,14 @@ function newConfigWatch(file: ConfigFile, { live, runtime }: Pod, { reports }: A
 
 /** Makes what surrounds the pod follow the config in force. */
 function followSettings(
-  live: LiveConfig,
+  { cdrQueue, live }: Pod,
   { hep, keys, node }: Pick<ProxyProcess, 'hep' | 'keys' | 'node'>,
 ): void {
   live.follow(['capture'], ({ capture }) => {
     hep.replace(capture?.hep);
+  });
+  live.follow(['cdr'], ({ cdr: { http, postgres } = {} }) => {
+    cdrQueue.delivery.use(postgres ? new PostgresReceiver(postgres) : http && new HttpReceiver(http));
   });
   live.onChange(['control', 'mesh', 'tokens'], (config) => {
     keys.replace(config);

@@ -33,6 +33,8 @@ const MIB_OF_512 = {
   output: 8,
   /** The last CDRs, for `rehome calls --ended`. */
   recentCdrs: 8,
+  /** Most that `cdr.buffer` may take for CDRs that wait for their receiver. Most of it is outside the heap. */
+  waitingCdrs: 64,
   /** Most that `capture.recent` may take for recent messages. They are outside the heap. */
   recent: 64,
   /** Packets that wait for the HEP collector. */

@@ -5,12 +5,14 @@ import { typeText } from './type-text.ts';
 
 const EXAMPLE: Cdr = {
   cdr: '1d2ba7c10f3a9be27c4d8015e66',
+  revision: 3,
   cluster: 'calls',
   start: '2026-03-02T09:14:07.120Z',
   ring: '2026-03-02T09:14:07.655Z',
   answer: '2026-03-02T09:14:12.034Z',
   end: '2026-03-02T09:31:40.871Z',
   durationMs: 1_048_837,
+  endGuessed: false,
   status: 200,
   statusLine: '200 OK',
   calleeStatusLine: '200 OK',

@@ -31,7 +31,10 @@ spec:
       expression: >-
         variables.contexts.filter(each, has(each.capabilities) && has(each.capabilities.add)).map(each, each.capabilities.add)
     - name: hooks
-      expression: object.spec.routes.filter(each, has(each.hook)).map(each, each.hook)
+      expression: >-
+        object.spec.routes.filter(each, has(each.hook)).map(each, dyn(each.hook)) +
+        (has(object.spec.cdr) && has(object.spec.cdr.http) ? [dyn(object.spec.cdr.http)] : []) +
+        (has(object.spec.cdr) && has(object.spec.cdr.postgres) ? [dyn(object.spec.cdr.postgres)] : [])
     - name: secrets
       expression: >-
         variables.template.imagePullSecrets +
@@ -82,7 +85,7 @@ spec:
     {{- include "rehome-operator.allowedNames" (dict "value" "siteSecrets" "allowed" ($policy.siteSecrets | default list)
           "lists" "(has(object.spec.sites) ? [[object.spec.sites.keysSecretName]] : [])") | nindent 4 }}
     {{- include "rehome-operator.allowedNames" (dict "value" "hooks" "allowed" ($policy.hooks | default list)
-          "lists" "[variables.hooks.map(each, each.url.split('/')[2])]") | nindent 4 }}
+          "lists" "[variables.hooks.filter(each, has(each.url)).map(each, each.url.split('/')[2])]") | nindent 4 }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

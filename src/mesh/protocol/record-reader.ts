@@ -48,5 +48,8 @@ export function readChunk(core: MeshCore, state: ShardState, keys: string[]): Re
     length += item.bytes.length + item.key.length;
   }
   keys.splice(0, taken);
-  return items;
+  if (keys.length === 0 || items.every(({ ended }) => ended)) return items;
+  // No end overtakes a record that takes its place, as a CDR takes that of its call.
+  for (const { ended, key } of items) if (ended) keys.push(key);
+  return items.filter(({ ended }) => !ended);
 }

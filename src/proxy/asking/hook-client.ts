@@ -1,7 +1,6 @@
 import { lookup } from 'node:dns';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
-import type { Socket } from 'node:net';
 import { AddressLookup, type ResolveName } from '../../runtime/address-lookup.ts';
 import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import { FileError } from '../../runtime/text-file.ts';
@@ -9,16 +8,14 @@ import { VERSION } from '../../runtime/version.ts';
 import { MAX_ANSWER_BYTES } from '../../schema/routing/hook-messages.ts';
 import type { HookSettings } from '../../schema/config/proxy-config.ts';
 import type { StopChoice } from '../routes/target-chooser.ts';
-import { handshakeErrorText } from '../transport/handshake-errors.ts';
-import { HookFiles, readAuthorities, readToken } from './hook-files.ts';
+import { connectionErrorText } from '../transport/handshake-errors.ts';
+import { limitResponse } from '../transport/response-limit.ts';
+import { HookFiles, readAuthorities, readToken } from '../transport/service-files.ts';
 import { failure, type ServiceFailure } from './service-gate.ts';
 
 /** A connection without a request is closed after this time, in ms, or earlier if the Keep-Alive of the service says so. */
 const IDLE_MS = 30_000;
 const KEEP_ALIVE = { keepAlive: true, timeout: IDLE_MS, noDelay: true };
-/** All that a hook sends for one request, with headers, trailers and the framing of chunks. */
-const MAX_RESPONSE_BYTES = 128 * 1024;
-const MAX_INTERIM_RESPONSES = 8;
 
 /** Gets the body of a successful response, or why there is none. */
 export type UseBody = (body: string | ServiceFailure) => void;
@@ -84,7 +81,7 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
     request.on('error', (error: NodeJS.ErrnoException) => {
       // The other idle connections may be as stale, so the second attempt has one of its own.
       if (mayRepeat && request.reusedSocket && CLOSED_BY_PEER.has(error.code)) attempt(false);
-      else use(failure('unreachable', textOf(error)));
+      else use(failure('unreachable', connectionErrorText(error)));
     });
     limitResponse(request, (why) => {
       mayRepeat = false;
@@ -99,34 +96,6 @@ function send(url: string, options: RequestOptions, json: string, use: UseBody):
     mayRepeat = false;
     request.destroy();
   };
-}
-
-/** Calls `refuse` if too much comes besides the body. */
-function limitResponse(request: ClientRequest, refuse: (why: string) => void): void {
-  let interim = 0;
-  let bytes = 0;
-  const count = ({ length }: Buffer): void => {
-    bytes += length;
-    if (bytes > MAX_RESPONSE_BYTES) refuse(`more than ${String(MAX_RESPONSE_BYTES)} bytes with all headers`);
-  };
-  request.on('information', () => {
-    if (interim++ === MAX_INTERIM_RESPONSES)
-      refuse(`more than ${String(MAX_INTERIM_RESPONSES)} interim responses`);
-  });
-  request.once('socket', (socket) => {
-    socket.off('data', closeIdle).on('data', count);
-    request.once('close', () => socket.off('data', count).on('data', closeIdle));
-  });
-}
-
-/** Bytes between two requests answer nothing. */
-function closeIdle(this: Socket): void {
-  this.destroy();
-}
-
-/** A failure at each of several addresses has only a code. */
-function textOf(error: NodeJS.ErrnoException): string {
-  return handshakeErrorText(error) || (error.code ?? 'the connection failed');
 }
 
 function readBody(response: IncomingMessage, use: UseBody): void {

@@ -131,6 +131,19 @@ export class ProxyMetrics extends MetricSet {
     'rehome_output_waiting_bytes',
     'Memory of the log lines and CDRs that standard output has not taken yet.',
   );
+  readonly cdrDeliveries: Counter<'result'> = this.counter(
+    'rehome_cdr_deliveries_total',
+    'Attempts to deliver a CDR to the receiver, by result: confirmed; failed, refused (both are tried again); dropped (it will never arrive).',
+    { result: ['confirmed', 'failed', 'refused', 'dropped'] },
+  );
+  readonly cdrsWaiting: Gauge = this.gauge(
+    'rehome_cdrs_waiting',
+    'CDRs that the receiver has yet to confirm.',
+  );
+  readonly cdrBufferRatio: Gauge = this.gauge(
+    'rehome_cdr_buffer_ratio',
+    'The part of `cdr.buffer` that waiting CDRs take. From 1 on, CDRs are dropped.',
+  );
   readonly bans: Counter<'cause'> = this.counter(
     'rehome_bans_total',
     'Sources banned, by cause: flood (`bans.requestsPerSecond`), scanner (`bans.userAgents`).',

@@ -13,6 +13,17 @@ import type { Transfers } from './transfers.ts';
 
 /** How often a call that cannot end without the lease looks for it, in ms. That may take hours. */
 const LEASE_CHECK_MS = 1_000;
+/** A call that outlasts `calls.maxDuration` by more than this, in ms, had no pod to end it. */
+const OVERDUE_MS = 5_000;
+/** With these causes, the pod only finds out that a call is over. */
+const FOUND_ENDED: readonly EndCause[] = [
+  'left',
+  'lost',
+  'session_expired',
+  'keep_alive',
+  'server_lost',
+  'site_lost',
+];
 
 /** Why an answered call ended, in CDR and metrics. */
 export type EndCause = (typeof END_CAUSES)[number];
@@ -132,12 +143,20 @@ export class CallCloser {
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
     const known = knownCause(record, cause);
+    const isGuess = this.#isGuess(call, known);
     if (known === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(known);
-    const atMs = this.#runtime.wallMs();
-    media.end(record, (measured) => {
-      cdrs.answered(record, { cause: known, status: 200, reason, atMs, media: measured });
-    });
+    cdrs.answered(record, { cause: known, status: 200, reason, isGuess });
+  }
+
+  /** Whether the call may have ended earlier, unseen by this pod. */
+  #isGuess({ record: { answeredMs, hangUp }, takenFrom }: Call, cause: EndCause): boolean {
+    if (hangUp || cause === 'bye') return false;
+    if (FOUND_ENDED.includes(cause)) return true;
+    const { config, ways } = this.#parts;
+    const overdueMs = this.#runtime.wallMs() - answeredMs - config.calls.maxDurationMs;
+    const wasUnattended = config.calls.maxDurationMs > 0 && overdueMs > OVERDUE_MS;
+    return takenFrom !== undefined && (wasUnattended || ways.awaitedFor(answeredMs) > 0);
   }
 }
 

@@ -4,6 +4,7 @@ import type { MediaLayer } from '../media/layer.ts';
 import { AbsentEndpoints } from './absent-endpoints.ts';
 import { CallCloser } from './call-closer.ts';
 import { CallTable } from './call-table.ts';
+import { CdrQueue } from './cdr/cdr-queue.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
 import { RecentCdrs } from './cdr/recent-cdrs.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
@@ -24,6 +25,7 @@ import { Transfers } from './transfers.ts';
 /** The calls of this pod: their records, their copies, the pod's own requests in them, and their ends. */
 export interface CallsLayer extends MediaLayer {
   readonly absent: AbsentEndpoints;
+  readonly cdrQueue: CdrQueue;
   readonly cdrs: CdrWriter;
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
@@ -56,6 +58,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     ...below,
     absent: new AbsentEndpoints(runtime, below),
     calls,
+    cdrQueue: new CdrQueue(below),
     claims: new RequestClaims(runtime, below),
     copies: new CopyWaits(runtime.wheel),
     formerCalls: new FormerCalls(),

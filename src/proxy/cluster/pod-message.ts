@@ -160,6 +160,8 @@ export const MESSAGE_LEVEL = 3;
 export const REPLACEMENT_LEVEL = 2;
 /** Pods of a lower level answer no `turnQuestion`. */
 export const BALANCE_LEVEL = 2;
+/** Pods of a lower level deliver no CDRs, and take no history of ended calls. */
+export const CDR_LEVEL = 3;
 
 /** What a pod without an operator announces about itself. */
 export interface Standing {

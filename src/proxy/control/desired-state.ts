@@ -172,7 +172,7 @@ function withSettings(config: ProxyConfig, { settings, renamedListeners = [] }: 
     const wanted = settings.listeners.find(({ name }) => name === (renamed ?? listener).name);
     return wanted === undefined ? listener : withListenerSettings(listener, wanted);
   });
-  return splitChange(proxySchema, config, { ...config, ...settings, listeners }).live;
+  return splitChange(proxySchema, config, { ...without(config, 'cdr'), ...settings, listeners }).live;
 }
 
 function withListenerSettings(

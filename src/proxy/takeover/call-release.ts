@@ -26,8 +26,11 @@ export class CallRelease {
 
   /** A handover begins. The next owner must not get calls that are about to end. */
   paused(shard: string): void {
-    for (const { phase, record } of this.#parts.calls.values())
-      if (phase.name === 'ending' && record.shard === shard) this.#parts.ends.end(shard, record);
+    for (const { phase, record } of this.#parts.calls.values()) {
+      if (phase.name !== 'ending' || record.shard !== shard) continue;
+      this.#parts.cdrs.draft(record);
+      this.#parts.ends.end(shard, record);
+    }
   }
 
   /** Another pod owns the shard with these calls. */

@@ -180,7 +180,7 @@ export class Drain {
     if (!this.#hasSuccessor()) {
       this.#successorSinceMs = undefined;
       if (this.#parts.mesh.isRemoved) return true;
-      return !this.#ownsCalls() || this.#isOverdue;
+      return !this.#needsSuccessor() || this.#isOverdue;
     }
     if (this.#successorSinceMs === undefined || this.#awaitsTables()) this.#successorSinceMs = nowMs;
     return nowMs - this.#successorSinceMs >= HANDOVER_LIMIT_MS;
@@ -219,6 +219,10 @@ export class Drain {
   #hasSuccessor(): boolean {
     const { leaving, mesh } = this.#parts;
     return mesh.alivePods().some((pod) => !leaving.has(pod));
+  }
+
+  #needsSuccessor(): boolean {
+    return this.#ownsCalls() || this.#parts.cdrQueue.needsSuccessor;
   }
 
   #ownsCalls(): boolean {
@@ -298,7 +302,7 @@ export class Drain {
     const nowMs = this.#runtime.monotonicMs();
     if (nowMs - this.#announcedMs < ANNOUNCE_INTERVAL_MS) return;
     this.#announcedMs = nowMs;
-    this.#parts.peers.broadcast({ kind: 'leaving', hasCalls: this.#ownsCalls() });
+    this.#parts.peers.broadcast({ kind: 'leaving', hasCalls: this.#needsSuccessor() });
   }
 
   async #until(limitMs: number, done: () => boolean): Promise<void> {

@@ -237,6 +237,6 @@ export class RingingTakeover implements RecordKind {
     const { log, metrics } = this.#runtime;
     metrics.callsLost.inc({ reason: 'ringing' });
     log.warn('ringing call lost with its pod', { callId: record.legs[0].callId, shard: record.shard });
-    this.#parts.cdrs.unanswered(record, { status: 503, cause });
+    this.#parts.cdrs.unanswered(record, { status: 503, cause, isGuess: true });
   }
 }

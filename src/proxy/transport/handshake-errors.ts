@@ -53,3 +53,8 @@ function quoted(text: string): string {
   const shown = printable(text.slice(0, MAX_QUOTED + 1));
   return shown.length > MAX_QUOTED ? `${shown.slice(0, MAX_QUOTED)}...` : shown;
 }
+
+/** Why a service was not reached. A failure at each of several addresses has only a code. */
+export function connectionErrorText(error: NodeJS.ErrnoException): string {
+  return handshakeErrorText(error) || (error.code ?? 'the connection failed');
+}

@@ -1,5 +1,6 @@
 import { memoised } from '../../common/memoised.ts';
 import { parseHostPort, type AddressAndPort } from '../../schema/base/address.ts';
+import type { CdrSettings, ClusterCdrSettings } from '../../schema/config/cdr-settings.ts';
 import { keyFileText } from '../../schema/config/proxy-config-keys.ts';
 import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
 import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
@@ -26,6 +27,7 @@ import type {
   ListenerTlsSettings,
   TargetTlsSettings,
 } from '../../schema/config/tls-settings.ts';
+import type { ClusterHookSettings } from '../../schema/routing/service-settings.ts';
 import { isAssigned } from '../network/assigned-address.ts';
 import type { NamedListener } from '../network/former-names.ts';
 import type { KeyRingName } from '../views/observed.ts';
@@ -167,8 +169,9 @@ function proxyDocument({ cluster, spec, shards }: Fleet, pod: string): object {
       ...(tls && { tls: targetTlsOfPods(tls) }),
       ...(credentials && { credentials: credentialsOfPods(credentials) }),
     })),
-    // The operator sends it to running pods, and those of an older release ignore it there.
+    // The operator sends these to running pods, and those of an older release ignore them there.
     capture: undefined,
+    cdr: undefined,
     // The operator rebalances, not the pods.
     rebalance: undefined,
     // Pods of an older release refuse settings that they do not know, so the default is left out.
@@ -228,15 +231,30 @@ export const routesOfPods: (routes: readonly ClusterRoute[]) => readonly RouteCo
 );
 
 /** A route as the pods get it: its hook has files instead of Secrets. */
-function routeOfPods({ hook: given, ...route }: ClusterRoute): RouteConfig {
-  if (given === undefined) return route;
-  const { caSecretName, secretName, ...others } = given;
-  const hook = {
+function routeOfPods({ hook, ...route }: ClusterRoute): RouteConfig {
+  return hook === undefined ? route : { ...route, hook: withFiles(hook) };
+}
+
+/** The receiver of CDRs as the pods get it. */
+export function cdrOfPods({ http, postgres, ...others }: ClusterCdrSettings): CdrSettings {
+  if (postgres === undefined) return { ...others, ...(http && { http: withFiles(http) }) };
+  const { secretName, ...database } = postgres;
+  return {
+    ...others,
+    postgres: { ...withFiles(database), uriFile: `${credentialsDirectory(secretName)}/uri` },
+  };
+}
+
+function withFiles<Service extends Partial<ClusterHookSettings>>({
+  caSecretName,
+  secretName,
+  ...others
+}: Service): Omit<Service, 'caSecretName' | 'secretName'> {
+  return {
     ...others,
     ...(secretName !== undefined && { tokenFile: `${credentialsDirectory(secretName)}/token` }),
     ...(caSecretName !== undefined && { caFile: `${tlsDirectory(caSecretName)}/ca.crt` }),
   };
-  return { ...route, hook };
 }
 
 /** A route without the further targets that are not known. */

@@ -2,7 +2,7 @@ import { memoised } from '../../common/memoised.ts';
 import { DocumentPosition } from '../../schema/base/document-position.ts';
 import { podSettings, type PodSettings } from '../../schema/config/pod-settings.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
-import { listenerTlsOfPods } from './config-map.ts';
+import { cdrOfPods, listenerTlsOfPods } from './config-map.ts';
 
 /** The settings of a spec as running pods get them. Each has its default if the spec has none, so that a removed one returns to it. */
 export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((spec) => {
@@ -10,6 +10,10 @@ export const settingsOfPods: (spec: SipClusterSpec) => PodSettings = memoised((s
     ...listener,
     ...(tls && { tls: listenerTlsOfPods(tls) }),
   }));
+  const cdr = spec.cdr && cdrOfPods(spec.cdr);
   // The schema picks its fields from the spec.
-  return podSettings.read(podSettings.write({ ...spec, listeners }), new DocumentPosition()) as PodSettings;
+  return podSettings.read(
+    podSettings.write({ ...spec, cdr, listeners }),
+    new DocumentPosition(),
+  ) as PodSettings;
 });

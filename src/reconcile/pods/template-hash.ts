@@ -1,6 +1,7 @@
 import { memoised } from '../../common/memoised.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import type { ObjectMember } from '../../schema/base/schema.ts';
+import { servicesOf } from '../../schema/resources/cluster-policy.ts';
 import { sipClusterSchema } from '../../schema/resources/sip-cluster-schema.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { digest } from '../digest.ts';
@@ -68,22 +69,25 @@ export function withoutDefaults(written: unknown, members: readonly ObjectMember
 /** Names of the Secrets with certificates, without duplicates. */
 export function tlsSecrets({
   listeners,
-  routes,
   targets,
-}: Pick<SipClusterSpec, 'listeners' | 'routes' | 'targets'>): string[] {
+  ...spec
+}: Pick<SipClusterSpec, 'cdr' | 'listeners' | 'routes' | 'targets'>): string[] {
   const names = [
     ...listeners.flatMap(({ tls }) => [...(tls?.secretNames ?? []), tls?.clients?.secretName]),
     ...targets.flatMap(({ tls }) => [tls?.caSecretName, tls?.secretName]),
-    ...routes.map(({ hook }) => hook?.caSecretName),
+    ...servicesOf(spec).map(({ caSecretName }) => caSecretName),
   ];
   return [...new Set(names.filter((name) => name !== undefined))].sort();
 }
 
-/** Names of the Secrets with credentials of targets and tokens of hooks, without duplicates. */
-export function credentialSecrets({ routes, targets }: Pick<SipClusterSpec, 'routes' | 'targets'>): string[] {
+/** Names of the Secrets with credentials of targets, hooks and the receiver of CDRs, without duplicates. */
+export function credentialSecrets({
+  targets,
+  ...spec
+}: Pick<SipClusterSpec, 'cdr' | 'routes' | 'targets'>): string[] {
   const names = [
     ...targets.map(({ credentials }) => credentials?.secretName),
-    ...routes.map(({ hook }) => hook?.secretName),
+    ...servicesOf(spec).map(({ secretName }) => secretName),
   ];
   return [...new Set(names.filter((name) => name !== undefined))].sort();
 }

@@ -88,11 +88,13 @@ function hasFormerSettings(pod: PodView, { spec }: World): boolean {
   return pod.report !== undefined && !followsSettings(pod, spec) && !hasStartedWith(pod, spec);
 }
 
-/** A pod that does not follow settings has read them from its config, which has no `capture`, and not all of a very long list. */
+/** A pod that does not follow settings has read them from its config, which has no `capture` or `cdr`, and not all of a very long list. */
 function ignoredBy(pod: PodView, { spec }: World): OldPod[] {
   if (pod.report === undefined) return [];
   const parts = { capture: spec.capture, settings: settingsOfPods(spec) };
-  const unknown = unknownFields(pod.report, parts).filter((name) => !name.startsWith('settings'));
+  const unknown = unknownFields(pod.report, parts).filter(
+    (name) => name === 'settings.cdr' || !name.startsWith('settings'),
+  );
   return unknown.length === 0 ? [] : [{ pod, unknown }];
 }
 

@@ -1,4 +1,5 @@
 import { without } from '../../common/without.ts';
+import { cdr } from './cdr-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { list, object, type ValueOf } from '../base/schema.ts';
 import { name } from '../base/schema-value.ts';
@@ -9,6 +10,7 @@ import { listenerTls } from './tls-settings.ts';
 /** What a SipCluster sets in the config of its pods, apart from sockets and from what the desired state has in fields of its own. */
 export const podSettings = object({
   ...without(sharedSettings, 'capture', 'rehoming'),
+  cdr,
   replication: { schema: object(replicationFields), doc: 'Copies of dialogs on other pods.', default: {} },
   failover: {
     schema: object(failoverFields),

@@ -5,6 +5,7 @@ import { ipFamily, isWildcard, parseAdvertised } from '../base/address.ts';
 import { calledTargets } from '../routing/called-targets.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from '../routing/checks.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
+import { checkCdr } from './cdr-settings.ts';
 import { checkFixedVoter, isFixedVoter } from './fixed-voter.ts';
 import { checkNumbers } from '../routing/number-settings.ts';
 import type { ListenerDocument, MemberConfig, ProxyDocument, TargetConfig } from './proxy-config-schema.ts';
@@ -34,6 +35,7 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   checkNumbers(document.routes, document.managed === true ? 'configMaps' : 'file', root);
   checkRelays(document, root);
   checkRequestUriPatterns(document.routes, root);
+  checkCdr(document.cdr, root.key('cdr'));
   checkRehoming(document.rehoming, root.key('rehoming'));
   // The operator reports this itself: the endpoints of a Service must not keep a pod from starting.
   if (document.managed !== true) checkTransports(document, root);

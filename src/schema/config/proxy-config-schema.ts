@@ -3,6 +3,7 @@ import { HOUR_MS, MINUTE_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { parseAdvertised } from '../base/address.ts';
 import { duration } from '../base/duration-schema.ts';
+import { cdr } from './cdr-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { BINDS_SOCKET, KNOWN_TO_ENDPOINTS, TIMES_LEASES } from '../base/restart-reasons.ts';
 import { route } from '../routing/route-settings.ts';
@@ -377,6 +378,7 @@ export const proxySchema = object({
     optional: true,
   },
   ...sharedSettings,
+  cdr,
 });
 
 /** A config file with its defaults, but those that depend on other settings. */

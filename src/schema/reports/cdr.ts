@@ -1,5 +1,5 @@
 import { list, object, type ValueOf } from '../base/schema.ts';
-import { anyText, choice } from '../base/schema-value.ts';
+import { anyText, choice, flag } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
 
 /** The causes for which a call ends, with their meaning. */
@@ -34,7 +34,11 @@ const causes = Object.keys(CDR_CAUSES) as CdrCause[];
 export const cdrSchema = object({
   cdr: {
     schema: anyText,
-    doc: 'Identifies the call. If two records have the same value, ignore the second.',
+    doc: 'Identifies the call. If two records have the same value, keep the one with the higher `revision`, or else the first.',
+  },
+  revision: {
+    schema: count,
+    doc: 'Higher for a record that knows more about the call; see [revisions](cdr-delivery.md#guessed-ends-and-revisions).',
   },
   cluster: { schema: anyText, doc: 'Name of the cluster.' },
   start: {
@@ -45,6 +49,10 @@ export const cdrSchema = object({
   answer: { schema: anyText, doc: 'When the call was answered; empty if it was not.' },
   end: { schema: anyText, doc: 'When the call ended.' },
   durationMs: { schema: count, doc: 'Milliseconds from answer to end; 0 for an unanswered call.' },
+  endGuessed: {
+    schema: flag,
+    doc: 'Whether the call may have ended earlier than `end`, unseen by this pod. `durationMs` is then at most `calls.maxDuration`.',
+  },
   status: { schema: count, doc: 'Status code of the final response to the INVITE.' },
   statusLine: {
     schema: anyText,

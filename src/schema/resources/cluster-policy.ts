@@ -5,7 +5,7 @@ import type { Parsed, Problem } from '../base/problem.ts';
 import { list, object } from '../base/schema.ts';
 import type { Field, ValueOf } from '../base/schema.ts';
 import { flag, line } from '../base/schema-value.ts';
-import { hostOf } from '../routing/service-settings.ts';
+import { hostOf, type ClusterHookSettings } from '../routing/service-settings.ts';
 import type { SipClusterSpec } from './sip-cluster.ts';
 
 const allowed = (what: string): Field<boolean> => ({
@@ -27,7 +27,7 @@ const policySchema = object({
   serviceAccounts: names('ServiceAccounts'),
   secrets: names('Secrets'),
   siteSecrets: names('Secrets with the keys of sites'),
-  hooks: names('hosts of hooks, with the port if the URL has one,'),
+  hooks: names('hosts of hooks and of `cdr.http`, with the port if the URL has one,'),
 });
 
 /**
@@ -71,7 +71,8 @@ export function checkClusterPolicy(
 /** For readers of a spec who do not know the policy: the consent that its hooks need, one line each. */
 export function hookConsents(spec: SipClusterSpec): string[] {
   const lines = hookUses(spec).map(
-    ({ name = '', needs }) => `a hook needs ${name} in policy.${needs} in the Helm chart of the operator`,
+    ({ name = '', needs, path }) =>
+      `${path.startsWith('cdr') ? 'cdr' : 'a hook'} needs ${name} in policy.${needs} in the Helm chart of the operator`,
   );
   return [...new Set(lines)];
 }
@@ -125,13 +126,25 @@ function secretUses({ listeners, podTemplate, targets }: SipClusterSpec): Use[] 
   ].flat(2);
 }
 
-/** A hook makes pods send HTTP requests from inside the cluster. */
-function hookUses({ routes }: SipClusterSpec): Use[] {
-  return routes.flatMap(({ hook }, index) => [
-    ...named(`routes[${index}].hook.url`, 'hooks', hook && hostOf(hook.url)),
-    ...named(`routes[${index}].hook.secretName`, 'secrets', hook?.secretName),
-    ...named(`routes[${index}].hook.caSecretName`, 'secrets', hook?.caSecretName),
+/** Hooks and the receiver of CDRs make pods send requests from inside the cluster. The host of a database is in its Secret. */
+function hookUses(spec: SipClusterSpec): Use[] {
+  return servicesOf(spec).flatMap(({ caSecretName, path, secretName, url }) => [
+    ...named(`${path}.url`, 'hooks', url && hostOf(url)),
+    ...named(`${path}.secretName`, 'secrets', secretName),
+    ...named(`${path}.caSecretName`, 'secrets', caSecretName),
   ]);
+}
+
+/** The hooks of a spec and its receiver of CDRs, each with its path. */
+export function servicesOf({
+  cdr,
+  routes,
+}: Pick<SipClusterSpec, 'cdr' | 'routes'>): (Partial<ClusterHookSettings> & { path: string })[] {
+  return [
+    ...routes.flatMap(({ hook }, index) => (hook ? [{ ...hook, path: `routes[${index}].hook` }] : [])),
+    { ...cdr?.http, path: 'cdr.http' },
+    { ...cdr?.postgres, path: 'cdr.postgres' },
+  ];
 }
 
 function nameIn(reference: unknown): string | undefined {

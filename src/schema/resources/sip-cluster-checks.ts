@@ -1,4 +1,5 @@
 import { MAX_PORT } from '../../common/host-port.ts';
+import { checkCdr } from '../config/cdr-settings.ts';
 import { checkRehoming, checkRouting, checkUnique } from '../routing/checks.ts';
 import { checkSites } from './cluster-sites.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
@@ -42,6 +43,7 @@ export function checkSipClusterSpec(
   checkNumbers(spec.routes, 'configMaps', at);
   checkRelays(spec, at);
   checkRehoming(spec.rehoming, at.key('rehoming'));
+  checkCdr(spec.cdr, at.key('cdr'));
   checkTransports(spec, at);
   checkTargets(spec, at.key('targets'));
   checkExposure(spec, at);

@@ -1,6 +1,7 @@
 import { HOUR_MS, MINUTE_MS, YEAR_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { parsePeer, PEER } from '../base/address.ts';
+import { clusterCdr } from '../config/cdr-settings.ts';
 import { clusterSites } from './cluster-sites.ts';
 import { dns } from './dns-schema.ts';
 import { duration } from '../base/duration-schema.ts';
@@ -365,6 +366,7 @@ export const sipClusterSchema = object({
     optional: true,
   },
   ...sharedSettings,
+  cdr: clusterCdr,
 });
 
 /** A spec with its defaults, but those that depend on other fields. */

@@ -23,10 +23,15 @@ export function checkServices(
 }
 
 function checkHook(hook: NonNullable<Asking['hook']>, at: DocumentPosition, checkTarget: CheckTarget): void {
-  const { targets = [], url = '' } = hook;
+  const { targets = [] } = hook;
   for (const [index, name] of targets.entries()) checkTarget(name, at.key('targets').index(index));
+  checkAuthority(hook, at);
+}
+
+/** Reports a CA for an HTTP service without TLS. */
+export function checkAuthority(service: NonNullable<Asking['hook']>, at: DocumentPosition): void {
   for (const key of ['caFile', 'caSecretName'] as const)
-    if (hook[key] !== undefined && url.startsWith('http:'))
+    if (service[key] !== undefined && service.url?.startsWith('http:') === true)
       at.key(key).problem('CONFIG_CONFLICT', 'has no effect, because url does not begin with https');
 }
 

@@ -19,7 +19,8 @@ const A_URL = 'a URL without a user and a password, such as http://router.teleph
 /** It does not quote the URL, which may have a secret. */
 const NO_URL = new Invalid('CONFIG_VALUE', `must be ${A_URL}`);
 
-const url: Schema<string> = withoutRule(
+/** The URL of an HTTP service. */
+export const serviceUrl: Schema<string> = withoutRule(
   text({
     expected: A_URL,
     parse: (given) => (URL_EXPRESSION.test(given) && URL.canParse(given) ? given : NO_URL),
@@ -43,7 +44,10 @@ const onFailure = {
 } as const;
 
 const hookFields = {
-  url: { schema: url, doc: 'HTTP or HTTPS URL that gets a POST for each request that the route takes.' },
+  url: {
+    schema: serviceUrl,
+    doc: 'HTTP or HTTPS URL that gets a POST for each request that the route takes.',
+  },
   timeoutMs: { schema: timeout, doc: 'Time for the whole answer. Default: 500ms.', optional: true },
   onFailure,
   targets: {
@@ -57,8 +61,8 @@ const hookFields = {
 const HOOK_DOC =
   'Asks an HTTP service, which rejects the request or names its targets, rewrites and headers (docs/routing.md).';
 
-const podHook = object({
-  ...hookFields,
+/** The credentials for an HTTP service, as pods have them. */
+export const serviceFiles = {
   tokenFile: {
     schema: line,
     doc: 'File with a token, which is sent as `Authorization: Bearer`. A change needs no restart.',
@@ -69,10 +73,10 @@ const podHook = object({
     doc: 'With HTTPS, a PEM file with the CA certificates that verify the service. Default: the public CAs that Node.js trusts.',
     optional: true,
   },
-});
+} as const;
 
-const clusterHookSchema = object({
-  ...hookFields,
+/** The same in a SipCluster. */
+export const serviceSecrets = {
   secretName: {
     schema: withoutRule(objectName),
     mount: 'Secret',
@@ -85,7 +89,10 @@ const clusterHookSchema = object({
     doc: 'With HTTPS, a Secret whose `ca.crt` has the CA certificates that verify the service. Default: the public CAs that Node.js trusts.',
     optional: true,
   },
-});
+} as const;
+
+const podHook = object({ ...hookFields, ...serviceFiles });
+const clusterHookSchema = object({ ...hookFields, ...serviceSecrets });
 
 /** The hook of a route, as pods have it. */
 export const hook = { schema: podHook, doc: HOOK_DOC, optional: true } as const;

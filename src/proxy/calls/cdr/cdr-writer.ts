@@ -1,12 +1,17 @@
+import { BoundedMap } from '../../../common/bounded-map.ts';
+import { flat } from '../../../common/flat.ts';
 import type { DialogRecord } from '../../../dialog/record.ts';
+import { publicPartOf } from '../../../dialog/token.ts';
 import { LONGEST_OUTAGE_MS, type Owner } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
-import { RecentIds } from '../../base/recent-ids.ts';
+import type { Cdr } from '../../../schema/reports/cdr.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MediaLayer } from '../../media/layer.ts';
+import type { CdrQueue } from './cdr-queue.ts';
 import { endText } from './end-text.ts';
-import { cdrLine, cdrOfCall, type CallEnd } from './cdr.ts';
+import { cdrLine, cdrOfCall, mediaOf, type CallEnd } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
+import { revisionIn, REVISIONS } from './revision.ts';
 
 /** How long a CDR waits until its pod knows who owns the shard, in ms. */
 const MAX_WAIT_MS = 60_000;
@@ -35,6 +40,7 @@ interface WaitingCdr {
 
 /** Dependencies of `CdrWriter`. */
 export interface CdrWriterParts extends MediaLayer {
+  readonly cdrQueue: CdrQueue;
   readonly recentCdrs: RecentCdrs;
 }
 
@@ -47,8 +53,8 @@ export class CdrWriter {
   readonly #parts: CdrWriterParts;
   /** CDRs that wait for the lease, or until the owner has written them, by id. */
   readonly #waiting = new Map<string, WaitingCdr>();
-  /** Calls with a CDR that other pods had to do with, and may report again. */
-  readonly #written = new RecentIds(MAX_REMEMBERED);
+  /** The revisions of the CDRs of calls that other pods had to do with, and may report again. */
+  readonly #written = new BoundedMap<string, number>({ count: MAX_REMEMBERED });
   readonly #retries: RepeatedTask;
 
   constructor(runtime: Runtime, parts: CdrWriterParts) {
@@ -59,24 +65,44 @@ export class CdrWriter {
 
   /** A call ended without an answer. No other pod knows of it. */
   unanswered(record: DialogRecord, end: CallEnd): void {
+    const cdr = this.#cdrOf(record, end);
+    const line = cdrLine(cdr);
     this.#noteEnd(record, end);
-    this.#parts.recentCdrs.write(this.#lineOf(record, end));
+    this.#parts.cdrQueue.add(record.shard, cdr.cdr, line);
+    this.#parts.recentCdrs.write(line);
   }
 
-  /** An answered call ended on this pod. */
+  /** An answered call ended on this pod. Ends its media session, whose statistics complete the CDR. */
   answered(record: DialogRecord, end: CallEnd): void {
-    const { formerPods, id, shard } = record;
-    this.#noteEnd(record, end);
-    const cdr = { shard, id, line: this.#lineOf(record, end) };
-    if (formerPods.length === 0 && this.#parts.mesh.mayAct(shard)) this.#parts.recentCdrs.write(cdr.line);
-    else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));
+    const cdr = this.#cdrOf(record, end);
+    if (!record.media) {
+      this.#complete(record, end, cdr);
+      return;
+    }
+    this.draft(record, cdr);
+    this.#parts.media.end(record, (media) => {
+      this.#complete(record, { ...end, media }, { ...cdr, ...mediaOf(media) });
+    });
+  }
+
+  /** The standbys are about to forget a call whose CDR is not complete. By default, its BYE awaits a response. */
+  draft(record: DialogRecord, known?: Cdr): void {
+    const { cdrQueue } = this.#parts;
+    if (!cdrQueue.delivery.hasReceiver || record.subscription) return;
+    const cdr = known ?? this.#cdrOf(record, { cause: 'bye', status: 200 });
+    cdrQueue.addDraft(
+      record.shard,
+      cdr.cdr,
+      cdrLine({ ...cdr, revision: Math.min(cdr.revision, REVISIONS.draft) }),
+    );
   }
 
   /** An answered call of this pod's shard ended on the pod `from`, which repeats that until it is told that the CDR is written. */
   received(from: string, cdr: AnsweredCdr): void {
-    const { mesh, peers } = this.#parts;
+    const { cdrQueue, mesh, peers } = this.#parts;
+    if (mesh.owns(cdr.shard)) cdrQueue.add(flat(cdr.shard), publicPartOf(cdr.id), cdr.line);
     if (mesh.mayAct(cdr.shard)) this.#write(cdr);
-    const isWritten = this.#written.has(cdr.id);
+    const isWritten = this.#isWritten(cdr);
     if (peers.isOutdated(from) && !isWritten) this.#wait(cdr);
     else if (!peers.isOutdated(from) && (isWritten || !mesh.owns(cdr.shard)))
       peers.send(from, { kind: 'written', id: cdr.id, isRefused: !isWritten });
@@ -86,7 +112,9 @@ export class CdrWriter {
   answeredBy(pod: string, id: string, isRefused: boolean): void {
     const waiting = this.#waiting.get(id);
     if (isRefused && waiting?.sentTo?.pod === pod) waiting.sentTo = undefined;
-    if (!isRefused && this.#waiting.delete(id)) this.#written.add(id);
+    if (isRefused || !waiting) return;
+    this.#waiting.delete(id);
+    this.#written.set(flat(id), revisionIn(waiting.cdr.line));
   }
 
   /** Writes all CDRs that wait, because the process ends. */
@@ -101,12 +129,27 @@ export class CdrWriter {
     decisions.aboutCall(record, 'ended', endText(record, end, wallMs()));
   }
 
-  #lineOf(record: DialogRecord, end: CallEnd): string {
+  #cdrOf(record: DialogRecord, end: CallEnd): Cdr {
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     clock.adopt(record);
-    const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
-    return cdrLine(cdrOfCall(record, end, context));
+    return cdrOfCall(record, end, {
+      cluster: config.cluster,
+      pod: mesh.pod,
+      nowMs: wallMs(),
+      offsetMs: clock.offsetMs(),
+      maxDurationMs: config.calls.maxDurationMs,
+    });
+  }
+
+  #complete(record: DialogRecord, end: CallEnd, fields: Cdr): void {
+    const { formerPods, id, shard } = record;
+    const cdr = { shard, id, line: cdrLine(fields) };
+    const isOnlyOne = formerPods.length === 0 && !fields.endGuessed;
+    this.#noteEnd(record, end);
+    this.#parts.cdrQueue.add(shard, fields.cdr, cdr.line);
+    if (isOnlyOne && this.#parts.mesh.mayAct(shard)) this.#parts.recentCdrs.write(cdr.line);
+    else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));
   }
 
   /** Writes the CDR or gives it to the owner of the shard; returns whether nothing is left to do. */
@@ -124,10 +167,14 @@ export class CdrWriter {
     return true;
   }
 
-  #write({ id, line }: AnsweredCdr): void {
-    if (this.#written.has(id)) return;
-    this.#written.add(id);
-    this.#parts.recentCdrs.write(line);
+  #write(cdr: AnsweredCdr): void {
+    if (this.#isWritten(cdr)) return;
+    this.#written.set(flat(cdr.id), revisionIn(cdr.line));
+    this.#parts.recentCdrs.write(cdr.line);
+  }
+
+  #isWritten({ id, line }: AnsweredCdr): boolean {
+    return (this.#written.get(id) ?? -1) >= revisionIn(line);
   }
 
   /** `isCutOff`: a pod beyond a network partition may write a CDR, too, and must learn of the end however long the cut lasts. Only calls from before it wait like that. */

@@ -20,6 +20,7 @@ import type { MediaQuality } from '../../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../../media/media-sessions.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { addressesOf, addressOf, textOf, unmaskedTextOf } from './cdr-text.ts';
+import { revisionFor, REVISIONS } from './revision.ts';
 
 const CLOCK = '00:00:00.000Z';
 const PARTIES = { 0: 'caller', 1: 'callee' } as const satisfies Record<LegIndex, Cdr['endedBy']>;
@@ -37,8 +38,8 @@ export interface CallEnd {
   readonly calleeStatusLine?: string;
   /** The caller's session description, which the record has only after an answer to it. */
   readonly offer?: string;
-  /** When the call ended, if its CDR is made later. */
-  readonly atMs?: number;
+  /** The call may have ended earlier, unseen by this pod. */
+  readonly isGuess?: boolean;
   readonly media?: RelayedMedia | undefined;
 }
 
@@ -60,14 +61,17 @@ export interface CdrContext {
   readonly nowMs: number;
   /** What turns a time of that clock into one of the system clock. */
   readonly offsetMs: number;
+  /** The longest call; 0 or undefined without a limit. */
+  readonly maxDurationMs?: number;
 }
 
 /** The CDR of a call with a record. */
 export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
-  const { cluster, nowMs, offsetMs, pod } = context;
+  const { cluster, offsetMs, pod } = context;
   const { formerPods, hangUp, legs } = record;
   const [caller, callee] = legs;
-  const endMs = hangUp?.atMs ?? end.atMs ?? nowMs;
+  const endMs = endOf(record, end, context);
+  const endGuessed = end.isGuess === true;
   const { start, ring, answer, end: endTime, durationMs } = timesOf(record, endMs, offsetMs);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
   const { callerMedia, calleeMedia, codec } = audioOf(record, end);
@@ -75,12 +79,14 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record);
   return {
     cdr: publicPartOf(record.id),
+    revision: revisionFor(record, endGuessed),
     cluster,
     start,
     ring,
     answer,
     end: endTime,
     durationMs,
+    endGuessed,
     status: end.status,
     statusLine,
     calleeStatusLine,
@@ -128,12 +134,14 @@ export function cdrOfRefusal(
   const valueOf = (header: Parameters<SipMessage['all']>[0]): string => invite.all(header).join(', ');
   return {
     cdr: id,
+    revision: REVISIONS.final,
     cluster,
     start: now,
     ring: '',
     answer: '',
     end: now,
     durationMs: 0,
+    endGuessed: false,
     status,
     statusLine: statusLineOf(status, phrase),
     calleeStatusLine: '',
@@ -165,6 +173,17 @@ export function cdrOfRefusal(
     codec: '',
     ...mediaOf(undefined),
   };
+}
+
+function endOf(
+  { answeredMs, hangUp }: DialogRecord,
+  { isGuess }: CallEnd,
+  { maxDurationMs = 0, nowMs }: CdrContext,
+): number {
+  const atMs = hangUp?.atMs ?? nowMs;
+  return isGuess === true && answeredMs > 0 && maxDurationMs > 0
+    ? Math.min(atMs, answeredMs + maxDurationMs)
+    : atMs;
 }
 
 function statusLineOf(status: number, phrase: string): string {
@@ -221,7 +240,8 @@ function descriptionOf({ sdpOriginal, sdpReceived }: Leg): string {
   return sdpOriginal || sdpReceived;
 }
 
-function mediaOf(media: RelayedMedia | undefined): Pick<Cdr, 'mediaRelay' | keyof MediaQuality> {
+/** The fields of a CDR that come from the media relay. */
+export function mediaOf(media: RelayedMedia | undefined): Pick<Cdr, 'mediaRelay' | keyof MediaQuality> {
   return {
     mediaRelay: media?.relay ?? '',
     ...(media?.quality ?? { callerPackets: 0, calleePackets: 0, mos: 0 }),

@@ -4,6 +4,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { MediaLayer } from '../../media/layer.ts';
 import { requestHash } from '../../transactions/request-hash.ts';
 import type { Flow } from '../../transport/flow.ts';
+import type { CdrQueue } from './cdr-queue.ts';
 import { cdrLine, cdrOfRefusal, type Refusal } from './cdr.ts';
 import type { RecentCdrs } from './recent-cdrs.ts';
 
@@ -14,6 +15,7 @@ const REMEMBERED = 32 * MAX_PER_SECOND;
 
 /** Dependencies of `RefusedCalls`. */
 export interface RefusedCallParts extends MediaLayer {
+  readonly cdrQueue: CdrQueue;
   readonly recentCdrs: RecentCdrs;
 }
 
@@ -45,7 +47,9 @@ export class RefusedCalls {
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
-    this.#parts.recentCdrs.write(cdrLine(cdrOfRefusal(request, flow, { ...refusal, id }, context)));
+    const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, id }, context));
+    this.#parts.cdrQueue.addRefusal(id, line);
+    this.#parts.recentCdrs.write(line);
   }
 
   #hasRoom(): boolean {

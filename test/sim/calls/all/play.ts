@@ -67,6 +67,7 @@ class Play {
     const busyRelays = [...relays.values()].filter(({ sessions }) => sessions.size > 0);
     await this.#tryCalls();
     await this.#endCalls();
+    const cdrs = scenario.traits.has('receiver') ? await this.#receivedCdrs() : run.cdrs;
     const kept = await this.#findLeftovers();
     const { lost, strays, tap, wire } = run.sip;
     return {
@@ -80,7 +81,7 @@ class Play {
       wire,
       calmMs,
       away,
-      cdrs: run.cdrs,
+      cdrs,
       epochMs: 0,
       ...(scenario.traits.has('timeouts') && { timeouts: TIMEOUTS }),
       deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),
@@ -98,6 +99,8 @@ class Play {
     while (network.nowMs < untilMs) {
       await run.run(stage.between(10, 200) * this.#slowness);
       if (stage.chance(0.1)) this.#act();
+      if (scenario.traits.has('receiver') && stage.chance(0.05))
+        stage.receiver.state = stage.pick(['up', 'down', 'down', 'mute']);
       const pod = stage.chance(0.5) ? run.sip.servicePod : stage.pick(run.pods);
       if (!stage.isUp(pod)) continue;
       if (stage.chance(0.015 * scenario.troubles.length))
@@ -180,6 +183,16 @@ class Play {
     for (const dialog of people.phones.liveDialogs) dialog.hangUp();
     // A call whose callee has fallen silent may ring for more than three minutes.
     await this.#until(() => this.#isQuiet && leftovers(this.#stage).length === 0, 2 * PATIENCE_MS);
+  }
+
+  /** What the receiver has when it works again, and no pod has anything left for it. */
+  async #receivedCdrs(): Promise<Observations['cdrs']> {
+    const { receiver, run } = this.#stage;
+    const isDone = (): boolean => run.pods.every((pod) => run.proxy(pod).pod.cdrQueue.size === 0);
+    receiver.state = 'up';
+    await this.#until(isDone);
+    if (!isDone()) throw new Error('CDRs wait although the receiver works');
+    return receiver.rows;
   }
 
   /** A call that is kept has a session and memory too, so each look is taken only if the one before shows nothing. */

@@ -56,11 +56,19 @@ const OUTAGES = {
 };
 /** One of so many runs goes on until the pods should have forgotten all, which makes it half as long again. */
 const AFTERMATH_EVERY = 8;
+/** Gives the draw of a receiver of CDRs random numbers of its own. */
+const RECEIVER_STREAM = 0x5cd12345;
 
 export type Trouble = keyof typeof TROUBLES;
 export type Outage = keyof typeof OUTAGES;
 export type Trait =
-  keyof typeof FEATURES | keyof typeof ROUTING | keyof typeof HABITS | Trouble | Outage | 'aftermath';
+  | keyof typeof FEATURES
+  | keyof typeof ROUTING
+  | keyof typeof HABITS
+  | Trouble
+  | Outage
+  | 'aftermath'
+  | 'receiver';
 
 const NEEDS: Partial<Record<Trait, Trait>> = {
   relayDeath: 'relays',
@@ -107,6 +115,7 @@ export function drawScenario(seed: number): Scenario {
   const forRouting = seededRandom(seed ^ 0x5eed_e164);
   for (const [trait, chance] of Object.entries(ROUTING))
     if (forRouting() < chance) traits.add(trait as Trait);
+  if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   return {
     seed,

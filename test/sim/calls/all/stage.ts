@@ -6,6 +6,7 @@ import type { Network } from '../../network.ts';
 import { CallWorld, type Layout } from '../call-world.ts';
 import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
 import { pick } from '../endpoints/pick.ts';
+import { SimReceiver } from '../sim-receiver.ts';
 import { PHONES } from '../sip-network.ts';
 import { SimRelay } from '../sites/sim-relay.ts';
 import { SteeredWorld } from '../steered-world.ts';
@@ -35,6 +36,7 @@ export class Stage {
   readonly scenario: Scenario;
   readonly run: CallWorld;
   readonly network: Network;
+  readonly receiver: SimReceiver;
   readonly steered: SteeredWorld;
   readonly faults: Fault[] = [];
   /** By site and host. */
@@ -53,6 +55,7 @@ export class Stage {
         this.relays.set(site + host, new SimRelay(`203.0.113.${this.relays.size + 1}`));
     this.run = new CallWorld(scenario.seed, scenario.pods, settingsOf(scenario), this.#layout());
     this.network = this.run.world.network;
+    this.receiver = new SimReceiver(this.network);
     this.steered = new SteeredWorld(this.run);
     this.network.conditions = this.run.sip.conditions = conditionsOf(scenario.network);
     for (const pod of this.run.pods) this.#equip(pod);
@@ -87,6 +90,7 @@ export class Stage {
     await new Promise<void>((resolve) => {
       loop.timer(() => {
         pod.cdrs.flush();
+        pod.cdrQueue.share();
         loop.afterOutput(resolve);
       });
     });
@@ -122,6 +126,7 @@ export class Stage {
 
   #equip(pod: string): void {
     const { traits } = this.scenario;
+    if (traits.has('receiver')) this.receiver.serve(this.run.proxy(pod));
     if (traits.has('aftermath')) this.memory.watch(pod, this.run.proxy(pod));
     if (traits.has('callFile'))
       this.#files.set(pod, useCallFile(this.run.world.node(pod), this.network, this.#files.get(pod)?.pieces));

@@ -20,9 +20,11 @@ export const CDR_RULES = {
   'a CDR lists servers that have answered': wrongServers,
 } as const;
 
-/** An INVITE that was challenged is not the call. */
+/** An INVITE that was challenged is not the call, and a higher revision replaces a CDR. */
 function cdrsOf({ cdrs }: History): CdrSummary[] {
-  return cdrs.filter(({ status }) => status !== 401);
+  const isReplaced = ({ cdr, revision }: CdrSummary): boolean =>
+    cdrs.some((other) => other.cdr === cdr && other.revision > revision);
+  return cdrs.filter((cdr) => cdr.status !== 401 && !isReplaced(cdr));
 }
 
 function onlyCdrOf(history: History): CdrSummary | undefined {

@@ -19,6 +19,8 @@ export interface WireEntry {
 /** The fields of a CDR that are judged. */
 export interface CdrSummary {
   readonly cdr: string;
+  readonly revision: number;
+  readonly endGuessed: boolean;
   readonly callId: string;
   readonly status: number;
   readonly cause: string;

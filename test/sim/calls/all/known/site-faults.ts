@@ -14,11 +14,6 @@ import {
 
 /** The known faults around cuts and sites. */
 export const SITE_FAULTS = {
-  'a call that ends during a cut gets a false or a second CDR': {
-    rules: CDR,
-    windows: endedDuringCut,
-    rate: 23,
-  },
   'a deaf site loses calls that no other site can serve': {
     rules: ['a request is answered'],
     windows: deafSiteLostCall,
@@ -55,20 +50,6 @@ function restartedApart(facts: Facts): Window[] {
   const isApartSince = (deathMs: number): boolean =>
     faults.some(({ atMs, kind, untilMs }) => CUTS.includes(kind) && atMs <= deathMs && entry.atMs <= untilMs);
   return deaths.filter(({ untilMs }) => isApartSince(untilMs)).map(({ pod }) => momentOf(entry, pod));
-}
-
-/** A pod that has not seen the BYE has taken the call over, or the pod has written a CDR that it had also passed on. */
-function endedDuringCut(facts: Facts): Window[] {
-  if (facts.violation.text.startsWith('has 0')) return [];
-  const byes = facts.history.tap.filter((entry) => entry.message.method === 'BYE');
-  const [first, second] = facts.history.cdrs.filter(({ status }) => status === 200);
-  const long =
-    second && first.end === second.end
-      ? byes.flatMap((bye) => facts.faultsAt(podOf(bye), CUTS, bye.atMs, bye.atMs + 200))
-      : [];
-  return [...long, ...facts.takeoversDuring(CUTS)]
-    .filter(({ atMs, untilMs }) => byes.some((bye) => atMs - 200 <= bye.atMs && bye.atMs <= untilMs + 1_000))
-    .map(({ pod }) => facts.wholeCall(pod));
 }
 
 function deafSiteLostCall(facts: Facts): Window[] {

@@ -1,5 +1,5 @@
 import { FileError, readTextFileSync } from '../../runtime/text-file.ts';
-import { certificatesIn } from '../transport/pem.ts';
+import { certificatesIn } from './pem.ts';
 
 /** How long the content of a file is used before it is read again, in ms. */
 const CACHE_MS = 2_000;

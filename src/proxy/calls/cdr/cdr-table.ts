@@ -1,0 +1,45 @@
+import { REVISIONS } from './revision.ts';
+
+/** The name and type of each column, and its value for the CDR `r`. New fields of CDRs need no new column, since `record` has them all. */
+const COLUMNS: readonly (readonly [name: string, type: string, value: string])[] = [
+  ['cdr', 'text', "r->>'cdr'"],
+  ['revision', 'integer', `coalesce(r->>'revision', '${String(REVISIONS.guess)}')`],
+  ['start_time', 'timestamptz', "r->>'start'"],
+  ['answer_time', 'timestamptz', "nullif(r->>'answer', '')"],
+  ['end_time', 'timestamptz', "r->>'end'"],
+  ['duration_ms', 'bigint', "r->>'durationMs'"],
+  ['end_guessed', 'boolean', "coalesce(r->>'endGuessed', 'false')"],
+  ['status', 'integer', "r->>'status'"],
+  ['cause', 'text', "r->>'cause'"],
+  ['target', 'text', "r->>'target'"],
+  ['call_id', 'text', "r->>'callId'"],
+  ['record', 'jsonb', 'r'],
+];
+
+/** An escaped backslash, or what jsonb refuses. `JSON.stringify` escapes only those surrogates that have no partner. */
+const ESCAPE = /\\(?:\\|u0000|ud[89a-f][\da-f]{2})/g;
+
+/** The statement that creates the table of CDRs. */
+export function createStatement(table: string): string {
+  const columns = COLUMNS.map(([name, type]) => `${name} ${type}`).join(', ');
+  return `CREATE TABLE IF NOT EXISTS ${quoted(table)} (${columns}, PRIMARY KEY (cdr))`;
+}
+
+/** The statement that stores a batch. A key must not occur twice in it, and the order keeps two pods from a deadlock. */
+export function upsertStatement(table: string): string {
+  const names = COLUMNS.map(([name]) => name);
+  return `INSERT INTO ${quoted(table)} AS stored (${names.join(', ')})
+    SELECT DISTINCT ON (1) ${COLUMNS.map(([, type, value]) => `(${value})::${type}`).join(', ')}
+    FROM jsonb_array_elements($1::jsonb) AS r ORDER BY 1, 2 DESC
+    ON CONFLICT (cdr) DO UPDATE SET ${names.map((name) => `${name} = excluded.${name}`).join(', ')}
+    WHERE excluded.revision > stored.revision`;
+}
+
+/** The parameter of that statement. Characters that PostgreSQL cannot store become U+FFFD. */
+export function batchParameter(lines: readonly string[]): string {
+  return `[${lines.join(',')}]`.replace(ESCAPE, (escape) => (escape === '\\\\' ? escape : '\ufffd'));
+}
+
+function quoted(table: string): string {
+  return `"${table.replace('.', '"."')}"`;
+}
