@@ -20,6 +20,7 @@ import { warningsAbout } from './base/config-warnings.ts';
 import { PodKeys } from './base/keys.ts';
 import { ProxyMetrics } from './base/metrics.ts';
 import { newRuntime, reportFailure, writeToOutput, type Runtime } from './base/runtime.ts';
+import { HistoryFiles } from './calls/cdr/history-files.ts';
 import { HttpReceiver } from './calls/cdr/http-receiver.ts';
 import { PostgresReceiver } from './calls/cdr/postgres-receiver.ts';
 import { HepExport } from './capture/hep-export.ts';
@@ -61,6 +62,7 @@ interface ProxyProcess {
   readonly control: Control | undefined;
   readonly feed: ReportFeed;
   readonly hep: HepExport;
+  readonly history: HistoryFiles;
   readonly keys: PodKeys;
   readonly node: MeshNode;
   readonly numbers: NumbersLayer;
@@ -84,6 +86,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   const { config, mesh } = pod;
   const stop = untilStop(mesh, log);
 
+  built.history.start();
   await startSteering(built);
   await admin.server.start(config.http.bind);
   const isOpen = assignment.missing.length === 0;
@@ -132,6 +135,8 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await pod.stop();
   await pod.cdrQueue.delivery.stop();
   pod.cdrQueue.share();
+  await pod.historyHandover.run();
+  await built.history.stop();
   await hep.stop();
   voterFile.stop();
   await node.stop();
@@ -178,6 +183,7 @@ async function build(written: ProxyConfig, file: ConfigFile, runtime: Runtime): 
     control,
     feed,
     hep,
+    history: new HistoryFiles(pod, () => new CallFile(join(config.dataDir, CALL_FILE)).room()),
     keys,
     node,
     numbers,

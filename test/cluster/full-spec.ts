@@ -228,6 +228,10 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     rollout: { maxSurge: 0 },
     rebalance: { enabled: true, maxShardsInFlight: 2 },
     calls: { maxDuration: '4h', keepAlive: { every: '30s', misses: 2 } },
+    cdr: {
+      postgres: { secretName: 'billing-app', caSecretName: 'billing-ca', table: 'billing.cdrs' },
+      buffer: '32Mi',
+    },
     capture: {
       recent: '32Mi',
       maskInput: true,

@@ -3,33 +3,55 @@ import { splitHostPort } from '../../common/host-port.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
-import { readListQuery } from '../base/list-query.ts';
-import type { RecentCdrs } from '../calls/cdr/recent-cdrs.ts';
+import { readListQuery, type ListQuery } from '../base/list-query.ts';
+import { cdrsIn, type RecentCdrs } from '../calls/cdr/recent-cdrs.ts';
 
-/** Lists the last CDRs that a query selects, or says what is wrong with the query. Calls go on between the batches. */
+/** Lists the last CDRs that a query selects, or says what is wrong with the query. Calls go on between the blocks. */
 export async function reportEndedCalls(
   pod: string,
   recent: RecentCdrs,
   query: URLSearchParams,
 ): Promise<CdrsReport | string> {
-  const list = readListQuery(query, [...SELECTOR_KEYS, 'since']);
+  const list = readListQuery(query, [...SELECTOR_KEYS, 'since', 'until', 'status']);
   if (typeof list === 'string') return list;
-  const { since = '0' } = list.filters;
-  if (!/^\d{1,15}$/.test(since)) return 'since must be a time in milliseconds since 1970';
-  const sinceMs = Number(since);
-  const selector = new CallSelector(list.filters);
+  const selects = selectorOf(list.filters);
+  if (typeof selects === 'string') return selects;
+  const sinceMs = Number(list.filters['since'] ?? 0);
+  const selectsAll = Object.keys(list.filters).length === 0;
   const keptSince = new Date(recent.keptSinceMs).toISOString();
-  const cdrs: Cdr[] = [];
+  let cdrs: Cdr[] = [];
   let total = 0;
-  for (const lines of recent.batches(sinceMs)) {
-    for (const line of lines) {
-      const cdr = JSON.parse(line) as Cdr;
-      if (Date.parse(cdr.end) < sinceMs || !selector.selects(factsOf(cdr))) continue;
-      if (total++ < list.limit) cdrs.push(cdr);
+  for (const block of recent.blocks.filter(({ lastMs }) => lastMs >= sinceMs)) {
+    const isTooOld = block.lastMs < Date.parse(cdrs[list.limit - 1]?.end ?? '');
+    if (selectsAll && isTooOld) {
+      total += block.count;
+      continue;
     }
+    const found = cdrsIn(block).filter(selects);
+    total += found.length;
+    if (!isTooOld) cdrs = [...cdrs, ...found.reverse()].sort(newestFirst).slice(0, list.limit);
     await setImmediate();
   }
   return { pod, total, keptSince, cdrs: cdrs.reverse() };
+}
+
+function newestFirst(one: Cdr, other: Cdr): number {
+  return Number(one.end < other.end) - Number(one.end > other.end);
+}
+
+function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | string {
+  const { since = 0, status, until = Infinity } = filters;
+  for (const key of ['since', 'until'])
+    if (!/^\d{1,15}$/.test(filters[key] ?? '0')) return `${key} must be a time in milliseconds since 1970`;
+  if (status !== undefined && !/^[1-6](?:\d\d|xx)$/.test(status))
+    return 'status must be a code such as 403, or a class such as 4xx';
+  const digits = status?.replace('xx', '') ?? '';
+  const selector = new CallSelector(filters);
+  return (cdr) =>
+    String(cdr.status).startsWith(digits) &&
+    Date.parse(cdr.end) >= Number(since) &&
+    Date.parse(cdr.start) <= Number(until) &&
+    selector.selects(factsOf(cdr));
 }
 
 function factsOf(cdr: Cdr): CallFacts {

@@ -6,7 +6,8 @@ import { CallCloser } from './call-closer.ts';
 import { CallTable } from './call-table.ts';
 import { CdrQueue } from './cdr/cdr-queue.ts';
 import { CdrWriter } from './cdr/cdr-writer.ts';
-import { RecentCdrs } from './cdr/recent-cdrs.ts';
+import { HistoryHandover } from './cdr/history-handover.ts';
+import { MAX_HISTORY_BYTES, RecentCdrs } from './cdr/recent-cdrs.ts';
 import { RefusedCalls } from './cdr/refused-calls.ts';
 import { CopyWaits } from './copy-waits.ts';
 import { FormerCalls } from './former-calls.ts';
@@ -31,6 +32,7 @@ export interface CallsLayer extends MediaLayer {
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
   readonly formerCalls: FormerCalls;
+  readonly historyHandover: HistoryHandover;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly owedAnswers: OwedAnswers;
@@ -64,7 +66,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     formerCalls: new FormerCalls(),
     lateByes: new LateByes(runtime, below),
     pacer: new Pacer(runtime, below),
-    recentCdrs: new RecentCdrs(runtime, MEMORY_SHARES.recentCdrs),
+    recentCdrs: new RecentCdrs(runtime, Math.min(MEMORY_SHARES.recentCdrs, MAX_HISTORY_BYTES)),
     serverCalls,
     transfers: new Transfers(runtime),
   };
@@ -77,6 +79,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
     ...parts,
     cdrs,
     closer,
+    historyHandover: new HistoryHandover(below, parts.recentCdrs),
     lostCalls: new LostCalls({ ...parts, closer, owedAnswers }),
     owedAnswers,
     refusedCalls: new RefusedCalls(runtime, parts),

@@ -69,6 +69,7 @@ import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
  *   call has ended since.
  * - `ended`: a call of the receiver's shard has ended. The receiver writes its CDR, `line`.
  *   It answers `written`, with `isRefused` if it does not own the shard; without that, the sender repeats the message.
+ * - `history`: a block of the recent CDRs of a pod that stops. The receiver keeps it, and answers `historyTaken`.
  * - `claim`: the sender wants to go on with the request whose server transaction has this `key`. `isRinging`: it is an INVITE that the callee
  *   has got. The receiver answers `claimed`, with `isTaken` if it goes on with the request itself.
  * - `catchUp`: the receiver answers `caughtUp` when it has handled all that is in its sockets.
@@ -136,6 +137,8 @@ export type PodMessage =
       leftMs: number;
     }
   | { kind: 'written'; id: string; isRefused: boolean }
+  | { kind: 'history'; id: string; lastMs: number; count: number; bytes: Uint8Array }
+  | { kind: 'historyTaken'; id: string }
   | { kind: 'claim'; key: string; isRinging: boolean }
   | { kind: 'claimed'; key: string; isTaken: boolean }
   | { kind: 'catchUp'; question: number }
@@ -270,6 +273,8 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
   moved: [16, { shard: [1, text], record: [2, bytes] }],
   needed: [17, { offerId: [1, uint] }],
   written: [18, { id: [1, text], isRefused: [2, flag] }],
+  history: [90, { id: [1, ownText], lastMs: [2, uint], count: [3, uint], bytes: [4, bytes] }],
+  historyTaken: [91, { id: [1, text] }],
   claim: [19, { key: [1, text], isRinging: [2, flag] }],
   claimed: [20, { key: [1, text], isTaken: [2, flag] }],
   catchUp: [21, { question: [1, uint] }],

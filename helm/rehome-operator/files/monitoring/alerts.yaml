@@ -126,6 +126,23 @@ groups:
           summary: '{{ $labels.job }} lost call detail records'
           description: The standard output of a pod was blocked, full or closed.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecdrslost
+      - alert: RehomeCdrsWaiting
+        expr: >-
+          count by (namespace, job) (rehome_cdr_buffer_ratio > 0.1
+          or increase(rehome_cdr_deliveries_total{result=~"failed|refused"}[2m]) > 0)
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the receiver of {{ $labels.job }} does not take its call detail records'
+          description: They wait in the pods, which drop new ones once cdr.buffer is full.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecdrswaiting
+      - alert: RehomeCdrsDropped
+        expr: sum by (namespace, job) (increase(rehome_cdr_deliveries_total{result="dropped"}[10m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.job }} dropped call detail records'
+          description: They will never reach the receiver. Only the standard output of the pods has them.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/troubleshooting.md#rehomecdrsdropped
       - alert: RehomeReceiveBufferCapped
         expr: >-
           count by (namespace, job, socket) (rehome_udp_receive_buffer_bytes < rehome_udp_receive_buffer_wanted_bytes)

@@ -8,7 +8,7 @@ import type { CdrsReport } from '../../../../src/schema/reports/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
 
-const MAX_BYTES = 1024 * 1024;
+const MAX_BYTES = 300 * 1024;
 
 let nowMs: number;
 let recent: RecentCdrs;
@@ -34,19 +34,21 @@ async function report(query: string): Promise<CdrsReport> {
 
 test.each([
   ['', ['one', 'two', 'three']],
+  ['status=4xx', ['one']],
+  ['until=500', ['one']],
   ['limit=2', ['two', 'three']],
   ['since=2000', ['two', 'three']],
   ['from=030 123456', ['two']],
   ['to=0049 89 7654321', ['three']],
   ['endpoint=2001:db8::7', ['three']],
 ])('ended calls are selected by "%s"', async (query, ids) => {
-  end('one');
+  end('one', { status: 403, start: new Date(500).toISOString() });
   end('two', { from: '<sip:+4930123456@example.com>' });
   end('three', { requestUri: 'sip:0897654321@edge', destination: '[2001:db8::7]:5060' });
   expect((await report(query)).cdrs.map(({ cdr }) => cdr)).toEqual(ids);
 });
 
-test.each(['since=10m', 'state=early', 'limit=10001'])(
+test.each(['since=10m', 'state=early', 'status=4', 'limit=10001'])(
   'ended calls cannot be selected by %s',
   async (query) => {
     await expect(report(query)).rejects.toThrow(query.split('=')[0]);
@@ -54,12 +56,13 @@ test.each(['since=10m', 'state=early', 'limit=10001'])(
 );
 
 test('the oldest CDRs are forgotten when their memory is full, and the report says until when', async () => {
-  for (let count = 1; count <= 2_000; count++) end(String(count));
+  for (let count = 1; count <= 5_000; count++) end(String(count));
   const { cdrs, keptSince, total } = await report('limit=10000');
-  expect(2 * cdrs.map(cdrLine).join('').length).toBeLessThanOrEqual(MAX_BYTES);
+  expect(recent.blocks.reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThanOrEqual(MAX_BYTES);
+  expect(await report('limit=5')).toMatchObject({ total, cdrs: cdrs.slice(-5) });
   expect(total).toBeGreaterThan(300);
-  expect(cdrs.at(-1)?.cdr).toBe('2000');
-  expect(Date.parse(cdrs[0]?.end ?? '') - Date.parse(keptSince)).toBe(1_000);
+  expect(cdrs.at(-1)?.cdr).toBe('5000');
+  expect(keptSince).toBe(cdrs[0]?.end);
 });
 
 test('the table of ended calls fits 120 columns, has each call once, and escapes what a carrier says', async () => {

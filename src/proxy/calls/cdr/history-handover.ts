@@ -1,0 +1,61 @@
+import { CDR_LEVEL } from '../../cluster/pod-message.ts';
+import type { MediaLayer } from '../../media/layer.ts';
+import type { CdrBlock, RecentCdrs } from './recent-cdrs.ts';
+
+/** A pod that has not taken a block in this time gets no more, in ms. */
+const ANSWER_MS = 1_000;
+const LIMIT_MS = 5_000;
+/** Blocks on their way to one pod. */
+const WINDOW = 4;
+
+/** Moves the recent CDRs of a pod that stops to those that stay, since its disk may go with it. */
+export class HistoryHandover {
+  readonly #parts: MediaLayer;
+  readonly #recent: RecentCdrs;
+  /** By the id of a block, what waits until it is taken. */
+  readonly #waiting = new Map<string, () => void>();
+  #isLeaving = false;
+
+  constructor(parts: MediaLayer, recent: RecentCdrs) {
+    this.#parts = parts;
+    this.#recent = recent;
+    parts.inbox.on('history', (from, block) => {
+      // The id becomes a part of a file name.
+      if (this.#isLeaving || !/^[\da-f]{16}$/.test(block.id)) return;
+      recent.add(block);
+      parts.peers.send(from, { kind: 'historyTaken', id: block.id });
+    });
+    parts.inbox.on('historyTaken', (_from, { id }) => {
+      recent.remove(id);
+      this.#waiting.get(id)?.();
+    });
+  }
+
+  /** Spreads the blocks over the other pods, newest first. What nobody takes stays here. */
+  async run(): Promise<void> {
+    const { leaving, mesh, monotonicMs, peers, ways } = this.#parts;
+    this.#isLeaving = true;
+    const staying = mesh.alivePods().filter((pod) => !leaving.has(pod) && !peers.isOutdated(pod, CDR_LEVEL));
+    const near = staying.filter((pod) => ways.isNear(pod));
+    const pods = new Set(near.length > 0 ? near : staying);
+    const untilMs = monotonicMs() + LIMIT_MS;
+    while (pods.size > 0 && this.#recent.blocks.length > 0 && monotonicMs() < untilMs) {
+      this.#recent.seal();
+      const { blocks } = this.#recent;
+      const offers = [...pods].flatMap((pod) =>
+        blocks.splice(0, WINDOW).map(async (block) => {
+          if (!(await this.#give(pod, block))) pods.delete(pod);
+        }),
+      );
+      await Promise.all(offers);
+    }
+  }
+
+  #give(pod: string, block: CdrBlock): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#waiting.set(block.id, resolve.bind(undefined, true));
+      this.#parts.wheel.set(ANSWER_MS, resolve.bind(undefined, false));
+      this.#parts.peers.send(pod, { kind: 'history', ...block });
+    });
+  }
+}

@@ -1,0 +1,60 @@
+import { expect, test } from '@jest/globals';
+import { cdrsIn } from '../../../src/proxy/calls/cdr/recent-cdrs.ts';
+import { CallWorld } from './call-world.ts';
+import { SimReceiver } from './sim-receiver.ts';
+
+/** Pod A has had a call and a busy callee while the receiver was down. */
+async function withWaitingCdrs(settings = {}): Promise<[CallWorld, SimReceiver]> {
+  const run = new CallWorld(1, 3, settings);
+  const receiver = new SimReceiver(run.world.network);
+  receiver.state = 'down';
+  for (const pod of run.pods) receiver.serve(run.proxy(pod));
+  await run.run(4_000);
+  const call = run.call('A');
+  run.call('A', { status: 486 });
+  await run.run(1_000);
+  call.caller.hangUp();
+  await run.run(1_000);
+  return [run, receiver];
+}
+
+test.each(['dies', 'drains'])('CDRs reach a receiver that is down while their pod %s', async (how) => {
+  const [run, receiver] = await withWaitingCdrs();
+  if (how === 'drains') {
+    void run
+      .proxy('A')
+      .pod.newDrain(() => [])
+      .run();
+    await run.run(20_000);
+  }
+  run.world.node('A').crash();
+  await run.run(10_000);
+  receiver.state = 'up';
+  await run.run(10_000);
+  expect(receiver.rows.map(({ cause }) => cause)).toEqual(['rejected', 'bye']);
+});
+
+test('when all pods stop and no disk stays, the one with CDRs waits for the receiver', async () => {
+  const [run, receiver] = await withWaitingCdrs({ replication: { saveToDisk: false } });
+  const stopped: string[] = [];
+  for (const name of run.pods)
+    void run
+      .proxy(name)
+      .pod.newDrain(() => [])
+      .run()
+      .then(() => stopped.push(name));
+  await run.run(45_000);
+  expect(stopped).toEqual([]);
+  receiver.state = 'up';
+  await run.run(45_000);
+  expect([stopped.length, receiver.rows.length]).toEqual([3, 2]);
+});
+
+test('the ended calls of a pod that stops go to one that stays, past one that stops, too', async () => {
+  const [run] = await withWaitingCdrs();
+  for (const pod of 'BA') void run.proxy(pod).pod.historyHandover.run();
+  await run.run(3_000);
+  expect(run.pods.map((pod) => run.proxy(pod).pod.recentCdrs.blocks.flatMap(cdrsIn).length)).toEqual([
+    0, 0, 2,
+  ]);
+});
