@@ -389,3 +389,11 @@ test('a number table that one pod refuses raises an alert after a minute', async
   const alerts = { RehomeNumberTableRefused: { ...OF_CLUSTER, table: 'dids' } };
   expect(await differences(series, { 5: {}, 6: alerts, 14: {} })).toBe('');
 });
+
+test('a receiver of CDRs that fails raises an alert before any CDR is dropped', async () => {
+  const failed = { 'rehome_cdr_deliveries_total result=failed': (minute) => Math.min(minute, 10) };
+  const dropped = { 'rehome_cdr_deliveries_total result=dropped': from(9, 0, 1) };
+  const series = [operator(always(1)), ...podSeries('calls-0', { ...failed, ...dropped })];
+  const alerts = { 2: {}, 5: { RehomeCdrsWaiting: OF_CLUSTER }, 15: { RehomeCdrsDropped: OF_CLUSTER } };
+  expect(await differences(series, alerts)).toBe('');
+});

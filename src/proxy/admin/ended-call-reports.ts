@@ -19,10 +19,14 @@ export async function reportEndedCalls(
   const sinceMs = Number(list.filters['since'] ?? 0);
   const selectsAll = Object.keys(list.filters).length === 0;
   const keptSince = new Date(recent.keptSinceMs).toISOString();
+  // A reader that pages with `until` goes on from the earliest start that it has got.
+  const time = 'until' in list.filters ? 'start' : 'end';
+  const newestFirst = (one: Cdr, other: Cdr): number =>
+    Number(one[time] < other[time]) - Number(one[time] > other[time]);
   let cdrs: Cdr[] = [];
   let total = 0;
   for (const block of recent.blocks.filter(({ lastMs }) => lastMs >= sinceMs)) {
-    const isTooOld = block.lastMs < Date.parse(cdrs[list.limit - 1]?.end ?? '');
+    const isTooOld = block.lastMs < Date.parse(cdrs[list.limit - 1]?.[time] ?? '');
     if (selectsAll && isTooOld) {
       total += block.count;
       continue;
@@ -35,17 +39,13 @@ export async function reportEndedCalls(
   return { pod, total, keptSince, cdrs: cdrs.reverse() };
 }
 
-function newestFirst(one: Cdr, other: Cdr): number {
-  return Number(one.end < other.end) - Number(one.end > other.end);
-}
-
 function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | string {
   const { since = 0, status, until = Infinity } = filters;
   for (const key of ['since', 'until'])
     if (!/^\d{1,15}$/.test(filters[key] ?? '0')) return `${key} must be a time in milliseconds since 1970`;
-  if (status !== undefined && !/^[1-6](?:\d\d|xx)$/.test(status))
+  if (status !== undefined && !/^[1-6](?:\d\d|xx)$/i.test(status))
     return 'status must be a code such as 403, or a class such as 4xx';
-  const digits = status?.replace('xx', '') ?? '';
+  const digits = status?.replace(/xx/i, '') ?? '';
   const selector = new CallSelector(filters);
   return (cdr) =>
     String(cdr.status).startsWith(digits) &&

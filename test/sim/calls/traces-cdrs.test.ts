@@ -35,7 +35,10 @@ test.each(['dies', 'drains'])('CDRs reach a receiver that is down while their po
 });
 
 test('when all pods stop and no disk stays, the one with CDRs waits for the receiver', async () => {
-  const [run, receiver] = await withWaitingCdrs({ replication: { saveToDisk: false } });
+  const [run, receiver] = await withWaitingCdrs({
+    drain: { deletionWait: '5m' },
+    replication: { saveToDisk: false },
+  });
   const stopped: string[] = [];
   for (const name of run.pods)
     void run

@@ -61,6 +61,16 @@ export const POLICY_CASES: readonly PolicyCase[] = [
     consent: { hooks: ['sip/router:8080'] },
   },
   {
+    spec: { cdr: { http: { url: 'http://billing:8080/cdrs' } } },
+    path: 'cdr.http.url',
+    consent: { hooks: ['sip/billing:8080'] },
+  },
+  {
+    spec: { cdr: { postgres: { secretName: 'billing-app' } } },
+    path: 'cdr.postgres.secretName',
+    consent: { secrets: ['billing-app'] },
+  },
+  {
     spec: { listeners: [{ ...secure, tls: { secretNames: ['web'] } }] },
     path: 'listeners[0].tls.secretNames[0]',
     consent: { secrets: ['web'] },

@@ -11,6 +11,7 @@ const UNDEFINED_TABLE = '42P01';
 const REFUSAL = /^(?:22|23|54|P0)/;
 /** All that a server may send for one batch. */
 const MAX_ANSWER_BYTES = 1024 * 1024;
+const MAX_ERROR_LENGTH = 1_000;
 
 /** The connection URI in a file. Throws FileError, which does not quote it. */
 export function readConnectionUri(path: string): URL {
@@ -37,7 +38,7 @@ export class PostgresReceiver implements CdrReceiver {
   send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void {
     this.#answerBytes = 0;
     this.#store(batchParameter(lines)).then(done.bind(undefined, undefined), (error: unknown) => {
-      done({ error: connectionErrorText(error as Error), isRefusal: REFUSAL.test(codeOf(error)) });
+      done({ error: failureText(error).slice(0, MAX_ERROR_LENGTH), isRefusal: REFUSAL.test(codeOf(error)) });
     });
   }
 
@@ -59,7 +60,7 @@ export class PostgresReceiver implements CdrReceiver {
       await client
         .query(`SELECT pg_advisory_xact_lock(hashtext('rehome')); ${create}`)
         .catch((cause: unknown) => {
-          throw new Error(`${failureText(cause)}; the table is missing: ${create}`);
+          throw new Error(`${failureText(cause)}, so run this: ${create}`);
         });
       await client.query(upsertStatement(table), [batch]);
     }

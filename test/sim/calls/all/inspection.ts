@@ -65,9 +65,10 @@ function copiesAt(run: CallWorld, pod: string): Remark[] {
 }
 
 function countsAt(run: CallWorld, pod: string): Remark[] {
-  const { calls, held, targets } = run.proxy(pod).pod;
+  const { calls, cdrQueue, held, targets } = run.proxy(pod).pod;
   const counts = {
     'held requests': held.size,
+    'waiting CDRs': cdrQueue.size,
     'bytes of calls': calls.bytes,
     'calls at servers': targets.reports.reduce((sum, server) => sum + server.calls, 0),
   };

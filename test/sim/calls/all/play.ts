@@ -65,9 +65,9 @@ class Play {
     const calmMs = network.nowMs;
     const away = awayFromOwner(this.#stage);
     const busyRelays = [...relays.values()].filter(({ sessions }) => sessions.size > 0);
+    this.#stage.receiver.state = 'up';
     await this.#tryCalls();
     await this.#endCalls();
-    const cdrs = scenario.traits.has('receiver') ? await this.#receivedCdrs() : run.cdrs;
     const kept = await this.#findLeftovers();
     const { lost, strays, tap, wire } = run.sip;
     return {
@@ -81,7 +81,7 @@ class Play {
       wire,
       calmMs,
       away,
-      cdrs,
+      cdrs: scenario.traits.has('receiver') ? this.#stage.receiver.rows : run.cdrs,
       epochMs: 0,
       ...(scenario.traits.has('timeouts') && { timeouts: TIMEOUTS }),
       deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),
@@ -183,16 +183,6 @@ class Play {
     for (const dialog of people.phones.liveDialogs) dialog.hangUp();
     // A call whose callee has fallen silent may ring for more than three minutes.
     await this.#until(() => this.#isQuiet && leftovers(this.#stage).length === 0, 2 * PATIENCE_MS);
-  }
-
-  /** What the receiver has when it works again, and no pod has anything left for it. */
-  async #receivedCdrs(): Promise<Observations['cdrs']> {
-    const { receiver, run } = this.#stage;
-    const isDone = (): boolean => run.pods.every((pod) => run.proxy(pod).pod.cdrQueue.size === 0);
-    receiver.state = 'up';
-    await this.#until(isDone);
-    if (!isDone()) throw new Error('CDRs wait although the receiver works');
-    return receiver.rows;
   }
 
   /** A call that is kept has a session and memory too, so each look is taken only if the one before shows nothing. */
