@@ -48,6 +48,7 @@ export class SipMessage {
   #contactValue: string | undefined;
   #contact: NameAddr | undefined;
   #contactParams: string | undefined;
+  #maxForwards: number | undefined;
 
   /** `via`: the top Via, if the caller has parsed it already. */
   constructor(text: string, startLine: StartLine, headers: HeaderTable, via?: Via) {
@@ -195,7 +196,7 @@ export class SipMessage {
 
   /** Value of Max-Forwards, undefined when the header is absent or malformed. */
   get maxForwards(): number | undefined {
-    return decimal(this.get(H.MaxForwards) ?? '');
+    return (this.#maxForwards ??= decimal(this.get(H.MaxForwards) ?? ''));
   }
 
   get contentType(): string {

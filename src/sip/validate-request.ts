@@ -101,7 +101,7 @@ function checkSyntax(request: SipMessage, { isRelayed = true }: RequestRules): V
   const fault = requestFault(request, isRelayed);
   if (fault !== undefined) return reject(400, fault);
   if (request.cseqMethod !== request.method) return reject(400, 'CSeq Method Mismatch');
-  const isWildcard = request.list(H.Contact).includes('*');
+  const isWildcard = request.text.includes('*') && request.list(H.Contact).includes('*');
   return isWildcard && request.method !== 'REGISTER' ? reject(400, 'Malformed Contact') : ACCEPTED;
 }
 

@@ -41,6 +41,11 @@ export class ServiceChooser implements TargetChooser {
 
   /** A request whose targets the config has lost during the wait is routed once more, and its services are asked about the new target. */
   choose(route: Route, request: SipMessage, flow: Flow, use: Use): StopChoice | undefined {
+    const { ask, hook } = route.origin.config;
+    if (!ask && !hook) {
+      use({ kind: 'route', route });
+      return undefined;
+    }
     let stopAgain: StopChoice | undefined;
     const stop = this.#askServices(route, request, flow, (choice) => {
       const isLost = choice.kind === 'refusal' && choice.answer.rule === 'target_choice';

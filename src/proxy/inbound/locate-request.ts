@@ -172,9 +172,8 @@ export class RequestLocator {
     if (request.toTag === '' && !isTransferElsewhere)
       return this.#outsideDialog(request, flow, token && call && endpointOf(call, token, request));
     const known = token ? call : calls.findByTags(request);
-    const isStranger =
-      known && this.#isHandledHere(known, request) && !isFromEndpoint(known, request, flow, token);
-    return isStranger ? STRANGER : this.#inDialog(request, flow, token, known);
+    if (!known || !this.#isHandledHere(known, request)) return this.#elsewhere(request, flow, token, known);
+    return isFromEndpoint(known, request, flow, token) ? this.#handledHere(known, request) : STRANGER;
   }
 
   #callOf({ id }: ParsedToken, request: SipMessage): Call | undefined {
@@ -182,14 +181,14 @@ export class RequestLocator {
     return calls.get(id) ?? transfers.find(request, id);
   }
 
-  #inDialog(
+  #elsewhere(
     request: SipMessage,
     flow: Flow,
     token: ParsedToken | undefined,
     call: Call | undefined,
   ): RequestLocation {
     if (!call) return token ? this.#byToken(request, flow, token) : this.#unknownHere(request, flow);
-    if (this.#isHandledHere(call, request)) return this.#handledHere(call, request);
+
     const { phase, record } = call;
     return phase.name === 'awaited'
       ? this.#pods.atPod(request, flow, phase.pod, record.shard)

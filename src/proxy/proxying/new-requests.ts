@@ -63,16 +63,19 @@ export class NewRequests {
   #choose(start: NewRequest, server: ServerHandle, entry: Entry, route: Route): void {
     const { choices, marks, mesh } = this.#parts;
     const epoch = start.kind === 'newCall' ? epochOf(start.shard, mesh) : undefined;
+    let hasWaited = false;
     choices.choose({
       route,
       server,
       waits: () => {
+        hasWaited = true;
         // After the wait, nothing shows any more that the request was late.
         marks.checkLate(server.request);
         return start.kind === 'newCall' ? this.#copy(server, start.shard, route) : undefined;
       },
       use: (chosen) => {
-        const routed = chosen && this.#withRoute(start, server, chosen, epoch);
+        const routed =
+          chosen === route && !hasWaited ? start : chosen && this.#withRoute(start, server, chosen, epoch);
         if (routed) this.#send(routed, server, entry);
         else if (start.kind === 'newCall') entry.left();
       },

@@ -32,6 +32,10 @@ export class CallMeter {
     this.#rate = callsPerSecond === undefined ? undefined : new TokenBucket(callsPerSecond, 0, BURST_MS);
   }
 
+  get hasLimit(): boolean {
+    return this.#maxCalls < Infinity || this.#rate !== undefined;
+  }
+
   /** Changes the limits of a meter that has both. Its counts stay. */
   adjust({ callsPerSecond, maxCalls }: Required<Omit<CallLimit, 'key'>>, nowMs: number): void {
     this.#maxCalls = maxCalls;

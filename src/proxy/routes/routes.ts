@@ -48,7 +48,7 @@ export interface Route {
   media: string;
   /** Rules of the route, of the answers of its services and of the target, in this order. */
   rewrites: readonly Rewrite[];
-  /** The meters that count the calls of the route and of its target. */
+  /** The meters that count the calls of the route and of its target, if they have limits. */
   meters: readonly CallMeter[];
   /** This route with its next target, for calls that the current one cannot take. */
   next: Route | undefined;
@@ -270,7 +270,7 @@ export class RouteTable {
       ...whenToLeave(config, settings),
       rewrites: rulesOf(origin, rewrite),
       stableContact: contact,
-      meters: target ? [meter, target.meter] : [meter],
+      meters: (target ? [meter, target.meter] : [meter]).filter(({ hasLimit }) => hasLimit),
       next: further,
       origin,
     };
