@@ -3,6 +3,7 @@ import type { Observations, Remark, WireEntry } from '../rules/history.ts';
 import { STATE } from '../servers/agent.ts';
 import { addressOf, PHONES } from '../sip-network.ts';
 import { CUTS } from './explanation.ts';
+import { orderHangUps } from './hang-ups.ts';
 import { awayFromOwner, leftovers, relaySessions, transactions } from './inspection.ts';
 import { ENDINGS, OUTAGES } from './outages.ts';
 import type { Outage, Scenario } from './scenario.ts';
@@ -59,6 +60,7 @@ class Play {
   async run(): Promise<Recording> {
     const { faults, forwards, network, relays, run, scenario } = this.#stage;
     await run.run(4_000 * this.#slowness);
+    const orderedMs = orderHangUps(this.#stage, FAULTS_MS * this.#slowness);
     await this.#disturb();
     await this.#outlastCuts();
     await this.#heal();
@@ -82,6 +84,7 @@ class Play {
       calmMs,
       away,
       cdrs: scenario.traits.has('receiver') ? this.#stage.receiver.rows : run.cdrs,
+      orderedMs,
       epochMs: 0,
       ...(scenario.traits.has('timeouts') && { timeouts: TIMEOUTS }),
       deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),

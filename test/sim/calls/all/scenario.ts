@@ -58,6 +58,8 @@ const OUTAGES = {
 const AFTERMATH_EVERY = 8;
 /** Gives the draw of a receiver of CDRs random numbers of its own. */
 const RECEIVER_STREAM = 0x5cd12345;
+/** With numbers of its own, which leave the other traits of a seed as they are. */
+const HANG_UPS = { chance: 0.15, stream: 0x68616e67 };
 
 export type Trouble = keyof typeof TROUBLES;
 export type Outage = keyof typeof OUTAGES;
@@ -68,7 +70,8 @@ export type Trait =
   | Trouble
   | Outage
   | 'aftermath'
-  | 'receiver';
+  | 'receiver'
+  | 'hangUps';
 
 const NEEDS: Partial<Record<Trait, Trait>> = {
   relayDeath: 'relays',
@@ -117,6 +120,7 @@ export function drawScenario(seed: number): Scenario {
     if (forRouting() < chance) traits.add(trait as Trait);
   if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
+  if (seededRandom(seed ^ HANG_UPS.stream)() < HANG_UPS.chance) traits.add('hangUps');
   return {
     seed,
     pods,

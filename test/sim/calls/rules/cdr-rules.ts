@@ -47,6 +47,7 @@ function* missingCdrs(history: History): Generator<Finding> {
 function* wrongCauses(history: History): Generator<Finding> {
   const { answer, outcome } = history;
   const cdr = onlyCdrOf(history);
+  if (cdr?.cause === 'hangup' && history.isOrderedAt(Infinity)) return;
   if (outcome && cdr && !(answer ? isTrueEnd(history, cdr) : causesOf(history, outcome).includes(cdr.cause)))
     yield [outcome, `has the cause ${cdr.cause}, ended by ${cdr.endedBy}`];
 }

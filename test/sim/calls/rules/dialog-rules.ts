@@ -92,8 +92,13 @@ function isRightStatus(history: History, request: WireEntry, final: WireEntry): 
   if (isSuccess || (status === 491 && ['INVITE', 'UPDATE'].includes(method))) return true;
   if (history.isBetweenServers(request.atMs, final.atMs)) return true;
   if (method === 'BYE')
-    return status === 481 && (history.hangUps.length > 1 || metRestart(history, request, final));
+    return status === 481 && (hasCrossed(history, final) || metRestart(history, request, final));
   return history.isOverAt(final.atMs - 0.001) || (status === 500 && mayBeOutdated(history, request, final));
+}
+
+/** Somebody else has ended the call, too. */
+function hasCrossed(history: History, { atMs }: WireEntry): boolean {
+  return history.hangUps.length > 1 || history.isOrderedAt(atMs);
 }
 
 /** The 481 is that of a server which has restarted between two copies of the request. */

@@ -12,6 +12,7 @@ import {
 /** The rules for the time when all faults are over. */
 export const HEALING_RULES = {
   'a call is up at both ends or at none': halfCalls,
+  'a call that a person has ended is over': survivors,
   'a call works after the healing': brokenCalls,
   'the ends of a call hear each other': strayMedia,
   'a live call is at its owner': (history: History) => remarksOn(history, history.seen.away),
@@ -40,6 +41,11 @@ function* halfCalls(history: History): Generator<Finding> {
       last,
       `is up at ${left.map((end) => (history.isCaller(end) ? 'the caller' : 'a callee')).join(' and ')}`,
     ];
+}
+
+function* survivors(history: History): Generator<Finding> {
+  const live = liveAt(history, history.seen.calmMs);
+  if (history.isOrderedAt(Infinity) && isWhole(history, live)) yield [live[0], 'is still up'];
 }
 
 /** An end that sends INVITEs from then on gets a 2xx to one of them. */

@@ -54,6 +54,8 @@ export interface Observations {
   readonly timeouts?: { readonly ringingMs: number; readonly answerMs: number };
   /** When the processes of each server have died. */
   readonly deathsMs: ReadonlyMap<string, readonly number[]>;
+  /** When a person has asked the pods to end each of these calls. */
+  readonly orderedMs?: ReadonlyMap<string, number>;
   /** When all had healed and come to rest. */
   readonly calmMs: number;
   /** The media addresses of the relays that had sessions then, and the calls that were not at their owner. */
@@ -131,7 +133,12 @@ export class History {
 
   /** Whether someone has hung up by then. */
   isOverAt(atMs: number): boolean {
-    return this.hangUps.some((bye) => bye.atMs <= atMs);
+    return this.isOrderedAt(atMs) || this.hangUps.some((bye) => bye.atMs <= atMs);
+  }
+
+  /** Whether a person has asked the pods to end the call by then. */
+  isOrderedAt(atMs: number): boolean {
+    return this.seen.orderedMs?.get(this.call) <= atMs;
   }
 
   /** When the process that has sent or received a message died; Infinity if it did not. */

@@ -45,7 +45,7 @@ function isRightOutcome(history: History, { atMs, message: { isSuccess, status }
     !sent.some((each) => isSameTransaction(each, ring));
   if (isSuccess) return history.partners.length > 0;
   if (status === 487) return sent.some((entry) => isRequest(entry, 'CANCEL'));
-  if (status === 603) return rings.length === 0;
+  if (status === 603) return rings.length === 0 || history.isOrderedAt(atMs);
   if (status === 503 || (rings.length > 0 && [408, 500].includes(status))) return rings.every(isVain);
   return sent.some((entry) => entry.endpoint !== invite?.endpoint && entry.message.status === status);
 }
