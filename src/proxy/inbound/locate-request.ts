@@ -217,8 +217,7 @@ export class RequestLocator {
   #isHandledHere(call: Call, { method }: SipMessage): boolean {
     const { phase, record } = call;
     if (phase.name === 'ringing' || phase.name === 'ended') return true;
-    if (phase.name === 'finishing')
-      return ENDS_EXCHANGE.has(method) || !(call.needsLease || call.isTakenOver);
+    if (phase.name === 'finishing') return ENDS_EXCHANGE.has(method) || !isSuperseded(call);
     return phase.name !== 'awaited' && this.#parts.mesh.isReady(record.shard) && !this.#isOutdated(call);
   }
 
@@ -313,6 +312,11 @@ export class RequestLocator {
     const route = this.#parts.routes.find(request, flow);
     return route && ('status' in route ? { kind: 'routeAnswer', answer: route } : { kind: 'route', route });
   }
+}
+
+/** Whether the next owner acts for a call without waiting for this pod. It has no copy of a subscription that is still early. */
+function isSuperseded({ isTakenOver, needsLease, record }: Call): boolean {
+  return needsLease || (isTakenOver && record.state !== 'early');
 }
 
 /** A request of a dialog that does not exist. */
