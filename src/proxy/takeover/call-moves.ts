@@ -71,6 +71,12 @@ export class CallMoves {
     });
   }
 
+  /** Whether a call cannot move until a lasting network partition is over. */
+  awaitsHealing(call: Call): boolean {
+    const { ways } = this.#parts;
+    return ways.isAnyGone && ways.mayHaveRemoteCopy(call.record) && !this.#hasStandby(call);
+  }
+
   /** A remote standby that took the shard over without knowing of the move could move the call a second time. */
   #hasStandby({ record }: Call): boolean {
     const { mesh, ways } = this.#parts;

@@ -234,14 +234,16 @@ function toPod(
   return {
     mayMove: (call) => {
       const pod = podFor(call);
-      return pod !== undefined && callMoves.mayMove(call, pod);
+      return callMoves.awaitsHealing(call) || (pod !== undefined && callMoves.mayMove(call, pod));
     },
     move: (call, settled) => {
       const pod = podFor(call) ?? '';
       const site = sites.siteOf(pod);
       const bound = site === sites.own ? undefined : bindingOf(call.record, site, sites);
+      if (callMoves.awaitsHealing(call))
+        settled('failed', 'its remote copy is in a site that is dead or out of reach');
       // Commands reach a relay through a pod of its site.
-      if (bound === undefined || bound.part === 'relay') callMoves.move(call, pod, settled);
+      else if (bound === undefined || bound.part === 'relay') callMoves.move(call, pod, settled);
       else
         settled(
           'failed',

@@ -10,6 +10,11 @@ it('Trace 87: a call does not move while only a dead site has its remote copy', 
   run.killFra({ survives: true });
   await run.run(10_000);
   const recent = await run.call('C');
+  const { callMoves, calls } = run.steered.calls.proxy('C').pod;
+  expect([old, recent].map(({ name }) => callMoves.awaitsHealing(calls.withCallId(name)))).toEqual([
+    true,
+    false,
+  ]);
   expect([old, recent].map((call) => run.steered.calls.move(call, 'D'))).toEqual([undefined, 'C']);
 });
 
