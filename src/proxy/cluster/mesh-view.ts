@@ -140,7 +140,12 @@ export class MeshView {
 
   /** Whether this pod owns the shard but holds the requests of its established calls: it is not ready, or may have lost it during a pause. */
   isBlocked(shard: string): boolean {
-    return this.owns(shard) && (!this.#ready.has(shard) || (this.hasJustWoken() && !this.mayAct(shard)));
+    return this.owns(shard) && (!this.#ready.has(shard) || this.hasOverslept(shard));
+  }
+
+  /** Whether the lease has ended during a pause, so that another pod may have done by now what this one was about to do. */
+  hasOverslept(shard: string): boolean {
+    return this.hasJustWoken() && !this.mayAct(shard);
   }
 
   /** The shards that are ready. */

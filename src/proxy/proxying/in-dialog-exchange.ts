@@ -161,9 +161,10 @@ export class InDialogExchange implements WaitingRequest {
   #send(sent: Written, flow: Flow, user: ClientUser): void {
     const { call, from, server } = this.#start;
     const { method } = server.request;
-    const { absent, transactions } = this.#parts;
+    const { absent, mesh, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
-    const mayAct = makesOffer(server.request) ? this.#mayOffer.bind(this) : undefined;
+    const isOffer = makesOffer(server.request);
+    const mayAct = (): boolean => (!isOffer || this.#mayOffer()) && !mesh.hasOverslept(call.record.shard);
     const request = {
       text: sent.text,
       method,
@@ -175,7 +176,7 @@ export class InDialogExchange implements WaitingRequest {
     const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
 
     if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
-    if (mayAct?.() === false) return;
+    if (isOffer && !this.#mayOffer()) return;
     if (server.isCancelled) this.#failed('transport');
     else if (absent.isHolding(call.record.legs[otherLeg(from)])) user.failed('transport');
     else if (invite) invite.send(user);

@@ -30,7 +30,7 @@ const OWNER_CHECK_MS = 50;
 
 /** Lets the outbox of a call wait a moment if this pod may have lost the call during a pause, and is about to learn that. */
 export function awaitOwner({ mesh, wheel }: CallsLayer, { outbox, phase, record }: Call): void {
-  if (outbox.isWaiting || phase.name !== 'up' || !mesh.hasJustWoken() || mesh.mayAct(record.shard)) return;
+  if (outbox.isWaiting || phase.name !== 'up' || !mesh.hasOverslept(record.shard)) return;
   outbox.after(
     (done) => wheel.set(OWNER_CHECK_MS, done),
     () => undefined,

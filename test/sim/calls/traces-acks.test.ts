@@ -96,6 +96,20 @@ it('Trace 78: a 2xx that has waited at a stalled pod does not lead the endpoint 
   expect(await harm()).toEqual([]);
 });
 
+it('Trace 79: a pod that wakes up without its call does not fire the retransmissions that are overdue', async () => {
+  run.sip.connect(PBX, { receive: () => undefined });
+  call.callee.reinvite('sendonly');
+  call.caller.send('INFO');
+  await run.run(100);
+  const { calls, owedAnswers } = run.proxy('A').pod;
+  owedAnswers.repeat(calls.withCallId(call.name));
+  run.proxy('A').loop.stop(3_000);
+  const { length } = run.sip.tap;
+  await run.run(3_200);
+  const sent = run.sip.tap.slice(length).filter(({ isSent, pod }) => !isSent && podAt(pod) === 'A');
+  expect(sent.map(({ message }) => String(message)).filter((text) => /^(?:200|INFO)/.test(text))).toEqual([]);
+});
+
 it('Trace 79: a pod that wakes up without its call ignores the repeats of a 2xx that have waited for it', async () => {
   await holdWithoutAck(300);
   run.proxy('A').loop.stop(4_000);
