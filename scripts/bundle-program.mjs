@@ -17,10 +17,12 @@ const keepPlaces = {
   setup({ onLoad }) {
     onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const place = `new URL('../${relative(ROOT, path)}', import.meta.url).href`;
-      const contents = readFileSync(path, 'utf8').replaceAll(
-        /(?:'[^']*\/([\w-]+\.worker)\.ts', )?import\.meta\.url/g,
-        (_use, worker) => (worker === undefined ? place : `'./${worker}.js', import.meta.url`),
-      );
+      const contents = readFileSync(path, 'utf8')
+        // What a source requires at its first use goes into the bundle, too.
+        .replaceAll('createRequire(import.meta.url)(', 'require(')
+        .replaceAll(/(?:'[^']*\/([\w-]+\.worker)\.ts', )?import\.meta\.url/g, (_use, worker) =>
+          worker === undefined ? place : `'./${worker}.js', import.meta.url`,
+        );
       return { contents, loader: 'ts' };
     });
   },

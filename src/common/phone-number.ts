@@ -16,6 +16,18 @@ const TRUNK_ZERO = /^\(?(?:\+|00)(?!39)(\d{1,3})\)?[\s.-]?\(0\)/;
 /** Emergency numbers and other services, which no prefix makes global. */
 const SERVICE_NUMBER = /^(?:11\d|116\d{3}|911|999|000)$/;
 
+/** How endpoints write telephone numbers. */
+export interface Dialing {
+  /** ISO 3166 */
+  readonly country: string;
+  readonly areaCode?: string | undefined;
+  /** They leave out the `+`. */
+  readonly international?: boolean | undefined;
+}
+
+/** +4930123456, 004930123456 or 030123456 */
+export type NumberFormat = 'E164' | 'International' | 'National';
+
 /** A telephone number and what it may mean, since the country in which it was dialled is not known. */
 export interface PhoneNumber {
   /** As written, without separators. */

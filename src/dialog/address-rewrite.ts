@@ -1,9 +1,13 @@
 import { bracketed } from '../common/host-port.ts';
+import type { NumberFormat } from '../common/phone-number.ts';
 import { PrefixIndex } from '../common/prefix-index.ts';
 import {
   isTelephoneNumber,
   parseNameAddr,
   parseUri,
+  splitUser,
+  uriBracket,
+  uriOf,
   uriParamName,
   uriParams,
   withDomain,
@@ -16,12 +20,21 @@ import {
   withVerstat,
   type SipUri,
 } from '../sip/index.ts';
-import { numberIn, withClearNumber, withNumber } from './uri-number.ts';
+import { globalNumberIn, numberIn, withClearNumber, withNumber, type UserOfUri } from './uri-number.ts';
 
 /** How one address is changed. */
 export interface AddressRewrite {
-  /** The first entry whose `strip` is the beginning of a telephone number applies. */
-  readonly prefixes: readonly { readonly strip: string; readonly add: string }[];
+  /** The URI of another field of the first request, whose user replaces the given one. */
+  readonly copied?: string | undefined;
+  readonly format?: NumberFormat | undefined;
+  /** The number of a URI in that format; undefined unless it is a public one. A copy of a record lacks it. */
+  readonly formatted?: ((uri: UserOfUri) => string | undefined) | undefined;
+  /** The first entry whose `strip` is the beginning of a telephone number, and whose `length` is that of its digits, applies. */
+  readonly prefixes: readonly {
+    readonly strip: string;
+    readonly add: string;
+    readonly length?: number | undefined;
+  }[];
   /** Set in the copy of a record that has left out a long list. */
   readonly lacksPrefixes?: boolean | undefined;
   readonly user?: string | undefined;
@@ -33,10 +46,22 @@ export interface AddressRewrite {
   readonly setParameters?: readonly string[] | undefined;
   /** The `verstat` of a header's address after all rules, instead of the given one; '' for none. */
   readonly verstat?: string | undefined;
+  /** Its display name, as it is written. */
+  readonly name?: string | undefined;
+  /** Parameters that a service has given to the number in the Request-URI. */
+  readonly numberParameters?: readonly string[] | undefined;
 }
 
 /** The addresses of a request that have rules. */
-export type Rewritten = 'assertedIdentity' | 'diversion' | 'from' | 'requestUri' | 'to';
+export type Rewritten =
+  | 'assertedIdentity'
+  | 'diversion'
+  | 'from'
+  | 'history'
+  | 'preferredIdentity'
+  | 'remoteParty'
+  | 'requestUri'
+  | 'to';
 
 /** RFC 3323 §4.1.1.3 */
 const ANONYMOUS_HOST = 'anonymous.invalid';
@@ -79,9 +104,16 @@ export function addressAfter(
   const uri = parseNameAddr(address)?.uri;
   const changed = uri === undefined || uri === '*' ? undefined : uriAfter(uri, rules, which);
   if (changed === undefined) return undefined;
-  const rewritten = changed === uri ? address : withUri(address, changed);
+  const name = rules.findLast((rule) => rule.name !== undefined)?.name;
+  const rewritten = withName(changed === uri ? address : withUri(address, changed), name);
   const verstat = rules.findLast((rule) => rule.verstat !== undefined)?.verstat;
   return verstat === undefined ? rewritten : withVerstat(rewritten, verstat);
+}
+
+function withName(address: string, name: string | undefined): string {
+  if (name === undefined) return address;
+  const inBrackets = withUri(address, uriOf(address));
+  return `${name} ${inBrackets.slice(uriBracket(inBrackets))}`;
 }
 
 type UriParts = Pick<SipUri, 'host' | 'scheme' | 'text' | 'user'>;
@@ -97,30 +129,62 @@ function partsOf(text: string): UriParts | undefined {
 function sipUriAfter(uri: UriParts, rule: AddressRewrite, which: Rewritten): string {
   if (which === 'from' && uri.host === ANONYMOUS_HOST)
     return rule.user === undefined || uri.user.toLowerCase() === 'anonymous' ? uri.text : ANONYMOUS_URI;
-  const renamed = withUserOf(uri, rule);
+  const renamed = withUserOf(withFormat(withCopiedUser(uri, rule), rule), rule);
   // RFC 3261 §19.1.1: `maddr` overrides the host.
   const moved =
     rule.domain === undefined ? renamed : withoutUriParam(withDomain(renamed, rule.domain), 'maddr');
   return withParametersOf(moved, rule);
 }
 
-function withParametersOf(
-  uri: string,
-  { removeParameters = [], setParameters = [] }: AddressRewrite,
-): string {
-  if (removeParameters.length === 0 && setParameters.length === 0) return uri;
-  const kept = uriParams(uri).filter(
-    (parameter) => !removeParameters.some((pattern) => names(pattern, parameter)),
+/** What the parameters have said about the former number does not hold for another one. */
+function withCopiedUser(uri: UriParts, { copied }: AddressRewrite): UriParts {
+  const source = copied === undefined ? undefined : partsOf(copied);
+  if (!source || (userOf(source) === userOf(uri) && globalNumberIn(uri) === undefined)) return uri;
+  const bare = withoutUriParam(withoutUriParam(uri.text, 'verstat'), 'phone-context');
+  return partsOf(withUser(uri.scheme === 'tel' ? TEL : bare, userOf(source))) ?? uri;
+}
+
+function userOf(uri: UriParts): string {
+  return globalNumberIn(uri) ?? (splitUser(uri.user)[0] ?? '').replaceAll('#', '%23');
+}
+
+function withFormat(uri: UriParts, { formatted }: AddressRewrite): UriParts {
+  const number = formatted?.(uri);
+  if (number === undefined) return uri;
+  return (
+    partsOf(withParametersOf(withNumber(uri, '', number), { removeParameters: ['phone-context'] })) ?? uri
   );
+}
+
+/** A number has its parameters in the user part of a SIP URI (RFC 3261 §19.1.6). One that is there is replaced there. */
+function withParametersOf(uri: string, rule: Partial<AddressRewrite>): string {
+  const { numberParameters = [], removeParameters = [], setParameters = [] } = rule;
+  if (numberParameters.length + removeParameters.length + setParameters.length === 0) return uri;
+  const isKept = (parameter: string): boolean =>
+    !removeParameters.some((pattern) => names(pattern, parameter));
+  const parts = partsOf(uri);
+  const isSipNumber = parts !== undefined && parts.scheme !== 'tel' && numberIn(parts) !== undefined;
+  const [number, ...own] = isSipNumber ? splitUser(parts.user) : [];
+  const isOfNumber = (parameter: string): boolean =>
+    isSipNumber &&
+    uriParamName(parameter) !== 'user' &&
+    [...own, ...numberParameters].some((each) => names(uriParamName(parameter), each));
   // RFC 3261 §19.1.1: `user` describes the user part of a SIP URI.
-  const fitting = setParameters.filter(
-    (parameter) => uriParamName(parameter) !== 'user' || uri.includes('@'),
+  const fitting = [...numberParameters, ...setParameters].filter(
+    (each) => uriParamName(each) !== 'user' || uri.includes('@'),
   );
-  return fitting.reduce(withUriParam, withUriParams(uri, kept));
+  const changed = fitting
+    .filter((each) => !isOfNumber(each))
+    .reduce(withUriParam, withUriParams(uri, uriParams(uri).filter(isKept)));
+  if (own.every(isKept) && !fitting.some(isOfNumber)) return changed;
+  return withUser(
+    changed,
+    fitting.filter(isOfNumber).reduce(withUriParam, [number, ...own.filter(isKept)].join(';')),
+  );
 }
 
 function names(pattern: string, parameter: string): boolean {
-  const [name, lower] = [uriParamName(parameter), pattern.toLowerCase()];
+  const [name, lower] = [uriParamName(parameter.replace(/%3d/i, '=')), pattern.toLowerCase()];
   return lower.endsWith('*') ? name.startsWith(lower.slice(0, -1)) : name === lower;
 }
 
@@ -137,10 +201,12 @@ function withUserOf(uri: UriParts, { prefixes, user }: AddressRewrite): string {
 }
 
 function prefixOf(number: string, prefixes: Prefixes): Prefixes[number] | undefined {
-  if (prefixes.length <= MAX_SHORT_PREFIXES) return prefixes.find(({ strip }) => number.startsWith(strip));
-  const index = indexes.get(prefixes) ?? new PrefixIndex(prefixes.map(({ strip }) => strip));
+  const digits = number.length - Number(number.startsWith('+'));
+  if (prefixes.length <= MAX_SHORT_PREFIXES)
+    return prefixes.find(({ length = digits, strip }) => length === digits && number.startsWith(strip));
+  const index = indexes.get(prefixes) ?? new PrefixIndex(prefixes);
   indexes.set(prefixes, index);
-  return prefixes[index.firstOf(number)];
+  return prefixes[index.firstOf(number, digits)];
 }
 
 /** A URI of another scheme has neither user nor domain: it can only be replaced as a whole. */

@@ -11,7 +11,7 @@ import {
   type HeaderId,
 } from '../sip/index.ts';
 import { ANONYMOUS_URI } from './address-rewrite.ts';
-import type { Rewrite } from './rewrite.ts';
+import { rulesFor, type Rewrite } from './rewrite.ts';
 import { numberIn, unescaped } from './uri-number.ts';
 
 /** An identity that the receiver of a message must not see. */
@@ -63,7 +63,8 @@ const OWN_PARAMETERS = ['rh', 'transport'];
 /** From without its tag, for a caller who withholds it (RFC 3323 §4.1.1.3). An account that a rule has put there stays: trunks need it. */
 export function anonymousFrom(from: string, { addresses, rewrites }: Withheld): string {
   const uri = uriOf(from);
-  const isAccount = rewrites.some((rewrite) => rewrite.from?.user !== undefined) && !hasPublicNumber(from);
+  const isAccount =
+    rulesFor('from', rewrites).some(({ user }) => user !== undefined) && !hasPublicNumber(from);
   return `"Anonymous" <${isAccount && !showsAny(uri, usersOf(addresses), true) ? uri : ANONYMOUS_URI}>`;
 }
 

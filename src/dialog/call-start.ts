@@ -2,7 +2,7 @@ import type { Transport } from '../common/transport.ts';
 import { flat, H, uriOf, withoutParam, type SipMessage } from '../sip/index.ts';
 import { contactUri, contactUser } from './contact-uri.ts';
 import { emptyLeg, emptyRecord } from './empty-record.ts';
-import type { DialogRecord, Leg, PeerAddress } from './record.ts';
+import type { CallNumbers, DialogRecord, Leg, PeerAddress } from './record.ts';
 import { rewriteAddress, type Rewrite } from './rewrite.ts';
 import { noteCapabilities } from './peer-capabilities.ts';
 
@@ -14,6 +14,7 @@ export interface TargetStart {
   route?: string;
   /** What chose the target, for the CDR. */
   chosenBy?: string;
+  numbers?: CallNumbers | undefined;
   /** Set if the server is chosen by the calls that the servers have. */
   balancing?: { readonly key: string } | undefined;
   /** The pod may have to send the request again, with credentials or after a redirect. */
@@ -100,6 +101,7 @@ export function startCall(start: CallStart): DialogRecord {
   record.version = 1;
   record.createdMs = start.nowMs;
   if (invite.requestUri !== uriOf(invite.to)) record.requestUri = flat(invite.requestUri);
+  record.numbers = start.numbers;
   record.route = start.route ?? '';
   retargetCall(record, start, { ...start.calleeLeg, requestUri: start.requestUri });
   return record;

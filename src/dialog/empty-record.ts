@@ -28,6 +28,7 @@ export function emptyRecord(legs: DialogRecord['legs']): DialogRecord {
     ringMs: 0,
     requestUri: '',
     sentRequestUri: '',
+    numbers: undefined,
     reasonPhrase: '',
     wasSentOverTcp: false,
     target: '',

@@ -1,10 +1,8 @@
 import { MAX_SHORT_PREFIXES, type AddressRewrite } from './address-rewrite.ts';
-import type { Rewrite } from './rewrite.ts';
+import { ADDRESSES, withAddresses, type Rewrite } from './rewrite.ts';
 
 // A record carries the rules of its call to other pods. Thousands of prefixes would make it a hundred times as large, so it leaves long
 // lists out, and the pod that takes the call over has them from its own config.
-
-const ADDRESSES = ['requestUri', 'from', 'to', 'assertedIdentity', 'diversion'] as const;
 
 /** The rules as the copy of a record has them. */
 export function withoutLongPrefixes(rewrites: readonly Rewrite[]): readonly Rewrite[] {
@@ -28,23 +26,15 @@ export function withLongPrefixes(
   const ofFirst = rewrites.length > 1 ? ofRoute : (ofTarget ?? ofRoute);
   return rewrites.map((rewrite, position) =>
     withAddresses(rewrite, (rule, which) =>
-      rule.lacksPrefixes === true ? ((position === 0 ? ofFirst : ofTarget)?.[which] ?? rule) : rule,
+      rule.lacksPrefixes === true ? withListOf((position === 0 ? ofFirst : ofTarget)?.[which], rule) : rule,
     ),
   );
 }
 
-function isLong(rule: AddressRewrite | undefined): boolean {
-  return rule !== undefined && rule.prefixes.length > MAX_SHORT_PREFIXES;
+function withListOf(configured: AddressRewrite | undefined, rule: AddressRewrite): AddressRewrite {
+  return configured ? { ...configured, copied: rule.copied } : rule;
 }
 
-function withAddresses(
-  rewrite: Rewrite,
-  change: (rule: AddressRewrite, which: (typeof ADDRESSES)[number]) => AddressRewrite,
-): Rewrite {
-  const changed = { ...rewrite };
-  for (const which of ADDRESSES) {
-    const rule = rewrite[which];
-    if (rule) changed[which] = change(rule, which);
-  }
-  return changed;
+function isLong(rule: AddressRewrite | undefined): boolean {
+  return rule !== undefined && rule.prefixes.length > MAX_SHORT_PREFIXES;
 }

@@ -290,6 +290,8 @@ export interface DialogRecord {
   requestUri: string;
   /** Request-URI of the last INVITE that began the callee's leg. */
   sentRequestUri: string;
+  /** Undefined unless the caller has `dialing`. */
+  numbers: CallNumbers | undefined;
   /** Reason phrase of the callee's final response to that INVITE; '' if it is the usual one. */
   reasonPhrase: string;
   /** That INVITE was too large for a datagram, and has gone over TCP although its leg uses UDP. */
@@ -326,4 +328,10 @@ export interface DialogRecord {
 /** A record for those who only read it. */
 export interface RecordView extends Readonly<Omit<DialogRecord, 'legs'>> {
   readonly legs: [Readonly<Leg>, Readonly<Leg>];
+}
+
+/** The users of a call as it came in: in E.164 if they are public numbers. */
+export interface CallNumbers {
+  readonly called: string;
+  readonly calling: string;
 }

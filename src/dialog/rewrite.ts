@@ -1,3 +1,4 @@
+import type { Dialing } from '../common/phone-number.ts';
 import {
   H,
   HeaderFilter,
@@ -24,7 +25,13 @@ export interface Rewrite {
   readonly from?: AddressRewrite | undefined;
   readonly to?: AddressRewrite | undefined;
   readonly assertedIdentity?: AddressRewrite | undefined;
+  readonly preferredIdentity?: AddressRewrite | undefined;
   readonly diversion?: AddressRewrite | undefined;
+  /** What holds for the headers that name the caller, as far as their own rules set nothing else. */
+  readonly identities?: AddressRewrite | undefined;
+  /** With a `format`, how the sender and the target write numbers. */
+  readonly sender?: Dialing | undefined;
+  readonly receiver?: Dialing | undefined;
   /** Names, or beginnings and an asterisk. */
   readonly removeHeaders: readonly string[];
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
@@ -35,8 +42,36 @@ export interface Rewrite {
 /** Headers that a request may have several times, and that the record of a call does not have for its callee. */
 const IN_HEADERS: readonly (readonly [HeaderId, Rewritten])[] = [
   [H.PAssertedIdentity, 'assertedIdentity'],
+  [H.PPreferredIdentity, 'preferredIdentity'],
+  [H.RemotePartyId, 'remoteParty'],
   [H.Diversion, 'diversion'],
+  [H.HistoryInfo, 'history'],
+  [H.ReferredBy, 'history'],
 ];
+
+/** The fields of a rewrite that have the rules for an address. */
+export const ADDRESSES = [
+  'requestUri',
+  'from',
+  'to',
+  'assertedIdentity',
+  'preferredIdentity',
+  'diversion',
+  'identities',
+] as const;
+
+/** The rewrite with other rules for each address that has some. */
+export function withAddresses(
+  rewrite: Rewrite,
+  change: (rule: AddressRewrite, which: (typeof ADDRESSES)[number]) => AddressRewrite,
+): Rewrite {
+  const changed = { ...rewrite };
+  for (const which of ADDRESSES) {
+    const rule = rewrite[which];
+    if (rule) changed[which] = change(rule, which);
+  }
+  return changed;
+}
 
 /** The filters of the rules in use. */
 const filters = new WeakMap<readonly string[], HeaderFilter>();
@@ -64,7 +99,10 @@ export function unrewritablePart(given: SipMessage, rewrites: readonly Rewrite[]
   // The tag is written again without its quotes, and could then pass for a second address.
   if (fails('from', [request.from, withTag('<sip:any>', request.fromTag)])) return 'From';
   if (fails('to', [request.to])) return 'To';
-  const found = IN_HEADERS.find(([header, which]) => fails(which, request.list(header).filter(mayHaveUri)));
+  const found = IN_HEADERS.find(
+    ([header, which]) =>
+      which !== 'history' && request.has(header) && fails(which, request.list(header).filter(mayHaveUri)),
+  );
   return found && headerName(found[0]);
 }
 
@@ -88,12 +126,13 @@ export function withoutRemoved(message: SipMessage, rewrites: readonly Rewrite[]
 export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites: readonly Rewrite[]): void {
   if (rewrites.length === 0) return;
   for (const [header, which] of IN_HEADERS) {
-    const values = message.list(header);
-    const rules = rulesFor(which, rewrites);
-    if (values.length > 0 && rules.length > 0)
+    const values = message.has(header) ? message.list(header) : createdIn(message, which, rewrites);
+    const rules = values.length === 0 ? [] : rulesFor(which, rewrites);
+    // The history hides nothing that a rule would have replaced.
+    if (rules.length > 0)
       edit.setAll(
         header,
-        values.flatMap((value) => addressAfter(value, rules, which) ?? []),
+        values.flatMap((value) => addressAfter(value, rules, which) ?? (which === 'history' ? value : [])),
       );
   }
   if (!message.isRequest) return;
@@ -101,6 +140,19 @@ export function rewriteHeaders(edit: MessageEdit, message: SipMessage, rewrites:
     for (const { name, value } of setHeaders) if (!isOwnHeader(name)) edit.setNamed(name, value);
     if (firstHeaders && message.toTag === '') setLines(edit, firstHeaders);
   }
+}
+
+/** The value of a header that a first request lacks, if a rule copies its user from elsewhere. `identities` creates only P-Asserted-Identity. */
+function createdIn(
+  { isRequest, toTag }: SipMessage,
+  which: Rewritten,
+  rewrites: readonly Rewrite[],
+): string[] {
+  if (!isRequest || toTag !== '' || which === 'history' || which === 'remoteParty') return [];
+  const rules =
+    which === 'assertedIdentity' ? rulesFor(which, rewrites) : rewrites.map((rewrite) => rewrite[which]);
+  const uri = rules.findLast((rule) => rule?.copied !== undefined)?.copied;
+  return uri === undefined ? [] : [`<${uri}>`];
 }
 
 function setLines(edit: MessageEdit, lines: readonly HeaderLine[]): void {
@@ -127,6 +179,24 @@ function filterOf(patterns: readonly string[]): HeaderFilter {
   return known;
 }
 
-function rulesFor(which: Rewritten, rewrites: readonly Rewrite[]): AddressRewrite[] {
-  return rewrites.map((rewrite) => rewrite[which]).filter((rule) => rule !== undefined);
+/** The rules for one address, in order. */
+export function rulesFor(which: Rewritten, rewrites: readonly Rewrite[]): AddressRewrite[] {
+  return rewrites.map((rewrite) => ruleFor(which, rewrite)).filter((rule) => rule !== undefined);
+}
+
+function ruleFor(which: Rewritten, rewrite: Rewrite): AddressRewrite | undefined {
+  const own = which === 'history' || which === 'remoteParty' ? undefined : rewrite[which];
+  const { identities } = rewrite;
+  if (!identities || which === 'requestUri' || which === 'to') return own;
+  // These name other parties, whose numbers get only the same form.
+  const { formatted, prefixes } = identities;
+  const shared = which === 'diversion' || which === 'history' ? { formatted, prefixes } : identities;
+  return own ? merged(shared, own) : shared;
+}
+
+function merged(shared: AddressRewrite, own: AddressRewrite): AddressRewrite {
+  const set = Object.entries(own).filter(([, value]) => value !== undefined);
+  const prefixes = own.prefixes.length > 0 ? own.prefixes : shared.prefixes;
+  const user = own.copied === undefined ? shared.user : undefined;
+  return { ...shared, user, ...Object.fromEntries(set), prefixes };
 }

@@ -15,6 +15,7 @@ import {
   type FieldType,
   type MessageType,
 } from '../common/codec.ts';
+import type { Dialing } from '../common/phone-number.ts';
 import { TRANSPORTS } from '../common/transport.ts';
 import {
   emptyHome,
@@ -28,6 +29,7 @@ import { withoutLongPrefixes } from './long-prefixes.ts';
 import type {
   AddedCredentials,
   Calling,
+  CallNumbers,
   Consent,
   ContinuedSession,
   DialogRecord,
@@ -52,15 +54,33 @@ import type { AddressRewrite } from './address-rewrite.ts';
 
 const peer: FieldType<PeerAddress> = struct<PeerAddress>({ address: [1, text], port: [2, uint] }, emptyPeer);
 
-const addressRewrite: FieldType<AddressRewrite> = struct<AddressRewrite>({
-  prefixes: [1, readonlyList(struct<{ strip: string; add: string }>({ strip: [1, text], add: [2, text] }))],
+const addressRewrite: FieldType<AddressRewrite> = struct<
+  Omit<AddressRewrite, 'formatted' | 'numberParameters'>
+>({
+  prefixes: [
+    1,
+    readonlyList(
+      struct<AddressRewrite['prefixes'][number]>({
+        strip: [1, text],
+        add: [2, text],
+        length: [3, optional(uint)],
+      }),
+    ),
+  ],
   user: [2, optional(text)],
   domain: [3, optional(text)],
   lacksPrefixes: [4, optional(flag)],
   removeParameters: [5, optional(readonlyList(text))],
   setParameters: [6, optional(readonlyList(text))],
   verstat: [7, optional(text)],
+  copied: [8, optional(text)],
+  format: [9, optional(oneOf('E164', 'International', 'National'))],
+  name: [10, optional(text)],
 });
+
+const dialing: FieldType<Dialing | undefined> = optional(
+  struct<Dialing>({ country: [1, text], areaCode: [2, optional(text)], international: [3, optional(flag)] }),
+);
 
 const rewrite: FieldType<Rewrite> = struct<Omit<Rewrite, 'firstHeaders'>>({
   requestUri: [1, optional(addressRewrite)],
@@ -68,6 +88,10 @@ const rewrite: FieldType<Rewrite> = struct<Omit<Rewrite, 'firstHeaders'>>({
   to: [3, optional(addressRewrite)],
   assertedIdentity: [4, optional(addressRewrite)],
   diversion: [5, optional(addressRewrite)],
+  preferredIdentity: [8, optional(addressRewrite)],
+  identities: [9, optional(addressRewrite)],
+  sender: [10, dialing],
+  receiver: [11, dialing],
   removeHeaders: [6, readonlyList(text)],
   setHeaders: [
     7,
@@ -238,6 +262,7 @@ const recordFields: Fields<DialogRecord> = {
   ringMs: [10, uint],
   requestUri: [11, text],
   sentRequestUri: [24, text],
+  numbers: [56, optional(struct<CallNumbers>({ called: [1, text], calling: [2, text] }))],
   reasonPhrase: [25, text],
   wasSentOverTcp: [26, flag],
   target: [12, text],

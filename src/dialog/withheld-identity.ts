@@ -60,6 +60,11 @@ export function withheldIn(
   return withheldOf([senderOf(message)], rewrites, false);
 }
 
+/** Whether the sender of a request withholds its identity in any way. */
+export function withholdsIdentity(request: SipMessage): boolean {
+  return withheldOf([senderOf(request)], [], false) !== undefined;
+}
+
 function withheldOf(
   parties: readonly Party[],
   rewrites: readonly Rewrite[],

@@ -45,14 +45,22 @@ function isRange(ends: Ends, isPrefix: boolean): boolean {
   return /0 .*9$/.test(`${low} ${high}`) && group + high.length >= WHOLE_DIGITS;
 }
 
-/** `123456-78` may be 23 numbers, or extension 78. Groups of about one length, as in `3456-7899`, are a number unless they are round. */
+/** `123450-78` may be 29 numbers, or extension 78. Groups of about one length, as in `3456-7899`, are a number unless they are round. */
 function mayBeRange(ends: Ends, isPrefix: boolean): boolean {
-  const { all, group, high, low } = digitsOf(ends);
+  const digits = digitsOf(ends);
+  const { all, high, low } = digits;
   if (Math.min(all.length, high.length) > MIN_PUBLIC_DIGITS) return true;
   if (low.length !== high.length || low >= high) return false;
   if (/00 .*99$|^(\d)\d+0 \1\d+9$/.test(`${low} ${high}`)) return true;
   if (all === low)
     return low.length >= MIN_PUBLIC_DIGITS || /^(\d)\d\d \1|^(\d\d)\d+ \2/.test(`${low} ${high}`);
+  return hasTail(digits, isPrefix);
+}
+
+/** Ends that are neither round nor near each other, as in `12345-678`, are a number with its extension. */
+function hasTail({ all, group, high, low }: ReturnType<typeof digitsOf>, isPrefix: boolean): boolean {
+  if (group < MIN_PUBLIC_DIGITS && !isPrefix && !/0 |9$|1 \d*0$|^(\d)\d+ \1/.test(`${low} ${high}`))
+    return false;
   if (all.length >= WHOLE_DIGITS && high.length > 2) return group >= high.length;
   return (isPrefix || all.length >= MIN_PUBLIC_DIGITS - 1) && group > high.length + 1;
 }

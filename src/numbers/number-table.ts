@@ -116,10 +116,11 @@ export class NumberTable implements NumberLookup {
   }
 
   /** The best row with the longest match for the user part of a URI, whose escapes have been replaced. */
-  find(user: string, { international = false, isLocal = false }: NumberReading = {}): NumberRow | undefined {
+  find(user: string, { international = false, isLocal }: NumberReading = {}): NumberRow | undefined {
     const written = dialledIn(user);
-    const dialled = international && !isLocal && /^[1-9]\d{6}/.test(written) ? `+${written}` : written;
-    const isNational = isLocal || (international && !/^(?:\+|00)/.test(dialled));
+    const dialled =
+      international && isLocal !== true && /^[1-9]\d{6}/.test(written) ? `+${written}` : written;
+    const isNational = isLocal === true || (international && !/^(?:\+|00)/.test(dialled));
     // A short code such as 112 keeps its own row.
     const foreign = international ? /^(?:\+|00|[1-9](?!\d{0,5}$))/ : /^(?:\+|00)/;
     for (const rows of this.#matches(dialled, international)) {

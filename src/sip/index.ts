@@ -62,6 +62,7 @@ export {
   isTelephoneNumber,
   parseUri,
   uriHeader,
+  uriHeaders,
   uriParam,
   uriParamName,
   uriParams,
@@ -79,7 +80,7 @@ export {
   type SipUri,
 } from './uri.ts';
 export { isSameDestination, isSameHost, isSameUri } from './uri-equality.ts';
-export { phoneContexts, userParams, usersIn, withoutUser } from './user-part.ts';
+export { phoneContexts, splitUser, userParams, usersIn, withoutUser } from './user-part.ts';
 export { verstatOf, withVerstat } from './verstat.ts';
 export { parseVia, type Via } from './via.ts';
 export {

@@ -105,8 +105,13 @@ export function uriParam(uri: string, name: string): string | undefined {
 
 /** Value of a header field in a URI (`?name=value`), escapes resolved; undefined when it is absent. `name` is in lower case. */
 export function uriHeader(uri: string, name: string): string | undefined {
-  const field = headersIn(uri).find((text) => uriParamName(text) === name);
-  return field === undefined ? undefined : unescape(field.slice(indexOrEnd(field, '=', 0) + 1));
+  return uriHeaders(uri, name)[0];
+}
+
+/** The same for all header fields with this name. */
+export function uriHeaders(uri: string, name: string): string[] {
+  const fields = headersIn(uri).filter((text) => uriParamName(text) === name);
+  return fields.map((field) => unescape(field.slice(indexOrEnd(field, '=', 0) + 1)));
 }
 
 /** The URI with another value of a header field that it has. */

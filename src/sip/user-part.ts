@@ -8,6 +8,11 @@ export function userParams(user: string): string {
   return /(?:;|%3b).*/i.exec(user)?.[0] ?? '';
 }
 
+/** The number in a user part, and then each of its parameters. */
+export function splitUser(user: string): string[] {
+  return user.split(/;|%3b/i);
+}
+
 /** Each `phone-context` of a URI in lower case and without escapes. Senders write it before or after the host. */
 export function phoneContexts(uri: string): string[] {
   return Array.from(uri.matchAll(/;phone-context=([^;@?:]*)/g), ([, context = '']) => context);

@@ -1,3 +1,6 @@
+const DIALING = { country: 'DE', areaCode: '30', international: false };
+const TIMEOUTS = { ringing: '6s', answer: '1m' };
+
 function rewriteOf(rules: object): object {
   const address = { ...rules, removeParameters: ['x-*'], setParameters: ['user=phone'] };
   return {
@@ -5,7 +8,9 @@ function rewriteOf(rules: object): object {
     from: address,
     to: address,
     assertedIdentity: address,
+    preferredIdentity: address,
     diversion: address,
+    identities: address,
     removeHeaders: ['X-*', 'Subject'],
     setHeaders: [{ name: 'X-Account', value: '17' }],
   };
@@ -54,6 +59,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         },
         sources: ['any', '192.0.2.0/24', '2001:db8::1'],
         trusted: false,
+        dialing: DIALING,
         endpoints: { reach: 'Source', media: 'WebRTC', mediaInterface: 'public' },
         port: 5060,
         hostPort: true,
@@ -93,12 +99,18 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           source: ['192.0.2.0/24', '2001:db8::/32'],
         },
         nextOn: [404, '5xx'],
+        timeouts: TIMEOUTS,
         to: 'media',
         overflow: ['pbx'],
         via: 'internal',
         media: 'relays',
         shardGroup: 'premium',
-        rewrite: rewriteOf({ prefixes: [{ strip: '+49', add: '0' }], domain: 'office.example' }),
+        rewrite: rewriteOf({
+          prefixes: [{ strip: '+49', add: '0', length: 11 }],
+          copyFrom: 'To',
+          format: 'E164',
+          domain: 'office.example',
+        }),
         maxCalls: 100,
         callsPerSecond: 10,
         hook: {
@@ -118,7 +130,11 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
           targets: ['media'],
         },
       },
-      { from: 'public', numbers: { configMaps: ['numbers'] }, via: 'internal' },
+      {
+        from: 'public',
+        numbers: { configMaps: ['numbers'], international: true, lookUp: 'To' },
+        via: 'internal',
+      },
       { from: 'public', reject: { status: 403, reason: 'Blocked' } },
       { from: 'public', redirect: { contacts: ['sip:pbx.example'] } },
       { from: 'internal', to: 'pbx', via: 'internal', rewrite: rewriteOf({ user: 'account' }) },
@@ -137,7 +153,9 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         scope: 'Global',
         maxCallsPerAddress: 50,
         nextOn: [503],
-        redirects: { to: ['media'] },
+        timeouts: TIMEOUTS,
+        dialing: DIALING,
+        redirects: { to: ['media'], copyHeaders: ['X-Rate'] },
         addresses: [
           '10.0.3.10:5061;transport=tls',
           'media.example;transport=tls;weight=2',
@@ -149,7 +167,12 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         replacement: { calls: 'All', keepHeaders: ['X-Tenant'], giveUpAfter: '20s', maxPerCall: 2 },
         credentials: { secretName: 'trunk', realm: 'carrier.example' },
         register: { address: 'account@carrier.example', via: 'public', expiresSeconds: 600 },
-        rewrite: rewriteOf({ prefixes: [{ strip: '0', add: '+49' }], domain: 'carrier.example' }),
+        rewrite: rewriteOf({
+          prefixes: [{ strip: '0', add: '+49', length: 10 }],
+          copyFrom: 'From',
+          format: 'National',
+          domain: 'carrier.example',
+        }),
         tls: { serverName: 'sip.carrier.example', caSecretName: 'carrier-ca', secretName: 'client-tls' },
         contact: 'sbc.example:5061',
         maxCalls: 30,

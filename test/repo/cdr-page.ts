@@ -23,6 +23,8 @@ const EXAMPLE: Cdr = {
   from: '"Alice" <sip:+493012345@trunk.example>',
   to: '<sip:+498955555@calls.example>',
   requestUri: 'sip:+498955555@203.0.113.1:5060',
+  calledNumber: '',
+  callingNumber: '',
   sentRequestUri: 'sip:55555@10.0.0.9:5060',
   assertedIdentity: '<sip:+493012345@trunk.example>',
   privacy: '',

@@ -5,6 +5,7 @@ import {
 } from '../../src/schema/resources/crd.ts';
 import { boundsText, type StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
 import { markdownTable } from './markdown.ts';
+import { isFirstOfKind, withRewriteOnce } from './rewrite-rows.ts';
 import { typeText } from './type-text.ts';
 
 const INTRO = `# Resources
@@ -37,11 +38,14 @@ function kindSection({ spec }: CustomResourceDefinition): string {
   const short = names.shortNames.map((name) => `\`${name}\``).join(', ');
   return [
     `## ${names.kind}\n\nShort name: ${short}.\n\n### ${names.kind}: spec\n`,
-    markdownTable(['field', 'type', 'default', 'meaning'], rowsUnder(fields, 'spec')),
+    markdownTable(['field', 'type', 'default', 'meaning'], withRewriteOnce(rowsUnder(fields, 'spec'))),
     `### ${names.kind}: status\n`,
     markdownTable(['field', 'type', 'meaning'], rowsUnder(status, 'status').map(withoutDefault)),
     `### ${names.kind}: rules\n`,
-    markdownTable(['field', 'message of the API server if it is violated'], rulesUnder(schema)),
+    markdownTable(
+      ['field', 'message of the API server if it is violated'],
+      rulesUnder(schema).filter(isFirstOfKind),
+    ),
   ].join('\n');
 }
 

@@ -1,6 +1,7 @@
 import { proxySchema } from '../../src/schema/config/proxy-config-schema.ts';
 import type { ObjectMember } from '../../src/schema/base/schema.ts';
 import { markdownTable } from './markdown.ts';
+import { withRewriteOnce } from './rewrite-rows.ts';
 import { typeText } from './type-text.ts';
 
 const INTRO = `# Settings
@@ -34,7 +35,7 @@ A file may be UTF-8 or UTF-16, with any line ends, anchors and merge keys (\`<<\
 
 /** Returns the reference of all settings, generated from the schema. */
 export function settingsPage(): string {
-  const rows = settingsUnder(proxySchema.members ?? [], '');
+  const rows = withRewriteOnce(settingsUnder(proxySchema.members ?? [], ''));
   return `${INTRO}\n${markdownTable(['setting', 'type', 'default', 'meaning'], rows)}`;
 }
 

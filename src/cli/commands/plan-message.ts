@@ -21,11 +21,12 @@ export function showMessage(line: CommandLine, subject: string, spec: Routing): 
   const preview = previewInvite(received, spec, { listener, address: line.text('source') }, (call) =>
     previewChoice(call, answersIn(line.texts('answer')), (text) => ofServices.push(`${printable(text)}\n`)),
   );
-  if (typeof preview === 'string') throw new ManifestError(`${file}: ${preview}`);
+  if (typeof preview === 'string') throw new ManifestError(`${file}: ${printable(preview)}`);
   const receiver = preview.target === '' ? 'the caller' : `target ${preview.target}`;
   const ofAddress = preview.addressBy === undefined ? '' : `Address chosen by ${preview.addressBy}\n`;
   const ofSite = preview.bySite === undefined ? '' : `Site ${preview.bySite}\n`;
-  const title = `${subject}: listener ${listener} receives this, and ${receiver} gets what follows it\nChosen by ${preview.chosenBy}\n${ofServices.join('')}${ofSite}${ofAddress}`;
+  const steps = (preview.steps ?? []).map((step) => `- ${printable(step)}\n`).join('');
+  const title = `${subject}: listener ${listener} receives this, and ${receiver} gets what follows it\nChosen by ${preview.chosenBy}\n${ofServices.join('')}${steps}${ofSite}${ofAddress}`;
   return [title, received.trim(), '', preview.sent.replaceAll('\r\n', '\n').trimEnd(), ''].join('\n');
 }
 

@@ -55,15 +55,17 @@ function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | st
 }
 
 function factsOf(cdr: Cdr): CallFacts {
+  // Those of 0.3 lack them.
+  const { calledNumber = '', callingNumber = '' }: Partial<Cdr> = cdr;
   const [source = '', destination = ''] = [cdr.source, cdr.destination].map(
     (each) => splitHostPort(each)?.host,
   );
   return {
     shard: cdr.shard,
     callIds: [cdr.callId, cdr.calleeCallId],
-    from: [cdr.from, cdr.assertedIdentity],
+    from: [cdr.from, cdr.assertedIdentity, callingNumber],
     // A CDR that a pod of an earlier release has made has no sentRequestUri.
-    to: [cdr.to, dialledIn(cdr.requestUri), dialledIn(cdr.sentRequestUri)],
+    to: [cdr.to, dialledIn(cdr.requestUri), dialledIn(cdr.sentRequestUri), calledNumber],
     source,
     endpoints: [source, destination],
     listeners: [cdr.listener, cdr.via],

@@ -3,7 +3,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { BalancingLayer } from '../balancing/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
-import { routeKey } from '../routes/routes.ts';
+import { routeKey } from '../routes/route-key.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
 const ANNOUNCE_MS = 100;

@@ -1,6 +1,8 @@
+import type { Dialing } from '../../common/phone-number.ts';
 import { wholeNumberIn } from '../../dialog/uri-number.ts';
 import { HOOK_VERSION, type HookRequest } from '../../schema/routing/hook-messages.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import { e164In } from '../routes/matching/request-numbers.ts';
 import type { Route } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -10,6 +12,7 @@ export function hookRequest(route: Route, request: SipMessage, flow: Flow): Hook
   const headers = (route.origin.config.hook?.sendHeaders ?? [])
     .map((name) => [name, request.allNamed(name).map(decoded)] as const)
     .filter(([, values]) => values.length > 0);
+  const addressOf = addressIn.bind(undefined, route.origin.request?.dialing);
   return {
     version: HOOK_VERSION,
     method: request.method,
@@ -25,10 +28,10 @@ export function hookRequest(route: Route, request: SipMessage, flow: Flow): Hook
   };
 }
 
-function addressOf(uri: string): HookRequest['from'] {
+function addressIn(dialing: Dialing | undefined, uri: string): HookRequest['from'] {
   const [user = ''] = (parseUri(uri)?.user ?? '').split(';');
   // No spelling of a number may take it past the block list of a service.
-  return { uri: decoded(uri), user: wholeNumberIn(uri) ?? decoded(user) };
+  return { uri: decoded(uri), user: e164In(parseUri(uri), dialing) ?? wholeNumberIn(uri) ?? decoded(user) };
 }
 
 /** A message has one character for each byte of its UTF-8. */

@@ -9,6 +9,7 @@ import type { AdmissionLayer } from '../admission/layer.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
+import { hasRule } from '../routes/bound-rewrites.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Destination } from '../routes/next-hop.ts';
 import type { Route } from '../routes/routes.ts';
@@ -202,10 +203,10 @@ function withoutBody(invite: SipMessage): SipMessage {
 /** A signature covers the numbers that the target of the call will get. The headers and the domain for that target stay out. */
 function rulesFor(route: Route, service: Route): Rewrite[] {
   const numbers = route.rewrites.map((rule): Rewrite => {
-    if (service.rewrites.includes(rule)) return rule;
+    if (hasRule(service.rewrites, rule)) return rule;
     const requestUri = rule.requestUri && { ...rule.requestUri, domain: undefined };
     return { ...rule, requestUri, removeHeaders: [], setHeaders: [] };
   });
-  const own = service.rewrites.filter((rule) => !route.rewrites.includes(rule));
+  const own = service.rewrites.filter((rule) => !hasRule(route.rewrites, rule));
   return [...numbers, verstatRules(route), PRIVATE, ...own];
 }

@@ -61,8 +61,13 @@ export function factsOf(record: DialogRecord): CallFacts {
   return {
     shard: record.shard,
     callIds: [caller.callId, callee.callId],
-    from: [caller.remote, caller.assertedIdentity],
-    to: [callee.remote, caller.local, dialledIn(record.requestUri)],
+    from: [caller.remote, caller.assertedIdentity, ...(record.numbers ? [record.numbers.calling] : [])],
+    to: [
+      callee.remote,
+      caller.local,
+      dialledIn(record.requestUri),
+      ...(record.numbers ? [record.numbers.called] : []),
+    ],
     source: caller.peer.address,
     endpoints: [caller.peer.address, callee.peer.address],
     listeners: [caller.listener, callee.listener],

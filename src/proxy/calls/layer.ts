@@ -1,4 +1,3 @@
-import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import { AbsentEndpoints } from './absent-endpoints.ts';
@@ -53,8 +52,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
   const serverCalls = new ServerCalls(servers);
   const calls = new CallTable(runtime, serverCalls);
   calls.onAdded((record) => {
-    if (!lackPrefixes(record.rewrites)) return;
-    record.rewrites = withLongPrefixes(record.rewrites, routes.rewritesOf(record.route, record.target));
+    if (record.rewrites.length > 0) record.rewrites = routes.rewritesOf(record);
   });
   const parts = {
     ...below,

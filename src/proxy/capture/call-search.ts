@@ -5,6 +5,7 @@ import { H, parseMessage, SipMessage } from '../../sip/index.ts';
 import { dialledIn, type CallFacts } from '../base/call-selector.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { factsOf } from '../calls/dialog-filter.ts';
+import type { Dialings } from '../routes/dialings.ts';
 import { DECISION_HEAD, readDecision, readMessageHead } from './entry-format.ts';
 import type { Entry } from './event-block.ts';
 import { ALL_TRAFFIC, type EventBuffer, type Traffic } from './event-buffer.ts';
@@ -17,6 +18,7 @@ const FOLLOWING: ReadonlySet<string> = new Set(['ACK', 'BYE', 'CANCEL', 'PRACK']
 export interface SearchedParts {
   readonly buffer: EventBuffer;
   readonly calls: CallTable;
+  readonly dialings: Dialings;
 }
 
 /** One search for calls and other requests: in their first messages, in the outlines of calls, and in the call table. */
@@ -87,7 +89,7 @@ export class CallSearch {
       return false;
     const { method, selector } = this.#search;
     const hasMethod = method === undefined ? request.method !== 'OPTIONS' : request.method === method;
-    return hasMethod && selector.selects(factsOfRequest(request, entry));
+    return hasMethod && selector.selects(factsOfRequest(request, entry, this.#parts.dialings));
   }
 
   #selectsCall(facts: CallFacts | undefined): boolean {
@@ -123,13 +125,14 @@ export class CallSearch {
   }
 }
 
-function factsOfRequest(request: SipMessage, entry: Entry): CallFacts {
+function factsOfRequest(request: SipMessage, entry: Entry, dialings: Dialings): CallFacts {
   const { direction, flow } = readMessageHead(entry);
+  const { called = '', calling = '' } = dialings.read(request, flow).numbers ?? {};
   return {
     shard: '',
     callIds: [request.callId],
-    from: [request.from, ...request.all(H.PAssertedIdentity)],
-    to: [request.to, dialledIn(request.requestUri)],
+    from: [request.from, ...request.all(H.PAssertedIdentity), calling],
+    to: [request.to, dialledIn(request.requestUri), called],
     source: direction === 'received' ? flow.address : '',
     endpoints: [flow.address],
     listeners: [flow.listener],

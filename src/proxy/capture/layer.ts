@@ -28,6 +28,13 @@ export function newCaptureLayer(below: CallsLayer): CaptureLayer {
   });
   wire.tap(events);
   runtime.decisions.tap = events;
-  const traces = new TraceReports(runtime, { buffer, calls, listeners, pod: mesh.pod, recent });
+  const traces = new TraceReports(runtime, {
+    buffer,
+    calls,
+    dialings: below.routes.dialings,
+    listeners,
+    pod: mesh.pod,
+    recent,
+  });
   return { ...below, events, traces };
 }

@@ -2,6 +2,7 @@ import { podNameOf } from '../../schema/base/member-id.ts';
 import { callIdIn, type SipMessage } from '../../sip/index.ts';
 import type { Decisions } from '../base/decisions.ts';
 import type { NewRequest } from '../proxying/new-requests.ts';
+import { readingSteps } from '../routes/number-steps.ts';
 import { UNTIL_TABLE, type RequestLocation } from './request-location.ts';
 
 /** What requests wait for that are not held for a shard. */
@@ -25,6 +26,8 @@ export class LocationNotes {
   }
 
   routed(location: NewRequest, request: SipMessage): void {
+    const read = location.addressee.kind === 'route' && location.addressee.route.origin.request;
+    if (read) for (const step of readingSteps(read)) this.#decisions.aboutRequest(request, 'route', step);
     this.#decisions.aboutRequest(request, 'route', routeText(location));
   }
 

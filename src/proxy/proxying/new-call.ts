@@ -38,7 +38,7 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
 /** Creates the record of the dialog that a request begins. */
 export function newRecord(
   { clock, random, wallMs }: Runtime,
-  { config, gateways, knownTargets, mesh }: AskingLayer,
+  { config, gateways, knownTargets, mesh, routes }: AskingLayer,
   { flow, request }: ServerHandle,
   { epoch, id, shard, targets, isResumed }: RecordStart,
 ): DialogRecord {
@@ -65,6 +65,8 @@ export function newRecord(
   });
   record.legs[0].stableContact = knownTargets.contactOf(callerLeg.target, flow.listener);
   record.legs[0].gateway = gateways.of(flow);
+  // No route has read a call to a phone.
+  if (destination.target === '') record.numbers = routes.dialings.read(request, flow).numbers;
   record.clock = clock.stamp;
   return record;
 }

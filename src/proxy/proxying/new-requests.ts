@@ -83,10 +83,22 @@ export class NewRequests {
   }
 
   /** A pod that has forwarded the INVITE starts it again if this one dies, so that it needs no copy. */
-  #copy(server: ServerHandle, shard: string, { chosenBy, key, target }: Route): RingingCopy | undefined {
+  #copy(
+    server: ServerHandle,
+    shard: string,
+    { chosenBy, key, origin, target }: Route,
+  ): RingingCopy | undefined {
     const { flow, request } = server;
     if (request.method !== 'INVITE' || flow.via !== undefined) return undefined;
-    const current = { chosenBy, route: key, target, rewrites: [], hops: [], media: '' };
+    const current = {
+      chosenBy,
+      route: key,
+      target,
+      rewrites: [],
+      hops: [],
+      media: '',
+      numbers: origin.request?.numbers,
+    };
     const start = { id: this.#newToken(shard), shard, targets: { current }, isResumed: false };
     const record = newRecord(this.#runtime, this.#parts, server, start);
     return this.#parts.ringing.addWaiting({ invite: request.text, caller: flow, record });

@@ -1,7 +1,7 @@
 import { isSameUri, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Destinations, RoutedDestination } from '../routes/destinations.ts';
-import { redirectUris } from '../routes/redirect-contacts.ts';
+import { redirectContacts, redirectedLines } from '../routes/redirect-contacts.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
 import type { Flow } from '../transport/flow.ts';
 
@@ -58,13 +58,15 @@ export class Redirects {
 
   #add(response: SipMessage, from: Route): RedirectResult {
     const { destinations, routes } = this.#parts;
-    const uris = redirectUris(response, this.#room);
-    this.#room -= uris.length;
-    const allowed = routes.redirectsOf(from);
+    const contacts = redirectContacts(response, this.#room);
+    this.#room -= contacts.length;
     const found: RoutedDestination[] = [];
     let isListed = false;
-    for (const uri of uris) {
-      if (routes.rejects(uri, { flow: this.#flow, request: this.#request }, from)) continue;
+    for (const { text, uri } of contacts) {
+      if (!uri || routes.rejects(uri, { flow: this.#flow, request: this.#request }, from)) continue;
+      const firstHeaders = redirectedLines(response, text, routes.copiedHeadersOf(from.target));
+      const copied = firstHeaders.length === 0 ? [] : [{ removeHeaders: [], setHeaders: [], firstHeaders }];
+      const allowed = routes.redirectsOf(from, copied);
       const next = destinations.atContact(uri, this.#request, { from, allowed });
       isListed ||= next !== undefined;
       if (!next || this.#known.some((known) => isSameUri(known, uri.text))) continue;

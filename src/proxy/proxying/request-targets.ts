@@ -7,6 +7,7 @@ import type { AskingLayer } from '../asking/layer.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
 import type { Addressee, RoutedDestination } from '../routes/destinations.ts';
 import type { BalancedHop, Balancing, Destination } from '../routes/next-hop.ts';
+import { rewritingSteps } from '../routes/number-steps.ts';
 import type { Route } from '../routes/routes.ts';
 import { shiftedLimits, type TimeLimits } from '../routes/time-limits.ts';
 import { SENDER_TIMEOUT_MS, type ServerHandle } from '../transactions/handles.ts';
@@ -129,7 +130,7 @@ export class RequestTargets {
     const hop = this.current.hops[index];
     if (this.#isOver || !hop) return undefined;
     this.#nextAddress = index + 1;
-    this.#sentTo.push(hop);
+    this.#noteSent(hop);
     return hop;
   }
 
@@ -142,7 +143,7 @@ export class RequestTargets {
     const next = balancing.next(this.#tried);
     if (!next.hop) return next;
     this.#tried.push(next.hop.peer);
-    this.#sentTo.push(next.hop);
+    this.#noteSent(next.hop);
     return next;
   }
 
@@ -153,6 +154,15 @@ export class RequestTargets {
       !isBound && !this.#hasRung && this.#turnTo(this.#nextContact() ?? this.#nextTarget('full'));
     this.#parts.limitReports.targetFull(target, hasTurned ? this.current.target : undefined);
     return hasTurned;
+  }
+
+  /** Tells the trace what the rules of each target make of the numbers. */
+  #noteSent(hop: CalleeStart): void {
+    const { route } = this.#current;
+    if (route && route.rewrites.length > 0 && this.#sentTo.at(-1)?.target !== hop.target)
+      for (const step of rewritingSteps(route, this.#request))
+        this.#parts.runtime.decisions.aboutRequest(this.#request, 'route', step);
+    this.#sentTo.push(hop);
   }
 
   get #isOver(): boolean {

@@ -2,6 +2,7 @@ import { ALLOW } from '../../dialog/allow.ts';
 import { buildResponse, H, reasonPhrase, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { AskingLayer } from '../asking/layer.ts';
 import { REFUSAL_RULES, type RefusalRule } from '../base/refusal-rules.ts';
+import { readingSteps } from '../routes/number-steps.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { requestHash, HASH_DIGITS } from '../transactions/request-hash.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -9,6 +10,9 @@ import type { RequestMarks } from './request-marks.ts';
 
 /** Tells a caller after how many seconds it may try again, if there is no room for its call now. */
 export const RETRY_AFTER: HeaderLine = [H.RetryAfter, '5'];
+
+/** The nearest route of a request without one is sought among so many. */
+const MAX_NEAR_ROUTES = 32;
 
 /** A response of the pod's own: its status, and headers besides those that every response copies. */
 export interface Answer {
@@ -113,13 +117,16 @@ export class Responder {
 
   /** Tells the trace and the CDRs why a request gets this answer. */
   #noteRefusal(request: SipMessage, flow: Flow, answer: Answer): void {
-    const { refusedCalls, runtime } = this.#parts;
+    const { refusedCalls, routes, runtime } = this.#parts;
     const { rule, chosenBy, reason = chosenBy } = answer;
     refusedCalls.add(request, flow, answer);
     if (rule === undefined) return;
+    const steps =
+      rule === 'no_route' || rule === 'route_reject' ? readingSteps(routes.dialings.read(request, flow)) : [];
+    if (rule === 'no_route') steps.push(routes.whyNoRoute(request, flow, MAX_NEAR_ROUTES));
     const refused = `${request.method} ${request.requestUri} from ${flow.address} on listener ${flow.listener}`;
     const why = `${REFUSAL_RULES[rule]} (${reason === undefined ? rule : `${rule}: ${reason}`})`;
-    runtime.decisions.aboutRequest(request, 'refused', `refuses ${refused}: ${why}`);
+    runtime.decisions.aboutRequest(request, 'refused', [`refuses ${refused}: ${why}`, ...steps].join('; '));
   }
 }
 

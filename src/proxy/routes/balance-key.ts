@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { rewriteAddress, rewriteUri } from '../../dialog/rewrite.ts';
+import { rewriteAddress, rewriteUri, rulesFor } from '../../dialog/rewrite.ts';
 import { wholeNumberIn } from '../../dialog/uri-number.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
+import { e164In } from './matching/request-numbers.ts';
 import { plainHeaderName, RoutedRequest } from './matching/routed-request.ts';
 import type { Route } from './routes.ts';
 
@@ -35,10 +36,10 @@ export function hashInputOf(route: Route, request: SipMessage): HashInput | unde
   switch (hashBy) {
     case 'CalledUser': {
       const uri = rewriteUri(request.requestUri, rewrites, 'requestUri') ?? request.requestUri;
-      return { source: 'called user', value: userIn(uri) };
+      return { source: 'called user', value: userIn(uri, route, 'requestUri') };
     }
     case 'CallingUser': {
-      const user = userIn(uriOf(rewriteAddress(request.from, rewrites, 'from')));
+      const user = userIn(uriOf(rewriteAddress(request.from, rewrites, 'from')), route, 'from');
       // RFC 3323 §4.1.1.3: all who withhold their number have this name.
       return { source: 'calling user', value: user === 'anonymous' ? '' : user };
     }
@@ -67,9 +68,13 @@ export function isShared(key: string): boolean {
 }
 
 /** A number may have parameters, such as `;npdi` (RFC 3261 §19.1.6). */
-function userIn(uri: string): string {
+function userIn(uri: string, { origin, rewrites }: Route, which: 'from' | 'requestUri'): string {
+  // A format has given the numbers of all senders one form.
+  const dialing = rulesFor(which, rewrites).some(({ format }) => format)
+    ? undefined
+    : origin.request?.dialing;
   const [user = ''] = (parseUri(uri)?.user ?? '').split(';');
-  return wholeNumberIn(uri) ?? user.toLowerCase();
+  return e164In(parseUri(uri), dialing) ?? wholeNumberIn(uri) ?? user.toLowerCase();
 }
 
 function digestOf(text: string): string {

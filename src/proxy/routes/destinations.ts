@@ -11,6 +11,7 @@ import { legAt } from '../transport/flow.ts';
 import { dependsOnCalls, ownKeyOf, sharedKeyOf } from './balance-key.ts';
 import { reasonText } from './balance-reasons.ts';
 import type { Balancer } from './balancer.ts';
+import { hasRule } from './bound-rewrites.ts';
 import { withOwnNumber } from './called-endpoint.ts';
 import type { Balancing, Destination, NextHops } from './next-hop.ts';
 import { serversNamedBy } from './redirect-contacts.ts';
@@ -122,7 +123,7 @@ export class Destinations {
       const servers = serversNamedBy(uri, this.#inOrder(route, request, hashKey));
       if (servers.length === 0) continue;
       // The Contact answers a Request-URI to which the other rules have been applied.
-      const rewrites = route.rewrites.filter((rewrite) => !from.rewrites.includes(rewrite));
+      const rewrites = route.rewrites.filter((rewrite) => !hasRule(from.rewrites, rewrite));
       const requestUri = rewriteUri(uri.text, rewrites, 'requestUri') ?? uri.text;
       const reach: Reach = {
         servers,
@@ -165,6 +166,7 @@ export class Destinations {
       hops,
       media,
       isDown,
+      numbers: route.origin.request?.numbers,
     };
     // A further target of the route may have stricter rules than the first.
     if (unrewritablePart(request, rewrites) !== undefined) return { ...destination, hops: [], refusal: 400 };

@@ -1,8 +1,9 @@
-import { rewriteUri } from '../../dialog/rewrite.ts';
-import { globalNumberIn, hasBracketedZero } from '../../dialog/uri-number.ts';
+import { globalNumberIn, hasBracketedZero, numberIn } from '../../dialog/uri-number.ts';
+import { e164Of } from '../../numbers/dialing.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import { H, parseUri, withUser, type SipMessage } from '../../sip/index.ts';
+import { H, withUser, type SipMessage } from '../../sip/index.ts';
 import { calledBy, type Called } from './matching/called.ts';
+import type { RoutedRequest } from './matching/routed-request.ts';
 import { globalNumberFor } from './table-outcome.ts';
 
 // A number that has two readings goes to the target as the route has read it. The `rewrite` of the route does that, for one request.
@@ -13,22 +14,29 @@ const NO_RULE = { prefixes: [] };
 /** The settings of the route that takes a request; nearly always the same object. `takes`: whether it would take that Request-URI, too. */
 export function asJudged(
   route: RouteConfig,
-  request: SipMessage,
+  { dialing, message: request }: RoutedRequest,
   takes: (called: Called) => boolean,
 ): RouteConfig {
   const clear = withClearNumbers(route, request);
-  const global = request.target && globalNumberIn(request.target);
-  if (global === undefined) return clear;
+  const { target } = request;
+  const global = target && globalNumberIn(target);
+  if (!target || global === undefined) return clear;
   const called = calledBy(request);
+  if (dialing) {
+    // A target that ignores the context would dial the local number.
+    const local = e164Of(numberIn(target) ?? '', dialing);
+    if (local !== undefined) return local === global ? clear : withGlobalNumber(clear, global);
+  }
   const isGlobal =
     route.hook !== undefined ||
-    globalNumberFor(route.numbers ?? {}, request) !== undefined ||
+    globalNumberFor(route.numbers ?? {}, target) !== undefined ||
     !takes({ ...called, users: called.users.filter((user) => user !== global) });
   return isGlobal ? withGlobalNumber(clear, global) : clear;
 }
 
 /** The route with a rule for each address that has `(0)`: any rule resolves that. The same route if there is none. */
 function withClearNumbers(route: RouteConfig, request: SipMessage): RouteConfig {
+  if (!hasBracketedZero(request.text)) return route;
   const addresses = [
     ['requestUri', request.requestUri],
     ['from', request.from],
@@ -44,9 +52,6 @@ function withClearNumbers(route: RouteConfig, request: SipMessage): RouteConfig 
 /** The route with a rule that puts this global number in place of the local one and its context. */
 function withGlobalNumber(route: RouteConfig, global: string): RouteConfig {
   const rewrite: NonNullable<RouteConfig['rewrite']> = route.rewrite ?? NO_RULES;
-  const user =
-    parseUri(rewriteUri(withUser('sip:any', global), [rewrite], 'requestUri') ?? '')?.user ?? global;
-  const removeParameters = [...(rewrite.requestUri?.removeParameters ?? []), 'phone-context'];
-  const requestUri = { ...rewrite.requestUri, prefixes: [], user, removeParameters };
+  const requestUri = { ...NO_RULE, ...rewrite.requestUri, copied: withUser('sip:any', global) };
   return { ...route, rewrite: { ...rewrite, requestUri } };
 }

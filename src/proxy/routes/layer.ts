@@ -41,7 +41,7 @@ export function newRoutesLayer(below: PhonesLayer): RoutesLayer {
     ...parts,
     challenges: new Challenges(peers, monotonicMs),
     destinations: new Destinations(parts),
-    routes: new RouteTable(config),
+    routes: new RouteTable(config, (request, flow) => below.knownTargets.senderOf(request, flow)),
     targetRegistrations: new TargetRegistrations(runtime, parts),
   };
   inbox.on('challenged', (_from, { key, tried }) => {

@@ -20,6 +20,7 @@ import { withoutServers } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
 import { previewText } from './balance-reasons.ts';
 import { Destinations } from './destinations.ts';
+import { readingSteps, rewritingSteps } from './number-steps.ts';
 import type { RouteAnswer } from './route-answer.ts';
 import { RouteTable, type Route } from './routes.ts';
 import { byHash, isHashed } from './server-order.ts';
@@ -35,6 +36,8 @@ export interface Preview {
   target: string;
   /** The route, with the row or answer that decided. */
   chosenBy: string;
+  /** What becomes of its numbers, and the further targets; absent without any of that. */
+  steps?: string[];
   /** What chooses the address, unless it is the first of the list. */
   addressBy?: string;
   /** How the site of the pod changes the addresses of the target; absent if none of them has a site. */
@@ -55,7 +58,7 @@ export interface PreviewedCall {
 export interface PreviewedRouting {
   routes: readonly RouteConfig[];
   targets: readonly Omit<TargetConfig, 'credentials'>[];
-  listeners?: readonly Pick<ListenerConfig, 'name' | 'trusted'>[];
+  listeners?: readonly Pick<ListenerConfig, 'dialing' | 'name' | 'trusted'>[];
   /** The site of the pod. */
   site?: string | undefined;
   sites?: { readonly reachable?: readonly string[] | undefined } | undefined;
@@ -77,16 +80,36 @@ export function previewInvite(
   if (!(received instanceof SipMessage)) return `this is not a SIP message: ${received.code}`;
   const invite = asAdmitted(received, routing, from.listener);
   if (!invite.isRequest || invite.method !== 'INVITE') return 'this is not an INVITE';
-  const routes = new RouteTable({ ...routing, targets: sitedTargets(routing.targets, routing.site) });
+  const routes = new RouteTable({ ...routing, targets: sitedTargets(routing.targets, routing.site) }, () =>
+    routing.targets.find(({ addresses }) => addresses.some(({ address }) => address === from.address)),
+  );
   const flow: Flow = { ...from, transport: 'UDP', port: 5060 };
   const route = routes.find(invite, flow);
-  if (!route) return `no route takes it from listener ${from.listener}`;
-  if ('status' in route) return answered(invite, route);
+  const steps = readingSteps(routes.dialings.read(invite, flow));
+  if (!route)
+    return [
+      `no route takes it from listener ${from.listener}`,
+      ...steps,
+      routes.whyNoRoute(invite, flow, Infinity),
+    ].join('; ');
   const destinations = newDestinations(routing);
-  const choice = choose({ route, invite, flow, parts: { destinations, routes } });
-  return choice.kind === 'route'
-    ? sentInSite(invite, choice.route, destinations, routing)
-    : answered(invite, choice.answer);
+  const choice: TargetChoice =
+    'status' in route
+      ? { kind: 'refusal', answer: route }
+      : choose({ route, invite, flow, parts: { destinations, routes } });
+  if (choice.kind === 'refusal') return withSteps(answered(invite, choice.answer), steps);
+  const further: string[] = [];
+  for (let { next } = choice.route; next; next = next.next)
+    further.push(`if that fails, target ${next.target} is tried`);
+  return withSteps(sentInSite(invite, choice.route, destinations, routing), [
+    ...steps,
+    ...rewritingSteps(choice.route, invite),
+    ...further,
+  ]);
+}
+
+function withSteps(preview: Preview | string, steps: string[]): Preview | string {
+  return typeof preview === 'string' || steps.length === 0 ? preview : { ...preview, steps };
 }
 
 function sentInSite(

@@ -1,30 +1,62 @@
+import { flat } from '../../common/flat.ts';
 import { defaultPort, isSecure } from '../../common/transport.ts';
 import { contextsIn, withClearNumber } from '../../dialog/uri-number.ts';
 import {
   asRequestUri,
   H,
+  headerId,
   headerParam,
   isSameHost,
   parseHostPort,
   parseUri,
+  uriHeaders,
   uriOf,
   uriParam,
   uriTransport,
+  type HeaderLine,
   type SipMessage,
   type SipUri,
 } from '../../sip/index.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
 
-/** The best SIP and SIPS URIs in the Contacts of a 3xx as Request-URIs, by falling `q` (RFC 3261 §8.1.3.4). */
-export function redirectUris(response: SipMessage, most: number): SipUri[] {
+/** A Contact of a 3xx. */
+export interface RedirectContact {
+  /** As it is written. */
+  readonly text: string;
+  /** As a Request-URI; undefined unless it is a SIP or SIPS URI that the pod may send. */
+  readonly uri: SipUri | undefined;
+}
+
+/** The best Contacts of a 3xx, by falling `q` (RFC 3261 §8.1.3.4). */
+export function redirectContacts(response: SipMessage, most: number): RedirectContact[] {
   return response
     .list(H.Contact)
-    .map((contact) => ({ contact, q: preferenceOf(contact) }))
+    .map((contact) => ({ text: uriOf(contact), q: preferenceOf(contact) }))
     .sort((one, other) => other.q - one.q)
     .slice(0, most)
-    .flatMap(({ contact }) => parseUri(asRequestUri(uriOf(contact))) ?? [])
-    .filter(({ scheme, text }) => scheme !== 'tel' && contextsIn(text).length <= 1)
-    .flatMap((uri) => parseUri(withClearNumber(uri)) ?? []);
+    .map(({ text }) => {
+      const uri = parseUri(asRequestUri(text));
+      const isUsable = uri && uri.scheme !== 'tel' && contextsIn(uri.text).length <= 1;
+      return { text, uri: isUsable ? parseUri(withClearNumber(uri)) : undefined };
+    });
+}
+
+/** The values of a header in the URI of a Contact (RFC 3261 §19.1.5), or else in its 3xx. Escapes may hide control characters. */
+export function redirectedValues(response: SipMessage, contact: string, name: string): string[] {
+  const inUri = uriHeaders(contact, name.toLowerCase()).filter((value) => /^[\t -~\x80-\xff]+$/.test(value));
+  return inUri.length > 0 ? inUri.map(flat) : response.allNamed(name).filter((value) => value !== '');
+}
+
+/** The same for each of these headers. */
+export function redirectedLines(
+  response: SipMessage,
+  contact: string,
+  names: readonly string[],
+): HeaderLine[] {
+  return names.flatMap((name) => {
+    const header = headerId(name) === H.Identity ? H.Identity : name;
+    return redirectedValues(response, contact, name).map((value): HeaderLine => [header, value]);
+  });
 }
 
 function preferenceOf(contact: string): number {

@@ -1,4 +1,4 @@
-import { rewriteUri } from '../../dialog/rewrite.ts';
+import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import type { RefusalRule } from '../base/refusal-rules.ts';
@@ -40,11 +40,12 @@ export function rejection(
 /** The response of a route with `redirect`. The `q` of each Contact keeps their order (RFC 3261 §8.1.3.4). */
 export function redirection(
   { requestUri }: SipMessage,
-  { redirect, rewrite }: Pick<RouteConfig, 'redirect' | 'rewrite'>,
+  contacts: readonly string[],
+  rewrites: readonly Rewrite[],
   chosenBy: string,
 ): RouteAnswer {
-  const dialled = parseUri(rewriteUri(requestUri, rewrite ? [rewrite] : [], 'requestUri') ?? '')?.user ?? '';
-  const headers = (redirect?.contacts ?? []).map((contact, index, all): HeaderLine => {
+  const dialled = parseUri(rewriteUri(requestUri, rewrites, 'requestUri') ?? '')?.user ?? '';
+  const headers = contacts.map((contact, index, all): HeaderLine => {
     const uri = dialled !== '' && parseUri(contact)?.user === '' ? withUser(contact, dialled) : contact;
     return [H.Contact, all.length === 1 ? `<${uri}>` : `<${uri}>;q=${(1 - index / 10).toFixed(1)}`];
   });

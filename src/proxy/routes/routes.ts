@@ -1,11 +1,13 @@
-import { fnv1a } from '../../common/fnv.ts';
+import type { Dialing } from '../../common/phone-number.ts';
 import { finish, type Steps } from '../../common/steps.ts';
+import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
+import type { DialogRecord } from '../../dialog/record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
-import { contextsIn, globalNumberIn, numberIn } from '../../dialog/uri-number.ts';
+import { contextsIn } from '../../dialog/uri-number.ts';
+import { sourceOf } from '../../schema/routing/number-settings.ts';
 import type { StatusPattern } from '../../schema/routing/next-on.ts';
 import type {
-  ListenerConfig,
   ProxyConfig,
   RouteConfig,
   TargetAddress,
@@ -13,13 +15,17 @@ import type {
 } from '../../schema/config/proxy-config.ts';
 import { parseUri, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
+import { boundRewrites, dependsOnRequest, withFormats } from './bound-rewrites.ts';
 import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
+import { Dialings, type Listening, type SenderOf } from './dialings.ts';
 import { asJudged } from './judged-numbers.ts';
 import { calledBy } from './matching/called.ts';
+import { readingsOf, uriIn } from './matching/request-numbers.ts';
 import { RouteMatcher } from './matching/route-matcher.ts';
-import { RoutedRequest } from './matching/routed-request.ts';
+import type { RoutedRequest } from './matching/routed-request.ts';
 import { redirection, rejection, SEVERAL_CONTEXTS, tooLong, type RouteAnswer } from './route-answer.ts';
-import { tableKey, tableOutcome } from './table-outcome.ts';
+import { routeKey } from './route-key.ts';
+import { tableOutcome } from './table-outcome.ts';
 import type { TimeLimits } from './time-limits.ts';
 
 /** Where a route leads. */
@@ -69,14 +75,17 @@ interface Metered<Config> {
 /** What a route is, whatever its target. */
 interface RouteOrigin extends Metered<RouteConfig> {
   readonly key: string;
+  readonly position: number;
   /** How traces name the route. */
   readonly label: string;
+  /** The one request that it is for, if its numbers or rules depend on that. */
+  readonly request?: RoutedRequest;
   /** What the services of the route have said about one request. */
   readonly answered?: { readonly rewrites: readonly Rewrite[]; readonly hashKey?: string | undefined };
 }
 
 /** What becomes of a request that meets the conditions of a route; undefined if the route does not apply after all. */
-type Outcome = (request: SipMessage) => Route | RouteAnswer | undefined;
+type Outcome = (request: RoutedRequest) => Route | RouteAnswer | undefined;
 
 interface CompiledRoute {
   readonly origin: RouteOrigin;
@@ -84,17 +93,17 @@ interface CompiledRoute {
   outcome?: Outcome;
 }
 
-/** Routes and targets, and the listeners that the routes are for. Without those, all count as trusted. */
-type Routing = Pick<ProxyConfig, 'routes' | 'targets'> & {
-  readonly listeners?: readonly Pick<ListenerConfig, 'name' | 'trusted'>[];
-};
+/** Routes and targets, and the listeners that the routes are for. */
+type Routing = Pick<ProxyConfig, 'routes' | 'targets'> & Listening;
 
 /** Each record of a call has a `chosenBy`, so it is cut off. */
 const MAX_CHOSEN_BY = 200;
 
 /** The routes of a config in order; the first match wins. */
 export class RouteTable {
-  readonly #config: Routing;
+  readonly dialings: Dialings;
+  /** Whether the rules of some route or target depend on the request. */
+  #bindsRules = false;
   #matcher = new RouteMatcher();
   #routes: readonly CompiledRoute[] = [];
   /** Of several routes with one key, the first. */
@@ -106,9 +115,8 @@ export class RouteTable {
   /** By what they limit. */
   #meters: ReadonlyMap<string, CallMeter> = new Map();
 
-  /** The `listeners` of this config are read at each request. */
-  constructor(config: Routing) {
-    this.#config = config;
+  constructor(config: Routing, senderOf?: SenderOf) {
+    this.dialings = new Dialings(config, senderOf);
     this.replace(config);
   }
 
@@ -139,6 +147,7 @@ export class RouteTable {
       const origin = {
         config,
         key,
+        position: index,
         label: labelOf(config, index),
         meter: meterOf('route_call_limit', config, key),
       };
@@ -152,6 +161,8 @@ export class RouteTable {
     this.#targets = byName;
     this.#forPhones = new Set(routes.filter(leadsToRegistrar).map(({ from }) => from));
     this.#meters = meters;
+    this.#bindsRules = [...routes, ...targets].some(({ rewrite }) => dependsOnRequest(rewrite));
+    this.dialings.replace(targets);
   }
 
   /** Whether a route takes REGISTER from this listener. */
@@ -164,58 +175,96 @@ export class RouteTable {
     return this.#byKey.get(key)?.config.media ?? '';
   }
 
+  /** The headers that a request takes from a redirect of this target. */
+  copiedHeadersOf(target: string): readonly string[] {
+    return this.#targets.get(target)?.config.redirects?.copyHeaders ?? [];
+  }
+
   /** The meter of a target, by its name. */
   meterOf(target: string): CallMeter | undefined {
     return this.#targets.get(target)?.meter;
   }
 
-  /** The rules of a route, by its key, and of a target, as the config has them now. */
-  rewritesOf(key: string, target: string): [ofRoute: Rewrite | undefined, ofTarget: Rewrite | undefined] {
-    return [this.#byKey.get(key)?.config.rewrite, this.#targets.get(target)?.config.rewrite];
+  /** The rules of a record with what its copy has left out, as the config has that now. */
+  rewritesOf({ rewrites, route, target }: DialogRecord): readonly Rewrite[] {
+    const configured = [
+      this.#byKey.get(route)?.config.rewrite,
+      this.#targets.get(target)?.config.rewrite,
+    ] as const;
+    return withFormats(lackPrefixes(rewrites) ? withLongPrefixes(rewrites, configured) : rewrites);
   }
 
   /** Undefined if no route matches. */
   find(request: SipMessage, flow: Flow): Route | RouteAnswer | undefined {
     if (contextsIn(request.requestUri).length > 1) return SEVERAL_CONTEXTS;
-    const routed = this.#routed(request, flow);
+    const routed = this.dialings.read(request, flow);
     for (const position of this.#matcher.positionsFor(routed, flow.listener)) {
       const route = this.#routes[position];
       if (!route || routed.oversized !== '') break;
       const { origin } = route;
-      const found = (route.outcome ??= this.#outcomeOf(origin))(request);
-      if (!found) continue;
-      const config = asJudged(origin.config, request, (called) =>
+      const config = asJudged(origin.config, routed, (called) =>
         [...this.#matcher.positionsFor(routed.calling(called), flow.listener)].includes(position),
       );
-      return config === origin.config ? found : this.#outcomeOf({ ...origin, config })(request);
+      const isPlain = config === origin.config && !this.#bindsRules && !routed.dialing && !config.hook;
+      const found = isPlain
+        ? (route.outcome ??= this.#outcomeOf(origin))(routed)
+        : this.#unlessBlocked(this.#outcomeOf({ ...origin, config, request: routed })(routed), routed);
+      if (found) return found;
     }
     return routed.oversized === '' ? undefined : tooLong(routed.oversized);
   }
 
-  /** Whether a route before `taken` would have rejected the request, had its sender dialled the number in this Contact of a redirect. */
-  rejects(contact: SipUri, { flow, request }: { flow: Flow; request: SipMessage }, taken: Route): boolean {
-    const sent = parseUri(rewriteUri(request.requestUri, taken.rewrites, 'requestUri') ?? '');
-    const judged = sent ? [numberIn(sent), globalNumberIn(sent)] : [];
-    const end = this.#routes.findIndex(({ origin }) => origin.key === taken.key);
-    return [numberIn(contact), globalNumberIn(contact)].some((number) => {
-      if (number === undefined || judged.includes(number)) return false;
-      const called = calledBy(request);
-      const routed = this.#routed(request, flow).calling({
-        ...called,
-        address: `${number}@${called.host}`,
-        users: [number],
-      });
-      for (const position of this.#matcher.positionsFor(routed, flow.listener)) {
-        const { numbers, reject } = this.#routes[position]?.origin.config ?? {};
-        if (!numbers || numbers.table?.find(number, numbers)) return position < end && reject !== undefined;
-      }
-      return false;
-    });
+  /** Names the nearest route of a request that none takes, and what it fails by. It is sought among `most` routes. */
+  whyNoRoute(request: SipMessage, flow: Flow, most: number): string {
+    const { failures = [], position = -1 } =
+      this.#matcher.nearest(this.dialings.read(request, flow), flow.listener, most) ?? {};
+    const origin = this.#routes[position]?.origin;
+    if (!origin) return `no route from listener ${flow.listener} leads to a target`;
+    const { numbers = {} } = origin.config;
+    const noRow = `${sourceOf(numbers)} has no row for ${uriIn(request, numbers.lookUp ?? 'RequestUri')?.user ?? 'it'}`;
+    return `the nearest is ${chosenBy(origin, failures.join(', and ') || noRow)}`;
   }
 
-  #routed(request: SipMessage, flow: Flow): RoutedRequest {
-    const isTrusted = this.#config.listeners?.find(({ name }) => name === flow.listener)?.trusted !== false;
-    return new RoutedRequest(request, flow, isTrusted);
+  /** Whether a route before `taken` would have rejected the request, had its sender dialled the number in this Contact of a redirect. */
+  rejects(contact: SipUri, { flow, request }: { flow: Flow; request: SipMessage }, taken: Route): boolean {
+    const routed = this.dialings.read(request, flow);
+    const dialings = [routed.dialing, this.#dialingAt(taken.target, taken.via)];
+    const judged = readingsOf(
+      parseUri(rewriteUri(request.requestUri, taken.rewrites, 'requestUri') ?? ''),
+      dialings,
+    );
+    const others = readingsOf(contact, dialings).filter((number) => !judged.includes(number));
+    return this.#blockOf(others, routed, taken) !== undefined;
+  }
+
+  /** A number that a rule copies into the Request-URI must pass the same blocks as a dialled one. */
+  #unlessBlocked(found: ReturnType<Outcome>, routed: RoutedRequest): ReturnType<Outcome> {
+    if (!found || 'status' in found) return found;
+    const copied: string[] = [];
+    for (let route: Route | undefined = found; route; route = route.next)
+      for (const { requestUri } of route.rewrites)
+        if (requestUri?.copied !== undefined)
+          copied.push(...readingsOf(parseUri(requestUri.copied), [routed.dialing]));
+    return this.#blockOf(copied, routed, found) ?? found;
+  }
+
+  /** The response of a route before `taken` that rejects one of these numbers. */
+  #blockOf(numbers: readonly string[], routed: RoutedRequest, taken: Route): RouteAnswer | undefined {
+    for (const number of numbers) {
+      const called = calledBy(routed.message);
+      const calling = routed.calling({ ...called, address: `${number}@${called.host}`, users: [number] });
+      const origin = [...this.#matcher.positionsFor(calling, taken.origin.config.from)]
+        .flatMap((position) => this.#routes[position]?.origin ?? [])
+        .find(({ config }) => !config.numbers || config.numbers.table?.find(number, config.numbers));
+      const end = this.#byKey.get(taken.key)?.position ?? 0;
+      if (origin?.config.reject && origin.position < end)
+        return rejection(origin.config.reject, chosenBy(origin, ''));
+    }
+    return undefined;
+  }
+
+  #dialingAt(target: string, via: string | undefined): Dialing | undefined {
+    return this.#targets.get(target)?.config.dialing ?? this.dialings.at(via);
   }
 
   /**
@@ -230,8 +279,12 @@ export class RouteTable {
     return first === undefined ? undefined : this.#lead(origin, first, others, chosenBy(origin, note));
   }
 
-  /** The route with each target to which its own may redirect. One without `redirects` may redirect to the same ones. */
-  redirectsOf({ chosenBy: chooser, origin, redirects }: Route): Route[] {
+  /** The route with each target to which its own may redirect, and with further rules. One without `redirects` may redirect to the same ones. */
+  redirectsOf({ chosenBy: chooser, origin: former, redirects }: Route, added: readonly Rewrite[]): Route[] {
+    const origin = {
+      ...former,
+      answered: { ...former.answered, rewrites: [...(former.answered?.rewrites ?? []), ...added] },
+    };
     return redirects.map((name) => {
       const route = this.#lead(origin, name, [], chooser);
       return route.redirects.length > 0 ? route : { ...route, mayRepeat: true, redirects };
@@ -242,7 +295,8 @@ export class RouteTable {
     const { config } = origin;
     const { numbers, overflow = [], redirect, reject, to = '' } = config;
     const chooser = chosenBy(origin, '');
-    if (redirect) return (request) => redirection(request, config, chooser);
+    if (redirect)
+      return ({ message }) => redirection(message, redirect.contacts, this.#rulesOf(origin, ''), chooser);
     const lead = (targets: readonly string[], note = ''): Route => {
       const [first = '', ...further] = new Set([...targets, ...overflow]);
       return this.#lead(origin, first, further, chosenBy(origin, note));
@@ -252,12 +306,22 @@ export class RouteTable {
     return () => found;
   }
 
+  #rulesOf({ answered, config, request }: RouteOrigin, target: string): readonly Rewrite[] {
+    const ofTarget = this.#targets.get(target)?.config.rewrite;
+    const rules = [config.rewrite, ...(answered?.rewrites ?? []), ofTarget].filter(
+      (each) => each !== undefined,
+    );
+    return request && rules.length > 0
+      ? boundRewrites(rules, request, this.#dialingAt(target, config.via))
+      : rules;
+  }
+
   #lead(origin: RouteOrigin, to: string, [next, ...others]: readonly string[], chooser: string): Route {
     const { config, key, meter } = origin;
     const target = this.#targets.get(to);
     const further = next === undefined ? undefined : this.#lead(origin, next, others, chooser);
     const settings: Partial<TargetConfig> = target?.config ?? {};
-    const { addresses = [], contact = '', redirects, rewrite } = settings;
+    const { addresses = [], contact = '', redirects } = settings;
     return {
       key,
       target: to,
@@ -268,33 +332,13 @@ export class RouteTable {
       mayRepeat: mayRepeatAt(target?.config, further),
       redirects: redirects?.to ?? [],
       ...whenToLeave(config, settings),
-      rewrites: rulesOf(origin, rewrite),
+      rewrites: this.#rulesOf(origin, to),
       stableContact: contact,
       meters: (target ? [meter, target.meter] : [meter]).filter(({ hasLimit }) => hasLimit),
       next: further,
       origin,
     };
   }
-}
-
-/** Identifies a route on all pods by its conditions: of several routes with the same ones, only the first gets calls. */
-export function routeKey({
-  from,
-  match = {},
-  numbers,
-}: Pick<RouteConfig, 'from' | 'match' | 'numbers'>): string {
-  const { assertedIdentity, headers, methods, requestUri, requestUris, source } = match;
-  const conditions = [from, methods, requestUri, source];
-  const further = [requestUris, match.from, match.to, assertedIdentity, headers && sorted(headers)];
-  // Records of earlier releases have the keys of routes without these.
-  if (further.some((each) => each !== undefined)) conditions.push(JSON.stringify(further));
-  if (numbers) conditions.push(tableKey(numbers));
-  return `#${fnv1a(JSON.stringify(conditions)).toString(36)}`;
-}
-
-/** An API server changes the order of a map. */
-function sorted(map: object): unknown[] {
-  return Object.entries(map).sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
 function labelOf({ from, match }: RouteConfig, index: number): string {
@@ -319,10 +363,6 @@ function whenToLeave(
     nextOn: route.nextOn ?? nextOn,
     timeouts: route.timeouts ? { ...timeouts, ...route.timeouts } : timeouts,
   };
-}
-
-function rulesOf({ answered, config }: RouteOrigin, ofTarget: Rewrite | undefined): Rewrite[] {
-  return [config.rewrite, ...(answered?.rewrites ?? []), ofTarget].filter((each) => each !== undefined);
 }
 
 function mayRepeatAt(target: TargetConfig | undefined, further: Route | undefined): boolean {

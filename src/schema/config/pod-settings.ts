@@ -1,5 +1,6 @@
 import { without } from '../../common/without.ts';
 import { cdr } from './cdr-settings.ts';
+import { dialing } from '../routing/dialing-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { list, object, type ValueOf } from '../base/schema.ts';
 import { name } from '../base/schema-value.ts';
@@ -24,6 +25,7 @@ export const podSettings = object({
         name: { schema: name, doc: 'Name of the listener.' },
         sources,
         trusted,
+        dialing,
         endpoints,
         origins,
         proxyProtocol,

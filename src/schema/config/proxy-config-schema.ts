@@ -4,6 +4,7 @@ import { SIP_PORT } from '../../common/transport.ts';
 import { parseAdvertised } from '../base/address.ts';
 import { duration } from '../base/duration-schema.ts';
 import { cdr } from './cdr-settings.ts';
+import { dialing } from '../routing/dialing-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { BINDS_SOCKET, KNOWN_TO_ENDPOINTS, TIMES_LEASES } from '../base/restart-reasons.ts';
 import { route } from '../routing/route-settings.ts';
@@ -119,6 +120,7 @@ const listener = object({
   transports,
   sources,
   trusted,
+  dialing,
   endpoints,
   origins,
   proxyProtocol,

@@ -2,6 +2,8 @@ import { balanceSettings } from '../routing/balance-settings.ts';
 import { LOG_LEVELS } from '../../common/log-levels.ts';
 import { HOUR_MS, HOUR_SECONDS, MINUTE_MS } from '../../common/time-units.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
+import { dialing } from '../routing/dialing-settings.ts';
+import { headerNames } from '../routing/service-settings.ts';
 import { timeouts } from '../routing/timeout-settings.ts';
 import { capture } from './capture-settings.ts';
 import { duration, seconds } from '../base/duration-schema.ts';
@@ -305,11 +307,20 @@ export const targetFields = {
     optional: true,
   },
   timeouts,
+  dialing: {
+    ...dialing,
+    doc: 'Takes the place of the `dialing` of a listener, for requests from this target and for the `format` of those to it.',
+  },
   redirects: {
     schema: object({
       to: {
         schema: list(withoutRule(targetName), { minItems: 1, maxItems: MAX_ENTRIES }),
         doc: 'Names of the targets, which may include this one. A Contact must name an address of one of them, or its host name as the config has it.',
+      },
+      copyHeaders: {
+        schema: headerNames,
+        doc: 'Names of headers that the request gets from the URI in the Contact, or else from the redirect.',
+        optional: true,
       },
     }),
     doc: 'Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.',

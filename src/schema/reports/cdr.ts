@@ -78,6 +78,14 @@ export const cdrSchema = object({
   from: { schema: anyText, doc: 'From header of the INVITE, without its tag.' },
   to: { schema: anyText, doc: 'To header of the INVITE.' },
   requestUri: { schema: anyText, doc: 'Request-URI of the INVITE.' },
+  calledNumber: {
+    schema: anyText,
+    doc: 'With `dialing`, the user in that Request-URI: in E.164 if it is a public number. Otherwise empty.',
+  },
+  callingNumber: {
+    schema: anyText,
+    doc: 'The same for P-Asserted-Identity, or for From if that has no public number.',
+  },
   sentRequestUri: {
     schema: anyText,
     doc: 'Request-URI with which the INVITE was last sent, after rewriting and with secrets masked; empty if it was not sent.',

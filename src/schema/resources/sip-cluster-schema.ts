@@ -2,6 +2,7 @@ import { HOUR_MS, MINUTE_MS, YEAR_MS } from '../../common/time-units.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { parsePeer, PEER } from '../base/address.ts';
 import { clusterCdr } from '../config/cdr-settings.ts';
+import { dialing } from '../routing/dialing-settings.ts';
 import { clusterSites } from './cluster-sites.ts';
 import { dns } from './dns-schema.ts';
 import { duration } from '../base/duration-schema.ts';
@@ -86,6 +87,7 @@ const listener = object({
   transports,
   sources,
   trusted,
+  dialing,
   endpoints,
   origins,
   proxyProtocol,

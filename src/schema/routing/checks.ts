@@ -2,16 +2,17 @@ import { checkBalance, type BalancedTarget } from './balance-settings.ts';
 import { didYouMean } from '../base/did-you-mean.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
 import type { Draft } from '../base/schema.ts';
-import { checkRewrites } from './rewrite-checks.ts';
+import { checkHeaderName, checkRewrites } from './rewrite-checks.ts';
 import type { RewriteConfig } from './rewrite-settings.ts';
 import { checkOutcomes } from './route-outcome-checks.ts';
 import type { RouteConfig } from './route-settings.ts';
 import { checkServices } from './service-checks.ts';
 
-type Named = { readonly name?: string | undefined } | undefined;
+type Named = { readonly name?: string | undefined; readonly dialing?: unknown } | undefined;
 interface Target extends BalancedTarget {
+  readonly dialing?: unknown;
   readonly name?: string | undefined;
-  readonly redirects?: { readonly to?: readonly (string | undefined)[] | undefined } | undefined;
+  readonly redirects?: Draft<{ to: readonly string[]; copyHeaders: readonly string[] }> | undefined;
   readonly register?: { readonly via?: string | undefined } | undefined;
   readonly rewrite?: Draft<RewriteConfig> | undefined;
 }
@@ -33,8 +34,9 @@ export interface Routed {
 /** Reports routes and targets that refer to a missing listener or target, and rewriting rules that cannot work. */
 export function checkRouting({ listeners, routes, targets }: Routed, document: DocumentPosition): void {
   checkOutcomes(routes, document);
-  checkRewrites(routes, document.key('routes'));
-  checkRewrites(targets, document.key('targets'));
+  const hasDialing = [listeners, targets].flat().some((each) => each?.dialing !== undefined);
+  checkRewrites(routes, document.key('routes'), hasDialing);
+  checkRewrites(targets, document.key('targets'), hasDialing);
   for (const [index, target] of (targets ?? []).entries())
     checkBalance(target ?? {}, document.key('targets').index(index));
   const listenerNames = listeners && namesOf(listeners);
@@ -120,8 +122,10 @@ function checkRedirects(targets: Routed['targets'], names: TargetNames, list: Do
   for (const [index, { mediaRelays, redirects } = {}] of (targets ?? []).entries()) {
     const at = list.index(index).key('redirects');
     if (redirects && mediaRelays !== undefined) at.problem('CONFIG_CONFLICT', 'is not for media relays');
-    for (const [position, name] of (redirects?.to ?? []).entries())
-      checkCalled(name, names, at.key('to').index(position));
+    const { copyHeaders = [], to = [] } = redirects ?? {};
+    for (const [position, name] of copyHeaders.entries())
+      checkHeaderName(name, at.key('copyHeaders').index(position));
+    for (const [position, name] of to.entries()) checkCalled(name, names, at.key('to').index(position));
   }
 }
 

@@ -29,7 +29,7 @@ const address = object({
   uri: { schema: anyText, doc: 'The URI as it is written.' },
   user: {
     schema: anyText,
-    doc: 'Its user or telephone number, without parameters; empty if it has none. A number has no separators, and begins with the prefix in its `phone-context`.',
+    doc: 'Its user or telephone number, without parameters; empty if it has none. A number has no separators, and begins with the prefix in its `phone-context`. With `dialing`, a public one is in E.164.',
   },
 });
 

@@ -3,6 +3,7 @@ import { list, object } from '../base/schema.ts';
 import type { Draft, Schema, ValueOf } from '../base/schema.ts';
 import { anyText, flag, line, objectName, withoutRule } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
+import { userField, type UserField } from './rewrite-settings.ts';
 
 /** Each holds 1 MiB. */
 const MAX_CONFIG_MAPS = 16;
@@ -39,6 +40,7 @@ export interface NumbersConfig {
   file?: string;
   configMaps?: readonly string[];
   international?: boolean;
+  lookUp?: UserField;
   /** The table itself, which no document has. A pod adds it to the routes in force. */
   table?: NumberLookup;
 }
@@ -52,6 +54,11 @@ const numbersSchema: Schema<NumbersConfig> = object({
   configMaps: {
     schema: list(withoutRule(objectName), { minItems: 1, maxItems: MAX_CONFIG_MAPS }),
     doc: 'In a SipCluster: names of ConfigMaps in its namespace. Each of their keys is a CSV file with a header, and all make one table. A ConfigMap holds 1 MiB.',
+    optional: true,
+  },
+  lookUp: {
+    schema: userField,
+    doc: 'The field whose number is looked up. Default: RequestUri.',
     optional: true,
   },
   international: {

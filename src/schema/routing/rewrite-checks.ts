@@ -3,7 +3,15 @@ import type { DocumentPosition } from '../base/document-position.ts';
 import type { AddressRewriteConfig, RewriteConfig } from './rewrite-settings.ts';
 import type { Draft } from '../base/schema.ts';
 
-const ADDRESSES = ['requestUri', 'from', 'to', 'assertedIdentity', 'diversion'] as const;
+const ADDRESSES = [
+  'requestUri',
+  'from',
+  'to',
+  'assertedIdentity',
+  'preferredIdentity',
+  'diversion',
+  'identities',
+] as const;
 
 /** Headers that the pod writes itself, and what to set instead. */
 const OWN_HEADERS: ReadonlyMap<string, string> = new Map([
@@ -37,9 +45,23 @@ const OWN_HEADERS: ReadonlyMap<string, string> = new Map([
 type Rewriting = { readonly rewrite?: Draft<RewriteConfig> | undefined } | undefined;
 
 /** Reports rewriting rules of routes or targets that cannot work. */
-export function checkRewrites(rewriting: readonly Rewriting[] | undefined, all: DocumentPosition): void {
-  for (const [index, { rewrite } = {}] of (rewriting ?? []).entries())
-    checkRewrite(rewrite, all.index(index).key('rewrite'));
+export function checkRewrites(
+  rewriting: readonly Rewriting[] | undefined,
+  all: DocumentPosition,
+  hasDialing: boolean,
+): void {
+  for (const [index, { rewrite } = {}] of (rewriting ?? []).entries()) {
+    const at = all.index(index).key('rewrite');
+    checkRewrite(rewrite, at);
+    for (const address of ADDRESSES)
+      if (!hasDialing && rewrite?.[address]?.format !== undefined)
+        at.key(address)
+          .key('format')
+          .problem(
+            'CONFIG_CONFLICT',
+            'needs to know the country: set dialing on the listener or target that the calls come from',
+          );
+  }
 }
 
 /** Reports the rules of one `rewrite` that cannot work. */
@@ -74,14 +96,15 @@ function checkParameters(parameters: readonly (string | undefined)[] = [], list:
 }
 
 function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: DocumentPosition): void {
-  const { prefixes = [], user } = address ?? {};
-  if (user !== undefined && prefixes.length > 0)
-    at.key('prefixes').problem('CONFIG_CONFLICT', 'has no effect, because user replaces the number');
-  const index = new PrefixIndex(prefixes.map((each) => each?.strip));
+  const { copyFrom, format, prefixes = [], user } = address ?? {};
+  for (const [key, value] of Object.entries({ copyFrom, format, prefixes: prefixes[0] }))
+    if (user !== undefined && value !== undefined)
+      at.key(key).problem('CONFIG_CONFLICT', 'has no effect, because user replaces the number');
+  const index = new PrefixIndex(prefixes);
   for (const [position, prefix] of prefixes.entries()) {
-    const { strip } = prefix ?? {};
+    const { length, strip } = prefix ?? {};
     if (strip === undefined) continue;
-    const earlier = index.firstOf(strip);
+    const earlier = index.firstOf(strip, length);
     if (earlier < position)
       at.key('prefixes')
         .index(position)

@@ -1,5 +1,14 @@
 import { list, MAX_TABLE_ENTRIES, object, type ValueOf } from '../base/schema.ts';
-import { headerPattern, host, line, matching, numberLike, withoutRule } from '../base/schema-value.ts';
+import {
+  choice,
+  headerPattern,
+  host,
+  integer,
+  line,
+  matching,
+  numberLike,
+  withoutRule,
+} from '../base/schema-value.ts';
 
 const MAX_HEADERS = 16;
 const MAX_PARAMETERS = 16;
@@ -18,7 +27,29 @@ const parameter = withoutRule(
 export const DIALLED = '^[+*0-9]*$';
 const digits = numberLike(matching('the beginning of a telephone number, such as +49', DIALLED, 32));
 
+/** A part of a request that has a user or number. */
+export const userField = choice(
+  'RequestUri',
+  'From',
+  'To',
+  'AssertedIdentity',
+  'PreferredIdentity',
+  'RemotePartyId',
+  'Diversion',
+);
+export type UserField = ValueOf<typeof userField>;
+
 const address = object({
+  copyFrom: {
+    schema: userField,
+    doc: 'Field whose user, as it was received, replaces the given one. A missing header is created.',
+    optional: true,
+  },
+  format: {
+    schema: choice('E164', 'International', 'National'),
+    doc: 'Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456.',
+    optional: true,
+  },
   prefixes: {
     schema: list(
       object({
@@ -28,10 +59,11 @@ const address = object({
           default: '',
         },
         add: { schema: digits, doc: 'Prefix to add instead, in quotes.', default: '' },
+        length: { schema: integer(1, 32), doc: 'Digits that the whole number must have.', optional: true },
       }),
       { maxItems: MAX_TABLE_ENTRIES },
     ),
-    doc: 'Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay.',
+    doc: 'Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.',
     default: [],
   },
   user: {
@@ -48,7 +80,7 @@ const address = object({
   },
   removeParameters: {
     schema: list(parameterPattern, { maxItems: MAX_PARAMETERS }),
-    doc: 'Names of URI parameters that are removed, such as `user`. * at the end matches any rest.',
+    doc: 'Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.',
     optional: true,
   },
   setParameters: {
@@ -73,8 +105,12 @@ export const rewrite = {
     requestUri: rewritten('Changes to the Request-URI.'),
     from: rewritten('Changes to the URI in From. An anonymous one (RFC 3323) stays.'),
     to: rewritten('Changes to the URI in To.'),
-    assertedIdentity: rewritten('Changes to the URIs in P-Asserted-Identity, if the request has any.'),
-    diversion: rewritten('Changes to the URIs in Diversion, if the request has any.'),
+    assertedIdentity: rewritten('Changes to the URIs in P-Asserted-Identity.'),
+    preferredIdentity: rewritten('Changes to the URIs in P-Preferred-Identity.'),
+    diversion: rewritten('Changes to the URIs in Diversion.'),
+    identities: rewritten(
+      'Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By.',
+    ),
     removeHeaders: {
       schema: list(withoutRule(headerPattern), { maxItems: MAX_HEADERS }),
       doc: 'Headers that are removed. * at the end matches any rest. Headers that SIP itself needs, such as Via, are never removed.',

@@ -34,7 +34,8 @@ export const headerName: Schema<string> = withoutRule(
 );
 
 const timeout = duration(10, MAX_SERVICE_TIMEOUT_MS);
-const headerNames = list(headerName, { maxItems: MAX_HEADERS });
+/** Names of SIP headers. */
+export const headerNames: Schema<readonly string[]> = list(headerName, { maxItems: MAX_HEADERS });
 const targetNames = list(withoutRule(targetName), { maxItems: MAX_ENTRIES });
 
 const onFailure = {
@@ -112,7 +113,7 @@ export const ask = {
     onFailure,
     copyHeaders: {
       schema: headerNames,
-      doc: 'Names of headers that are copied from a 302 into the INVITE, besides Identity. Those of the caller are removed.',
+      doc: 'Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Those of the caller are removed, except P-Asserted-Identity.',
       optional: true,
     },
     targets: {

@@ -91,6 +91,7 @@ export function sampleRecord(): DialogRecord {
     open: [],
     ringMs: 0,
     requestUri: '',
+    numbers: undefined,
     sentRequestUri: '',
     chosenBy: '',
     balanceKey: '',

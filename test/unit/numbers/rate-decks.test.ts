@@ -2,6 +2,8 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { openTable } from '../../../src/numbers/table-version.ts';
 import { tableWarnings } from '../../../src/numbers/table-warnings.ts';
+import { PodTable } from '../../../src/proxy/numbers/pod-table.ts';
+import { TestPod } from '../proxy/test-pod.ts';
 import { HEADER, linesOf, tableOf } from './tables.ts';
 
 async function patternsOf(content: string): Promise<string> {
@@ -32,7 +34,9 @@ test.each([
   ['+4915*-+4916*', '+4915* +4916*'],
   ...[
     '+49 30 123456-0',
-    '+49 30 123456-12',
+    '+49 30 123456-78',
+    '+49 30 1000-123',
+    '030 12345-678',
     '+1-212-555-0199',
     '03-1234-5678',
     '+55 11 91234-5678',
@@ -153,4 +157,18 @@ test('a table that 0.3 has saved opens, and one without ranges and priorities is
   const { table } = await openTable(saved, digest);
   expect(['+4930123456', '+4940'].map((number) => table.find(number).target)).toEqual(['a', 'b']);
   expect((await tableOf(`${HEADER}1XX,a`)).table.bytes.readUInt32LE(0)).toBe(2);
+});
+
+test('a pod keeps its saved table in force while its file has a row that may be a range', async () => {
+  const { digest, table } = await tableOf(`${HEADER}+493012345078,a`);
+  const pod = new PodTable('n', new TestPod().runtime);
+  const routing = { routes: [{ numbers: { file: 'n' } }], targets: [{ name: 'a', addresses: [] }] };
+  for (const content of [
+    await openTable(table.bytes, digest),
+    await tableOf(`${HEADER}+49 30 123450-78,a`),
+  ]) {
+    pod.offer(content);
+    pod.settle(routing, Infinity, Infinity);
+  }
+  expect(pod.status).toMatchObject({ digest, problem: expect.stringContaining('may be a range') });
 });

@@ -71,6 +71,14 @@ function listenerCases(): LiveCase[] {
       observe: relayedHeader('P-Asserted-Identity', asserted),
     },
     {
+      setting: 'listeners.dialing',
+      change: listener({ dialing: { country: 'DE' } }),
+      observe: (pod) => {
+        invite(pod, 'P-Asserted-Identity: <sip:030123456@a>\r\n');
+        return [...pod.pod.calls.values()].map(({ record }) => record.numbers);
+      },
+    },
+    {
       setting: 'listeners.formerNames',
       change: listener({ formerNames: ['old'] }),
       observe: ({ pod }) => pod.listeners.nameOf('old'),

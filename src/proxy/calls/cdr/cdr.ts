@@ -1,7 +1,7 @@
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
 import { DAY_MS } from '../../../common/time-units.ts';
-import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/reports/cdr.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';
@@ -51,6 +51,7 @@ export interface Refusal {
   readonly phrase?: string | undefined;
   readonly rule?: RefusalRule | undefined;
   readonly chosenBy?: string | undefined;
+  readonly numbers?: CallNumbers | undefined;
 }
 
 /** Where and when a CDR is made. */
@@ -75,6 +76,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const { start, ring, answer, end: endTime, durationMs } = timesOf(record, endMs, offsetMs);
   const { mediaRelay, callerPackets, calleePackets, mos } = mediaOf(end.media);
   const { callerMedia, calleeMedia, codec } = audioOf(record, end);
+  const { calledNumber, callingNumber } = numbersOf(record.numbers);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
   const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record);
   return {
@@ -97,6 +99,8 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     from: addressOf(caller.remote),
     to: addressOf(caller.local),
     requestUri: textOf(record.requestUri || uriOf(caller.local)),
+    calledNumber,
+    callingNumber,
     sentRequestUri,
     assertedIdentity: addressesOf(caller.assertedIdentity || caller.remotePartyId),
     privacy: textOf(caller.privacy),
@@ -127,7 +131,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
 export function cdrOfRefusal(
   invite: SipMessage,
   { address, listener, port, transport }: Flow,
-  { chosenBy = '', id, phrase = '', rule, status }: Refusal,
+  { chosenBy = '', id, numbers, phrase = '', rule, status }: Refusal,
   { cluster, nowMs, offsetMs, pod }: CdrContext,
 ): Cdr {
   const now = timeText(nowMs + offsetMs);
@@ -152,6 +156,7 @@ export function cdrOfRefusal(
     from: addressOf(withoutParam(invite.from, 'tag')),
     to: addressOf(invite.to),
     requestUri: textOf(invite.requestUri),
+    ...numbersOf(numbers),
     sentRequestUri: '',
     assertedIdentity: addressesOf(valueOf(H.PAssertedIdentity) || valueOf(H.RemotePartyId)),
     privacy: textOf(valueOf(H.Privacy)),
@@ -184,6 +189,13 @@ function endOf(
   return isGuess === true && answeredMs > 0 && maxDurationMs > 0
     ? Math.min(atMs, answeredMs + maxDurationMs)
     : atMs;
+}
+
+function numbersOf(numbers: CallNumbers | undefined): Pick<Cdr, 'calledNumber' | 'callingNumber'> {
+  return {
+    calledNumber: numbers ? textOf(numbers.called) : '',
+    callingNumber: numbers ? textOf(numbers.calling) : '',
+  };
 }
 
 function statusLineOf(status: number, phrase: string): string {

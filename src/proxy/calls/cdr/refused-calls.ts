@@ -44,10 +44,11 @@ export class RefusedCalls {
     if (this.#ids.has(id)) return;
     this.#inSecond++;
     this.#ids.add(id);
+    const { numbers } = this.#parts.routes.dialings.read(request, flow);
     const { config, mesh } = this.#parts;
     const { clock, wallMs } = this.#runtime;
     const context = { cluster: config.cluster, pod: mesh.pod, nowMs: wallMs(), offsetMs: clock.offsetMs() };
-    const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, id }, context));
+    const line = cdrLine(cdrOfRefusal(request, flow, { ...refusal, id, numbers }, context));
     this.#parts.cdrQueue.addRefusal(id, line);
     this.#parts.recentCdrs.write(line);
   }

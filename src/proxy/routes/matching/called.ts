@@ -1,6 +1,8 @@
 import { bracketed } from '../../../common/host-port.ts';
+import type { Dialing } from '../../../common/phone-number.ts';
 import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../dialog/uri-number.ts';
 import { uriPort, type SipMessage } from '../../../sip/index.ts';
+import { e164In } from './request-numbers.ts';
 
 /** What patterns see of a Request-URI, in lower case. It is read once for all routes. */
 export interface Called {
@@ -17,11 +19,10 @@ export interface Called {
 }
 
 /** Reads the Request-URI of a request for patterns, or another URI in its place. */
-export function calledBy({
-  method,
-  requestUri,
-  target,
-}: Pick<SipMessage, 'method' | 'requestUri' | 'target'>): Called {
+export function calledBy(
+  { method, requestUri, target }: Pick<SipMessage, 'method' | 'requestUri' | 'target'>,
+  dialing?: Dialing,
+): Called {
   const isRegister = method === 'REGISTER';
   if (target === undefined) {
     const [scheme = '', ...name] = requestUri.toLowerCase().split(':');
@@ -33,15 +34,16 @@ export function calledBy({
   return {
     scheme: target.scheme,
     address: user === '' || host === '' ? user + host : `${user}@${host}`,
-    users: user === '' ? [] : spellingsOf(user, uri),
+    users: user === '' ? [] : spellingsOf(user, uri, dialing),
     host,
     port: host === '' ? '' : String(uriPort(target)),
     isRegister,
   };
 }
 
-function spellingsOf(user: string, uri: UserOfUri): string[] {
+function spellingsOf(user: string, uri: UserOfUri, dialing: Dialing | undefined): string[] {
   const [number, global] = [numberIn(uri), globalNumberIn(uri)];
-  if (number === user && global === undefined) return [user];
-  return [...new Set([unescaped(user), number, global])].filter((each) => each !== undefined);
+  const e164 = dialing && e164In(uri, dialing);
+  if (number === user && global === undefined) return e164 === undefined ? [user] : [user, e164];
+  return [...new Set([unescaped(user), number, global, e164])].filter((each) => each !== undefined);
 }

@@ -20,3 +20,11 @@ export interface Condition {
   /** A request for which it holds has all the clues of at least one of these lists. */
   readonly ways: readonly (readonly Clue[])[];
 }
+
+/** A condition of a `match`. */
+export interface NamedCondition extends Condition {
+  /** Its key there. */
+  readonly setting: string;
+  /** What it compares, as far as a trace may show that. */
+  seenIn(request: RoutedRequest): readonly string[];
+}

@@ -3,7 +3,7 @@ import type { Steps } from '../../../common/steps.ts';
 import { NetworkList } from '../../../runtime/network-list.ts';
 import { patternsIn, type RouteMatch } from '../../../schema/routing/match-settings.ts';
 import { RequestUriMatch, type UriFields } from './request-uri-match.ts';
-import type { Clue, Condition, Field } from './clue.ts';
+import type { Clue, Condition, Field, NamedCondition } from './clue.ts';
 import { ClueIndex } from './clue-index.ts';
 import { Glob } from './glob.ts';
 import { plainHeaderName, type Party } from './routed-request.ts';
@@ -22,20 +22,30 @@ const URI_FIELDS: Readonly<Record<Party, UriFields>> = {
 };
 
 /** The conditions of a `match`, except for its methods. */
-export function* conditionsOf(match: RouteMatch): Steps<Condition[]> {
-  const conditions: Condition[] = [];
-  if (match.source) conditions.push(yield* sourceIn(match.source));
+export function* conditionsOf(match: RouteMatch): Steps<NamedCondition[]> {
+  const conditions: NamedCondition[] = [];
+  if (match.source)
+    conditions.push({
+      ...(yield* sourceIn(match.source)),
+      setting: 'source',
+      seenIn: ({ source }) => [source],
+    });
   const uris: [Party, readonly string[]][] = [
     ['requestUri', [match.requestUri ?? [], match.requestUris ?? []].flat()],
     ['from', patternsIn(match.from)],
     ['to', patternsIn(match.to)],
     ['assertedIdentity', patternsIn(match.assertedIdentity)],
   ];
-  for (const [party, patterns] of uris)
-    if (patterns.length > 0) conditions.push(yield* anyOf(patterns, (each) => uriLike(party, each)));
+  for (const [party, patterns] of uris) {
+    if (patterns.length === 0) continue;
+    const seenIn: NamedCondition['seenIn'] = (request) =>
+      request.uris(party).flatMap(({ address, users }) => [address, ...users.slice(1)]);
+    conditions.push({ ...(yield* anyOf(patterns, (each) => uriLike(party, each))), setting: party, seenIn });
+  }
   for (const [name, patterns] of Object.entries(match.headers ?? {})) {
     const plain = plainHeaderName(name);
-    conditions.push(yield* anyOf(patternsIn(patterns), (each) => headerLike(plain, each)));
+    const condition = yield* anyOf(patternsIn(patterns), (each) => headerLike(plain, each));
+    conditions.push({ ...condition, setting: `headers.${name}`, seenIn: () => [] });
   }
   return conditions;
 }

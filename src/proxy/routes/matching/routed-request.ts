@@ -1,8 +1,11 @@
 import { isIP } from 'node:net';
 import { networkBits } from '../../../common/network-bits.ts';
+import type { Dialing } from '../../../common/phone-number.ts';
+import type { CallNumbers } from '../../../dialog/record.ts';
 import { H, headerId, headerName, parseUri, splitList, uriOf, type SipMessage } from '../../../sip/index.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { calledBy, type Called } from './called.ts';
+import { numbersIn } from './request-numbers.ts';
 
 /** The most values of one header that routes compare, and their size together. They bound the time that matching takes. */
 const MAX_VALUES = 64;
@@ -21,17 +24,26 @@ export function plainHeaderName(name: string): string {
 export class RoutedRequest {
   readonly message: SipMessage;
   readonly source: string;
+  /** How its sender writes numbers. */
+  readonly dialing: Dialing | undefined;
   /** The name of a header that was asked for, and that has too many values or bytes to be compared; '' for none. */
   oversized = '';
   readonly #isTrusted: boolean;
   readonly #uris: Partial<Record<Party, readonly Called[]>> = {};
+  #numbers: CallNumbers | undefined;
   #sourceBits: readonly string[] | undefined;
   /** The header fields, by their plain name. */
   #lines: Map<string, string[]> | undefined;
   #values: Map<string, readonly string[]> | undefined;
 
   /** `isTrusted`: whether its sender may assert an identity (RFC 3325 §5). */
-  constructor(message: SipMessage, { address }: Pick<Flow, 'address'>, isTrusted: boolean) {
+  constructor(
+    message: SipMessage,
+    { address }: Pick<Flow, 'address'>,
+    isTrusted: boolean,
+    dialing?: Dialing,
+  ) {
+    this.dialing = dialing;
     this.message = message;
     this.source = address;
     this.#isTrusted = isTrusted;
@@ -42,6 +54,11 @@ export class RoutedRequest {
     return (this.#sourceBits ??= isIP(this.source) === 0 ? [] : [networkBits(this.source)]);
   }
 
+  /** Undefined without `dialing`. */
+  get numbers(): CallNumbers | undefined {
+    return this.dialing && (this.#numbers ??= numbersIn(this.message, this.dialing));
+  }
+
   /** The plain names of its headers. */
   get headerNames(): readonly string[] {
     return [...(this.#lines ??= linesOf(this.message)).keys()];
@@ -49,7 +66,7 @@ export class RoutedRequest {
 
   /** The same request, if its Request-URI were read like this. */
   calling(called: Called): RoutedRequest {
-    const other = new RoutedRequest(this.message, { address: this.source }, this.#isTrusted);
+    const other = new RoutedRequest(this.message, { address: this.source }, this.#isTrusted, this.dialing);
     other.#uris.requestUri = [called];
     return other;
   }
@@ -73,7 +90,7 @@ export class RoutedRequest {
 
   #readUris(party: Party): readonly Called[] {
     const { message } = this;
-    if (party === 'requestUri') return [calledBy(message)];
+    if (party === 'requestUri') return [calledBy(message, this.dialing)];
     if (party !== 'assertedIdentity') return this.#urisIn(party, [message[party]]);
     return this.#isTrusted ? this.#urisIn('p-asserted-identity', message.list(H.PAssertedIdentity)) : [];
   }
@@ -81,7 +98,7 @@ export class RoutedRequest {
   #urisIn(name: string, addresses: readonly string[]): readonly Called[] {
     const uris = addresses.map(uriOf);
     if (!this.#fit(name, uris)) return [];
-    return uris.map((uri) => calledBy({ method: '', requestUri: uri, target: parseUri(uri) }));
+    return uris.map((uri) => calledBy({ method: '', requestUri: uri, target: parseUri(uri) }, this.dialing));
   }
 
   #fit(name: string, values: readonly string[]): boolean {

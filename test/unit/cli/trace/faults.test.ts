@@ -110,7 +110,7 @@ describe('the last line of a ladder names', () => {
     [
       'a route that does not match',
       { routes: [{ from: 'public', to: 'pbx', via: 'trunk', match: { requestUri: '+49*' } }] },
-      'no route matches its listener, method, source, Request-URI and headers (no_route); the caller got 404 Not Found.',
+      'no route matches its listener, method, source, Request-URI and headers (no_route); the nearest is routes[0] (from public, requestUri +49*): match.requestUri does not take 030123@example.com; the caller got 404 Not Found.',
     ],
     [
       'a source that may not call',

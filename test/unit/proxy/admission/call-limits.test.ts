@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { CONGESTED_CALLS_PER_SECOND } from '../../../../src/proxy/admission/call-limits.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
-import { routeKey } from '../../../../src/proxy/routes/routes.ts';
+import { routeKey } from '../../../../src/proxy/routes/route-key.ts';
 import { sampleSubscription } from '../../dialog/sample-record.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, message, requestText, TestPod } from '../test-pod.ts';

@@ -60,7 +60,7 @@ test('leaves the tel URI of an INVITE as it is, or turns it into a SIP URI for a
 test.each([
   ['nonsense', 'public', 'this is not a SIP message: no-start-line'],
   [requestText('BYE', 'sip:030123@edge.example'), 'public', 'this is not an INVITE'],
-  [INVITE, 'trunk', 'no route takes it from listener trunk'],
+  [INVITE, 'trunk', 'no route takes it from listener trunk; no route from listener trunk leads to a target'],
 ])('says why there is nothing to show', (text, listener, reason) => {
   expect(previewInvite(text, config, { listener, address: '192.0.2.1' })).toBe(reason);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { previewInvite } from '../../../../src/proxy/routes/preview.ts';
-import { routeKey } from '../../../../src/proxy/routes/routes.ts';
+import { routeKey } from '../../../../src/proxy/routes/route-key.ts';
 import type { RouteMatch } from '../../../../src/schema/routing/match-settings.ts';
 import type { ProxyConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { proxyConfig } from '../fakes.ts';

@@ -1,0 +1,96 @@
+import { createRequire } from 'node:module';
+
+// libphonenumber-js has the facts about each country. Its parser is made for forms: it makes +49112 of 112, and finds numbers in names.
+
+/** The library writes 0 for what a country lacks. */
+type Maybe<T> = T | 0;
+type FormatFacts = [
+  groups: string,
+  layout: string,
+  starts?: Maybe<string[]>,
+  withPrefix?: Maybe<string>,
+  isPrefixOptional?: number,
+];
+type CountryFacts = [
+  code: string,
+  exit: string,
+  numbers: string,
+  lengths: unknown,
+  formats?: Maybe<FormatFacts[]>,
+  trunk?: Maybe<string>,
+  withPrefix?: Maybe<string>,
+  trunks?: Maybe<string>,
+  insteadOfTrunk?: Maybe<string>,
+  isPrefixOptional?: number,
+  starts?: unknown,
+  types?: unknown,
+  usualExit?: Maybe<string>,
+];
+
+interface Metadata {
+  readonly countries: Readonly<Record<string, CountryFacts>>;
+  /** The first country of a code has the formats for all. */
+  readonly country_calling_codes: Readonly<Record<string, string[]>>;
+}
+
+/** How a country writes some of its numbers. */
+interface Format {
+  readonly groups: RegExp;
+  /** The replacement for `groups`, with the trunk prefix. */
+  readonly layout: string;
+  readonly needsTrunk: boolean;
+}
+
+/** How numbers are dialled in a country. */
+export interface NumberingPlan {
+  readonly code: string;
+  /** The prefixes that lead abroad, and the usual one; `+` where callers have to choose a carrier. */
+  readonly exits: RegExp;
+  readonly exit: string;
+  /** The prefixes of national numbers, and the usual one; '' for none. */
+  readonly trunks: RegExp;
+  readonly trunk: string;
+  /** The replacement for `trunks` if its last group has matched. */
+  readonly insteadOfTrunk: string;
+  /** What may follow the country code. */
+  readonly numbers: RegExp;
+  readonly formats: readonly Format[];
+}
+
+const plans = new Map<string, NumberingPlan>();
+
+/** Undefined for an unknown country. The first call loads the facts. */
+export function planOf(country: string): NumberingPlan | undefined {
+  if (plans.has(country)) return plans.get(country);
+  const metadata = createRequire(import.meta.url)('libphonenumber-js/min/metadata') as Metadata;
+  const own = metadata.countries[country];
+  const main = own && metadata.countries[metadata.country_calling_codes[own[0]]?.[0] ?? ''];
+  if (main) plans.set(country, compiled(own, main));
+  return plans.get(country);
+}
+
+function compiled(own: CountryFacts, main: CountryFacts): NumberingPlan {
+  const { 0: code, 1: exits, 2: numbers, 5: trunk, 7: trunks, 8: insteadOfTrunk, 12: usualExit } = own;
+  const { 2: mainNumbers, 4: formats, 6: withPrefix, 9: isPrefixOptional } = main;
+  return {
+    code,
+    exits: new RegExp(`^(?:\\+|${exits})(?=[1-9])`),
+    exit: or(usualExit, /^\d+$/.test(exits) ? exits : '+').replace('~', ''),
+    trunks: new RegExp(`^(?:${or(trunks, or(trunk, ''))})`),
+    trunk: or(trunk, ''),
+    insteadOfTrunk: or(insteadOfTrunk, ''),
+    numbers: new RegExp(`^(?:${numbers}|${mainNumbers})$`),
+    formats: or(formats, []).map(([groups, layout, starts, ownPrefix, isOptional]) => {
+      const rule = or(ownPrefix, or(withPrefix, '$1'));
+      return {
+        groups: new RegExp(`^(?=${or(starts, []).at(-1) ?? ''})${groups}$`),
+        layout: layout.replace(/\$\d/, (group) => rule.replace('$1', () => group)),
+        needsTrunk: /\d/.test(rule.replace('$1', '')) && or(isOptional, isPrefixOptional) !== 1,
+      };
+    }),
+  };
+}
+
+function or<T>(fact: Maybe<T> | undefined, otherwise: T): T {
+  return fact === 0 || fact === undefined ? otherwise : fact;
+}
