@@ -24,6 +24,7 @@ targets:
     probe: { intervalSeconds: 30 } # keeps a connection from each pod open
     credentials: { directory: examples/recipes/carrier } # has the files username and password
     register: { address: 4930123@carrier.example, via: public }
+    timeouts: { ringing: 15s }
   - { name: pbx, addresses: ['127.0.0.2:5060'] }
 routes:
   - { from: public, to: pbx, via: internal }

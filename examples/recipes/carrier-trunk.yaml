@@ -17,22 +17,19 @@ http: { bind: '$(POD_IP):9090' }
 listeners:
   # Behind NAT, add the public address: advertise: { address: 203.0.113.7 }
   - { name: public, bind: $(POD_IP) }
-  - { name: internal, bind: $(POD_IP), port: 5070 }
+  - { name: internal, bind: $(POD_IP), port: 5070, dialing: { country: DE } }
 targets:
   - name: carrier
     addresses: [127.0.0.3]
     credentials: { directory: examples/recipes/carrier } # has the files username and password
     register: { address: 4930123@carrier.example, via: public }
+    timeouts: { ringing: 15s }
     maxCalls: 10
     rewrite:
-      requestUri:
-        prefixes: [{ strip: '00', add: '+' }, { strip: '0', add: '+49' }]
-        domain: carrier.example
+      requestUri: { format: E164, domain: carrier.example }
       from: { user: '4930123', domain: carrier.example }
       assertedIdentity: { user: '4930123', domain: carrier.example } # of anonymous callers, too
-      to:
-        prefixes: [{ strip: '00', add: '+' }, { strip: '0', add: '+49' }]
-        domain: carrier.example
+      to: { format: E164, domain: carrier.example }
   - { name: second-carrier, addresses: [127.0.0.4] }
   - { name: pbx, addresses: ['127.0.0.2:5060'] }
 routes:

@@ -26,6 +26,7 @@ targets:
     # For a try, start an agent at each address: node examples/voice-agent/agent.mjs 127.0.0.2 .data/conversations
     addresses: ['127.0.0.2:5060', '127.0.0.4:5060']
     balance: LeastCalls
+    timeouts: { ringing: 6s, answer: 30s }
     maxCallsPerAddress: 50 # what one server can carry
     # This is edge-0; use a load balancer or a virtual IP that leads to any living pod.
     contact: 127.0.0.11:5070

@@ -9,7 +9,18 @@ import { parseSipClusterSpec, type SipClusterSpec } from '../../src/schema/resou
 import { ROOT, readFile } from './repository.ts';
 
 /** Fields that say where something is, which differs between Kubernetes and one machine. */
-const PLACES = ['addresses', 'service', 'contact', 'credentials', 'tls', 'bind', 'advertise', 'hostPort'];
+const PLACES = [
+  'addresses',
+  'service',
+  'contact',
+  'credentials',
+  'tls',
+  'bind',
+  'advertise',
+  'hostPort',
+  'file',
+  'configMaps',
+];
 
 /** These are about Kubernetes itself. The static form of the second is docs/sites.md, with a test of its own. */
 const ABOUT_KUBERNETES = ['clouds.md', 'two-sites.md'];
@@ -43,7 +54,7 @@ function behaviourOf(settings: ProxyConfig | SipClusterSpec): object {
   return {
     ...Object.fromEntries(Object.entries(settings).filter(([section]) => section in sharedSettings)),
     registrations: { ...settings.registrations, address: settings.registrations.address !== undefined },
-    routes: settings.routes,
+    routes: settings.routes.map((route) => ({ ...route, numbers: withoutPlaces(route.numbers ?? {}) })),
     listeners: settings.listeners.map(withoutPlaces),
     targets: settings.targets.map((target) => ({
       ...withoutPlaces(target),
