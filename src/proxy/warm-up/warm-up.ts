@@ -31,7 +31,7 @@ interface Steppable {
 const START_AT_RECORDS = 500;
 const STOP_BELOW_RECORDS = 100;
 /** After this many steps, V8 has compiled the code of a takeover. */
-export const WARM_UP_STEPS = 700;
+export const WARM_UP_STEPS = 200;
 /** The log message after these steps. */
 export const WARM_UP_FINISHED = 'warm-up for takeovers finished';
 /** Shortest pause between these steps, in ms. */
