@@ -55,7 +55,8 @@ export function applyRequest(
   if (method === 'ACK') return applyAck(record, from, request);
   noteRemoteCSeq(record.legs[from], request.cseq);
   if (method === 'INVITE' || method === 'UPDATE') {
-    noteCapabilities(record.legs[from], request);
+    // The record of a new call has been made from this request.
+    if (request.toTag !== '') noteCapabilities(record.legs[from], request);
     openRequest(record, from, request, context);
   }
   const completesOfferAnswer = method === 'PRACK' && answersLateOffer(record, from, request);

@@ -36,8 +36,9 @@ export function forwardResponse(
   const edit = new MessageEdit(response);
   rewriteHeaders(edit, response, rewrites);
   edit.setAll(H.Via, exchange.vias);
+  const shownTo = request.toTag ? request.to : withTag(request.to, visibleTag(record, to, response));
   edit.set(H.From, request.from);
-  edit.set(H.To, request.toTag ? request.to : withTag(request.to, visibleTag(record, to, response)));
+  if (response.to !== shownTo) edit.set(H.To, shownTo);
   if (response.callId !== request.callId) edit.set(H.CallId, request.callId);
   if (response.cseq !== request.cseq) edit.set(H.CSeq, `${String(request.cseq)} ${request.method}`);
   // RFC 3261 §12.1.1: a response that creates a dialog repeats the Record-Route of the request.

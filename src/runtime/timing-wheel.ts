@@ -107,7 +107,7 @@ export class TimingWheel {
   private nextTick(): number {
     if (this.count === 0) return Infinity;
     let tick = this.tick + 1;
-    while (this.slotOf(tick).next === this.slotOf(tick)) tick++;
+    for (let ring = this.slotOf(tick); ring.next === ring; ring = this.slotOf(tick)) tick++;
     return tick;
   }
 

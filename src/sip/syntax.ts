@@ -8,11 +8,19 @@ export type Fault = string | undefined;
 
 type Check = (message: SipMessage) => Fault;
 
-/** Header fields that every message has exactly once (RFC 3261 §8.1.1, §8.2.6.2). */
-const MANDATORY: readonly HeaderId[] = [H.From, H.To, H.CallId, H.CSeq];
+/** Header fields that every message has (RFC 3261 §8.1.1, §8.2.6.2). */
+const MANDATORY: readonly HeaderId[] = [H.Via, H.From, H.To, H.CallId, H.CSeq];
 
 /** Header fields that a message has at most once. */
-const SINGLE: readonly HeaderId[] = [...MANDATORY, H.MaxForwards, H.ContentLength, H.ContentType];
+const SINGLE: readonly HeaderId[] = [
+  H.From,
+  H.To,
+  H.CallId,
+  H.CSeq,
+  H.MaxForwards,
+  H.ContentLength,
+  H.ContentType,
+];
 
 const ADDRESS_LISTS: readonly HeaderId[] = [H.Contact, H.Route, H.RecordRoute];
 
@@ -22,8 +30,7 @@ const RFC1123_DATE =
 /** What every message needs to be matched and forwarded; in this order, so that the most basic fault is reported. */
 const BASIC: readonly Check[] = [
   malformedLine,
-  missingHeader,
-  repeatedHeader,
+  missingOrRepeatedHeader,
   malformedVia,
   malformedCSeq,
   malformedContentLength,
@@ -82,13 +89,8 @@ function hasBareCarriageReturn({ text, headers }: SipMessage): boolean {
   return false;
 }
 
-function missingHeader(message: SipMessage): Fault {
-  if (!message.has(H.Via)) return 'Missing Via';
-  for (const id of MANDATORY) if (!message.has(id)) return `Missing ${headerName(id)}`;
-  return undefined;
-}
-
-function repeatedHeader({ headers: { ids } }: SipMessage): Fault {
+function missingOrRepeatedHeader({ headers: { ids } }: SipMessage): Fault {
+  for (const id of MANDATORY) if (!ids.includes(id)) return `Missing ${headerName(id)}`;
   for (const id of SINGLE)
     if (ids.includes(id, ids.indexOf(id) + 1)) return `More Than One ${headerName(id)}`;
   return undefined;

@@ -92,7 +92,8 @@ export function userAtHost(uri: string): string {
 
 /** Value of a URI parameter, escapes resolved; '' when it has none, undefined when it is absent. `name` is in lower case. */
 export function uriParam(uri: string, name: string): string | undefined {
-  if (!uri.includes(';')) return undefined;
+  // Most look-ups are for absent parameters.
+  if (!uri.includes(';') || !(uri.includes('%') || uri.toLowerCase().includes(name))) return undefined;
   const [start, end] = parametersIn(uri);
   for (let at = start + 1; at <= end;) {
     const next = Math.min(indexOrEnd(uri, ';', at), end);

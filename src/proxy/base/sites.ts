@@ -9,6 +9,8 @@ import type { LiveConfig } from './live-config.ts';
 export class Sites {
   /** The site of this pod. */
   readonly own: string;
+  /** Whether the cluster has sites. */
+  readonly exist: boolean;
   #pods: ReadonlyMap<string, string> = new Map();
   #shards: ReadonlyMap<string, string> = new Map();
   #names: ReadonlySet<string> = new Set();
@@ -16,6 +18,7 @@ export class Sites {
 
   constructor(live: LiveConfig) {
     this.own = live.current.site ?? NO_SITE;
+    this.exist = this.own !== NO_SITE;
     live.follow(['placement', 'roster', 'shardGroups', 'shards', 'siteMap'], (config) => {
       const { pods, shards } = config.siteMap ?? staticSiteMap(config);
       this.#pods = new Map(Object.entries(pods));
@@ -25,11 +28,6 @@ export class Sites {
     live.follow(['sites'], ({ sites }) => {
       this.#reachable = new NetworkList(sites?.reachable);
     });
-  }
-
-  /** Whether the cluster has sites. */
-  get exist(): boolean {
-    return this.own !== NO_SITE;
   }
 
   /** The names of all known sites, in order. */
