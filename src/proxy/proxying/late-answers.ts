@@ -56,6 +56,8 @@ function dialogState(leg: Leg): Partial<Leg> {
     listener: leg.listener,
     transport: leg.transport,
     peer: leg.peer,
+    site: leg.site,
+    serverName: leg.serverName,
     isDirect: leg.isDirect,
     connectedTo: leg.connectedTo,
     account: leg.account,

@@ -36,7 +36,13 @@ test('keeps what leases, credentials, rewrites and reconnections need', () => {
   const rewrites = [{ removeHeaders: ['Subject'], setHeaders: [] }];
   const call = { id: 'id', shard: 'shard', target: 'pbx', rewrites };
   const rehomeResult = { state: 'unreached', status: 408, sinceMs: 1, attempts: 1 } as const;
-  const callee = { account: 'bob@example.com', connectedTo: 'b', rehomeResult };
+  const callee = {
+    account: 'bob@example.com',
+    connectedTo: 'b',
+    site: 'ams',
+    serverName: 'pbx',
+    rehomeResult,
+  };
   const record = new TestPod().newRecord(call);
   Object.assign(record.legs[1], callee);
   const requests = { acknowledge: jest.fn(), endFork: jest.fn() };
