@@ -347,6 +347,29 @@ spec:
                         description: "Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it. Default: true."
                         default: true
                         type: boolean
+                      dialing:
+                        description: How the endpoints write telephone numbers. Routes, tables, hooks, hash keys, searches and CDRs then have their public numbers in E.164. What is sent changes only with `format` in a `rewrite`.
+                        required:
+                          - country
+                        nullable: true
+                        type: object
+                        properties:
+                          country:
+                            description: ISO 3166 code, such as DE, GB or US. Put 'NO' in quotes.
+                            pattern: ^[A-Za-z]{2}$
+                            maxLength: 2
+                            type: string
+                          areaCode:
+                            description: Area code of local numbers, in quotes. Without it, they stay as they are.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [string]
+                                message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                            pattern: ^[0-9]{1,6}$
+                            maxLength: 6
+                            x-kubernetes-int-or-string: true
+                          international:
+                            description: Whether a public number without `+` or `0` begins with its country code.
+                            type: boolean
                       endpoints:
                         description: How the endpoints of the listener are reached.
                         default: {}
@@ -600,7 +623,7 @@ spec:
                         maxLength: 63
                         type: string
                       numbers:
-                        description: A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, or a prefix that ends in `*`. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.
+                        description: A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.
                         nullable: true
                         type: object
                         properties:
@@ -620,6 +643,16 @@ spec:
                               pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
                               maxLength: 253
                               type: string
+                          lookUp:
+                            description: "The field whose number is looked up. Default: RequestUri. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                          international:
+                            description: Whether all rows begin with a country code, with or without `+`, as in a rate deck. Otherwise a row of fewer than seven digits matches only as it is written.
+                            type: boolean
                         x-kubernetes-validations:
                           - rule: has(self.configMaps) && !has(self.file)
                             message: "numbers needs configMaps: file is only for a config file"
@@ -674,6 +707,25 @@ spec:
                           minimum: 400
                           maximum: 699
                           x-kubernetes-int-or-string: true
+                      timeouts:
+                        description: Each takes the place of that in the `timeouts` of a target, for the calls of this route.
+                        nullable: true
+                        type: object
+                        properties:
+                          ringing:
+                            description: Time from the INVITE until a response other than 100 Trying. A duration from 100ms to 1h.
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
+                            minimum: 0.1
+                            maximum: 3600
+                            x-kubernetes-preserve-unknown-fields: true
+                          answer:
+                            description: Time from the INVITE until the final response. A duration from 100ms to 1h.
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
+                            minimum: 0.1
+                            maximum: 3600
+                            x-kubernetes-preserve-unknown-fields: true
                       via:
                         description: Name of the listener that sends the request. This leg of the call stays on it. Only a route with `reject` or `redirect` needs none.
                         x-kubernetes-validations:
@@ -703,8 +755,22 @@ spec:
                             description: Changes to the Request-URI.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -723,6 +789,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -735,7 +806,7 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -754,8 +825,22 @@ spec:
                             description: Changes to the URI in From. An anonymous one (RFC 3323) stays.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -774,6 +859,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -786,7 +876,7 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -805,8 +895,22 @@ spec:
                             description: Changes to the URI in To.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -825,6 +929,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -837,7 +946,7 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -853,11 +962,25 @@ spec:
                                   maxLength: 256
                                   type: string
                           assertedIdentity:
-                            description: Changes to the URIs in P-Asserted-Identity, if the request has any.
+                            description: Changes to the URIs in P-Asserted-Identity.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -876,6 +999,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -888,7 +1016,77 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
+                          preferredIdentity:
+                            description: Changes to the URIs in P-Preferred-Identity.
+                            type: object
+                            properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
+                              prefixes:
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                maxItems: 10000
+                                default: []
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    strip:
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    add:
+                                      description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
+                              user:
+                                description: User part, instead of the given one, such as the name of an account.
+                                x-kubernetes-validations:
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                maxLength: 256
+                                x-kubernetes-int-or-string: true
+                              domain:
+                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                type: string
+                              removeParameters:
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -904,11 +1102,25 @@ spec:
                                   maxLength: 256
                                   type: string
                           diversion:
-                            description: Changes to the URIs in Diversion, if the request has any.
+                            description: Changes to the URIs in Diversion.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -927,6 +1139,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -939,7 +1156,77 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
+                          identities:
+                            description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By.
+                            type: object
+                            properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
+                              prefixes:
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                maxItems: 10000
+                                default: []
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    strip:
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    add:
+                                      description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
+                              user:
+                                description: User part, instead of the given one, such as the name of an account.
+                                x-kubernetes-validations:
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                maxLength: 256
+                                x-kubernetes-int-or-string: true
+                              domain:
+                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                type: string
+                              removeParameters:
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1027,7 +1314,7 @@ spec:
                               - rule: self.upperAscii() in ['DEFAULT', 'REJECT']
                                 message: must be one of Default, Reject
                           copyHeaders:
-                            description: Names of headers that are copied from a 302 into the INVITE, besides Identity. Those of the caller are removed.
+                            description: Names of headers that are copied from a 302, or from the URI in its Contact, into the INVITE, besides Identity. Those of the caller are removed, except P-Asserted-Identity.
                             maxItems: 16
                             type: array
                             items:
@@ -1281,6 +1568,48 @@ spec:
                           minimum: 400
                           maximum: 699
                           x-kubernetes-int-or-string: true
+                      timeouts:
+                        description: How long a new call waits at each address. The pod then cancels it there, and tries the next address or target; after the last, the caller gets 408. Without them, an address that has responded has 190 s for each further response.
+                        nullable: true
+                        type: object
+                        properties:
+                          ringing:
+                            description: Time from the INVITE until a response other than 100 Trying. A duration from 100ms to 1h.
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
+                            minimum: 0.1
+                            maximum: 3600
+                            x-kubernetes-preserve-unknown-fields: true
+                          answer:
+                            description: Time from the INVITE until the final response. A duration from 100ms to 1h.
+                            pattern: ^[0-9.]+$|^([0-9.]+ *[DHMSWdhmsw][A-Za-z]* *)+$
+                            maxLength: 40
+                            minimum: 0.1
+                            maximum: 3600
+                            x-kubernetes-preserve-unknown-fields: true
+                      dialing:
+                        description: Takes the place of the `dialing` of a listener, for requests from this target and for the `format` of those to it.
+                        required:
+                          - country
+                        nullable: true
+                        type: object
+                        properties:
+                          country:
+                            description: ISO 3166 code, such as DE, GB or US. Put 'NO' in quotes.
+                            pattern: ^[A-Za-z]{2}$
+                            maxLength: 2
+                            type: string
+                          areaCode:
+                            description: Area code of local numbers, in quotes. Without it, they stay as they are.
+                            x-kubernetes-validations:
+                              - rule: type(self) in [string]
+                                message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                            pattern: ^[0-9]{1,6}$
+                            maxLength: 6
+                            x-kubernetes-int-or-string: true
+                          international:
+                            description: Whether a public number without `+` or `0` begins with its country code.
+                            type: boolean
                       redirects:
                         description: Makes the pod follow a 300, 301 or 302 of this target to a request outside calls. The credentials, TLS settings, `rewrite` and limits of the target that is then called apply. Without it, or if no Contact names such a target, the sender gets the redirect.
                         required:
@@ -1296,6 +1625,14 @@ spec:
                             items:
                               pattern: ^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$
                               maxLength: 63
+                              type: string
+                          copyHeaders:
+                            description: Names of headers that the request gets from the URI in the Contact, or else from the redirect.
+                            maxItems: 16
+                            type: array
+                            items:
+                              pattern: ^[A-Za-z0-9.!%_+`'~-]+$
+                              maxLength: 128
                               type: string
                       register:
                         description: Registers at the target, for carriers that send calls to where a REGISTER came from. One pod in each site does so, the owner of a shard; if the shard moves, its next owner registers at once. `credentials` answer the challenge.
@@ -1335,8 +1672,22 @@ spec:
                             description: Changes to the Request-URI.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1355,6 +1706,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1367,7 +1723,7 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1386,8 +1742,22 @@ spec:
                             description: Changes to the URI in From. An anonymous one (RFC 3323) stays.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1406,6 +1776,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1418,7 +1793,7 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1437,8 +1812,22 @@ spec:
                             description: Changes to the URI in To.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1457,6 +1846,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1469,7 +1863,7 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1485,11 +1879,25 @@ spec:
                                   maxLength: 256
                                   type: string
                           assertedIdentity:
-                            description: Changes to the URIs in P-Asserted-Identity, if the request has any.
+                            description: Changes to the URIs in P-Asserted-Identity.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1508,6 +1916,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1520,7 +1933,77 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
+                          preferredIdentity:
+                            description: Changes to the URIs in P-Preferred-Identity.
+                            type: object
+                            properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
+                              prefixes:
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                maxItems: 10000
+                                default: []
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    strip:
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    add:
+                                      description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
+                              user:
+                                description: User part, instead of the given one, such as the name of an account.
+                                x-kubernetes-validations:
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                maxLength: 256
+                                x-kubernetes-int-or-string: true
+                              domain:
+                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                type: string
+                              removeParameters:
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1536,11 +2019,25 @@ spec:
                                   maxLength: 256
                                   type: string
                           diversion:
-                            description: Changes to the URIs in Diversion, if the request has any.
+                            description: Changes to the URIs in Diversion.
                             type: object
                             properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
                               prefixes:
-                                description: "Prefixes of telephone numbers. The first entry whose `strip` the number starts with applies, and only that one. For E.164 from Germany: + to +, 00 to +, 0 to +49. User parts that are not numbers stay."
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
                                 maxItems: 10000
                                 default: []
                                 type: array
@@ -1559,6 +2056,11 @@ spec:
                                       maxLength: 32
                                       default: ""
                                       type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
                               user:
                                 description: User part, instead of the given one, such as the name of an account.
                                 x-kubernetes-validations:
@@ -1571,7 +2073,77 @@ spec:
                                 description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
                                 type: string
                               removeParameters:
-                                description: Names of URI parameters that are removed, such as `user`. * at the end matches any rest.
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^([A-Za-z0-9_.!~'+-]+|[A-Za-z0-9_.!~'+-]*\*)$
+                                  maxLength: 64
+                                  type: string
+                              setParameters:
+                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                maxItems: 16
+                                type: array
+                                items:
+                                  pattern: ^[A-Za-z0-9_.!~'+-]+(=([A-Za-z0-9_.!~*'()/:&+$\[\]-]|%[0-9A-Fa-f]{2})+)?$
+                                  maxLength: 256
+                                  type: string
+                          identities:
+                            description: Changes to From, P-Asserted-Identity, P-Preferred-Identity and Remote-Party-ID, as far as their own rules set nothing else. Its `format` and `prefixes` also hold for Diversion, History-Info and Referred-By.
+                            type: object
+                            properties:
+                              copyFrom:
+                                description: "Field whose user, as it was received, replaces the given one. A missing header is created. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
+                                    message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
+                              format:
+                                description: "Form of public numbers before `prefixes` apply, by `dialing`: +4930123456, 004930123456 or 030123456. Values: E164, International, National."
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
+                                    message: must be one of E164, International, National
+                              prefixes:
+                                description: Prefixes of telephone numbers. The first entry that fits the number applies, and only that one. User parts that are not numbers stay.
+                                maxItems: 10000
+                                default: []
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    strip:
+                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    add:
+                                      description: Prefix to add instead, in quotes.
+                                      pattern: ^[+*0-9]*$
+                                      maxLength: 32
+                                      default: ""
+                                      type: string
+                                    length:
+                                      description: Digits that the whole number must have. From 1 to 32.
+                                      minimum: 1
+                                      maximum: 32
+                                      type: integer
+                              user:
+                                description: User part, instead of the given one, such as the name of an account.
+                                x-kubernetes-validations:
+                                  - rule: type(self) in [string]
+                                    message: "must be in quotes: without them, YAML reads a number and drops a + or leading zeros"
+                                pattern: ^[A-Za-z0-9_.!~*'()&=+$,/-]+$
+                                maxLength: 256
+                                x-kubernetes-int-or-string: true
+                              domain:
+                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                type: string
+                              removeParameters:
+                                description: Parameters of the URI or its number that are removed, such as `npdi`. * at the end matches any rest.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -2604,6 +3176,64 @@ spec:
                       minimum: 60
                       maximum: 86400
                       x-kubernetes-preserve-unknown-fields: true
+                cdr:
+                  description: "The receiver of CDRs: `postgres` or `http`. A CDR has copies until the receiver has confirmed it (docs/reference/cdr-delivery.md)."
+                  nullable: true
+                  type: object
+                  properties:
+                    postgres:
+                      description: Writes each CDR to a row of a PostgreSQL table.
+                      required:
+                        - secretName
+                      nullable: true
+                      type: object
+                      properties:
+                        secretName:
+                          description: Secret whose key `uri` has the connection URI, such as `postgresql://USER:PASSWORD@HOST/DATABASE`. Running pods follow its content. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
+                          pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                          maxLength: 253
+                          type: string
+                        caSecretName:
+                          description: Secret whose `ca.crt` has the CA certificates that verify the server. It implies `sslmode=verify-full`. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not.
+                          pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                          maxLength: 253
+                          type: string
+                        table:
+                          description: "The table, with or without its schema. Pods create it if it is missing. Default: cdrs."
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^([a-z_][a-z0-9_]{0,62}[.])?[a-z_][a-z0-9_]{0,62}$")
+                              message: must be a name in lower case, such as billing.cdrs
+                          maxLength: 127
+                          type: string
+                    http:
+                      description: Posts CDRs in batches, as lines of JSON. A 2xx response confirms them. Its host needs `policy.hooks` in the Helm chart of the operator.
+                      required:
+                        - url
+                      nullable: true
+                      type: object
+                      properties:
+                        url:
+                          description: HTTP or HTTPS URL that gets the batches.
+                          pattern: ^https?://([A-Za-z0-9_.-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?(/[!-"$-~]*)?$
+                          maxLength: 1024
+                          type: string
+                        secretName:
+                          description: "Secret with the key `token`, which is sent as `Authorization: Bearer`. Running pods follow its content. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
+                          pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                          maxLength: 253
+                          type: string
+                        caSecretName:
+                          description: "With HTTPS, a Secret whose `ca.crt` has the CA certificates that verify the service. Default: the public CAs that Node.js trusts. Pods mount the Secret, so a name that is new to the cluster, or no longer used in it, replaces the pods. New contents do not."
+                          pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$
+                          maxLength: 253
+                          type: string
+                    buffer:
+                      description: "Memory for the CDRs that wait at each pod; its standbys need as much again. A pod takes at most an eighth of its memory limit. Default: 64Mi, which holds an hour of 10 calls a second."
+                      pattern: ^(0|[0-9]{1,4}[MG]i)$
+                      maxLength: 6
+                      minimum: 0
+                      maximum: 0
+                      x-kubernetes-int-or-string: true
               x-kubernetes-validations:
                 - rule: self.replicas <= self.shards
                   message: "replicas must be at most shards: each pod needs a shard"
