@@ -38,7 +38,7 @@ function detailsOf(cdr: Cdr): string[] {
 export function newestCdrs(reports: readonly CdrsReport[]): Cdr[] {
   const all = sortedBy(
     reports.flatMap(({ cdrs }) => cdrs),
-    ({ revision = 0 }: Cdr & { revision?: number }) => [revision],
+    ({ revision }) => [revision || 0],
   );
   return sortedBy(new Map(all.map((cdr) => [cdr.cdr, cdr])).values(), ({ start }) => [Date.parse(start)]);
 }
@@ -50,7 +50,7 @@ export function reasonIn({ reason }: Cdr): string {
 }
 
 /** The time from answer to end, with `~` if the end is a guess. */
-export function talkOf({ answer, durationMs, endGuessed }: Cdr & { endGuessed?: boolean }): string {
+export function talkOf({ answer, durationMs, endGuessed }: Cdr): string {
   return answer === '' ? '' : (endGuessed ? '~' : '') + durationText(Math.round(durationMs / SECOND_MS));
 }
 

@@ -1,11 +1,10 @@
-import { printable } from '../common/printable.ts';
 import { failedWith } from '../kube/api.ts';
 import { SIP_CLUSTERS } from '../kube/kinds.ts';
 import { annotationPatch } from '../kube/patches.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { HANG_UP_PAGE } from '../schema/reports/hang-ups.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
-import { PageError, type DirectPod, type PodSource } from './ask-pods.ts';
+import { askPods, type DirectPod, type PodSource } from './ask-pods.ts';
 import { bareName } from './bare-name.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
@@ -16,8 +15,8 @@ import { MissingRoleError } from './missing-role.ts';
 /** The pods of a cluster, and the way of a hang-up to them. */
 export interface HangUpAccess {
   pods: () => Promise<PodSource[]>;
-  /** Tells all pods to end these calls, or with none that the command is done. Rejects if the user may not. */
-  request: (keys: readonly string[]) => Promise<void>;
+  /** Tells all pods to end these calls, or with none that the command is done. Resolves to the refusals of single pods, and rejects if none takes it. */
+  request: (keys: readonly string[]) => Promise<string[]>;
 }
 
 /** In Kubernetes the request goes through the operator, because whoever may read a pod knows its token. */
@@ -30,23 +29,18 @@ export async function hangUpAccess(line: CommandLine, context: ConsoleContext): 
   const session = await context.connect(line);
   return {
     pods: () => proxiesIn(session, session.namespace, name),
-    request: (keys) => annotate(session, name, keys),
+    request: (keys) => annotate(session, name, keys).then(() => []),
   };
 }
 
 /** A pod that is dead or too old shows in the next list. */
-async function tellPods(pods: readonly DirectPod[], keys: readonly string[]): Promise<void> {
-  if (keys.length === 0) return;
-  const refusals: string[] = [];
-  await Promise.all(
-    pods.map(({ name, put }) =>
-      put(HANG_UP_PAGE, keys.join()).catch((error: unknown) => {
-        if (error instanceof PageError && [403, 409].includes(error.status))
-          refusals.push(printable(`${name}: ${error.body}`));
-      }),
-    ),
-  );
-  if (refusals.length > 0) throw new OrderError(refusals.sort().join('\n'));
+async function tellPods(pods: readonly DirectPod[], keys: readonly string[]): Promise<string[]> {
+  if (keys.length === 0) return [];
+  const asked = pods.map(({ name, put }) => ({ name, read: (path: string) => put(path, keys.join()) }));
+  const { failures, reports } = await askPods(asked, HANG_UP_PAGE);
+  const refusals = failures.filter((failure) => /: HTTP 40[39] /.test(failure));
+  if (reports.length === 0 && refusals.length > 0) throw new OrderError(refusals.join('\n'));
+  return refusals;
 }
 
 async function annotate({ api, namespace }: Session, name: string, keys: readonly string[]): Promise<void> {

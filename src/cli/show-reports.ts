@@ -13,8 +13,7 @@ const CLEAR = '\u001b[H\u001b[2J';
 /** A page that pods serve, and how its reports are printed. */
 export interface ReportView<T> {
   page: string;
-  /** Whether the exit code tells only of the pods in `--url`, as a check of one pod's health expects. */
-  judgesNamedPods?: true;
+
   readonly text: (reports: readonly T[], silent: Answers<T>['silent']) => string;
 }
 
@@ -22,13 +21,15 @@ export interface ReportView<T> {
 export async function showReports<T>(
   line: CommandLine,
   context: ConsoleContext,
-  { judgesNamedPods, page, text }: ReportView<T>,
+  { page, text }: ReportView<T>,
 ): Promise<number> {
   const { stdout, stderr, interrupted, pause } = context;
   const findPods = await podFinder(line, context);
   let shown = '';
   for (;;) {
-    const pods = await findPods();
+    const all = await findPods();
+    // A script may ask one pod after the other, and add up.
+    const pods = line.text('output') === 'json' ? all.filter((pod) => isNamed(line, pod)) : all;
     const { reports, failures, silent } = await askPods<T>(pods, page);
     const body =
       line.text('output') === 'json'
@@ -38,9 +39,7 @@ export async function showReports<T>(
       if (pods.length === 0) stderr.write('No proxies found.\n');
       for (const failure of failures) stderr.write(`${failure}\n`);
       stdout.write(body);
-      const counts = ({ member }: PodSource): boolean =>
-        member === undefined || !judgesNamedPods || !line.has('url');
-      return [...silent.keys()].some(counts) ? EXIT_FAILED : 0;
+      return exitCodeOf(line, pods, failures);
     }
     const whole = [body, ...failures.map((failure) => `${failure}\n`)].join('');
     if (whole !== shown)
@@ -49,6 +48,22 @@ export async function showReports<T>(
     await pause(WATCH_EVERY_MS);
     if (interrupted.aborted) return 0;
   }
+}
+
+/** With `--url`, only the pods in it decide: a script may reach just one, as through a tunnel. */
+export function exitCodeOf(
+  line: CommandLine,
+  pods: readonly PodSource[],
+  failures: readonly string[],
+): number {
+  const further = pods.filter((pod) => !isNamed(line, pod));
+  return failures.every((failure) => further.some(({ name }) => failure.startsWith(`${name}: `)))
+    ? 0
+    : EXIT_FAILED;
+}
+
+function isNamed(line: CommandLine, { member }: PodSource): boolean {
+  return member === undefined || !line.has('url');
 }
 
 /** The path of a page with its query, if there is one. */

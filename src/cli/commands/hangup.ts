@@ -85,9 +85,10 @@ class HangUpRun {
   async end(keys: readonly string[]): Promise<void> {
     const { interrupted, stdout } = this.#context;
     let left = keys;
+    let refusals: string[] = [];
     let mayWait = this.#patience();
     while (left.length > 0 && !interrupted.aborted) {
-      await this.#access.request(left.slice(0, MAX_HANG_UPS));
+      refusals = await this.#access.request(left.slice(0, MAX_HANG_UPS));
       if (!(await mayWait())) break;
       const look = await this.#look();
       const staying = left.filter((key) => look.keys.has(key) || this.#isOutOfSight(key, look));
@@ -100,7 +101,8 @@ class HangUpRun {
     );
     if (left.length > 0)
       throw new OrderError(
-        'the others may still be up: a hang-up needs a majority of the pods, and in Kubernetes an operator of 0.4 or later',
+        refusals.join('\n') ||
+          'the others may still be up: a hang-up needs a majority of the pods, and in Kubernetes an operator of 0.4 or later',
       );
   }
 

@@ -22,11 +22,7 @@ type MissingPod = Pick<PodStatus, 'pod' | 'reason' | 'role' | 'site'> & { state:
 
 /** `rehome status` */
 export function runStatus(line: CommandLine, context: ConsoleContext): Promise<number> {
-  return showReports<PodDetails>(line, context, {
-    page: '/debug/status',
-    text: statusText,
-    judgesNamedPods: true,
-  });
+  return showReports<PodDetails>(line, context, { page: '/debug/status', text: statusText });
 }
 
 function statusText(pods: readonly PodDetails[], silent: ReadonlyMap<PodSource, string>): string {

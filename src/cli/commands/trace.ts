@@ -7,8 +7,7 @@ import { selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { podFinder } from '../find-pods.ts';
-import { EXIT_FAILED } from '../output.ts';
-import { WATCH_EVERY_MS } from '../show-reports.ts';
+import { exitCodeOf, WATCH_EVERY_MS } from '../show-reports.ts';
 import { sinceMs } from '../since.ts';
 import { findLadders, MAX_LADDERS, type FoundLadders } from '../trace/find-ladders.ts';
 import { FollowedLadders } from '../trace/follow-ladders.ts';
@@ -39,7 +38,7 @@ export async function runTrace(line: CommandLine, context: ConsoleContext): Prom
   const found = await findLadders(pods, query);
   stdout.write(format ? await format(found.ladders, found.failures) : textOf(found.ladders, line));
   for (const note of notesOn(found, pods)) stderr.write(`${note}\n`);
-  return found.failures.length === 0 ? 0 : EXIT_FAILED;
+  return exitCodeOf(line, pods, found.failures);
 }
 
 /** Shows ladders as they come, until Ctrl-C. A file is written at the end. */

@@ -5,6 +5,9 @@ import { messagesOf, type CallStory, type Step } from './call-story.ts';
 import { hostPortOf, type LadderColumns, type Side } from './ladder-columns.ts';
 import { sessionTimerOf } from './message-marks.ts';
 
+/** How endpoints and pods say in a Reason that nobody has refreshed the session. */
+export const SESSION_EXPIRED = /session[\w -]{0,10}expir/i;
+
 /** The host:port from which an endpoint sends SIP, and the one at which it wants its audio. */
 interface AudioEnd {
   address: string;
@@ -51,7 +54,7 @@ function networkOf(host: string): string {
 
 function timerHints(steps: readonly Step[]): string[] {
   const hasExpired = steps.some(
-    (step) => step.kind === 'decision' && step.code === 'ended' && /session.*expir/i.test(step.text),
+    (step) => step.kind === 'decision' && step.code === 'ended' && SESSION_EXPIRED.test(step.text),
   );
   const timer = messagesOf(steps)
     .map(({ sip }) => (sip?.status === 200 ? sessionTimerOf(sip) : ''))

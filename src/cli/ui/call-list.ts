@@ -9,7 +9,7 @@ import { liveCalls } from '../live-calls-text.ts';
 import { pageWith } from '../show-reports.ts';
 import { shown } from '../trace/decoded.ts';
 import { findLadders } from '../trace/find-ladders.ts';
-import { audioHints } from '../trace/hints.ts';
+import { audioHints, SESSION_EXPIRED } from '../trace/hints.ts';
 import { ROWS_PER_PAGE, type CallList, type CallRow } from './answers.ts';
 
 /** The newest live and ended calls that a search selects. The page has those that ended before `knownMs`, so pods need not read all their CDRs. */
@@ -86,7 +86,7 @@ function liveRow(call: DialogReport, nowMs: number): CallRow {
 }
 
 function endedRow(cdr: Cdr): CallRow {
-  const { answer, callId, endedBy, status, statusLine, target } = cdr;
+  const { answer, callId, statusLine, target } = cdr;
   const hints = cdr.mediaRelay
     ? []
     : audioHints(
@@ -103,11 +103,16 @@ function endedRow(cdr: Cdr): CallRow {
       target,
       duration: talkOf(cdr),
       result: [answer === '' && statusLine, endOf(cdr), reasonIn(cdr)].filter(Boolean).join(' · '),
-      tone: endedBy !== 'pod' && (answer !== '' || status === 487) ? 'ended' : 'failed',
+      tone: toneOf(cdr),
       isFinal: true,
     },
     hints,
   );
+}
+
+function toneOf({ answer, endedBy, reason, status }: Cdr): CallRow['tone'] {
+  if (endedBy === 'pod' || (answer === '' && status !== 487)) return 'failed';
+  return SESSION_EXPIRED.test(reason) ? 'warn' : 'ended';
 }
 
 function withHints(row: CallRow, hints: readonly string[]): CallRow {

@@ -15,10 +15,10 @@ import type { Call } from '../calls/call.ts';
 import type { CallTable } from '../calls/call-table.ts';
 import { audioOf } from '../calls/cdr/cdr.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { CallsLayer } from '../calls/layer.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import { hangUpKey } from '../steering/hang-ups.ts';
+import type { SteeringLayer } from '../steering/layer.ts';
 
 const ACK_OVERDUE_MS = 2_000;
 
@@ -42,8 +42,8 @@ export function reportDialogs(listed: ListedCalls, filter: PagedFilter, nowMs: n
 }
 
 /** The same for `rehome hangup`, which has to know whether the lists of all pods leave out a call. */
-export function reportCandidates(pod: CallsLayer, filter: PagedFilter, nowMs: number): HangUpCandidates {
-  const { config, mesh, sites, stalled } = pod;
+export function reportCandidates(pod: SteeringLayer, filter: PagedFilter, nowMs: number): HangUpCandidates {
+  const { config, hangUps, mesh, sites } = pod;
   const calls = selected(pod, filter, nowMs).filter(({ phase }) => phase.name !== 'relayed');
   const dialogs = calls
     .slice(0, filter.limit)
@@ -53,7 +53,7 @@ export function reportCandidates(pod: CallsLayer, filter: PagedFilter, nowMs: nu
     .shards.map(({ shard }) => shard)
     // An operator reaches only the pods of its own site.
     .filter((shard) => !config.managed || !sites.exist || sites.homeOf(shard) === sites.own)
-    .filter((shard) => stalled.areCallsInDoubt || !mesh.isReady(shard) || !mesh.mayAct(shard));
+    .filter((shard) => hangUps.areCallsInDoubt || !mesh.isReady(shard) || !mesh.mayAct(shard));
   return { pod: mesh.pod, total: calls.length, dialogs, unlisted };
 }
 

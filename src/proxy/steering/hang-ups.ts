@@ -17,6 +17,8 @@ const ENDING: Ending = {
 /** How long a request also applies to calls that come to this pod, in ms. */
 const STANDS_MS = 60_000;
 const MAX_STANDING = 20_000;
+/** How long after the death of its pod a call rings again, if its callee ignores the CANCEL and the BYE, in ms. */
+const RINGS_AGAIN_MS = 5_000;
 /** A BYE should not overtake an answer (RFC 3261 §15), but no endpoint may keep a call by withholding its ACK. In ms. */
 const EXCHANGE_WAIT_MS = 5_000;
 
@@ -30,10 +32,18 @@ export class HangUps {
   readonly #parts: CallsLayer;
   readonly #wanted: BoundedMap<string, true>;
   #isListening = false;
+  #lastDeathMs = -Infinity;
 
   constructor(parts: CallsLayer) {
     this.#parts = parts;
     this.#wanted = new BoundedMap({ count: MAX_STANDING, age: { ms: STANDS_MS, nowMs: parts.monotonicMs } });
+    parts.mesh.onDeath(() => (this.#lastDeathMs = parts.monotonicMs()));
+  }
+
+  /** Whether a call that rang at a dead pod may be in the table of no pod. */
+  get areCallsInDoubt(): boolean {
+    const { monotonicMs, stalled } = this.#parts;
+    return stalled.areCallsInDoubt || monotonicMs() - this.#lastDeathMs < RINGS_AGAIN_MS;
   }
 
   /** A request may be repeated. */

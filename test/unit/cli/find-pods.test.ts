@@ -37,3 +37,17 @@ test.each([
   expect([code, stderr]).toEqual([1, expect.stringMatching(`^B.*${why}`)]);
   expect(stderr).not.toContain('all calls');
 });
+
+test('with --url, only its pods decide the exit code, and only their reports are printed as JSON', async () => {
+  const url = ['--url', world.addresses.A];
+  await world.kill('B');
+  expect(await world.command('calls', runCalls, url)).toEqual({
+    code: 0,
+    stdout: 'A: 0 calls\nC: 0 calls\n',
+    stderr: expect.stringMatching(/^B /),
+  });
+  expect((await world.command('trace', runTrace, url)).code).toBe(0);
+  expect(JSON.parse((await world.command('calls', runCalls, [...url, '-o', 'json'])).stdout)).toMatchObject([
+    { pod: 'A' },
+  ]);
+});

@@ -102,3 +102,10 @@ test('a pod that is too old is named, and the calls of the others end', async ()
   expect(stderr).toMatch(/^A .*earlier release.*\nwarning: not all calls/);
   expect([code, ends()]).toEqual([1, ['hangup pod 200']]);
 });
+
+test('a ringing call of a dead pod is found although its callee does not respond', async () => {
+  world.sip.conditions = { ...world.sip.conditions, loss: 1 };
+  await world.kill('A');
+  expect((await hangUp(['--call-id', calls[2].name])).code).toBe(0);
+  expect(ends()).toEqual(['hangup pod 603']);
+});

@@ -9,7 +9,7 @@ import { counted, reasonOf, timeOfDay } from './wording.ts';
 
 const LIST_PAUSE_MS = 2000;
 /** A CDR may be written a while after the end of its call, and clocks differ. */
-const OVERLAP_MS = 60_000;
+const OVERLAP_MS = 15_000;
 const NOTHING: CallList = { rows: [], failures: [], atMs: 0 };
 
 /** The search, a page of its results, and the call that the URL names. */
@@ -80,7 +80,9 @@ function useCallList(query: string): CallList {
       const rows = [...new Map(all.map((row) => [row.id, row])).values()].sort(
         (one, other) => other.startMs - one.startMs,
       );
-      knownMs = news.failures.join() === known.failures.join() ? news.atMs - OVERLAP_MS : 0;
+      // A call that has ended before the last row began cannot be on this page.
+      const edgeMs = Math.max(news.atMs - OVERLAP_MS, rows[ROWS_PER_PAGE]?.startMs ?? 0);
+      knownMs = news.failures.join() === known.failures.join() ? edgeMs : 0;
       known = { ...news, rows: rows.slice(0, ROWS_PER_PAGE + 1) };
       if (!signal.aborted) setList(known);
     }, LIST_PAUSE_MS);
