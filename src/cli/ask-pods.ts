@@ -1,4 +1,5 @@
 import { isPlainObject } from '../common/plain-object.ts';
+import { podNameOf } from '../schema/base/member-id.ts';
 import { HTTP_PORT } from '../schema/resources/pod-ports.ts';
 import { readOfAnyRelease, upgradedReport } from '../compat/reports.ts';
 import { KubeError } from '../kube/api.ts';
@@ -106,6 +107,14 @@ export function podAt(base: string, otherToken: string | null): DirectPod {
     token,
     put: (path, body) => request(withToken(path, token), { method: 'PUT', body, redirect: 'error' }),
   };
+}
+
+/** Another member of the cluster of `via`. A token that was given for HTTPS is not sent in the clear. */
+export function peerAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
+  if (address !== undefined && via.url.protocol === 'http:' && URL.canParse(`http://${address}`))
+    return { ...podAt(address, via.token), member, name: `${member} (${address})` };
+  const fail = (): Promise<string> => Promise.reject(new Error('was not asked; add its address to --url'));
+  return { ...via, member, name: podNameOf(member), read: fail, put: fail };
 }
 
 /** A pod of any release whose pages need this token. */

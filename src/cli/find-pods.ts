@@ -9,7 +9,7 @@ import { podNameOf } from '../schema/base/member-id.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import { LABELS } from '../schema/resources/annotations.ts';
 import { HTTP_PORT, PORT_NAMES } from '../schema/resources/pod-ports.ts';
-import { askPod, podAt, sourceOf, type DirectPod, type PodSource } from './ask-pods.ts';
+import { askPod, peerAt, podAt, sourceOf, type DirectPod, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
 import { explainRefusal } from './missing-role.ts';
@@ -99,14 +99,6 @@ export function nameOfSource({ member, name, url }: PodSource, others: readonly 
   const known = others.flatMap(({ httpAddresses = {} }) => Object.entries(httpAddresses));
   const pod = member ?? known.find(([, address]) => address === url?.host)?.[0];
   return pod === undefined ? name : podNameOf(pod);
-}
-
-/** Another member of the cluster of `via`. A token that was given for HTTPS is not sent in the clear. */
-export function peerAt(member: string, address: string | undefined, via: DirectPod): DirectPod {
-  if (address !== undefined && via.url.protocol === 'http:' && URL.canParse(`http://${address}`))
-    return { ...podAt(address, via.token), member, name: `${member} (${address})` };
-  const fail = (): Promise<string> => Promise.reject(new Error('was not asked; add its address to --url'));
-  return { ...via, member, name: podNameOf(member), read: fail, put: fail };
 }
 
 /** The proxies of a SipCluster, or of all of them. */

@@ -2,7 +2,7 @@ import { failedWith } from '../kube/api.ts';
 import { SIP_CLUSTERS } from '../kube/kinds.ts';
 import { annotationPatch } from '../kube/patches.ts';
 import { UsageError } from '../runtime/usage-error.ts';
-import { HANG_UP_PAGE } from '../schema/reports/hang-ups.ts';
+import { HANG_UP_PAGE } from '../schema/reports/orders.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { askPods, type DirectPod, type PodSource } from './ask-pods.ts';
 import { bareName } from './bare-name.ts';

@@ -3,9 +3,8 @@ import { parseEnv } from 'node:util';
 import { formatHostPort } from '../common/host-port.ts';
 import { loadText } from '../runtime/load-config.ts';
 import { UsageError } from '../runtime/usage-error.ts';
-import { httpAddresses } from '../schema/config/http-addresses.ts';
-import { podAt, type DirectPod } from './ask-pods.ts';
-import { peerAt } from './find-pods.ts';
+import { httpAddresses } from '../proxy/admin/http-addresses.ts';
+import { peerAt, podAt, type DirectPod } from './ask-pods.ts';
 import { problemsText, readProxyConfig } from './proxy-config-file.ts';
 
 /** The pod of a config file and the other proxies in its roster, which are found even if that pod is down. Throws UsageError. */

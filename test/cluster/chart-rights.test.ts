@@ -188,7 +188,7 @@ describe('the role for the commands', () => {
   });
 
   test('does not allow a hang-up, which the role edit does', async () => {
-    await helm('install', 'edge', 'helm/rehome-cluster', '-n', OTHER, '--set', 'fullnameOverride=edge');
+    await helm('install', 'edge', 'helm/rehome-cluster', '-n', OTHER);
     await bind('night-shift', `--clusterrole=${SYSTEM}:wide-edit`, OTHER);
     const binding = ['reads', `--clusterrole=${SYSTEM}:wide-view`, `--serviceaccount=${PEOPLE}:support`];
     await outputOf(kubectl('create', 'rolebinding', ...binding, '-n', OTHER));

@@ -1,6 +1,7 @@
 import { readDialogFilter } from '../../proxy/calls/dialog-filter.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import { CANDIDATES_PAGE, MAX_HANG_UPS, type HangUpCandidates } from '../../schema/reports/hang-ups.ts';
+import { CANDIDATES_PAGE, MAX_HANG_UPS } from '../../schema/reports/orders.ts';
+import type { HangUpCandidates } from '../../schema/reports/pod-report.ts';
 import type { Answers } from '../ask-pods.ts';
 import { numberIn, selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';

@@ -10,14 +10,14 @@ import {
   CANDIDATES_PAGE,
   HANG_UP_PAGE,
   MAX_HANG_UPS,
+  ORDERS_PAGE,
   parseHangUps,
-  type HangUpCandidates,
-} from '../../schema/reports/hang-ups.ts';
-import { ORDERS_PAGE } from '../../schema/reports/orders.ts';
+} from '../../schema/reports/orders.ts';
 import type {
   BindingsReport,
   CdrsReport,
   DialogsReport,
+  HangUpCandidates,
   PodDetails,
 } from '../../schema/reports/pod-report.ts';
 import { readDialogFilter } from '../calls/dialog-filter.ts';

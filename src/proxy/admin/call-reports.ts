@@ -4,8 +4,12 @@ import { maskSecrets } from '../../dialog/mask-secrets.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { boundSites } from '../../dialog/site-binding.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import type { HangUpCandidates } from '../../schema/reports/hang-ups.ts';
-import type { DialogReport, DialogsReport, LegReport } from '../../schema/reports/pod-report.ts';
+import type {
+  DialogReport,
+  DialogsReport,
+  HangUpCandidates,
+  LegReport,
+} from '../../schema/reports/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';

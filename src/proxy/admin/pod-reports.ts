@@ -1,7 +1,7 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import { VERSION } from '../../runtime/version.ts';
-import { httpAddresses } from '../../schema/config/http-addresses.ts';
+import { httpAddresses } from './http-addresses.ts';
 import type {
   ConfigFileStatus,
   DialogsReport,

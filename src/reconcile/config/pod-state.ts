@@ -1,4 +1,4 @@
-import { parseHangUps } from '../../schema/reports/hang-ups.ts';
+import { parseHangUps } from '../../schema/reports/orders.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { rosterOf } from '../../schema/resources/cluster-sites.ts';
 import type { ControlPeer, ControlState } from '../../schema/reports/control.ts';

@@ -8,6 +8,13 @@ import { siteName } from '../config/site-settings.ts';
 /** The page of a pod that takes an order. */
 export const ORDERS_PAGE = '/orders';
 
+/** The page of a pod that lists calls for a hang-up, and the one that takes their keys. */
+export const CANDIDATES_PAGE = '/debug/hangup';
+export const HANG_UP_PAGE = '/hangup';
+
+/** Number of calls in one request. */
+export const MAX_HANG_UPS = 1_000;
+
 const name = {
   schema: anyLine,
   doc: 'The pod of a `cordon` or the host:port of its server, the site of a `cordonSite`, or the shard of a `move`; empty for `moveCalls`.',
@@ -66,4 +73,10 @@ export function parseOrders(text: string): Parsed<readonly Order[]> {
 /** Reads the value of an order to drain a site. */
 export function parseSiteCordon(text: string): Parsed<SiteCordon> {
   return parseJson(siteCordon, text);
+}
+
+/** Reads keys that are separated by commas; undefined if one is malformed, or there are too many. */
+export function parseHangUps(text: string): string[] | undefined {
+  const keys = text.trim().split(',');
+  return keys.length <= MAX_HANG_UPS && keys.every((key) => /^[\da-f]{16}$/.test(key)) ? keys : undefined;
 }

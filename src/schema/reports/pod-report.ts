@@ -331,6 +331,14 @@ export interface DialogsReport {
   dialogs: DialogReport[];
 }
 
+/** Body of GET /debug/hangup. */
+export interface HangUpCandidates extends DialogsReport {
+  /** A call keeps its `key` on every pod, also if it has to ring again. */
+  dialogs: (DialogReport & { key: string })[];
+  /** The shards that may have calls which this list lacks. */
+  unlisted: string[];
+}
+
 /** Body of GET /debug/cdrs. */
 export interface CdrsReport {
   pod: string;

@@ -32,7 +32,7 @@ export function PodsView({ history: { view, curves } }: { history: History }): C
     h(
       'small',
       { class: 'dim' },
-      'Each # is a shard: a share of the calls. It flashes when it changes pods, and is dashed while no pod is known to serve it.',
+      'Each # is a shard: a share of the calls. It flashes when it moves, and is dashed while out of service.',
     ),
     elsewhere.length > 0 &&
       h(

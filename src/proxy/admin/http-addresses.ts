@@ -1,5 +1,5 @@
 import { formatHostPort } from '../../common/host-port.ts';
-import type { ProxyConfig } from './proxy-config.ts';
+import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 
 /**
  * Where the other members of the roster serve HTTP if their configs are like this one, as host:port by name:
