@@ -54,7 +54,7 @@ export class RingingCopies {
   /** Copies a call that has no callee yet: at once, because most such waits are shorter than a round. Its caller has got 100, and repeats nothing. */
   addWaiting(waiting: Omit<RingingCall, 'cancel'>): RingingCopy {
     const copy = newCopy(waiting.record.shard, undefined);
-    if (this.#mesh.isReady(copy.shard)) this.#put(copy, { ...waiting, cancel: '' }, 1);
+    if (this.#mesh.isReady(copy.shard)) this.#put(copy, { ...waiting, cancel: '' }, 1, true);
     return copy;
   }
 
@@ -98,8 +98,8 @@ export class RingingCopies {
     }
   }
 
-  /** Copies what has changed. */
-  update(copy: RingingCopy): void {
+  /** Copies what has changed: with the next batch, unless it `isPrompt`. */
+  update(copy: RingingCopy, isPrompt = false): void {
     const { call, key, shard } = copy;
     // Endpoints can also end a ringing call by BYE.
     if (call?.phase.name !== 'ringing') {
@@ -114,11 +114,11 @@ export class RingingCopies {
     }
     if (setup.version === copy.version || !this.#mesh.isReady(shard)) return;
     const ringing = key !== '' || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
-    if (ringing) this.#put(copy, ringing, setup.version);
+    if (ringing) this.#put(copy, ringing, setup.version, isPrompt);
     if (ringing && key === '') this.#announce(ringing);
   }
 
-  #put(copy: RingingCopy, ringing: RingingCall, version: number): void {
+  #put(copy: RingingCopy, ringing: RingingCall, version: number, isPrompt: boolean): void {
     const { shard } = copy;
     copy.key ||= ringingKey(ringing.record.id, this.#mesh.ownerOf(shard)?.epoch ?? 0);
     copy.version = version;
@@ -126,7 +126,7 @@ export class RingingCopies {
     // Without the lease, the copy might reach nobody, and its call would wait for the other pods in vain.
     if (copy.reach === 'none' && this.#mesh.mayAct(shard)) copy.reach = 'shared';
     this.#byKey.set(copy.key, copy);
-    this.#mesh.put(shard, copy.key, version, copy.call === undefined);
+    this.#mesh.put(shard, copy.key, version, isPrompt);
   }
 
   /** Tells the pod that forwarded the INVITE about the copy. Without one, that pod would start the call again if this one died. */

@@ -146,7 +146,7 @@ export class InitialInvite implements SearchUser, Setup {
   timedOut(goOn: () => void): void {
     for (const dialog of this.early) dialog.isOver = true;
     goOn();
-    this.#parts.ringing.update(this.#copy);
+    this.#parts.ringing.update(this.#copy, true);
   }
 
   giveUp(end: CallEnd): void {

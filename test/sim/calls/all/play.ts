@@ -8,7 +8,7 @@ import { awayFromOwner, leftovers, relaySessions, transactions } from './inspect
 import { ENDINGS, OUTAGES } from './outages.ts';
 import type { Outage, Scenario } from './scenario.ts';
 import { Servers } from './servers.ts';
-import { settingsOf, TIMEOUTS } from './setup.ts';
+import { CALLING, settingsOf, TIMEOUTS } from './setup.ts';
 import { Stage, type Fault } from './stage.ts';
 import { TROUBLES } from './troubles.ts';
 
@@ -86,6 +86,7 @@ class Play {
       cdrs: scenario.traits.has('receiver') ? this.#stage.receiver.rows : run.cdrs,
       orderedMs,
       epochMs: 0,
+      ...(scenario.traits.has('dialing') && { identity: CALLING.sent }),
       ...(scenario.traits.has('timeouts') && { timeouts: TIMEOUTS }),
       deathsMs: new Map(this.#servers.agents.map(({ address, deathsMs }) => [address, deathsMs])),
       relays: busyRelays.map(({ mediaAddress }) => mediaAddress),
@@ -136,7 +137,10 @@ class Play {
     stage.run.people.act(this.#servers.running, {
       ...way,
       isQuiet: stage.chance(0.3),
-      fields: [[STATE, 'forged']],
+      fields: [
+        [STATE, 'forged'],
+        ...(stage.scenario.traits.has('dialing') ? [['P-Asserted-Identity', CALLING.written] as const] : []),
+      ],
     });
   }
 

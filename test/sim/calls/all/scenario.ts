@@ -17,7 +17,7 @@ const FEATURES = {
   callLimit: 0.2,
 };
 /** These have a random stream of their own. */
-const ROUTING = { timeouts: 0.25 };
+const ROUTING = { timeouts: 0.25, dialing: 0.3, priorities: 0.4 };
 const HABITS = {
   eager: 0.3,
   lax: 0.3,
@@ -119,6 +119,7 @@ export function drawScenario(seed: number): Scenario {
   for (const [trait, chance] of Object.entries(ROUTING))
     if (forRouting() < chance) traits.add(trait as Trait);
   if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
+  if (!traits.has('table')) traits.delete('priorities');
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   if (seededRandom(seed ^ HANG_UPS.stream)() < HANG_UPS.chance) traits.add('hangUps');
   return {

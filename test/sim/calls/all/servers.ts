@@ -1,7 +1,7 @@
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Phones } from '../endpoints/phones.ts';
 import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
-import { habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
+import { cheapServerOf, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
 import type { Stage } from './stage.ts';
 
 /** The servers behind the pods. They give and withdraw their consent, die, restart and drain. */
@@ -26,6 +26,11 @@ export class Servers {
       sip.connect(address, agent, site);
       return agent;
     });
+    if (!scenario.traits.has('priorities')) return;
+    const { address, site } = cheapServerOf(scenario);
+    const refuses = { screen: () => ({ status: 503 }) };
+    const planOf = (call: string): AgentPlan => ({ ...stage.run.people.planOf(call), consents: false });
+    sip.connect(address, new Agent(sip.surroundings(address), planOf, refuses), site);
   }
 
   get running(): Phones[] {

@@ -17,6 +17,8 @@ export const SITE_OF: Readonly<Record<string, string>> = {
 export const RELAYS: readonly string[] = ['10.1.0.7', '10.1.0.8'];
 /** Callees take up to 4 s, so some run into each limit. */
 export const TIMEOUTS = { ringingMs: 1_500, answerMs: 3_000 };
+/** The number of each phone as it writes that, and as the servers must get it. */
+export const CALLING = { written: '<sip:2345678@caller.test>', sent: '<sip:+49302345678@caller.test>' };
 const SHARED_MEDIA = '10.0.9.100';
 
 /** The sites with pods; [''] without sites. */
@@ -31,6 +33,12 @@ export function serversOf(scenario: Scenario): { address: string; site?: string 
   return sitesOf(scenario).flatMap((site, index) =>
     [1, 2].map((host) => ({ site, address: `10.0.9.${2 * index + host}:5060` })),
   );
+}
+
+/** The server in the first row of a table with priorities. It refuses all calls. */
+export function cheapServerOf(scenario: Scenario): { address: string; site?: string } {
+  const [first] = serversOf(scenario);
+  return { ...first, address: first.address.replace('.1:', '.20:') };
 }
 
 /** The settings of all pods, while the server at `drained` is out of its target. */
@@ -48,6 +56,9 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     ...(traits.has('relays') && { media: 'relays' }),
     ...(traits.has('timeouts') && {
       timeouts: { ringing: `${TIMEOUTS.ringingMs}ms`, answer: `${TIMEOUTS.answerMs}ms` },
+    }),
+    ...(traits.has('dialing') && {
+      rewrite: { preferredIdentity: { copyFrom: 'AssertedIdentity' }, identities: { format: 'E164' } },
     }),
     ...(traits.has('callLimit') && { callsPerSecond: 2 }),
   };
@@ -69,6 +80,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
       .map(({ address, site }) => address + transport + (site ? `;site=${site}` : '')),
 
     balance,
+    ...(traits.has('dialing') && { dialing: { country: 'AT' } }),
     ...((traits.has('replacement') || traits.has('serverDeath')) && {
       probe: { intervalSeconds: 1, timeoutSeconds: 1, failureThreshold: 2 },
       whenServerLost: 'HangUp',
@@ -81,7 +93,9 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
     mediaRelays: {},
     ...(traits.has('sites') && { scope: 'Site' }),
   };
-  return traits.has('relays') ? [pbx, relays] : [pbx];
+  const { address, site } = cheapServerOf(scenario);
+  const cheap = { name: 'cheap', addresses: [address + (site ? `;site=${site}` : '')] };
+  return [pbx, ...(traits.has('priorities') ? [cheap] : []), ...(traits.has('relays') ? [relays] : [])];
 }
 
 /** The habits of the phones, or of a server. */

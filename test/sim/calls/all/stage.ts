@@ -19,6 +19,11 @@ const TABLE = {
   targets: [{ name: 'pbx' }],
   find: () => ({ target: 'pbx', pattern: '*', file: 'numbers.csv', line: 2 }),
 };
+const RANKED_TABLE = {
+  targets: [{ name: 'cheap' }, { name: 'pbx' }],
+  find: () => ({ ...TABLE.find(), target: 'cheap', further: ['pbx'] }),
+};
+const BERLIN = { country: 'DE', areaCode: '30' };
 
 /** What has happened to a pod. A fault of several pods is noted for each. */
 export interface Fault {
@@ -157,10 +162,15 @@ export class Stage {
         const id = REQUEST_ID_LINE.exec(Buffer.from(payload).toString('latin1'))?.[1];
         if (id) this.forwards.set(id, (this.forwards.get(id) ?? new Set()).add(to));
       },
-      completeConfig: (config) =>
-        this.#withoutTable.has(config.pod)
-          ? config
-          : { ...config, routes: withTables(config.routes, () => TABLE) },
+      completeConfig: (config) => ({
+        ...config,
+        ...(traits.has('dialing') && {
+          listeners: config.listeners.map((each) => ({ ...each, dialing: BERLIN })),
+        }),
+        ...(!this.#withoutTable.has(config.pod) && {
+          routes: withTables(config.routes, () => (traits.has('priorities') ? RANKED_TABLE : TABLE)),
+        }),
+      }),
     };
   }
 

@@ -50,6 +50,8 @@ export interface Observations {
   readonly strays: readonly WireEntry[];
   /** The time of day at which the clock of the wire showed 0. */
   readonly epochMs: number;
+  /** What the rules of the route make of a caller's P-Asserted-Identity. */
+  readonly identity?: string;
   /** Those of the route. */
   readonly timeouts?: { readonly ringingMs: number; readonly answerMs: number };
   /** When the processes of each server have died. */

@@ -26,6 +26,7 @@ export const SETUP_RULES = {
   'an answered call is not rung again': lateRings,
   'a CANCEL finds its ringing call': refusedCancels,
   'a password finds the server that asked for it': endlessChallenges,
+  "a server gets the caller's number in one form": otherForms,
 } as const;
 
 function* wrongOutcomes(history: History): Generator<Finding> {
@@ -131,4 +132,15 @@ function* refusedCancels({ received, rings, sent }: History): Generator<Finding>
 function* endlessChallenges({ invites, outcome }: History): Generator<Finding> {
   if (outcome?.message.status === 401 && invites.length > MAX_CHALLENGES)
     yield [outcome, 'was one challenge too many'];
+}
+
+function* otherForms(history: History): Generator<Finding> {
+  const { invite, received, rings, seen } = history;
+  if (seen.identity === undefined || !invite?.message.get('P-Asserted-Identity')) return;
+  for (const entry of once(received.filter((each) => !history.isCaller(each))))
+    for (const name of ['P-Asserted-Identity', 'P-Preferred-Identity']) {
+      const value = entry.message.get(name);
+      if (value !== seen.identity && (value !== '' || rings.includes(entry)))
+        yield [entry, `has ${name} "${value}"`];
+    }
 }
