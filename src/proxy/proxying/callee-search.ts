@@ -37,8 +37,10 @@ export interface SearchUser {
   progressed(response: SipMessage): void;
   /** A final response that is for the caller. */
   refused(response: SipMessage): void;
-  /** An address has run out of time, and `goOn` turns to the next one. */
-  timedOut(goOn: () => void): void;
+  /** An address has run out of time. */
+  timedOut(): void;
+  /** A call with `timeouts` has been sent again. */
+  movedOn(): void;
   /** The search has ended without a response for the caller. */
   giveUp(end: CallEnd): void;
   /** Another pod goes on with the call. */
@@ -206,6 +208,7 @@ export class CalleeSearch {
         attempt.isAbandoned = true;
       },
     });
+    if (targets.hasTimeouts && this.#invitesSent > 1) this.#start.user.movedOn();
   }
 
   /** A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for earlier messages, and until no other pod has the call. */
@@ -214,8 +217,7 @@ export class CalleeSearch {
     const leave = (): void => {
       if (attempt.isFinished || attempt.limits !== limits) return;
       attempt.abandon();
-      if (call.phase.name === 'ringing')
-        user.timedOut(this.#timeOut.bind(this, attempt.start.address, limits));
+      if (call.phase.name === 'ringing') this.#timeOut(attempt.start.address, limits);
       else user.giveUp(CANCELLED);
     };
     attempt.limit(limits, () => {
@@ -226,6 +228,7 @@ export class CalleeSearch {
   }
 
   #timeOut(address: CalleeStart, limits: TimeLimits): void {
+    this.#start.user.timedOut();
     this.#notes.late(address, limits);
     this.#start.targets.noteTimeout();
     this.#tryNext(unanswered(408));

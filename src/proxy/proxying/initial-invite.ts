@@ -142,10 +142,13 @@ export class InitialInvite implements SearchUser, Setup {
     this.#search?.leaveServer(end);
   }
 
-  /** The callee may still answer and hang up, which must not end the call. The next owner has to know whom to cancel. */
-  timedOut(goOn: () => void): void {
+  /** The callee may still answer and hang up, which must not end the call. */
+  timedOut(): void {
     for (const dialog of this.early) dialog.isOver = true;
-    goOn();
+  }
+
+  /** The next owner has to know whom to cancel, and whose time runs. */
+  movedOn(): void {
     this.#parts.ringing.update(this.#copy, true);
   }
 

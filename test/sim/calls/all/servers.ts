@@ -1,7 +1,7 @@
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Phones } from '../endpoints/phones.ts';
 import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
-import { cheapServerOf, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
+import { CHEAP_CARRIER, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
 import type { Stage } from './stage.ts';
 
 /** The servers behind the pods. They give and withdraw their consent, die, restart and drain. */
@@ -27,10 +27,9 @@ export class Servers {
       return agent;
     });
     if (!scenario.traits.has('priorities')) return;
-    const { address, site } = cheapServerOf(scenario);
     const refuses = { screen: () => ({ status: 503 }) };
     const planOf = (call: string): AgentPlan => ({ ...stage.run.people.planOf(call), consents: false });
-    sip.connect(address, new Agent(sip.surroundings(address), planOf, refuses), site);
+    sip.connect(CHEAP_CARRIER, new Agent(sip.surroundings(CHEAP_CARRIER), planOf, refuses));
   }
 
   get running(): Phones[] {

@@ -19,6 +19,8 @@ export const RELAYS: readonly string[] = ['10.1.0.7', '10.1.0.8'];
 export const TIMEOUTS = { ringingMs: 1_500, answerMs: 3_000 };
 /** The number of each phone as it writes that, and as the servers must get it. */
 export const CALLING = { written: '<sip:2345678@caller.test>', sent: '<sip:+49302345678@caller.test>' };
+/** The carrier in the first row of a table with priorities. It refuses all calls. */
+export const CHEAP_CARRIER = '198.51.100.20:5060';
 const SHARED_MEDIA = '10.0.9.100';
 
 /** The sites with pods; [''] without sites. */
@@ -33,12 +35,6 @@ export function serversOf(scenario: Scenario): { address: string; site?: string 
   return sitesOf(scenario).flatMap((site, index) =>
     [1, 2].map((host) => ({ site, address: `10.0.9.${2 * index + host}:5060` })),
   );
-}
-
-/** The server in the first row of a table with priorities. It refuses all calls. */
-export function cheapServerOf(scenario: Scenario): { address: string; site?: string } {
-  const [first] = serversOf(scenario);
-  return { ...first, address: first.address.replace('.1:', '.20:') };
 }
 
 /** The settings of all pods, while the server at `drained` is out of its target. */
@@ -93,8 +89,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
     mediaRelays: {},
     ...(traits.has('sites') && { scope: 'Site' }),
   };
-  const { address, site } = cheapServerOf(scenario);
-  const cheap = { name: 'cheap', addresses: [address + (site ? `;site=${site}` : '')] };
+  const cheap = { name: 'cheap', addresses: [CHEAP_CARRIER] };
   return [pbx, ...(traits.has('priorities') ? [cheap] : []), ...(traits.has('relays') ? [relays] : [])];
 }
 

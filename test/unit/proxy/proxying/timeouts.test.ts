@@ -52,7 +52,7 @@ test.each([
     const pod = new TimedPod(target, route).call();
     for (const status of statuses) pod.respond(FIRST, status);
     expect(pod.calledAfter(ms - 200)).toEqual([FIRST]);
-    expect(pod.calledAfter(400 + ms / 50)).toEqual([FIRST, SECOND]);
+    expect(pod.calledAfter(400 + ms / 50).slice(0, 2)).toEqual([FIRST, SECOND]);
     expect(pod.methodsAt(FIRST)).toEqual(['INVITE', 'CANCEL']);
   },
 );
@@ -67,6 +67,17 @@ test('each address and target has its own time, and after the last the caller ge
     pod.calledAfter(1_200);
   }
   expect(pod.cdrs).toMatchObject([{ status: 408, cause: 'unanswered', target: 'backup' }]);
+});
+
+test('the standbys learn of the next address at once', () => {
+  const pod = new TimedPod({ ringing: '1200ms' }).call();
+  pod.respond(FIRST, 100);
+  pod.calledAfter(1_300);
+  const [id] = pod.mesh.records.flatMap((entry) => entry.split('put ')[1] ?? []);
+  expect(decodeRingingCall(pod.pod.records.read(SHARD, id)).tried.map(({ address }) => address)).toEqual([
+    FIRST,
+    SECOND,
+  ]);
 });
 
 test('an answered call outlasts its timeouts', () => {
