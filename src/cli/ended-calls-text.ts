@@ -73,7 +73,7 @@ function textOf(reports: readonly CdrsReport[], listOf: (calls: Cdr[]) => string
   const calls = newestCdrs(reports);
   const counts = reports.map(({ cdrs, keptSince, pod, total }) => {
     const count = countText({ pod, total, shown: cdrs.length, end: 'last' }, 'ended call');
-    return `${count}; it remembers back to ${localTimeText(new Date(keptSince), new Date())}\n`;
+    return `${count}; complete since ${localTimeText(new Date(keptSince), new Date())}\n`;
   });
   return `${listOf(calls)}${counts.join('')}`;
 }

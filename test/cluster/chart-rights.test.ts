@@ -190,7 +190,9 @@ describe('the role for the commands', () => {
   test('does not allow a hang-up, which the role edit does', async () => {
     await helm('install', 'edge', 'helm/rehome-cluster', '-n', OTHER);
     await bind('night-shift', `--clusterrole=${SYSTEM}:wide-edit`, OTHER);
-    const binding = ['reads', `--clusterrole=${SYSTEM}:wide-view`, `--serviceaccount=${PEOPLE}:support`];
+    // The standard role edit includes view.
+    const readers = ['support', 'night-shift'].map((account) => `--serviceaccount=${PEOPLE}:${account}`);
+    const binding = ['reads', `--clusterrole=${SYSTEM}:wide-view`, ...readers];
     await outputOf(kubectl('create', 'rolebinding', ...binding, '-n', OTHER));
     const key = '0123456789abcdef';
     const request = async (account: string, keys: string[]): Promise<string> => {
