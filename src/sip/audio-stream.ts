@@ -43,15 +43,18 @@ export function audioStreamOf(sdp: string): AudioStream {
  */
 export function agreedCodec(caller: AudioStream, callee: AudioStream): string {
   const [answer, offer] = caller.codecs.length < callee.codecs.length ? [caller, callee] : [callee, caller];
+  if (answer.codecs[0] === offer.codecs[0]) return answer.codecs[0] ?? '';
   const offered = offer.codecs.map((codec) => codec.toLowerCase());
   return answer.codecs.find((codec) => offered.includes(codec.toLowerCase())) ?? '';
 }
 
 function codecsOf(stream: string): string[] {
   const named = new Map<string, string>();
-  for (const [, type = '', name = ''] of stream.matchAll(RTPMAP)) named.set(type, name);
-  const formats = FORMATS.exec(stream)?.[1]?.trim().split(/ +/) ?? [];
-  return formats
-    .map((format) => named.get(format) ?? STATIC_TYPES.get(format) ?? format)
-    .filter((name) => !NO_CODEC.test(name));
+  for (let map = RTPMAP.exec(stream); map; map = RTPMAP.exec(stream)) named.set(map[1] ?? '', map[2] ?? '');
+  const codecs: string[] = [];
+  for (const format of FORMATS.exec(stream)?.[1]?.trim().split(' ') ?? []) {
+    const name = named.get(format) ?? STATIC_TYPES.get(format) ?? format;
+    if (name !== '' && !NO_CODEC.test(name)) codecs.push(name);
+  }
+  return codecs;
 }

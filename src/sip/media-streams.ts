@@ -1,7 +1,6 @@
 import { MAX_PORT } from '../common/host-port.ts';
 import { isIPv4, isIPv6 } from '../common/ip-address.ts';
 
-const STREAM_START = /(?<=\n)(?=m=)/;
 const MEDIA_LINE = /^m=\S+ +(\d{1,5})(?:\/\d+)? +(\S+)/;
 /** Some endpoints put an IPv6 address into brackets, as in a URI (RFC 5118 §4.6). */
 const CONNECTION_LINE = /^c=IN +IP([46]) +\[?([^\s\]]*)/m;
@@ -32,14 +31,23 @@ export interface MediaStreams {
 }
 
 export function parseStreams(sdp: string): MediaStreams {
-  const [session = '', ...texts] = sdp.split(STREAM_START);
+  let start = nextStream(sdp, 0);
+  const session = sdp.slice(0, start);
   const shared = connectionIn(session);
-  const streams = texts.map((text) => {
+  const streams: MediaStream[] = [];
+  while (start < sdp.length) {
+    const text = sdp.slice(start, nextStream(sdp, start));
     const [, digits = '0', protocol = ''] = MEDIA_LINE.exec(text) ?? [];
     const port = Number(digits) > MAX_PORT ? 0 : Number(digits);
-    return { text, port, protocol, connection: connectionIn(text) ?? shared };
-  });
+    streams.push({ text, port, protocol, connection: connectionIn(text) ?? shared });
+    start += text.length;
+  }
   return { session, streams };
+}
+
+/** Where the next `m=` line begins, or else the description ends. */
+function nextStream(sdp: string, from: number): number {
+  return sdp.indexOf('\nm=', from) + 1 || sdp.length;
 }
 
 /** The IP version of the first stream that is not refused; undefined without one. */

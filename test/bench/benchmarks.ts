@@ -20,6 +20,7 @@ import { benchOperatorAtRest } from './operator-rest.ts';
 import { benchOverload } from './overload.ts';
 import { benchParse } from './parse.ts';
 import { benchPeer, type PeerOptions } from './peer-ratios.ts';
+import { benchReceiverRatio } from './receiver-ratio.ts';
 import { benchRecorded } from './recorded-time.ts';
 import { benchRehomeRatio } from './rehome-ratio.ts';
 import { benchRouting } from './routing-ratios.ts';
@@ -70,6 +71,12 @@ export const BENCHMARKS: readonly Benchmark[] = [
   // A short run would not reach the capacity.
   { name: 'overload', isPossible: sippThere, run: async (short) => (short ? [] : benchOverload()) },
   { name: 'long', isPossible: sippThere, run: (short) => benchLongCalls(short ? 1 : 90, !short) },
+  {
+    name: 'receiver',
+    isPossible: sippThere,
+    run: async (short) =>
+      short ? [] : [await benchReceiverRatio({ perSecond: 200, seconds: 15, rounds: 5 })],
+  },
   {
     name: 'disk',
     isPossible: sippThere,

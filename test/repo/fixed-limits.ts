@@ -1,3 +1,4 @@
+import { CDR_LIMITS } from './cdr-limits.ts';
 import { FILE_LIMITS } from './file-limits.ts';
 import { MESH_LIMITS } from './mesh-limits.ts';
 import { REPLACEMENT_LIMITS } from './replacement-limits.ts';
@@ -366,5 +367,6 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   ],
   'Hooks and redirect servers': SERVICE_LIMITS,
   'Replacing servers': REPLACEMENT_LIMITS,
+  CDRs: CDR_LIMITS,
   Traces: TRACE_LIMITS,
 };

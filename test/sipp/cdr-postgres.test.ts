@@ -9,7 +9,7 @@ import { testNetwork } from './network.ts';
 import { PASSWORD, Postgres } from './postgres.ts';
 
 const CALLS = 10_000;
-const AT_ONCE = 20;
+const AT_ONCE = 100;
 const NOW = new Date().toISOString();
 const CDR = { cdr: 'a', revision: 3, start: NOW, answer: NOW, end: NOW, durationMs: 61_000, status: 200 };
 

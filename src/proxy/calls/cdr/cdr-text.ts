@@ -15,7 +15,7 @@ const PLAIN = /^[^:=]{0,32}(?::[^:=@]{0,32}@[^:=@]{1,32}(?::\d+\W?)?)?$/;
 
 /** A string of an endpoint for a CDR or a list. It is masked before it is cut, or the rest of a secret would not be found. */
 export function textOf(text: string): string {
-  return unmaskedTextOf(withoutSecrets(text));
+  return text && unmaskedTextOf(withoutSecrets(text));
 }
 
 function withoutSecrets(text: string): string {
