@@ -90,12 +90,15 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
 });
 
 test('10,000 calls leave 10,000 right rows, although pods and the database are killed', async () => {
-  const phone = { keepMessages: false };
+  // Under load, quick timers would only add retransmissions.
+  const phone = { keepMessages: false, timing: { t1Ms: 500, t2Ms: 4_000 } };
   fleet = await Fleet.start({
     network,
     caller: phone,
     callee: phone,
     configure: (config) => {
+      config['sip'] = {};
+      config['failover'] = { warmUp: false };
       config['cdr'] = { postgres: { uriFile: database.uriFile } };
     },
   });

@@ -40,7 +40,7 @@ export async function reportEndedCalls(
 }
 
 function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | string {
-  const { since = 0, status, until = Infinity } = filters;
+  const { since, status, until } = filters;
   for (const key of ['since', 'until'])
     if (!/^\d{1,15}$/.test(filters[key] ?? '0')) return `${key} must be a time in milliseconds since 1970`;
   if (status !== undefined && !/^[1-6](?:\d\d|xx)$/i.test(status))
@@ -49,8 +49,8 @@ function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | st
   const selector = new CallSelector(filters);
   return (cdr) =>
     String(cdr.status).startsWith(digits) &&
-    Date.parse(cdr.end) >= Number(since) &&
-    Date.parse(cdr.start) <= Number(until) &&
+    Date.parse(cdr.end) >= Number(since ?? 0) &&
+    Date.parse(cdr.start) <= Number(until ?? Infinity) &&
     selector.selects(factsOf(cdr));
 }
 

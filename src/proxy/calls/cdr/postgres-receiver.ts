@@ -16,8 +16,9 @@ const MAX_ERROR_LENGTH = 1_000;
 /** The connection URI in a file. Throws FileError, which does not quote it. */
 export function readConnectionUri(path: string): URL {
   const text = readTextFileSync(path).text.trim();
-  // With such characters in a password, a part of it would be taken for a name, and show up in errors.
-  if (/^postgres(?:ql)?:\/\/(?:[^\s/?#]*@)?[^\s@]*$/.test(text) && URL.canParse(text)) return new URL(text);
+  const uri = /^postgres(?:ql)?:\/\/\S+$/.test(text) && URL.canParse(text) ? new URL(text) : undefined;
+  // If a password has a bare /, ? or #, parts of it are taken for names, which show up in errors.
+  if (uri && !(uri.pathname + uri.search + uri.hash).includes('@')) return uri;
   throw new FileError(
     `${path} must have only a URI such as postgresql://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded`,
   );

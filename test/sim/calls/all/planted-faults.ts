@@ -103,7 +103,12 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     edits: [
       ['proxy/calls/cdr/cdr-writer.ts', 'else this.#wait(cdr, this.#parts.ways.mayBeTakenOver(record));', ''],
     ],
-    needs: ['crash'],
+    needs: ['crash', 'no-receiver'],
+    shows: 'has 0 CDRs',
+  },
+  'a CDR that waits for its receiver has no copy': {
+    edits: [['proxy/calls/cdr/cdr-queue.ts', 'this.#parts.mesh.put(cdr.shard, cdr.key, 1, false)', '1']],
+    needs: ['crash', 'receiver'],
     shows: 'has 0 CDRs',
   },
   'a CDR names the wrong party': {
