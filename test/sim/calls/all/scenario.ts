@@ -115,13 +115,8 @@ export function drawScenario(seed: number): Scenario {
     if (!traits.has(NEEDS[trait] ?? trait) || (pods === 1 && FOR_SEVERAL_PODS.includes(trait)))
       traits.delete(trait);
   addImplied(traits, pods, random);
-  const forRouting = seededRandom(seed ^ 0x5eed_e164);
-  for (const [trait, chance] of Object.entries(ROUTING))
-    if (forRouting() < chance) traits.add(trait as Trait);
-  if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
+  addIndependent(traits, seed);
   if (!traits.has('table')) traits.delete('priorities');
-  if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
-  if (seededRandom(seed ^ HANG_UPS.stream)() < HANG_UPS.chance) traits.add('hangUps');
   return {
     seed,
     pods,
@@ -132,6 +127,16 @@ export function drawScenario(seed: number): Scenario {
     balance: pick(['Ordered', 'CallId', 'LeastCalls'], random()),
     network: pick([0, 0, 1, 2, 3], random()),
   };
+}
+
+/** These traits have random numbers of their own, so that seeds without them stay as they are. */
+function addIndependent(traits: Set<Trait>, seed: number): void {
+  const forRouting = seededRandom(seed ^ 0x5eed_e164);
+  for (const [trait, chance] of Object.entries(ROUTING))
+    if (forRouting() < chance) traits.add(trait as Trait);
+  if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
+  if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
+  if (seededRandom(seed ^ HANG_UPS.stream)() < HANG_UPS.chance) traits.add('hangUps');
 }
 
 function addImplied(traits: Set<Trait>, pods: number, random: () => number): void {
