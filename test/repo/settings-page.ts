@@ -9,7 +9,7 @@ const INTRO = `# Settings
 The settings in the config file of \`rehome proxy --config FILE\`, in YAML or JSON. Unknown settings are errors. \`--check\` reports all problems of a file with their lines. There is also
 a [JSON Schema](proxy-config.schema.json) of the usual spelling. [Errors](errors.md) explains the codes of problems, and [examples](../../examples) has complete files.
 
-- Relative paths are relative to the working directory of the process.
+- Relative paths are relative to the working directory of the process. A key file that is not there is sought beside the config file.
 - \`$(NAME)\` in a string is replaced by an environment variable: \`POD_NAME\`, \`POD_UID\`, \`POD_IP\`, \`HOST_IP\`, \`NODE_NAME\`, \`ZONE\`, \`PORT_OFFSET\`, or any that starts
   with \`ADVERTISE_\`. Write \`$$(NAME)\` to keep the text.
 - A reload applies a change, unless the setting, or one that contains it, says that it **needs a restart**.
