@@ -1288,7 +1288,7 @@ spec:
                         maximum: 1000000
                         type: integer
                       ask:
-                        description: Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/routing.md).
+                        description: Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/configure/routing.md).
                         required:
                           - target
                         nullable: true
@@ -1330,7 +1330,7 @@ spec:
                               maxLength: 63
                               type: string
                       hook:
-                        description: Asks an HTTP service, which rejects the request or names its targets, rewrites and headers (docs/routing.md). Its host needs `policy.hooks` in the Helm chart of the operator.
+                        description: Asks an HTTP service, which rejects the request or names its targets, rewrites and headers (docs/configure/routing.md). Its host needs `policy.hooks` in the Helm chart of the operator.
                         required:
                           - url
                         nullable: true

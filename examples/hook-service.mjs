@@ -1,4 +1,4 @@
-// A service for `routes[].hook` (docs/routing.md). Start it with: node hook-service.mjs [PORT [ADDRESS]]
+// A service for `routes[].hook` (docs/configure/routing.md). Start it with: node hook-service.mjs [PORT [ADDRESS]]
 // With TOKEN in the environment, it answers only pods that send this token.
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';

@@ -1,8 +1,8 @@
-# docs/recipes/browsers.md without Kubernetes. As it is, it runs on one machine, from the top folder of Rehome:
+# docs/configure/recipes/browsers.md without Kubernetes. As it is, it runs on one machine, from the top folder of Rehome:
 #   mkdir -p .data/certificate
 #   openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=sip.example -keyout .data/certificate/tls.key -out .data/certificate/tls.crt
 #   for n in 0 1 2; do POD_NAME=edge-$n POD_IP=127.0.0.1$((n+1)) bin/rehome proxy --config examples/recipes/browsers.yaml & done
-# For real use, replace the key and all addresses that begin with 127 (docs/static-mode.md).
+# For real use, replace the key and all addresses that begin with 127 (docs/start/static-mode.md).
 cluster: web
 pod: $(POD_NAME)
 dataDir: .data/browsers/$(POD_NAME)

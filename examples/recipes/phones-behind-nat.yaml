@@ -1,6 +1,6 @@
-# docs/recipes/phones-behind-nat.md without Kubernetes. As it is, it runs on one machine, from the top folder of Rehome:
+# docs/configure/recipes/phones-behind-nat.md without Kubernetes. As it is, it runs on one machine, from the top folder of Rehome:
 #   for n in 0 1 2; do POD_NAME=edge-$n POD_IP=127.0.0.1$((n+1)) bin/rehome proxy --config examples/recipes/phones-behind-nat.yaml & done
-# For real use, replace the key and all addresses that begin with 127 (docs/static-mode.md).
+# For real use, replace the key and all addresses that begin with 127 (docs/start/static-mode.md).
 cluster: phones
 pod: $(POD_NAME)
 dataDir: .data/phones-behind-nat/$(POD_NAME)

@@ -1,4 +1,4 @@
-# The file of all four proxies. Each has its name and address in the environment: see docs/sites.md.
+# The file of all four proxies. Each has its name and address in the environment: see docs/configure/sites.md.
 cluster: edge
 pod: $(POD_NAME)
 dataDir: .data/$(POD_NAME)

@@ -39,11 +39,11 @@ spec:
 dialogShards: {}
 
 mediaRelays:
-  # -- Run media relays (rtpengine) on the network of their nodes. Routes use them with `media: relays`. See docs/media.md.
+  # -- Run media relays (rtpengine) on the network of their nodes. Routes use them with `media: relays`. See docs/configure/media.md.
   enabled: false
   # -- Namespace of the relays, which must allow the network of the nodes. An operator with `watchNamespace` must watch it. Default: that of the release.
   namespace: ""
-  # -- Image with rtpengine 10 or later, which docs/media.md shows how to build.
+  # -- Image with rtpengine 10 or later, which docs/configure/media.md shows how to build.
   image: ""
   # -- Secrets for pulling the image.
   imagePullSecrets: []

@@ -173,7 +173,7 @@ const SPECS = {
       ...SOURCE_OPTIONS,
     },
     notes: [
-      'Each call is one ladder, across both legs and all pods. Its last line says who ended it and why, or what is missing. A dotted arrow is a message that the pod wrote itself, "x3" counts retransmissions, and "*" is a decision (docs/tracing.md).',
+      'Each call is one ladder, across both legs and all pods. Its last line says who ended it and why, or what is missing. A dotted arrow is a message that the pod wrote itself, "x3" counts retransmissions, and "*" is a decision (docs/operate/tracing.md).',
       'The exit code is 1 if a pod did not answer or keeps no messages; with --url, only those in it count. The ladders of the others are still shown.',
     ],
   },

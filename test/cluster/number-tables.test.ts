@@ -33,7 +33,7 @@ nightlyDescribe('a number table in two ConfigMaps', () => {
     rmSync(folder, { recursive: true });
   });
 
-  /** With the command of docs/routing.md; resolves to the resourceVersion. */
+  /** With the command of docs/configure/routing.md; resolves to the resourceVersion. */
   async function write(name: string, content: string | Buffer): Promise<string> {
     const file = join(folder, 'numbers.csv');
     writeFileSync(file, content);

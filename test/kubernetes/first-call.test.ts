@@ -13,10 +13,10 @@ const NAMESPACE = 'rehome-e2e-first-call';
 const START_MS = 300_000;
 const TIMEOUT_MS = 600_000;
 
-/** The code blocks of a section of docs/install.md, with the namespace and the image of the suite. */
+/** The code blocks of a section of docs/start/install.md, with the namespace and the image of the suite. */
 function blocksOf(heading: string): string[] {
   const { image } = readSettings();
-  const sections = readFileSync('docs/install.md', 'utf8')
+  const sections = readFileSync('docs/start/install.md', 'utf8')
     .replaceAll('telephony', NAMESPACE)
     .replaceAll('registry.example/rehome:0.4.0', image)
     .replaceAll('{ repository: registry.example/rehome }', JSON.stringify(imageParts(image)))
@@ -41,7 +41,7 @@ async function inShell(folder: string, commands: readonly string[]): Promise<unk
     .map((line): unknown => JSON.parse(line));
 }
 
-describe('the commands of docs/install.md', () => {
+describe('the commands of docs/start/install.md', () => {
   let folder = '';
 
   beforeAll(installOperator, START_MS);

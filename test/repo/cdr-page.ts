@@ -53,7 +53,7 @@ const EXAMPLE: Cdr = {
 const INTRO = `# Call detail records
 
 A pod writes one call detail record (CDR) for each call, and for each INVITE that it refuses, when the call is over. The record is a line of JSON on standard output. No log level suppresses it, and only CDRs have the
-field \`cdr\`. [Operations](../operations.md#call-detail-records) explains how to collect them. This one is wrapped for reading:
+field \`cdr\`. [Operations](../operate/operations.md#call-detail-records) explains how to collect them. This one is wrapped for reading:
 `;
 
 const FIELDS = `

@@ -47,8 +47,8 @@ test('the schema of rehome-cluster has every value of the chart', () => {
   expect(paths.filter((path) => !known(path))).toEqual([]);
 });
 
-test('docs/install.md lists all permissions of the operator', () => {
-  const page = readFile('docs/install.md');
+test('docs/start/install.md lists all permissions of the operator', () => {
+  const page = readFile('docs/start/install.md');
   const [, table = ''] = /\n## Permissions\n([\s\S]*?)\n## /.exec(page) ?? [];
   const listed = table
     .split('\n')

@@ -20,7 +20,7 @@ If a spec is invalid, the condition \`Accepted\` of the SipCluster, or the Event
 - For kubectl and Helm, write lists as lists, numbers and \`true\` without quotes, and text that looks like a number, such as \`'+49'\`, in quotes. \`rehome plan\` and
   \`rehome local\` accept the other forms, too.
 - In the column "default", \`–\` marks an optional field without a default.
-- Running pods take a change within seconds, unless the field, or one that contains it, says that it **replaces the pods**. See [changing a cluster](../operations.md#changing-a-cluster).
+- Running pods take a change within seconds, unless the field, or one that contains it, says that it **replaces the pods**. See [changing a cluster](../operate/operations.md#changing-a-cluster).
 - Only the operator writes \`status\`.
 `;
 

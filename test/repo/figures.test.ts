@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { readFile } from './repository.ts';
 
-/** The rows of README.md's table of figures, and those of docs/benchmarks.md that they are taken from, by how they begin. */
+/** The rows of README.md's table of figures, and those of docs/internals/benchmarks.md that they are taken from, by how they begin. */
 const FROM: Readonly<Record<string, string>> = {
   'CPU of a call': '`standby`: CPU per call',
   'memory of a live call': '`memory`: per held dialog',
@@ -18,10 +18,10 @@ function figuresOf(page: string, begin: string): string[] {
 }
 
 test.each(Object.entries(FROM))(
-  'README.md and docs/benchmarks.md have the same figures for "%s"',
+  'README.md and docs/internals/benchmarks.md have the same figures for "%s"',
   (begin, source) => {
     const figures = figuresOf('README.md', begin);
     expect(figures).not.toEqual([]);
-    expect(figures).toEqual(figuresOf('docs/benchmarks.md', source));
+    expect(figures).toEqual(figuresOf('docs/internals/benchmarks.md', source));
   },
 );

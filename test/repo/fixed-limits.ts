@@ -159,7 +159,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The config is refused.',
     },
     {
-      what: 'calls for which a pod chooses servers in one [turn](../servers.md#how-exact-the-counts-are)',
+      what: 'calls for which a pod chooses servers in one [turn](../configure/servers.md#how-exact-the-counts-are)',
       constant: ['proxy/balancing/balance-turns.ts', 'MAX_CALLS'],
       beyond: 'The others wait for its next turn.',
     },
@@ -238,7 +238,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The registrar gets each refresh.',
     },
     {
-      what: 'all requests that a pod holds during a takeover; less if it is [short of memory](../operations.md#memory)',
+      what: 'all requests that a pod holds during a takeover; less if it is [short of memory](../operate/operations.md#memory)',
       constant: ['proxy/inbound/pending-request.ts', 'MAX_PENDING_BYTES'],
       unit: 'bytes',
       beyond: 'Further requests are not held.',
@@ -306,12 +306,12 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
   'The mesh': MESH_LIMITS,
   'Files, HTTP and the operator': [
     {
-      what: 'cordons and moves that pods [without an operator](../static-mode.md#cordons-and-moves) remember',
+      what: 'cordons and moves that pods [without an operator](../start/static-mode.md#cordons-and-moves) remember',
       constant: ['proxy/steering/orders.ts', 'MAX_ORDERS'],
       beyond: 'The oldest are forgotten, first those that were withdrawn.',
     },
     {
-      what: '[drain requests](../servers.md#waiting-for-the-last-call) at a pod that drain a server, and as many that only wait',
+      what: '[drain requests](../configure/servers.md#waiting-for-the-last-call) at a pod that drain a server, and as many that only wait',
       constant: ['proxy/servers/drain-waits.ts', 'MAX_DRAIN_WAITS'],
       beyond: 'The request gets 503.',
     },

@@ -8,13 +8,13 @@ import { readFile } from './repository.ts';
 
 const PAGES = [
   'README.md',
-  'docs/install.md',
-  'docs/recipes/carrier-trunk.md',
-  'docs/recipes/pbx-farm.md',
-  'docs/recipes/browsers.md',
-  'docs/recipes/clouds.md',
-  'docs/recipes/voice-agents.md',
-  'docs/recipes/phones-behind-nat.md',
+  'docs/start/install.md',
+  'docs/configure/recipes/carrier-trunk.md',
+  'docs/configure/recipes/pbx-farm.md',
+  'docs/configure/recipes/browsers.md',
+  'docs/configure/recipes/clouds.md',
+  'docs/configure/recipes/voice-agents.md',
+  'docs/configure/recipes/phones-behind-nat.md',
   'helm/rehome-operator/README.md',
   'helm/rehome-cluster/README.md',
 ];

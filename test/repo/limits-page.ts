@@ -8,8 +8,8 @@ import { readFile } from './repository.ts';
 
 const INTRO = `# Limits
 
-This page is generated from the code. [Sizing](../install.md#sizing) says how many calls a pod can carry, and
-[operations](../operations.md#limits) how to notice that a limit was reached.
+This page is generated from the code. [Sizing](../start/install.md#sizing) says how many calls a pod can carry, and
+[operations](../operate/operations.md#limits) how to notice that a limit was reached.
 
 ## Size of a cluster and its config
 
@@ -21,7 +21,7 @@ exist there. If a config file lists its \`shards\` by name, only the [limit of t
 const SETTINGS = `## Limits that you can set
 
 [Settings](settings.md#all-settings) explains each of them, and says what applies where there is no fixed default.
-Calls, registrations, connections, handshakes and buffers also have [shares of the memory](../operations.md#memory).
+Calls, registrations, connections, handshakes and buffers also have [shares of the memory](../operate/operations.md#memory).
 `;
 
 /** Numbers that say how large a cluster is. */

@@ -4,11 +4,10 @@ import { describe, expect, test } from '@jest/globals';
 import { COMMANDS } from '../../src/cli/command-table.ts';
 import { ROOT, readFile } from './repository.ts';
 
-const PAGES = ['.', 'docs', 'docs/decisions', 'docs/recipes', 'docs/reference'].flatMap((folder) =>
-  readdirSync(join(ROOT, folder))
-    .filter((file) => file.endsWith('.md'))
-    .map((file) => join(folder, file)),
-);
+const PAGES = [
+  ...readdirSync(ROOT),
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((file) => join('docs', file)),
+].filter((file) => file.endsWith('.md'));
 
 /** A quoted text that starts with a top-level folder of the repository. */
 const PATH = /`((?:src|test|docs|scripts|examples|bin|\.ci)\/[\w./-]+)`/g;

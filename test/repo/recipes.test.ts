@@ -4,13 +4,14 @@ import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { previewInvite } from '../../src/proxy/routes/preview.ts';
 import { readFile } from './repository.ts';
 
-test('docs/recipes/rolling-servers.md shows the SipCluster of its manifests', () => {
-  const [, yaml] = /^```yaml\n([\s\S]*?)^```$/m.exec(readFile('docs/recipes/rolling-servers.md')) ?? [];
+test('docs/configure/recipes/rolling-servers.md shows the SipCluster of its manifests', () => {
+  const [, yaml] =
+    /^```yaml\n([\s\S]*?)^```$/m.exec(readFile('docs/configure/recipes/rolling-servers.md')) ?? [];
   expect(readFile('examples/recipes/rolling-servers/kubernetes.yaml')).toContain(`\n${yaml}---\n`);
 });
 
-test('the carrier of docs/recipes/carrier-trunk.md gets the INVITE that the page shows', () => {
-  const page = readFile('docs/recipes/carrier-trunk.md');
+test('the carrier of docs/configure/recipes/carrier-trunk.md gets the INVITE that the page shows', () => {
+  const page = readFile('docs/configure/recipes/carrier-trunk.md');
   const [, yaml = ''] = /^```yaml\n([\s\S]*?)^```$/m.exec(page) ?? [];
   const [before = '', after = ''] = [...page.matchAll(/^```\n(INVITE [\s\S]*?)^```$/gm)].map(
     ([, text = '']) => text,
@@ -28,7 +29,7 @@ test('the carrier of docs/recipes/carrier-trunk.md gets the INVITE that the page
   ).toEqual([]);
 });
 
-test.each(['common.yaml', 'par.yaml'])('docs/recipes/two-sites.md shows %s as it is', (file) => {
+test.each(['common.yaml', 'par.yaml'])('docs/configure/recipes/two-sites.md shows %s as it is', (file) => {
   const values = readFile(`examples/recipes/two-sites/${file}`).replace(/^#.*\n/, '');
-  expect(readFile('docs/recipes/two-sites.md')).toContain(`\n${values}\`\`\`\n`);
+  expect(readFile('docs/configure/recipes/two-sites.md')).toContain(`\n${values}\`\`\`\n`);
 });

@@ -47,9 +47,13 @@ const traces = sectionOf('test/sim/README.md', 'Traces')
   .slice(1);
 
 describe.each([
-  ['protocol', 'docs/protocol.md', numbersIn(readFile('docs/protocol.md'), /^## (\d+)\. /gm)],
-  ['design', 'docs/design.md', numbersIn(readFile('docs/design.md'), /^## (\d+)\. /gm)],
-  ['promise', 'docs/promises.md', numbersIn(readFile('docs/promises.md'), /^(\d+)\. /gm)],
+  [
+    'protocol',
+    'docs/internals/protocol.md',
+    numbersIn(readFile('docs/internals/protocol.md'), /^## (\d+)\. /gm),
+  ],
+  ['design', 'docs/internals/design.md', numbersIn(readFile('docs/internals/design.md'), /^## (\d+)\. /gm)],
+  ['promise', 'docs/start/promises.md', numbersIn(readFile('docs/start/promises.md'), /^(\d+)\. /gm)],
   ['trace', 'test/sim/README.md', traces.map((trace) => parseInt(trace, 10).toString())],
 ])('citations of a %s', (what, page, numbers) => {
   test(`lead to a number that ${page} has`, () => {

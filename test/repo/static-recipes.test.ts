@@ -22,14 +22,16 @@ const PLACES = [
   'configMaps',
 ];
 
-/** These are about Kubernetes itself. The static form of the second is docs/sites.md, with a test of its own. */
+/** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
 const ABOUT_KUBERNETES = ['clouds.md', 'two-sites.md'];
 
-const recipes = readdirSync(`${ROOT}docs/recipes`).filter((page) => !ABOUT_KUBERNETES.includes(page));
+const recipes = readdirSync(`${ROOT}docs/configure/recipes`).filter(
+  (page) => !ABOUT_KUBERNETES.includes(page),
+);
 const pages = recipes.map((page) => {
-  const text = readFile(`docs/recipes/${page}`);
+  const text = readFile(`docs/configure/recipes/${page}`);
   const blocks = [...text.matchAll(/^```yaml\n(apiVersion: .*\nkind: SipCluster\n[\s\S]*?)^```$/gm)];
-  const links = [...text.matchAll(/\]\(\.\.\/\.\.\/(examples\/recipes\/[\w-]+\.yaml)\)/g)];
+  const links = [...text.matchAll(/\]\(\.\.\/\.\.\/\.\.\/(examples\/recipes\/[\w-]+\.yaml)\)/g)];
   return {
     page,
     specs: blocks.map(([, yaml = '']) => (parse(yaml) as { spec: unknown }).spec),
@@ -64,7 +66,7 @@ function behaviourOf(settings: ProxyConfig | SipClusterSpec): object {
   };
 }
 
-describe.each(pages)('docs/recipes/$page', ({ files, specs }) => {
+describe.each(pages)('docs/configure/recipes/$page', ({ files, specs }) => {
   test('links to a config file for each of its SipClusters, which handles calls in the same way', () => {
     expect(files).not.toEqual([]);
     expect(files.map((file) => behaviourOf(configOf(file, 0)))).toEqual(

@@ -3,7 +3,7 @@ import { CLUSTER_CONDITIONS, CONDITION_REASONS } from '../../src/schema/status/r
 import { firstCells, headingsUnder } from './markdown.ts';
 import { readFile } from './repository.ts';
 
-const page = readFile('docs/troubleshooting.md');
+const page = readFile('docs/operate/troubleshooting.md');
 
 /** Reasons that need no action. */
 const AT_REST = [
@@ -16,11 +16,11 @@ const AT_REST = [
   'OwnedAbroad',
 ];
 
-test('docs/troubleshooting.md lists every condition of a SipCluster', () => {
+test('docs/operate/troubleshooting.md lists every condition of a SipCluster', () => {
   expect(firstCells(page, 'Conditions')).toEqual(Object.keys(CLUSTER_CONDITIONS));
 });
 
-test('docs/troubleshooting.md has a solution for every reason that needs action', () => {
+test('docs/operate/troubleshooting.md has a solution for every reason that needs action', () => {
   const explained = headingsUnder(page, 'Reasons');
   expect([...explained, ...AT_REST].sort()).toEqual(Object.keys(CONDITION_REASONS).sort());
 });

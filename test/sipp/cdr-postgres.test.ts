@@ -84,7 +84,7 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
   const call = { target: 'carrier', callingNumber: '+4930123' };
   const busy = { ...call, cdr: 'b', answer: '', durationMs: 0, status: 486 };
   expect(await send([call, busy], { caFile: database.caFile })).toBeUndefined();
-  const [bill, rates] = statementsOf('docs/recipes/billing.md');
+  const [bill, rates] = statementsOf('docs/configure/recipes/billing.md');
   expect(await database.query(bill)).toMatchObject([{ caller: '+4930123', calls: '1', minutes: '2' }]);
   expect(await database.query(rates)).toMatchObject([{ carrier: 'carrier', answer_rate: '50.0' }]);
 });

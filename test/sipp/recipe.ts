@@ -14,9 +14,9 @@ interface Spec {
   registrations?: object;
 }
 
-/** The spec of the SipCluster on a page of docs/recipes. */
+/** The spec of the SipCluster on a page of docs/configure/recipes. */
 export function specOfRecipe(page: string): Spec {
-  const text = readFileSync(new URL(`../../docs/recipes/${page}.md`, import.meta.url), 'utf8');
+  const text = readFileSync(new URL(`../../docs/configure/recipes/${page}.md`, import.meta.url), 'utf8');
   const [, yaml = ''] = /^```yaml\n([\s\S]*?)^```$/m.exec(text) ?? [];
   return (parse(yaml) as { spec: Spec }).spec;
 }

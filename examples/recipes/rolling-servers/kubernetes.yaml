@@ -1,4 +1,4 @@
-# docs/recipes/rolling-servers.md. Set both images, and apply it to one namespace.
+# docs/configure/recipes/rolling-servers.md. Set both images, and apply it to one namespace.
 apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: edge }

@@ -51,7 +51,7 @@ spec:
       {{- end }}
       containers:
         - name: rtpengine
-          image: {{ required "mediaRelays.image is missing: docs/media.md has a Dockerfile for it" .image | quote }}
+          image: {{ required "mediaRelays.image is missing: docs/configure/media.md has a Dockerfile for it" .image | quote }}
           command: [rtpengine]
           args:
             - --foreground

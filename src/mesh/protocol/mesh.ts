@@ -29,7 +29,7 @@ const SETTLE_MS = 1000;
 export const MAX_PAYLOAD_LENGTH = 1_048_576;
 
 /**
- * One member of the mesh, without I/O (docs/protocol.md). The caller passes inputs with a monotonic time, and performs the effects from
+ * One member of the mesh, without I/O (docs/internals/protocol.md). The caller passes inputs with a monotonic time, and performs the effects from
  * `takeEffects` after each of them. Changes from `put` that are not prompt can wait until the end of its event loop turn.
  */
 export class Mesh {

@@ -216,7 +216,7 @@ export const proxySchema = object({
             mesh: { schema: hostPort, doc: 'host:port of its mesh, TCP and UDP.' },
             site: {
               schema: siteName,
-              doc: 'Its site (docs/sites.md). Either all members have one, or none.',
+              doc: 'Its site (docs/configure/sites.md). Either all members have one, or none.',
               optional: true,
             },
             zone: {

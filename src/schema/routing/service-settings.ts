@@ -60,7 +60,7 @@ const hookFields = {
 } as const;
 
 const HOOK_DOC =
-  'Asks an HTTP service, which rejects the request or names its targets, rewrites and headers (docs/routing.md).';
+  'Asks an HTTP service, which rejects the request or names its targets, rewrites and headers (docs/configure/routing.md).';
 
 /** The credentials for an HTTP service, as pods have them. */
 export const serviceFiles = {
@@ -122,7 +122,7 @@ export const ask = {
       optional: true,
     },
   }),
-  doc: 'Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/routing.md).',
+  doc: 'Sends each INVITE to a SIP redirect server first, such as a STIR/SHAKEN service, and copies Identity and `verstat` from its 302 (docs/configure/routing.md).',
   optional: true,
 } as const;
 

@@ -28,9 +28,11 @@ function specsIn(file: string): Record<string, unknown>[] {
     .flatMap(({ kind = 'SipCluster', spec }) => (kind === 'SipCluster' && spec !== undefined ? [spec] : []));
 }
 
-const SPECS = [...filesIn('examples', '.yaml'), ...filesIn('docs/recipes', '.md'), 'docs/install.md'].flatMap(
-  (file) => specsIn(file).map((spec) => [file, spec] as const),
-);
+const SPECS = [
+  ...filesIn('examples', '.yaml'),
+  ...filesIn('docs/configure/recipes', '.md'),
+  'docs/start/install.md',
+].flatMap((file) => specsIn(file).map((spec) => [file, spec] as const));
 
 test.each(SPECS)('the SipCluster of %s rolls out on three nodes', (_, spec) => {
   const nodes = ['node-0', 'node-1', 'node-2'];

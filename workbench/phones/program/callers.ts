@@ -9,7 +9,7 @@ const LINGER_MS = 200_000;
 /**
  * The callers of all runs. They share an address, and each has its own socket.
  *
- * Behind a Service, conntrack may give one caller the port of another (docs/troubleshooting.md, "UDP and conntrack"). So a request over UDP goes to
+ * Behind a Service, conntrack may give one caller the port of another (docs/operate/troubleshooting.md, "UDP and conntrack"). So a request over UDP goes to
  * the caller whose port is in its Request-URI, whichever socket receives it. A conntrack entry outlives its caller, so the socket of a closed
  * caller stays open until it has been silent for longer than an entry lasts.
  */

@@ -29,7 +29,7 @@ const RINGING_COPY_MS = 500;
 const UNANSWERED: readonly Rule[] = ['a request is answered', OUTCOME];
 const LOST_RINGING: readonly Rule[] = [OUTCOME, ACK, 'a CANCEL finds its ringing call', ...CDR];
 
-/** The limits that docs/promises.md states. */
+/** The limits that docs/start/promises.md states. */
 export const EXCUSES = {
   'a pod died before a ringing call had a copy': {
     rules: [...LOST_RINGING, ...TWO_CALLS],
