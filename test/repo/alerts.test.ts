@@ -20,21 +20,26 @@ function metricsIn(text: string): string[] {
 }
 
 describe('the alerts', () => {
-  test('have a section in docs/troubleshooting.md, which their runbook_url leads to', () => {
-    expect(headingsUnder(readFile('docs/troubleshooting.md'), 'Alerts')).toEqual([
+  test('have a section in docs/operate/troubleshooting.md, which their runbook_url leads to', () => {
+    expect(headingsUnder(readFile('docs/operate/troubleshooting.md'), 'Alerts')).toEqual([
       ...new Set(rules.map(({ alert }) => alert)),
     ]);
     for (const { alert, annotations } of rules) {
-      expect(annotations.runbook_url).toMatch(new RegExp(`/docs/troubleshooting.md#${alert.toLowerCase()}$`));
+      expect(annotations.runbook_url).toMatch(
+        new RegExp(`/docs/operate/troubleshooting.md#${alert.toLowerCase()}$`),
+      );
     }
   });
 
-  test('can be reached from docs/operations.md, to which the alerts of earlier releases link', () => {
-    const page = readFile('docs/operations.md');
-    for (const { alert } of rules) {
-      const anchor = alert.toLowerCase();
-      expect(page).toContain(`<a id="${anchor}"></a>[${alert}](troubleshooting.md#${anchor})`);
-    }
+  test.each([
+    ['0.2', 'docs/operations.md', 12],
+    ['0.3', 'docs/troubleshooting.md', 23],
+  ])('of release %s link to %s, which leads on to their runbooks', (_release, page, count) => {
+    const text = readFile(page);
+    const forwarded = [...new Set(rules.map(({ alert }) => alert))].filter((alert) =>
+      text.includes(`## [${alert}](operate/troubleshooting.md#${alert.toLowerCase()})`),
+    );
+    expect(forwarded).toHaveLength(count);
   });
 });
 
