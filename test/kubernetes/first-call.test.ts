@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
@@ -13,13 +13,18 @@ const NAMESPACE = 'rehome-e2e-first-call';
 const START_MS = 300_000;
 const TIMEOUT_MS = 600_000;
 
-/** The code blocks of a section of docs/start/install.md, with the namespace and the image of the suite. */
-function blocksOf(heading: string): string[] {
+const INSTALL = 'docs/start/install.md';
+const TUTORIAL = 'docs/start/tutorial.md';
+/** The suite has its own cluster and operator, so it leaves out the section that makes them. */
+const STEPS = ['Start phones and proxies', 'Place a call', 'Kill its proxy'];
+
+/** The code blocks of a section of a page, with the namespace and the image of the suite. */
+function blocksOf(page: string, heading: string): string[] {
   const { image } = readSettings();
-  const sections = readFileSync('docs/start/install.md', 'utf8')
+  const sections = readFileSync(page, 'utf8')
     .replaceAll('telephony', NAMESPACE)
-    .replaceAll('registry.example/rehome:0.4.0', image)
-    .replaceAll('{ repository: registry.example/rehome }', JSON.stringify(imageParts(image)))
+    .replaceAll('rehome:0.4.0', image)
+    .replaceAll('{ repository: rehome }', JSON.stringify(imageParts(image)))
     .split(/^## /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';
   return [...section.matchAll(/^```\w+\n([\s\S]*?)^```$/gm)].map(([, block = '']) => block);
@@ -41,7 +46,7 @@ async function inShell(folder: string, commands: readonly string[]): Promise<unk
     .map((line): unknown => JSON.parse(line));
 }
 
-describe('the commands of docs/start/install.md', () => {
+describe('the commands of the tutorial', () => {
   let folder = '';
 
   beforeAll(installOperator, START_MS);
@@ -61,20 +66,17 @@ describe('the commands of docs/start/install.md', () => {
     await removeNamespace(NAMESPACE);
   }, START_MS);
 
-  test.each([
-    ['Helm', `kubectl -n ${NAMESPACE} patch`],
-    ['kubectl', 'helm upgrade'],
-  ])(
-    'place a first call after an install with %s, and it survives the deletion of its pod',
-    async (tool, otherWay) => {
-      // The suite has its own operator, and has made the namespace.
-      const [, values = ''] = blocksOf('With Helm');
-      const install = blocksOf(`With ${tool}`).at(-1) ?? '';
-      writeFileSync(join(folder, 'values.yaml'), values);
-      const printed = await inShell(folder, [
-        install.replace(/^kubectl create namespace .*$/m, ''),
-        ...blocksOf('Place a first call').filter((block) => !block.startsWith(otherWay)),
-      ]);
+  test.each(['Helm', 'kubectl'])(
+    'place a first call after an install with %s, and it survives a kill of its pod',
+    async (tool) => {
+      const kubectlInstall = (blocksOf(INSTALL, 'With kubectl').at(-1) ?? '').replace(
+        /^kubectl create namespace .*$/m,
+        '',
+      );
+      const commands = STEPS.flatMap((heading) => blocksOf(TUTORIAL, heading)).map((block) =>
+        tool === 'kubectl' && block.startsWith('helm install') ? kubectlInstall : block,
+      );
+      const printed = await inShell(folder, commands);
       const [, before, after, ledger] = printed as [RunLedger, RunContacts, RunContacts, RunLedger];
       expect([before, after]).toMatchObject([{ up: 1 }, { up: 1 }]);
       expect(Object.keys(after.contacts).filter((contact) => contact in before.contacts)).toEqual([]);

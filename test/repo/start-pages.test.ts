@@ -1,0 +1,56 @@
+import { describe, expect, test } from '@jest/globals';
+import { parse } from 'yaml';
+import { fieldsOf } from '../../src/schema/base/field-names.ts';
+import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import { sipClusterSchema } from '../../src/schema/resources/sip-cluster-schema.ts';
+import { firstCells } from './markdown.ts';
+import { readFile } from './repository.ts';
+
+const essentials = readFile('docs/start/essentials.md');
+const comparison = readFile('docs/start/from-opensips.md');
+
+function problemsOf(spec: unknown): readonly unknown[] {
+  const parsed = parseSipClusterSpec(spec);
+  return parsed.ok ? [] : parsed.problems;
+}
+
+function unknownFields(names: readonly string[]): string[] {
+  // A field with fixed values is listed once for each, as `path=value`.
+  const plain = (name: string): string => name.replaceAll(/\[]|=.*/g, '');
+  const known = fieldsOf(sipClusterSchema.json).map(plain);
+  return names.filter((name) => !known.includes(plain(name)));
+}
+
+test.each(['essentials', 'from-opensips'])('docs/start/%s.md begins with a valid spec', (page) => {
+  const [, yaml = ''] = /^```yaml\n([\s\S]*?)^```$/m.exec(readFile(`docs/start/${page}.md`)) ?? [];
+  expect(problemsOf(parse(yaml))).toEqual([]);
+});
+
+test('the tutorial writes a valid spec', () => {
+  const [, yaml = ''] = /values\.yaml <<END\n([\s\S]*?)^END$/m.exec(readFile('docs/start/tutorial.md')) ?? [];
+  const { spec } = parse(yaml.replace('$callee', '10.244.1.7')) as { spec: unknown };
+  expect(problemsOf(spec)).toEqual([]);
+});
+
+describe('the essentials', () => {
+  test('are twenty settings that exist', () => {
+    const names = firstCells(essentials, 'Settings');
+    expect(names).toHaveLength(20);
+    expect(unknownFields(names)).toEqual([]);
+  });
+
+  test('are ten metrics that exist', () => {
+    const names = firstCells(essentials, 'Metrics');
+    const reference = readFile('docs/reference/metrics.md');
+    expect(names).toHaveLength(10);
+    expect(names.filter((name) => !reference.includes(`| \`${name}\` |`))).toEqual([]);
+  });
+});
+
+test('the modules of OpenSIPS and Kamailio stand beside settings that exist', () => {
+  const table = comparison.split(/^## /m).find((section) => section.startsWith('Modules')) ?? '';
+  const ours = table.split('\n').map((row) => row.split('|')[3] ?? '');
+  const names = [...ours.join(' ').matchAll(/`([^`]+)`/g)].map(([, name = '']) => name);
+  expect(names).not.toEqual([]);
+  expect(unknownFields(names)).toEqual([]);
+});
