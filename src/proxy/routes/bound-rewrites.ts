@@ -1,9 +1,9 @@
 import type { AddressRewrite } from '../../dialog/address-rewrite.ts';
 import { ADDRESSES, rulesFor, withAddresses, type Rewrite } from '../../dialog/rewrite.ts';
-import { withholdsIdentity } from '../../dialog/withheld-identity.ts';
+import { isWithheld, withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import { inFormat } from '../../numbers/dialing.ts';
 import type { UserField } from '../../schema/routing/rewrite-settings.ts';
-import { asRequestUri, flat, withUser, type SipMessage } from '../../sip/index.ts';
+import { asRequestUri, flat, H, withUser, type SipMessage } from '../../sip/index.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 
@@ -71,8 +71,14 @@ export function hasRule(rewrites: readonly Bound[], rule: Bound): boolean {
 function copiedBy({ copyFrom }: Configured, which: string, request: SipMessage): string | undefined {
   const uri = copyFrom && uriIn(request, copyFrom);
   if (!uri || /^(?:anonymous)?$/i.test(uri.user) || uri.text.length > MAX_COPIED) return undefined;
-  const isHidden =
-    /Identity|PartyId/.test(copyFrom) && !PROTECTED.includes(which) && withholdsIdentity(request);
+  const isHidden = !PROTECTED.includes(which) && wouldReveal(copyFrom, which, request);
   // This drops a password.
   return isHidden ? undefined : flat(withUser(asRequestUri(uri.text), uri.user));
+}
+
+function wouldReveal(source: UserField, which: string, request: SipMessage): boolean {
+  if (source === 'RequestUri' || source === 'To') return false;
+  if (source === 'Diversion') return isWithheld(request.list(H.Diversion)[0] ?? '', '');
+  // What hides From hides the other identities, too.
+  return !(source === 'From' && which === 'identities') && withholdsIdentity(request);
 }

@@ -31,7 +31,7 @@ export function rewritingSteps({ origin, rewrites, target }: Route, request: Sip
       const [given = before] = before === '' ? rulesFor(which, [rewrite]).map(({ copied }) => copied) : [];
       uris[at] = given === '' ? '' : (rewriteUri(given, [rewrite], which) ?? '');
       const [former = 'none', user = 'none'] = [before, uris[at]].map((uri) => parseUri(uri)?.user);
-      return former === user ? [] : `${name} from ${former} to ${user}`;
+      return former === user ? [] : `${former} to ${user} in ${name}`;
     });
     const other = hasRule(origin.answered?.rewrites ?? [], rewrite) ? 'a service' : `target ${target}`;
     const owner = origin.config.rewrite && hasRule([origin.config.rewrite], rewrite) ? 'the route' : other;

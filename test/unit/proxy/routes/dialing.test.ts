@@ -181,6 +181,14 @@ test.each([
   expect(sentWith({ from: { copyFrom: 'AssertedIdentity' } }, text).from).toBe(`<sip:${user}@b>;tag=1`);
 });
 
+test.each([
+  ['off', '5'],
+  ['full', '040654321'],
+])('a From that copies a Diversion with privacy=%s has %s', (privacy, user) => {
+  const text = invite('sip:1@b', `Diversion: <sip:5@b>;privacy=${privacy}`);
+  expect(sentWith({ from: { copyFrom: 'Diversion' } }, text).from).toBe(`<sip:${user}@b>;tag=1`);
+});
+
 test('a block holds for a number that is copied from To, and for a redirect in another spelling', () => {
   const routes = [{ match: { requestUri: '+49900*' }, reject: { status: 403 } }, { to: 'pbx' }];
   const copying = configOf(DE, routes, { rewrite: { requestUri: { copyFrom: 'To' } } });
@@ -226,7 +234,7 @@ test('a hook and the trace get the numbers by the dialing of the target that cal
   pod.posted[0].answer({ rewrite: { requestUri: { format: 'International' } } });
   expect(pod.decisions).toContain('dialing AT reads 012345678 as +4312345678, and the caller as +4340654321');
   expect(pod.decisions).toContain(
-    'the rewrite of a service changes Request-URI from 012345678 to 004312345678',
+    'the rewrite of a service changes 012345678 to 004312345678 in Request-URI',
   );
 });
 
