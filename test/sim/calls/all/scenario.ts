@@ -116,7 +116,6 @@ export function drawScenario(seed: number): Scenario {
       traits.delete(trait);
   addImplied(traits, pods, random);
   addIndependent(traits, seed);
-  if (!traits.has('table')) traits.delete('priorities');
   return {
     seed,
     pods,
@@ -131,12 +130,15 @@ export function drawScenario(seed: number): Scenario {
 
 /** These traits have random numbers of their own, so that seeds without them stay as they are. */
 function addIndependent(traits: Set<Trait>, seed: number): void {
-  const forRouting = seededRandom(seed ^ 0x5eed_e164);
-  for (const [trait, chance] of Object.entries(ROUTING))
-    if (forRouting() < chance) traits.add(trait as Trait);
+  addRouting(traits, seededRandom(seed ^ 0x5eed_e164));
   if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   if (seededRandom(seed ^ HANG_UPS.stream)() < HANG_UPS.chance) traits.add('hangUps');
+}
+
+function addRouting(traits: Set<Trait>, random: () => number): void {
+  for (const [trait, chance] of Object.entries(ROUTING)) if (random() < chance) traits.add(trait as Trait);
+  if (!traits.has('table')) traits.delete('priorities');
 }
 
 function addImplied(traits: Set<Trait>, pods: number, random: () => number): void {

@@ -66,6 +66,12 @@ function timeoutOf({ seen: { timeouts }, tap }: History, ring: WireEntry): numbe
   return hasRung ? answersByMs : ringsByMs;
 }
 
+function hasTimedOut(history: History, ring: WireEntry, atMs: number): boolean {
+  const isCancel = (each: WireEntry): boolean =>
+    isRequest(each, 'CANCEL') && each.message.branch === ring.message.branch;
+  return timeoutOf(history, ring) <= atMs && history.tap.some(isCancel);
+}
+
 function* slowStarts({ invite, tap }: History): Generator<Finding> {
   if (!invite) return;
   const arrival = tap.find((entry) => isSameTransaction(entry, invite));
@@ -103,9 +109,7 @@ function* secondDialogs(history: History): Generator<Finding> {
       each.isSent && isSameTransaction(each, earlier) && each.atMs < ring.atMs;
     const isNextTry = ring.pod === earlier.pod && ring.endpoint !== earlier.endpoint;
     if (!(isNextTry ? tap : sent).some(isResponse) && (isNextTry || !finalTo(earlier, sent))) return false;
-    const isCancel = (each: WireEntry): boolean =>
-      isRequest(each, 'CANCEL') && each.message.branch === earlier.message.branch;
-    if (isNextTry && timeoutOf(history, earlier) <= ring.atMs && tap.some(isCancel)) return false;
+    if (isNextTry && hasTimedOut(history, earlier, ring.atMs)) return false;
     const final = finalTo(earlier, sent);
     return (
       (final?.message.isSuccess ? history.endOf(final) : (final?.atMs ?? history.deathOf(earlier))) >
