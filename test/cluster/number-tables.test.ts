@@ -106,8 +106,7 @@ nightlyDescribe('a number table in two ConfigMaps', () => {
     'that is refused shows in a condition and an Event, and a new operator gives a new pod the last good one',
     async () => {
       await write('more', more('+49 30 1000000'));
-      const why =
-        'more/numbers.csv:2: +49301000000 is a duplicate of main/numbers.csv:4: to try both, give each a whole number in a column priority';
+      const why = 'more/numbers.csv:2: +49301000000 is a duplicate of main/numbers.csv:4';
       expect(await untilCondition('ReferencesFound', 'NumberTableRefused')).toBe(why);
       expect(await untilCondition('Applied', 'NumberTableRefused')).toBe(why);
       expect(await fleet.kubectl('get', 'sipcluster/edge')).toMatch(/Ready +False/);
