@@ -90,12 +90,7 @@ const HARMS: Record<keyof typeof EXCUSES, Harm> = {
     change: alsoAtC(DIGIT),
     hasSites: true,
   },
-  'a stream of the mesh broke with a message from TCP': {
-    shows: NO_RESPONSE,
-    fault: ['cut', DIGIT, 0],
-    change: overTcp,
-  },
-  'the refusal of an INVITE was lost': { shows: TWO_CDRS, lost: 'phone < 503 to INVITE 1', change: refused },
+
   'a request was repeated to another pod, after a lost response or across a cut': {
     shows: TWO_CDRS,
     fault: ['cut', INVITE, -100],

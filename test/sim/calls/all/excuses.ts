@@ -1,5 +1,5 @@
 import type { Rule } from '../judge.ts';
-import { finalTo, idOf, isRequest, isSameTransaction, once, type WireEntry } from '../rules/history.ts';
+import { finalTo, isRequest, isSameTransaction, once, type WireEntry } from '../rules/history.ts';
 import { originOf } from '../rules/server-rules.ts';
 import { brokenEnd, brokenSetUp, doubled, lostCall } from './consequences.ts';
 import {
@@ -22,7 +22,7 @@ import type { Fault } from './stage.ts';
 
 const LONGEST_STALL_MS = 5_000;
 /** What a request gets that does not get through. */
-const UNDELIVERED = /no final response|no ACK|408|503/;
+export const UNDELIVERED = /no final response|no ACK|408|503/;
 /** A call that has rung for this time has a copy. */
 const RINGING_COPY_MS = 500;
 
@@ -83,12 +83,7 @@ export const EXCUSES = {
     windows: neededOtherSite,
     rate: 38,
   },
-  'a stream of the mesh broke with a message from TCP': {
-    rules: [...UNANSWERED, 'a call has one CDR'],
-    windows: streamBroke,
-    rate: 8,
-  },
-  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 5 },
+
   'a request was repeated to another pod, after a lost response or across a cut': {
     rules: [...TWO_CALLS, 'a request reaches the other end once'],
     windows: wasRepeatedElsewhere,
@@ -247,31 +242,6 @@ function neededOtherSite(facts: Facts): Window[] {
   return faults
     .filter(({ kind, pod }) => kind === 'siteDeath' || facts.reachesBeyond(pod))
     .map(({ pod }) => momentOf(entry, pod));
-}
-
-/** A new call that vanishes like that has no CDR either. */
-function streamBroke(facts: Facts): Window[] {
-  const {
-    history: { ends, rings },
-    run,
-    violation: { entry, text },
-  } = facts;
-  const isOverTcp = [entry, ...ends].some(({ message }) => message.isOverTcp);
-  if (
-    !isOverTcp ||
-    !run.forwards.has(idOf(entry)) ||
-    !(UNDELIVERED.test(text) || (rings.length === 0 && text.startsWith('has 0')))
-  )
-    return [];
-  return facts.faultsOnWayOf(entry, CUTS, 200).map(({ pod }) => momentOf(entry, pod));
-}
-
-/** The pod keeps no transaction for its own refusals, so it has handled the retransmission anew. */
-function wasRefusalLost({ history, lost, violation: { entry, text } }: Facts): Window[] {
-  const refusals = history.invites
-    .flatMap((invite) => finalTo(invite, lost) ?? [])
-    .filter(({ message }) => message.status >= 500);
-  return text.includes('refused') ? refusals.map((refusal) => momentOf(entry, podOf(refusal))) : [];
 }
 
 /** The Service has changed its pod just when the sender had missed all responses of the first one, or the two could not ask each other. */

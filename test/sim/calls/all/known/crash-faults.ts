@@ -1,6 +1,18 @@
-import { isSameTransaction } from '../../rules/history.ts';
+import { isNewCall, isSameTransaction, once } from '../../rules/history.ts';
+import { brokenSetUp, doubled } from '../consequences.ts';
 import { deathsAtEnd } from '../excuses.ts';
-import { DEATHS, momentOf, ORDER, podOf, type Explanation, type Facts, type Window } from '../explanation.ts';
+import {
+  ACK,
+  DEATHS,
+  momentOf,
+  ORDER,
+  podOf,
+  STALLS,
+  TWO_CALLS,
+  type Explanation,
+  type Facts,
+  type Window,
+} from '../explanation.ts';
 import type { Fault } from '../stage.ts';
 
 /** The known faults of a crash that no stated limit covers. */
@@ -15,7 +27,39 @@ export const CRASH_FAULTS = {
     windows: diedWithEarlier,
     rate: 8,
   },
+  'a pod died before the copy of a ringing call knew of its next callee': {
+    rules: ['a callee has one live dialog', ACK],
+    windows: diedWithNextCallee,
+    rate: 2,
+  },
+  'a stalled pod begins a call again whose first pod has died': {
+    rules: TWO_CALLS,
+    windows: begunAgain,
+    rate: 2,
+  },
 } satisfies Record<string, Explanation>;
+
+/** The next owner cancels the INVITE before. */
+function diedWithNextCallee(facts: Facts): Window[] {
+  const { rings, tap } = facts.history;
+  const later = once(
+    tap.filter((each) => isNewCall(each) && rings.slice(1).some((ring) => isSameTransaction(ring, each))),
+  );
+  return facts.deathsWith(later).flatMap(({ atMs, pod }) => brokenSetUp(facts, pod, atMs));
+}
+
+/** Only the transaction of the dead pod would have won the claim. */
+function begunAgain(facts: Facts): Window[] {
+  const {
+    invite,
+    rings: [first, second],
+  } = facts.history;
+  if (!second || podOf(first) === podOf(invite)) return [];
+  if (facts.faultsAt(podOf(invite), STALLS, invite.atMs, first.atMs).length === 0) return [];
+  return facts
+    .faultsAt(podOf(first), DEATHS, first.atMs, second.atMs)
+    .flatMap(({ pod }) => doubled(facts, pod));
+}
 
 /** The next owner ends the call once more. */
 function diedAfterRefusal(facts: Facts): Window[] {

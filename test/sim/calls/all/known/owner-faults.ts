@@ -1,4 +1,5 @@
 import { finalTo, idOf, isRequest, isSameDialog, isSameTransaction, once } from '../../rules/history.ts';
+import { UNDELIVERED } from '../excuses.ts';
 import {
   ACK,
   CUTS,
@@ -50,7 +51,45 @@ export const OWNER_FAULTS = {
     windows: lostWithStream,
     rate: 1,
   },
+  'a stream of the mesh broke with a message from TCP': {
+    rules: ['a request is answered', OUTCOME, 'a call has one CDR'],
+    windows: streamBroke,
+    rate: 8,
+  },
+  'an offer that waits for a dead relay is overtaken at the next owner': {
+    rules: [ORDER],
+    windows: overtookAtRelay,
+    rate: 1,
+  },
 } satisfies Record<string, Explanation>;
+
+/** A new call that vanishes like that has no CDR either. */
+function streamBroke(facts: Facts): Window[] {
+  const {
+    history: { ends, rings },
+    run,
+    violation: { entry, text },
+  } = facts;
+  const isOverTcp = [entry, ...ends].some(({ message }) => message.isOverTcp);
+  if (
+    !isOverTcp ||
+    !run.forwards.has(idOf(entry)) ||
+    !(UNDELIVERED.test(text) || (rings.length === 0 && text.startsWith('has 0')))
+  )
+    return [];
+  return facts.faultsOnWayOf(entry, CUTS, 200).map(({ pod }) => momentOf(entry, pod));
+}
+
+function overtookAtRelay(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  const isRelayDead = facts.run.faults.some(
+    ({ atMs, kind }) => kind === 'relayDeath' && Math.abs(entry.atMs - atMs) < 2_000,
+  );
+  const isElsewhere = facts.history.tap.some(
+    (each) => idOf(each) === idOf(entry) && podOf(each) !== podOf(entry),
+  );
+  return text.includes('the INVITE') && isRelayDead && isElsewhere ? [momentOf(entry)] : [];
+}
 
 /** Nobody sends it again when the stream is back. */
 function lostWithStream(facts: Facts): Window[] {

@@ -1,5 +1,5 @@
-import { finalTo, idOf, isRequest, once } from '../../rules/history.ts';
-import { DEATHS, momentOf, podOf, type Explanation, type Facts, type Window } from '../explanation.ts';
+import { finalTo, idOf, isRequest, isSameTransaction, once } from '../../rules/history.ts';
+import { ACK, DEATHS, momentOf, podOf, type Explanation, type Facts, type Window } from '../explanation.ts';
 
 /** The known faults around servers and relays. */
 export const SERVER_FAULTS = {
@@ -18,7 +18,21 @@ export const SERVER_FAULTS = {
     windows: restartUnnoticed,
     rate: 4,
   },
+  'nobody acknowledges the 2xx to the re-INVITE of a server that has died': {
+    rules: [ACK],
+    windows: diedBeforeAck,
+    rate: 1,
+  },
 } satisfies Record<string, Explanation>;
+
+/** The pod stands in only for a server that it replaces. */
+function diedBeforeAck({ history, violation: { entry } }: Facts): Window[] {
+  const id = idOf(history.received.find((each) => isSameTransaction(each, entry)));
+  const invite = history.sent.find((each) => id !== '' && idOf(each) === id && !each.message.isInitial);
+  return invite && history.attempts.length === 0 && history.deathOf(invite) < entry.atMs + 500
+    ? [momentOf(entry)]
+    : [];
+}
 
 /** The caller waits for an ACK, or the pod for a response, that was lost with a server or a pod. All re-INVITEs get 491. */
 function replacementBlocked({ history, violation: { entry, text } }: Facts): Window[] {

@@ -5,6 +5,7 @@ import {
   CUTS,
   HALF_CALL,
   LOST_CALL,
+  momentOf,
   OUTCOME,
   podOf,
   TWO_CALLS,
@@ -35,7 +36,16 @@ export const SETUP_FAULTS = {
     windows: refusedAtTakeover,
     rate: 2,
   },
+  'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 5 },
 } satisfies Record<string, Explanation>;
+
+/** The pod keeps no transaction for its own refusals, so it has handled the retransmission anew. */
+function wasRefusalLost({ history, lost, violation: { entry, text } }: Facts): Window[] {
+  const refusals = history.invites
+    .flatMap((invite) => finalTo(invite, lost) ?? [])
+    .filter(({ message }) => message.status >= 500);
+  return text.includes('refused') ? refusals.map((refusal) => momentOf(entry, podOf(refusal))) : [];
+}
 
 /** It cannot tell whether the INVITE that it has forwarded was lost, or the responses. */
 function placedAfterRefusal(facts: Facts): Window[] {

@@ -1,10 +1,11 @@
-import { isRequest, isSameDialog, once, type WireEntry } from '../../rules/history.ts';
+import { finalTo, isRequest, isSameDialog, once, type WireEntry } from '../../rules/history.ts';
 import {
   CDR,
   CUTS,
   DEATHS,
   during,
   HALF_CALL,
+  LOST_CALL,
   momentOf,
   podOf,
   type Explanation,
@@ -34,7 +35,50 @@ export const SITE_FAULTS = {
     windows: restartedApart,
     rate: 1,
   },
+  'a call that began while all other sites were cut off dies with its pod': {
+    rules: LOST_CALL,
+    windows: diedWithoutStandby,
+    rate: 1,
+  },
+  'a phone cannot register during a one-way partition': {
+    rules: ['a request is answered'],
+    windows: registeredApart,
+    rate: 1,
+  },
+  'a BYE that got 503 during a partition is missing from the CDR': {
+    rules: ['a CDR has the true cause'],
+    windows: byeRefused,
+    rate: 1,
+  },
 } satisfies Record<string, Explanation>;
+
+function byeRefused(facts: Facts): Window[] {
+  const {
+    hangUps: [bye],
+    received,
+  } = facts.history;
+  const { entry, text } = facts.violation;
+  if (!bye || !text.includes('cause left') || finalTo(bye, received)?.message.status !== 503) return [];
+  return facts.faultsOnWayOf(bye, CUTS).map(({ pod }) => momentOf(entry, pod));
+}
+
+function diedWithoutStandby(facts: Facts): Window[] {
+  const { answer, call } = facts.history;
+  const isWithoutStandby = (deathMs: number): boolean =>
+    ['A', 'C'].every((other) =>
+      facts.faultsAt(other, CUTS, answer?.atMs).some(({ untilMs }) => untilMs >= deathMs),
+    );
+  return facts.run.faults
+    .filter(({ calls, kind, pod }) => kind === 'crash' && calls.includes(call) && facts.isAloneInSite(pod))
+    .filter(({ atMs }) => isWithoutStandby(atMs))
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+function registeredApart(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!isRequest(entry, 'REGISTER') || text !== 'got 503' || facts.siteOf(podOf(entry)) === '') return [];
+  return facts.faultsAt(podOf(entry), ['mute'], entry.atMs).map(({ pod }) => momentOf(entry, pod));
+}
 
 /** No majority gives its shards another owner, or their only copies are beyond the partition. */
 function restartedApart(facts: Facts): Window[] {
