@@ -113,8 +113,9 @@ export class Replacements implements Rescuer {
     const isOrphan = mesh.silentPods().length === 0;
     sendInheritedCancel(transactions, text, flowTo(server), (toTag, cancel) => {
       if (!isOrphan || toTag === '') return;
+      // The former owner may have sent a BYE, too, with a CSeq of its own epoch.
       const callee = answeredLeg(
-        { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch },
+        { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch - 1 },
         toTag,
       );
       requests.endFork({ ...call.record, legs: [call.record.legs[0], callee] }, cancel.cseq);

@@ -87,6 +87,10 @@ describe.each([
     await until(matches);
     servers.run.world.node('A').crash();
     await servers.run.run(NO_ACK_MS);
+    const byes = servers.run.sip.wire.filter(
+      ({ endpoint, message }) => endpoint === second.address && message.method === 'BYE',
+    );
+    expect(byes.filter(({ message }) => message.cseq < 1_000)).toEqual([]);
     expect(await outcome()).toEqual([second.address]);
   });
 
