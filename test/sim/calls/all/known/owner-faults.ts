@@ -25,11 +25,11 @@ export const OWNER_FAULTS = {
     windows: overtookWaiting,
     rate: 10,
   },
-  'the next owner does not send an ACK that is owed': { rules: [ACK], windows: ackStayedBehind, rate: 3 },
+
   'an INVITE that has got its 100 is forgotten with its pod': {
     rules: [OUTCOME, 'a request is answered'],
     windows: inviteForgotten,
-    rate: 6,
+    rate: 3,
   },
   'a forwarded request is handled again when its pod falls silent': {
     rules: [...TWO_CALLS, 'a request reaches the other end once'],
@@ -61,7 +61,21 @@ export const OWNER_FAULTS = {
     windows: overtookAtRelay,
     rate: 1,
   },
+  'a BYE that a stalled pod has passed on gets 481 after a takeover': {
+    rules: ['a request is answered'],
+    windows: byeOverslept,
+    rate: 1,
+  },
 } satisfies Record<string, Explanation>;
+
+function byeOverslept(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (!isRequest(entry, 'BYE') || text !== 'got 481') return [];
+  return facts
+    .takeoversDuring(STALLS)
+    .filter(({ atMs, pod }) => pod === podOf(entry) && entry.atMs <= atMs && atMs < entry.atMs + 500)
+    .map(({ pod }) => momentOf(entry, pod));
+}
 
 /** A new call that vanishes like that has no CDR either. */
 function streamBroke(facts: Facts): Window[] {
@@ -113,15 +127,6 @@ function overtookWaiting(facts: Facts): Window[] {
   if (!earlier?.message.isRequest) return [];
   return facts
     .faultsOnWayOf(earlier, [...STALLS, ...CUTS, ...DEATHS, 'move'], 2_000)
-    .map(({ pod }) => momentOf(entry, pod));
-}
-
-/** The call has left the process that had sent the INVITE before an ACK got through. */
-function ackStayedBehind(facts: Facts): Window[] {
-  const { entry } = facts.violation;
-  return facts
-    .faultsOnWayOf(entry, [...DEATHS, 'drain', 'handover', 'move'])
-    .filter(({ atMs }) => atMs < entry.atMs + 4_000)
     .map(({ pod }) => momentOf(entry, pod));
 }
 

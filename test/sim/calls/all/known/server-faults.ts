@@ -66,8 +66,11 @@ function restartUnnoticed({ history, run, violation: { entry, text } }: Facts): 
   const answers = once(checks).flatMap((check) => finalTo(check, history.tap) ?? []);
   const last = answers.findLast(({ atMs, message }) => message.status === 481 && atMs < run.calmMs);
   if (!last || !history.hasLostServerAt(Infinity) || text.includes(' and ')) return [];
+  const startMs =
+    run.faults.findLast(({ kind, pod }) => DEATHS.includes(kind) && pod === podOf(last))?.atMs ?? 0;
   const hasAccepted = answers.some(
-    ({ endpoint, message, pod }) =>
+    ({ atMs, endpoint, message, pod }) =>
+      atMs > startMs &&
       message.isSuccess &&
       message.method === last.message.method &&
       pod === last.pod &&

@@ -1,6 +1,5 @@
 import { finalTo, isRequest, isSameDialog, once, type WireEntry } from '../../rules/history.ts';
 import {
-  CDR,
   CUTS,
   DEATHS,
   during,
@@ -40,7 +39,7 @@ export const SITE_FAULTS = {
     windows: diedWithoutStandby,
     rate: 1,
   },
-  'a phone cannot register during a one-way partition': {
+  'a phone cannot register while partitions change': {
     rules: ['a request is answered'],
     windows: registeredApart,
     rate: 1,
@@ -50,7 +49,22 @@ export const SITE_FAULTS = {
     windows: byeRefused,
     rate: 1,
   },
+  'each side of a partition sees another end hang up': {
+    rules: ['a call has one CDR', 'a CDR has the true cause'],
+    windows: hungUpApart,
+    rate: 8,
+  },
 } satisfies Record<string, Explanation>;
+
+function hungUpApart(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  const { hangUps } = facts.history;
+  if (!/2 CDRs: bye, bye|cause unreachable/.test(text) || hangUps.length < 2) return [];
+  return facts
+    .takeoversDuring(CUTS)
+    .filter(({ atMs, untilMs }) => atMs <= hangUps[0].atMs && hangUps[0].atMs <= untilMs)
+    .map(({ pod }) => momentOf(entry, pod));
+}
 
 function byeRefused(facts: Facts): Window[] {
   const {
@@ -77,7 +91,7 @@ function diedWithoutStandby(facts: Facts): Window[] {
 function registeredApart(facts: Facts): Window[] {
   const { entry, text } = facts.violation;
   if (!isRequest(entry, 'REGISTER') || text !== 'got 503' || facts.siteOf(podOf(entry)) === '') return [];
-  return facts.faultsAt(podOf(entry), ['mute'], entry.atMs).map(({ pod }) => momentOf(entry, pod));
+  return facts.faultsAt(podOf(entry), ['mute', 'flap'], entry.atMs).map(({ pod }) => momentOf(entry, pod));
 }
 
 /** No majority gives its shards another owner, or their only copies are beyond the partition. */
