@@ -54,7 +54,26 @@ export const SITE_FAULTS = {
     windows: hungUpApart,
     rate: 8,
   },
+  'a call that changes its pod as the majority is lost has no signalling': {
+    rules: ['a request is answered'],
+    windows: stuckBetweenPods,
+    rate: 1,
+  },
 } satisfies Record<string, Explanation>;
+
+/** No pod has passed anything on until the healing, and the call has stayed in its site. */
+function stuckBetweenPods(facts: Facts): Window[] {
+  const { cdrs, tap } = facts.history;
+  const sites = new Set(cdrs.flatMap(({ pods }) => pods.map((pod) => facts.siteOf(pod))));
+  if (facts.violation.text !== 'got no final response' || sites.size !== 1 || sites.has('')) return [];
+  return facts
+    .takeoversDuring(['deaf'])
+    .filter(
+      ({ atMs, untilMs }) =>
+        !tap.some((each) => !each.isSent && atMs + 1_000 < each.atMs && each.atMs < untilMs),
+    )
+    .map((cut) => during(cut, 0));
+}
 
 function hungUpApart(facts: Facts): Window[] {
   const { entry, text } = facts.violation;
