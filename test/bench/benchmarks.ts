@@ -18,6 +18,7 @@ import { benchMediaReturn } from './media-return.ts';
 import { benchMove } from './move-time.ts';
 import { benchOperatorAtRest } from './operator-rest.ts';
 import { benchOverload } from './overload.ts';
+import { benchSizing } from './sizing.ts';
 import { benchParse } from './parse.ts';
 import { benchPeer, type PeerOptions } from './peer-ratios.ts';
 import { benchReceiverRatio } from './receiver-ratio.ts';
@@ -147,6 +148,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   },
   { name: 'sites', isPossible: canMakeWan, run: (short) => benchSites(short ? 40 : 1000, short) },
   { name: 'memory', run: (short) => benchHeldMemory(short ? 500 : 10_000, !short) },
+  { name: 'sizing', isPossible: sippThere, run: async (short) => (short ? [] : benchSizing()) },
   {
     name: 'peer',
     isPossible: () => sippThere() && kamailioThere(),

@@ -6,6 +6,7 @@ import { pause, until } from '../../workbench/until.ts';
 import { wallClockMs } from '../../workbench/wall-clock.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { mustBeZero, type Figure } from './figure.ts';
+import { residentBytesOf } from './process-cost.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';
 
@@ -95,6 +96,8 @@ export interface Failover {
   ended: number;
   /** CPU time of the survivors per dialog. */
   perDialogMs: number;
+  /** The highest peak of resident memory among them. */
+  readonly peakBytes: number;
 }
 
 /** Makes calls through the first pod, ends the pod with a signal, and waits until the others have re-homed the calls. */
@@ -130,6 +133,7 @@ export async function failOver(
     moved,
     ended: ended.calls,
     perDialogMs,
+    peakBytes: Math.max(...survivors.map(({ pid = 0 }) => residentBytesOf(pid, 'VmHWM'))),
   };
 }
 
@@ -171,6 +175,7 @@ function figures({ signal, legsPerSecond }: FailoverTimeOptions, failover: Failo
       unit: 's',
       note: `${String(moved.moved)} legs moved, ${String(moved.repeats ?? 0)} re-INVITEs repeated`,
     },
+    { name: `${what}, ${calls}: peak memory of a survivor`, value: failover.peakBytes / 1e6, unit: 'MB' },
     mustBeZero(`${what}, ${calls}: calls lost`, held - ended),
     mustBeZero(`${what}, ${calls}: legs with a wrong Contact`, moved.wrong),
     {

@@ -5,16 +5,20 @@ import { mustBeZero, type Figure } from './figure.ts';
 import { makeLastAWitness } from './witness.ts';
 
 const FIRST_NETWORK = 60;
-const FIRST_RATE = 250;
+const FIRST_RATE = 400;
 const GROWTH = 1.2;
 const STEP_SECONDS = 8;
 const OVERLOAD_SECONDS = 30;
 const ESTABLISHED = { perSecond: 100, seconds: 2 };
 
 /** The highest of rising rates at which no call fails, and the pod keeps up. The steps also warm it up. */
-export async function capacityOf(load: CallLoad, { pods: [pod] }: StaticCluster): Promise<number> {
+export async function capacityOf(
+  load: CallLoad,
+  { pods: [pod] }: StaticCluster,
+  firstRate = FIRST_RATE,
+): Promise<number> {
   let capacity = 0;
-  for (let rate = FIRST_RATE; ; rate = Math.round(rate * GROWTH)) {
+  for (let rate = firstRate; ; rate = Math.round(rate * GROWTH)) {
     const startMs = performance.now();
     const { failed } = await load.run(pod.place.public, rate, STEP_SECONDS);
     if (failed > 0 || performance.now() - startMs > (STEP_SECONDS + 1) * 1000) return capacity;

@@ -10,9 +10,11 @@ export function cpuMsOf(pid: number): number {
   return readdirSync(threads).reduce((ns, thread) => ns + nsOf(thread), 0) / NS_PER_MS;
 }
 
-/** Resident memory of a process in bytes. */
-export function residentBytesOf(pid: number): number {
-  const line = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${String(pid)}/status`, 'latin1'));
+/** Resident memory of a process in bytes: now, or with `VmHWM` at its peak. */
+export function residentBytesOf(pid: number, field = 'VmRSS'): number {
+  const line = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(
+    readFileSync(`/proc/${String(pid)}/status`, 'latin1'),
+  );
   return Number(line?.[1] ?? Number.NaN) * 1024;
 }
 

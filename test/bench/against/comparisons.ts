@@ -2,6 +2,7 @@ import { sippThere } from '../../sipp/sipp.ts';
 import type { Benchmark } from '../benchmarks.ts';
 import { compareCallCost } from './call-cost.ts';
 import { compareColdFailover, compareWarmFailover } from './failover-time.ts';
+import { compareSinglePod } from './single-pod.ts';
 import { useScratchFolder } from './scratch-folder.ts';
 import { unpackCommit, WORKING_TREE } from './versions.ts';
 
@@ -18,6 +19,11 @@ export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
       name: 'cost',
       isPossible: sippThere,
       run: (short) => compareCallCost(versions, rounds, short ? SHORT_CALLS : CALLS),
+    },
+    {
+      name: 'single',
+      isPossible: sippThere,
+      run: async (short) => (short ? [] : compareSinglePod(versions)),
     },
     // With the few calls of a short run, no pod warms up.
     {
