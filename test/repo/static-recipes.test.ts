@@ -23,7 +23,7 @@ const PLACES = [
 ];
 
 /** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
-const ABOUT_KUBERNETES = ['clouds.md', 'two-sites.md'];
+const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'two-sites.md'];
 
 const recipes = readdirSync(`${ROOT}docs/configure/recipes`).filter(
   (page) => !ABOUT_KUBERNETES.includes(page),

@@ -2,7 +2,7 @@ import type { AddressRewrite } from '../../dialog/address-rewrite.ts';
 import { ADDRESSES, rulesFor, withAddresses, type Rewrite } from '../../dialog/rewrite.ts';
 import { isWithheld, withholdsIdentity } from '../../dialog/withheld-identity.ts';
 import { inFormat } from '../../numbers/dialing.ts';
-import type { UserField } from '../../schema/routing/rewrite-settings.ts';
+import type { UserField } from '../../schema/config/proxy-config.ts';
 import { asRequestUri, flat, H, withUser, type SipMessage } from '../../sip/index.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';

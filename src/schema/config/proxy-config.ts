@@ -19,6 +19,7 @@ import { sitedTargets } from '../routing/target-sites.ts';
 export type { MemberConfig, MeshKey, TargetConfig } from './proxy-config-schema.ts';
 export type { SiteMap } from './site-settings.ts';
 export type { OtherPurpose } from './tls-settings.ts';
+export type { UserField } from '../routing/rewrite-settings.ts';
 export type { RouteConfig } from '../routing/route-settings.ts';
 export {
   ASK_TIMEOUT_MS,

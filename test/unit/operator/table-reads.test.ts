@@ -7,7 +7,7 @@ const readsWith = (limitBytes: number) =>
   new TableReads({ limitBytes, residentBytes: () => 0, nowMs: () => 0 });
 
 test('tables that do not fit into the memory together are read in turn', async () => {
-  const reads = readsWith(5_000_000);
+  const reads = readsWith(6_000_000);
   const done: number[] = [];
   await Promise.all(
     [10_000, 2_000].map(async (rows) => done.push((await reads.read(['n'], configMap(rows))).table.size)),

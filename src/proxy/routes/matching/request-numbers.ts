@@ -3,7 +3,7 @@ import type { CallNumbers } from '../../../dialog/record.ts';
 import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../dialog/uri-number.ts';
 import { e164Of } from '../../../numbers/dialing.ts';
 import { dialledIn } from '../../../numbers/number-keys.ts';
-import type { UserField } from '../../../schema/routing/rewrite-settings.ts';
+import type { UserField } from '../../../schema/config/proxy-config.ts';
 import { flat, H, parseUri, uriOf, type SipMessage, type SipUri } from '../../../sip/index.ts';
 
 /** A record has no more of a user. */

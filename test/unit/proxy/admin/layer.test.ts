@@ -3,11 +3,11 @@ import { newAdminLayer } from '../../../../src/proxy/admin/layer.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TestPod } from '../test-pod.ts';
 
-test('the HTTP server of a pod follows http.token', () => {
+test.each(['token', 'adminToken'])('the HTTP server of a pod follows http.%s', (name) => {
   const [first, second] = ['1', '2'].map((digit) => digit.repeat(32));
-  const { pod } = new TestPod(proxyConfig({ http: { token: first } }));
+  const { pod } = new TestPod(proxyConfig({ http: { [name]: first } }));
   const { server } = newAdminLayer(pod, { network: {}, numbers: {} });
-  expect(server.token).toBe(first);
-  pod.live.replace(proxyConfig({ http: { token: second } }));
-  expect(server.token).toBe(second);
+  expect(server[name]).toBe(first);
+  pod.live.replace(proxyConfig({ http: { [name]: second } }));
+  expect(server[name]).toBe(second);
 });

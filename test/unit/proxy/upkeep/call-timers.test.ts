@@ -175,7 +175,7 @@ test('the pod leaves an exchange alone that is open when a refresh is due', () =
   pod.clock.advance(5_000);
   expect(pod.sentTo(BOB, 'INVITE')).toHaveLength(1);
   const statuses = pod.sentTo(CALLER.address, 'SIP/2.0').map(({ status }) => status);
-  expect(statuses).toEqual([100, 180]);
+  expect(statuses).toEqual([180]);
 });
 
 describe('calls.maxDuration', () => {

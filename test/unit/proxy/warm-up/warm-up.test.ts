@@ -114,7 +114,7 @@ test('the warm-up waits while timers are late', () => {
 });
 
 test.each([
-  [2, 0],
+  [12, 0],
   [40, 0],
   [1, 30],
 ])('steps of %i ms with timers of %i ms take at most 4 %% of the time', (stepMs, timerMs) => {

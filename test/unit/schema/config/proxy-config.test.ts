@@ -188,7 +188,7 @@ describe('a config file is rejected', () => {
 
   test('with a list of the known settings if none is similar', () => {
     const [problem] = problemsOf(sampleDocument({ http: { colour: 'red' } }));
-    expect(problem?.message).toBe('unknown setting: known settings are bind, token');
+    expect(problem?.message).toBe('unknown setting: known settings are bind, token, adminToken');
   });
 
   test('for a setting with the name of a JavaScript property', () => {
