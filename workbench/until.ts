@@ -1,14 +1,22 @@
 const POLL_MS = 20;
 
+let stretch = (): number => 1;
+
+/** Multiplies the limits of all waits in this process by a factor, which may change while they last. */
+export function stretchWaits(factor: () => number): void {
+  stretch = factor;
+}
+
 /** Waits until `condition` returns true; rejects with an error that names `what` after `timeoutMs`. */
 export async function until(
   condition: () => boolean | Promise<boolean>,
   timeoutMs: number,
   what: string,
 ): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
+  const startMs = performance.now();
   while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`waited ${String(timeoutMs)} ms for ${what}`);
+    const limitMs = Math.round(timeoutMs * stretch());
+    if (performance.now() - startMs > limitMs) throw new Error(`waited ${String(limitMs)} ms for ${what}`);
     await pause(POLL_MS);
   }
 }

@@ -41,11 +41,16 @@ export class AgentCaller {
     return Math.max(...this.#firstPacketsMs.values());
   }
 
-  /** Puts the call on hold and hangs up; resolves to whether the agent has answered both. */
-  async finish(): Promise<boolean> {
-    if (this.call.state !== 'answered') return false;
-    const outcomes = [await this.call.hold(), await this.call.bye()];
-    return outcomes.every(({ status }) => status === 200) && this.call.ledger.errors.length === 0;
+  /** Puts the call on hold and hangs up; resolves to what has failed. */
+  async finish(): Promise<string[]> {
+    const { call } = this;
+    if (call.state !== 'answered') return ['it has ended early', ...call.ledger.errors];
+    const outcomes = { hold: await call.hold(), BYE: await call.bye() };
+    const failed = Object.entries(outcomes).filter(([, { status }]) => status !== 200);
+    return [
+      ...failed.map(([step, { status }]) => `its ${step} got ${String(status)}`),
+      ...call.ledger.errors,
+    ];
   }
 
   close(): void {

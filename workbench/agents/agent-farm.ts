@@ -38,6 +38,8 @@ export class AgentFarm {
   readonly callers: AgentCaller[] = [];
   /** All processes, also those that have ended, oldest first. */
   readonly agents: ExampleAgent[] = [];
+  /** Why calls have failed, by their names. */
+  readonly faults = new Map<string, string>();
   readonly #options: AgentFarmOptions;
   readonly #folder = mkdtempSync(join(tmpdir(), 'rehome-agents-'));
   #phones: Phone | undefined;
@@ -105,7 +107,7 @@ export class AgentFarm {
     let good = 0;
     for (let first = 0; first < this.callers.length; first += CALLS_AT_ONCE) {
       const some = this.callers.slice(first, first + CALLS_AT_ONCE);
-      good += (await Promise.all(some.map((caller) => caller.finish()))).filter(Boolean).length;
+      good += (await Promise.all(some.map((caller) => this.#finish(caller)))).filter(Boolean).length;
     }
     return good;
   }
@@ -118,11 +120,22 @@ export class AgentFarm {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
+  async #finish(caller: AgentCaller): Promise<boolean> {
+    const faults = await caller.finish();
+    if (faults.length > 0) this.faults.set(caller.call.name, faults.join('; '));
+    return faults.length === 0;
+  }
+
   async #call(pods: readonly StaticPod[], number: number): Promise<void> {
     const pod = pods[number % pods.length];
     if (!pod || !this.#phones) throw new Error('the farm has not started');
     const caller = await AgentCaller.listen(this.#phones.place(pod.place.public, `line-${String(number)}`));
-    if ((await caller.call.established) === 200) this.callers.push(caller);
-    else caller.close();
+    const status = await caller.call.established;
+    if (status === 200) {
+      this.callers.push(caller);
+    } else {
+      this.faults.set(caller.call.name, `its INVITE got ${String(status)}`);
+      caller.close();
+    }
   }
 }

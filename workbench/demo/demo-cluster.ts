@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   openSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -20,6 +21,7 @@ import type { Pod } from '../../src/kube/objects.ts';
 import { RestClient } from '../../src/kube/rest-client.ts';
 import { readKubeconfig } from '../../src/kube/credentials/kubeconfig.ts';
 import { ClusterSteps } from '../kubernetes/cluster-steps.ts';
+import { LOG_FILE } from '../kubernetes/kubelet/pod-worker.ts';
 import { localPaths, type LocalPaths } from '../kubernetes/machine/local-folder.ts';
 import { REHOME } from '../rehome-command.ts';
 import { until } from '../until.ts';
@@ -201,6 +203,13 @@ export class DemoCluster {
     const path = join(this.folder, name);
     writeFileSync(path, text);
     return path;
+  }
+
+  /** Paths of the logs of `rehome local` and of its pods. */
+  logs(): string[] {
+    const { pods } = this.#paths;
+    const uids = existsSync(pods) ? readdirSync(pods) : [];
+    return [this.#log, ...uids.map((uid) => join(pods, uid, LOG_FILE))];
   }
 
   /** The last lines in the log of `rehome local`. */

@@ -1,5 +1,6 @@
 import { DemoCalls, isAt, useCall } from './demo-calls.ts';
 import { DeadPods } from './dead-pods.ts';
+import { slowdown } from './demo-failure.ts';
 import type { DemoScreen, Tone } from './demo-screen.ts';
 import { stepTable } from './demo-table.ts';
 import type { SocketAddress } from '../phones/phone-address.ts';
@@ -102,7 +103,15 @@ export class DemoRun {
       this.#screen.progress(wallClockMs(), percent, `${done} of ${legs} legs`);
       return done >= legs;
     };
-    await until(isDone, MOVES_WITHIN_MS, 'all calls to move');
+    await until(isDone, MOVES_WITHIN_MS, 'all calls to move').catch((error: unknown) => {
+      const stuck = calls.flatMap((call) =>
+        TALK_ENDS.filter((end) => this.#movedAt(call[end], departure) === undefined).map(
+          (end) => `${call.caller.name}, ${end}: no re-INVITE from another pod`,
+        ),
+      );
+      this.#show(stuck);
+      throw error;
+    });
     const seconds = moved().map((atMs) => (atMs - sinceMs) / 1000);
     this.event(
       `all ${calls.length} calls have moved: the first leg after ${Math.min(...seconds).toFixed(2)} s, ` +
@@ -114,7 +123,7 @@ export class DemoRun {
   /** Prints what happened since `sinceMs`, separately for these calls and for all others. */
   async report(label: string, calls: readonly TalkCall[], sinceMs: number): Promise<void> {
     const span = { sinceMs: this.#dead.affectedSince(sinceMs), untilMs: wallClockMs() };
-    await pause(ANSWERED_WITHIN_MS);
+    await pause(ANSWERED_WITHIN_MS * slowdown());
     const others = this.#talk.calls.filter((call) => !calls.includes(call));
     const groups = [
       { label, calls },
@@ -181,5 +190,6 @@ export class DemoRun {
 
   #show(faults: readonly string[]): void {
     for (const fault of faults.slice(0, FAULTS_SHOWN)) this.#screen.text(`  ${fault}`, 'bad');
+    if (faults.length > FAULTS_SHOWN) this.#screen.text(`  and ${faults.length - FAULTS_SHOWN} more`, 'bad');
   }
 }

@@ -1,6 +1,7 @@
 import type { CommandLine } from '../../src/cli/command-line.ts';
 import { untilShutdownSignal } from '../../src/runtime/shutdown-signal.ts';
 import { UsageError } from '../../src/runtime/usage-error.ts';
+import { keepEvidence, slowdown } from './demo-failure.ts';
 import { DemoPage } from './demo-page.ts';
 import { DemoScreen, type DemoOutput } from './demo-screen.ts';
 import { ServersDemo } from './servers-demo.ts';
@@ -8,14 +9,20 @@ import { SitesDemo } from './sites-demo.ts';
 import { StaticDemo } from './static-demo.ts';
 import { KubernetesDemo } from './kubernetes-demo.ts';
 import { RELAY_PROGRAMS } from '../static/relay-programs.ts';
+import { stretchWaits } from '../until.ts';
 import { wallClockMs } from '../wall-clock.ts';
 
 /** Each phone that speaks sends 50 packets a second. */
 const CALLS = { silent: { usual: '300', most: 5000 }, audible: { usual: '20', most: 100 } };
 
+/** A machine can be slow without being busy, which no figure shows. */
+const PATIENCE = 2;
+
 interface Demo {
   /** Resolves to the exit code. */
   play(calls: number): Promise<number>;
+  /** Paths of the logs, which `clear` deletes. */
+  logs(): string[];
   /** Stops everything that was started. */
   clear(): Promise<void>;
 }
@@ -31,9 +38,14 @@ export async function runDemo(line: CommandLine, output: DemoOutput = process.st
   }
   const page = line.has('ui') ? new DemoPage(screen) : undefined;
   const demo = demoOf(line, screen, page);
+  const explain = (): void => {
+    for (const text of keepEvidence(demo.logs(), slowdown())) screen.text(text, 'bad');
+  };
+  stretchWaits(() => PATIENCE * slowdown());
   process.once('SIGINT', abort);
   try {
     const code = await demo.play(calls);
+    if (code !== 0) explain();
     if (page !== undefined) {
       const signalled = untilShutdownSignal();
       process.off('SIGINT', abort);
@@ -43,6 +55,7 @@ export async function runDemo(line: CommandLine, output: DemoOutput = process.st
     return code;
   } catch (error) {
     screen.text(error instanceof Error ? error.message : String(error), 'bad');
+    explain();
     return 1;
   } finally {
     page?.close();

@@ -53,6 +53,10 @@ export class KubernetesDemo {
     return run.check();
   }
 
+  logs(): string[] {
+    return this.#cluster?.logs() ?? [];
+  }
+
   /** Stops everything that was started. */
   async clear(): Promise<void> {
     await this.#cluster?.stop();

@@ -42,6 +42,10 @@ export class ServersDemo {
     return this.#check(farm, count);
   }
 
+  logs(): string[] {
+    return this.#farm?.pods.map(({ files }) => files.log) ?? [];
+  }
+
   /** Stops everything that was started. */
   async clear(): Promise<void> {
     await this.#farm?.stop();
@@ -81,6 +85,7 @@ export class ServersDemo {
     this.#chapter('Check every call');
     this.#event('each caller puts the call on hold, and hangs up', 'dim');
     const good = await farm.finish();
+    for (const [call, fault] of farm.faults) this.#screen.text(`  ${call}: ${fault}`, 'bad');
     const [greetings, payments] = [timesBegun(farm, 'greeting'), timesBegun(farm, 'payment')];
     const isGood = [good, greetings, payments].every((number) => number === count);
     this.#screen.text('');

@@ -53,6 +53,10 @@ export class SitesDemo {
     return run.check();
   }
 
+  logs(): string[] {
+    return this.#cluster?.pods.map(({ files }) => files.log) ?? [];
+  }
+
   /** Stops everything that was started. */
   async clear(): Promise<void> {
     await this.#cluster?.stop();

@@ -52,6 +52,10 @@ export class StaticDemo {
     return run.check();
   }
 
+  logs(): string[] {
+    return this.#cluster?.pods.map(({ files }) => files.log) ?? [];
+  }
+
   /** Stops everything that was started. */
   async clear(): Promise<void> {
     await this.#cluster?.stop();

@@ -75,7 +75,9 @@ export class StaticCluster {
       const withinMs = Math.max(READY_WITHIN_MS, pods.length * START_PER_POD_MS);
       await until(() => cluster.#firstReady(), withinMs, 'all pods to be ready');
     } catch (error) {
-      const tails = pods.map((pod) => `${pod.name}:\n${pod.logTail()}`).join('\n');
+      const tails = pods
+        .map((pod) => `${pod.name}:\n${pod.logTail() || 'it has not logged anything yet'}`)
+        .join('\n');
       await cluster.stop();
       throw new Error(`the pods did not become ready\n${tails}`, { cause: error });
     }
