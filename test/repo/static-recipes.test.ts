@@ -25,8 +25,11 @@ const PLACES = [
 /** These are about Kubernetes itself. The static form of the second is docs/configure/sites.md, with a test of its own. */
 const ABOUT_KUBERNETES = ['billing.md', 'clouds.md', 'two-sites.md'];
 
+/** This has no SipCluster. test/sipp/cdr-postgres.test.ts runs its queries. */
+const ABOUT_SQL = 'billing.md';
+
 const recipes = readdirSync(`${ROOT}docs/configure/recipes`).filter(
-  (page) => !ABOUT_KUBERNETES.includes(page),
+  (page) => !ABOUT_KUBERNETES.includes(page) && page !== ABOUT_SQL,
 );
 const pages = recipes.map((page) => {
   const text = readFile(`docs/configure/recipes/${page}`);
