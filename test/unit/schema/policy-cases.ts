@@ -61,14 +61,14 @@ export const POLICY_CASES: readonly PolicyCase[] = [
     consent: { hooks: ['sip/router:8080'] },
   },
   {
-    spec: { cdr: { http: { url: 'http://billing:8080/cdrs' } } },
+    spec: { cdr: { http: { url: 'http://router:8080/cdrs' } } },
     path: 'cdr.http.url',
-    consent: { hooks: ['sip/billing:8080'] },
+    consent: { hooks: ['sip/router:8080'] },
   },
   {
-    spec: { cdr: { postgres: { secretName: 'billing-app' } } },
+    spec: { cdr: { postgres: { secretName: 'web' } } },
     path: 'cdr.postgres.secretName',
-    consent: { secrets: ['billing-app'] },
+    consent: { secrets: ['web'] },
   },
   {
     spec: { listeners: [{ ...secure, tls: { secretNames: ['web'] } }] },

@@ -22,7 +22,10 @@ describe('CallCloser', () => {
 
   test('does not count the wait for a media relay as talk time', () => {
     const end = jest.spyOn(pod.pod.media, 'end').mockImplementation(() => undefined);
-    const call = pod.addCall({ answeredMs: 1_000, media: { target: 'relays' } });
+    const call = pod.addCall({
+      answeredMs: 1_000,
+      media: { target: 'relays', relay: { address: '10.0.0.31', port: 2223 } },
+    });
     pod.clock.advance(5_000 - pod.clock.nowMs());
     pod.pod.closer.close(call, 'lost');
     pod.clock.advance(1_000);
