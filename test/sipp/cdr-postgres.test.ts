@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import type { DeliveryFailure } from '../../src/proxy/calls/cdr/cdr-delivery.ts';
 import { PostgresReceiver } from '../../src/proxy/calls/cdr/postgres-receiver.ts';
@@ -87,6 +87,19 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
   const [bill, rates] = statementsOf('docs/configure/recipes/billing.md');
   expect(await database.query(bill)).toMatchObject([{ caller: '+4930123', calls: '1', minutes: '2' }]);
   expect(await database.query(rates)).toMatchObject([{ carrier: 'carrier', answer_rate: '50.0' }]);
+});
+
+test('a running pod turns to another receiver, with the CDRs that wait', async () => {
+  const failing = { postgres: { uriFile: database.file('other', `${database.uri}_missing`) } };
+  fleet = await Fleet.start({ network, pods: 1, configure: (config) => (config['cdr'] = failing) });
+  const pod = fleet.pod(0);
+  const [{ caller }] = await fleet.hold(1, pod);
+  await caller.bye();
+  await until(() => pod.logTail().includes('CDR_RECEIVER'), 60_000, 'a failure');
+  const config = readFileSync(pod.files.config, 'utf8');
+  writeFileSync(pod.files.config, config.replace(failing.postgres.uriFile, database.uriFile));
+  await until(() => pod.logTail().includes('CDR receiver works again'), 60_000, 'the delivery');
+  expect(await database.query('SELECT call_id FROM cdrs')).toEqual([{ call_id: caller.identity.callId }]);
 });
 
 test('10,000 calls leave 10,000 right rows, although pods and the database are killed', async () => {

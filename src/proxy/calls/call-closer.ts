@@ -150,10 +150,12 @@ export class CallCloser {
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */
-  #isGuess({ record: { answeredMs, hangUp }, takenFrom }: Call, cause: EndCause): boolean {
-    if (hangUp || cause === 'bye') return false;
-    if (FOUND_ENDED.includes(cause)) return true;
+  #isGuess({ record: { answeredMs, hangUp }, takenFrom, unknownSince }: Call, cause: EndCause): boolean {
     const { config, ways } = this.#parts;
+    // If the other endpoint had left before this BYE, its own may have reached a pod beyond a network partition.
+    if (hangUp || cause === 'bye')
+      return unknownSince !== undefined && unknownSince.by !== hangUp?.by && ways.awaitedFor(answeredMs) > 0;
+    if (FOUND_ENDED.includes(cause)) return true;
     const overdueMs = this.#runtime.wallMs() - answeredMs - config.calls.maxDurationMs;
     const wasUnattended = config.calls.maxDurationMs > 0 && overdueMs > OVERDUE_MS;
     return takenFrom !== undefined && (wasUnattended || ways.awaitedFor(answeredMs) > 0);

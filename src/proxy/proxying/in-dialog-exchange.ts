@@ -310,6 +310,7 @@ export class InDialogExchange implements WaitingRequest {
     };
     if (applied.ends) {
       deliver();
+      if (response.status === 481) this.#parts.lateByes.note(call, otherLeg(this.#start.from));
       if (server.request.method === 'BYE') this.#parts.closer.close(call, 'bye');
       else this.#endUnknown();
     } else if (call.phase.name === 'ringing') {

@@ -13,6 +13,7 @@ const PROCESSES = 'sipp/reload.test.ts';
 /** Settings that need more than a pod without sockets: the file, and words from the title of the test that changes each. */
 const SHOWN_ELSEWHERE: Readonly<Record<string, readonly [file: string, title: string]>> = {
   capture: ['sipp/hep.test.ts', 'a running pod turns to another collector'],
+  cdr: ['sipp/cdr-postgres.test.ts', 'a running pod turns to another receiver'],
   'control.keyFile': ['unit/proxy/base/keys.test.ts', 'the keys of another config'],
   'failover.delay': ['unit/mesh/protocol/candidates.test.ts', 'a failover.delay that is set later'],
   'failover.trustReset': ['unit/mesh/protocol/options.test.ts', 'a running mesh takes'],

@@ -56,7 +56,9 @@ function isTrueEnd(history: History, { cause, endedBy }: CdrSummary): boolean {
   if (['server_lost', 'left', 'lost', 'unreachable'].includes(cause) && history.hasLostServerAt(Infinity))
     return true;
   const passedOn = history.received.filter((entry) => isRequest(entry, 'BYE') && idOf(entry) !== '');
-  const isConfirmed = passedOn.some((bye) => finalTo(bye, history.tap));
+  const isConfirmed = passedOn.some(
+    (bye) => history.isCaller(bye) !== (endedBy === 'caller') && finalTo(bye, history.tap),
+  );
   return (
     (cause === 'bye' || (cause === 'unreachable' && !isConfirmed)) &&
     history.hangUps.some((bye) => endedBy === (history.isCaller(bye) ? 'caller' : 'callee'))

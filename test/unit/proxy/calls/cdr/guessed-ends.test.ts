@@ -1,7 +1,7 @@
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { SHARD } from '../../fakes.ts';
-import { TestPod } from '../../test-pod.ts';
+import { BOB, callersRequest, TestPod } from '../../test-pod.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -38,3 +38,17 @@ test('a guess is followed by the true end that another pod reports, once', () =>
   for (const from of 'bb') pod.pod.owners.endedElsewhere(from, { shard: SHARD, id: call.record.id, line });
   expect(pod.cdrs.map(({ cause }) => cause)).toEqual(['left', 'bye']);
 });
+
+test.each([
+  [481, HOUR_MS, true],
+  [200, HOUR_MS, false],
+  [481, 0, false],
+])(
+  'a BYE that gets %i while another site is awaited for %i ms makes a guess: %s',
+  (status, awaitedMs, endGuessed) => {
+    jest.spyOn(pod.pod.ways, 'awaitedFor').mockReturnValue(awaitedMs);
+    pod.receive(callersRequest(call, 'BYE', 200));
+    pod.answer(pod.sentTo(BOB, 'BYE')[0], status);
+    expect(pod.cdrs).toMatchObject([{ cause: 'bye', endGuessed }]);
+  },
+);
