@@ -159,9 +159,9 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The config is refused.',
     },
     {
-      what: 'calls for which a pod chooses servers in one [turn](../configure/servers.md#how-exact-the-counts-are)',
+      what: 'calls for which a pod chooses servers under one [lock](../configure/servers.md#how-exact-the-counts-are)',
       constant: ['proxy/balancing/balance-turns.ts', 'MAX_CALLS'],
-      beyond: 'The others wait for its next turn.',
+      beyond: 'The others wait until it has the lock again.',
     },
     {
       what: 'keys of unanswered or moved calls whose server a pod remembers',
