@@ -15,7 +15,7 @@ import {
   type OpenRequest,
   type Subscription,
 } from './record.ts';
-import { noteCallersAnswer, noteCallersOffer } from './server-offer.ts';
+import { noteHoldInAnswer, noteHoldInOffer } from './server-offer.ts';
 import { noteRelayedRefresh } from './session-timer.ts';
 import { noteRemoteCSeq } from './skipped-cseqs.ts';
 import { noteInterval } from './subscription.ts';
@@ -262,8 +262,9 @@ function commitExchange(record: DialogRecord, from: LegIndex, { response, reques
 function commit(record: DialogRecord, offerer: LegIndex, offer: string, answer: string): void {
   const near = record.legs[offerer];
   const far = record.legs[otherLeg(offerer)];
-  if (offerer === 0) noteCallersOffer(record, offer);
-  else noteCallersAnswer(record, offer, answer);
+  noteHoldInOffer(record, offerer, offer);
+  // The first answer of a callee may be that of its early media.
+  if (offerer === 1 || far.sdpReceived !== '') noteHoldInAnswer(record, otherLeg(offerer), offer, answer);
   near.sdpReceived = offer;
   near.sdpSent = answer;
   far.sdpSent = offer;

@@ -1,22 +1,31 @@
 import { isEarlierVersion } from '../sip/index.ts';
 import { noteUsedVersion } from './continued-session.ts';
-import type { DialogRecord, Leg } from './record.ts';
+import { changesOf, replacementAt } from './either-leg.ts';
+import type { DialogRecord, Leg, LegIndex } from './record.ts';
 
 /** Whether another server or relay has taken the place of the one that a cut-off pod knows. */
 function hasDiverged(own: DialogRecord, carried: DialogRecord): boolean {
   const relayOf = ({ media }: DialogRecord): string => JSON.stringify([media?.site, media?.relay]);
-  return own.legs[1].callId !== carried.legs[1].callId || relayOf(own) !== relayOf(carried);
+  return (
+    own.legs.some(({ callId }, leg) => callId !== carried.legs[leg]?.callId) ||
+    relayOf(own) !== relayOf(carried)
+  );
 }
 
 /** Whether the cut-off pod has replaced the server that the owner still has: the remote copy lacked that change. */
 function hasLaterServer(own: DialogRecord, carried: DialogRecord): boolean {
-  const replaced = ({ replacement }: DialogRecord): number => replacement?.formerServers.length ?? 0;
-  return replaced(carried) > replaced(own) && own.legs[1].home.epoch <= carried.epoch;
+  // The BYE that the other pod owes will end that dialog, even if the owner has re-homed it.
+  const isDismissed = (leg: LegIndex): boolean =>
+    replacementAt(carried, leg)?.leaving.some(({ callId }) => callId === own.legs[leg].callId) === true;
+  const isLater = (leg: LegIndex): boolean =>
+    changesOf(carried, leg) > changesOf(own, leg) &&
+    (own.legs[leg].home.epoch <= carried.epoch || isDismissed(leg));
+  return isLater(0) || isLater(1);
 }
 
-/** Whether the owner has given the call another server than the one that a cut-off pod knows. */
-export function hasReplacedServer(own: DialogRecord, carried: DialogRecord): boolean {
-  return own.legs[1].callId !== carried.legs[1].callId && !hasLaterServer(own, carried);
+/** Whether the owner has given a leg another server than the one that a cut-off pod knows. */
+export function hasReplacedServer(own: DialogRecord, carried: DialogRecord, leg: LegIndex): boolean {
+  return own.legs[leg].callId !== carried.legs[leg].callId && !hasLaterServer(own, carried);
 }
 
 /** Whether the owner is in the middle of an exchange that the cut-off pod has not seen. */
@@ -44,9 +53,10 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
     // The other pod has finished what was open when the copy was made.
     open: hasDiverged(own, carried) && !isNewer ? own.open : carried.open,
   };
-  // The caller has seen the versions of both sessions (RFC 3264 §8).
-  const dropped = (isNewer ? own : carried).legs[0].sdpSent;
-  if (isEarlierVersion(merged.legs[0].sdpSent, dropped)) noteUsedVersion(merged, 0, dropped);
+  // The endpoint that stays has seen the versions of both sessions (RFC 3264 §8).
+  const stays = caller.callId === carried.legs[0].callId ? 0 : 1;
+  const dropped = (isNewer ? own : carried).legs[stays].sdpSent;
+  if (isEarlierVersion(merged.legs[stays].sdpSent, dropped)) noteUsedVersion(merged, stays, dropped);
   return merged;
 }
 

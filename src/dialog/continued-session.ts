@@ -8,6 +8,7 @@ import {
   versionOf,
   withoutTypes,
 } from '../sip/index.ts';
+import { replacementAt } from './either-leg.ts';
 import {
   otherLeg,
   type ContinuedSession,
@@ -17,40 +18,49 @@ import {
 } from './record.ts';
 
 /*
- * After a server has been replaced, the caller goes on with the session that it had with the first one, and the new server has a session
+ * After a server has been replaced, the other endpoint goes on with the session that it had with the first one, and the new server has a session
  * of its own. So the pod keeps each description within the rules of RFC 3264 §8 for the endpoint that gets it.
  */
 
 /** Far more than the streams of a call have. */
 const MAX_PAYLOAD_TYPES = 256;
 
-/** The session as it has to be continued when the call's present server is replaced. */
-export function sessionToContinue({ continuedSession, legs, replacement }: DialogRecord): ContinuedSession {
-  const known = continuedSession?.payloadTypes ?? [];
-  const added = payloadTypesOf(legs[0].sdpSent).filter((type) => !known.some(isSameNumber(type)));
-  return {
-    payloadTypes: [...known, ...added].slice(0, MAX_PAYLOAD_TYPES),
-    callerVersion: continuedSession?.callerVersion ?? replacement?.offeredVersion ?? '',
+const TYPES = ['payloadTypes', 'calleePayloadTypes'] as const;
+
+/** The session as it has to be continued when the endpoint of a leg is replaced. */
+export function sessionToContinue(record: DialogRecord, leg: LegIndex): ContinuedSession {
+  const { continuedSession, legs } = record;
+  const other = otherLeg(leg);
+  const known = continuedSession?.[TYPES[other]] ?? [];
+  const added = payloadTypesOf(legs[other].sdpSent).filter((type) => !known.some(isSameNumber(type)));
+  const session: ContinuedSession = {
+    payloadTypes: [],
+    calleePayloadTypes: [],
+    callerVersion: '',
     calleeVersion: '',
   };
+  session[TYPES[other]] = [...known, ...added].slice(0, MAX_PAYLOAD_TYPES);
+  session[versionKeyOf(other)] =
+    continuedSession?.[versionKeyOf(other)] ?? replacementAt(record, leg)?.offeredVersion ?? '';
+  return session;
 }
 
 /**
- * A description of the server with the streams that the caller knows, and without payload types to which an earlier server has given another
+ * A description of the server with the streams that the endpoint of leg `to` knows, and without payload types to which an earlier server has given another
  * meaning (RFC 3264 §8.3.2). A relay cannot be asked to renumber them.
  */
-export function fittedToCaller({ continuedSession, legs }: DialogRecord, sdp: string): string {
+export function fittedTo({ continuedSession, legs }: DialogRecord, to: LegIndex, sdp: string): string {
   if (!continuedSession) return sdp;
-  const [caller] = legs;
-  const { session, streams } = parseStreams(inOrderOf(sdp, caller.sdpSent));
-  const ofCaller = payloadTypesOf(caller.sdpReceived);
+  const { sdpReceived, sdpSent } = legs[to];
+  const { session, streams } = parseStreams(inOrderOf(sdp, sdpSent));
+  const own = payloadTypesOf(sdpReceived);
   const changed = payloadTypesOf(session + streams.map(({ text }) => text).join('')).filter(
-    (type) => hasOtherMeaning(type, continuedSession.payloadTypes) && !hasMeaning(type, ofCaller),
+    (type) => hasOtherMeaning(type, continuedSession[TYPES[to]]) && !hasMeaning(type, own),
   );
   const texts = streams.map(({ text }, index) => {
     const types = new Set(changed.filter(({ stream }) => stream === index).map(({ number }) => number));
     const rest = withoutTypes(text, types);
-    // It is for the caller to refuse a stream that has nothing else.
+    // It is for the endpoint to refuse a stream that has nothing else.
     return types.size > 0 && audioStreamOf(session + rest).codecs.length > 0 ? rest : text;
   });
   return session + texts.join('');
@@ -64,14 +74,12 @@ export function descriptionFor({ continuedSession, legs }: DialogRecord, leg: Le
 }
 
 /** Notes an offer that the endpoint of a leg has got: even if it refuses, no other description may have that version. */
-export function noteUsedVersion(
-  { continuedSession, legs, media, replacement }: DialogRecord,
-  leg: LegIndex,
-  offer: string,
-): void {
+export function noteUsedVersion(record: DialogRecord, leg: LegIndex, offer: string): void {
   if (offer === '') return;
+  const { continuedSession, legs, media } = record;
+  const replacement = replacementAt(record, otherLeg(leg));
   if (continuedSession) continuedSession[versionKeyOf(leg)] = versionOf(offer);
-  else if (replacement && leg === 0) replacement.offeredVersion = versionOf(offer);
+  else if (replacement) replacement.offeredVersion = versionOf(offer);
   if (continuedSession || !media) return;
   // With a relay the pod counts the versions, from that of the description in force.
   const { sdpSent } = legs[leg];

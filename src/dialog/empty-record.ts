@@ -40,11 +40,16 @@ export function emptyRecord(legs: DialogRecord['legs']): DialogRecord {
     rewrites: [],
     hangUp: undefined,
     media: undefined,
+    mediaName: undefined,
     callerHolds: false,
+    calleeHolds: false,
     continuedSession: undefined,
     refers: [],
     subscription: undefined,
     replacement: undefined,
+    callerReplacement: undefined,
+    transfer: undefined,
+    beforeTransfer: undefined,
     clock: undefined,
   };
 }

@@ -12,6 +12,7 @@ import {
   type SipMessage,
 } from '../sip/index.ts';
 import { anonymousMessage } from './anonymous-message.ts';
+import { rewritesTo } from './either-leg.ts';
 import { initialCSeq, takeCSeq } from './epoch-cseq.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
 import { MAX_FORWARDS } from './max-forwards.ts';
@@ -101,7 +102,7 @@ function noteNewIdentity(record: DialogRecord, from: LegIndex, request: SipMessa
     return;
   sender.remote = flat(withoutParam(request.from, 'tag'));
   if (noteWithheld(record, otherLeg(from), hop, request)) return;
-  recipient.local = from === 0 ? rewriteAddress(sender.remote, record.rewrites, 'from') : sender.remote;
+  recipient.local = rewriteAddress(sender.remote, rewritesTo(record, otherLeg(from)), 'from');
 }
 
 interface Numbered {
@@ -116,7 +117,7 @@ function forward(record: DialogRecord, numbered: Numbered, hop: Hop): ForwardedR
   const to = otherLeg(from);
   const leg = record.legs[to];
   const { requestUri, routes } = routedTarget(leg);
-  const rewrites = to === 1 ? record.rewrites : [];
+  const rewrites = rewritesTo(record, to);
   const request = withoutRemoved(withoutOwnHeaders(numbered.request), rewrites);
   const withheld = noteWithheld(record, to, hop, numbered.request);
   const edit = new MessageEdit(request);

@@ -1,5 +1,6 @@
 import { H, MessageEdit, withTag, type SipMessage } from '../sip/index.ts';
 import { anonymousMessage } from './anonymous-message.ts';
+import { rewritesTo } from './either-leg.ts';
 import { CREATES_DIALOG } from './forward-request.ts';
 import { contactOf, type LegHop } from './hop.ts';
 import { withoutOwnHeaders } from './own-headers.ts';
@@ -31,7 +32,7 @@ export function forwardResponse(
 ): string {
   const { request } = exchange;
   const to = otherLeg(from);
-  const rewrites = to === 1 ? record.rewrites : [];
+  const rewrites = rewritesTo(record, to);
   const response = withoutRemoved(withoutOwnHeaders(exchange.response), rewrites);
   const edit = new MessageEdit(response);
   rewriteHeaders(edit, response, rewrites);

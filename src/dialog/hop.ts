@@ -75,12 +75,21 @@ export interface FarContact {
 export function contactOf(record: DialogRecord, shownTo: LegIndex, hop: LegHop, far: FarContact): string {
   const { contactUser, stableContact } = record.legs[shownTo];
   const user = contactUser === '' || contactUser === WITHHELD_USER ? '' : `${contactUser}@`;
-  const side = shownTo === 0 ? 'b' : 'a';
-  const token = record.id + side + record.legs[otherLeg(shownTo)].secret;
+  const token = tokenFor(record.id, shownTo, record.legs[otherLeg(shownTo)].secret);
   // RFC 5630 §5.1.1: an endpoint with a SIPS URI expects another one, which implies TLS.
   const isSecured = isSecure(hop.transport) && isSips(record.legs[shownTo].remoteTarget);
   const scheme = isSecured ? 'sips' : 'sip';
   const transport = isSecured && hop.transport === 'TLS' ? '' : transportParameter(hop.transport);
   const parameters = endpointParameters(far.contact?.uri ?? record.legs[otherLeg(shownTo)].remoteTarget);
   return `<${scheme}:${user}${stableContact || hop.contact}${transport}${parameters};rh=${token}>${far.contactParams}`;
+}
+
+/** A request to the callee of `draft`, with the token that it needs once it has this leg of the call `id`. */
+export function withTokenOf(request: string, draft: DialogRecord, id: string, leg: LegIndex): string {
+  const [{ secret }] = draft.legs;
+  return request.replace(tokenFor(draft.id, 1, secret), tokenFor(id, leg, secret));
+}
+
+function tokenFor(id: string, shownTo: LegIndex, secret: string): string {
+  return id + (shownTo === 0 ? 'b' : 'a') + secret;
 }

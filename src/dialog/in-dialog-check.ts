@@ -1,4 +1,5 @@
 import type { SipMessage } from '../sip/index.ts';
+import { replacementAt } from './either-leg.ts';
 import type { DialogRecord, Leg, LegIndex } from './record.ts';
 
 /** The response to an in-dialog request that is rejected. */
@@ -29,12 +30,9 @@ export function endsCall(record: DialogRecord, bye: SipMessage): boolean {
   return record.state !== 'early' && legOfRequest(record, bye) !== undefined;
 }
 
-/** Whether a message of the callee's leg belongs to a server that has been replaced since. */
-export function isReplacedCallee(
-  { legs, replacement }: DialogRecord,
-  { callId }: { callId: string },
-): boolean {
-  return replacement !== undefined && legs[1].callId !== callId;
+/** Whether a message of a leg belongs to an endpoint that has been replaced since. */
+export function isReplaced(record: DialogRecord, leg: LegIndex, { callId }: { callId: string }): boolean {
+  return record.legs[leg].callId !== callId && replacementAt(record, leg) !== undefined;
 }
 
 /** Compares the CSeq number of a request with the last one of its endpoint. A `repeat` must not be executed again. */
@@ -48,6 +46,14 @@ export function cseqOrder(leg: Leg, request: SipMessage): 'new' | 'repeat' | 'lo
 export function refusalOf(leg: Leg, request: SipMessage): Refusal | undefined {
   if (request.method === 'ACK' || request.method === 'CANCEL') return undefined;
   return cseqOrder(leg, request) === 'lower' ? { status: 500, reason: 'CSeq Out Of Order' } : undefined;
+}
+
+/** What names the dialog of a request (RFC 3261 §12). */
+export type DialogId = Pick<SipMessage, 'callId' | 'fromTag' | 'toTag'>;
+
+/** Whether a request comes from the endpoint of this leg. */
+export function isInDialog({ callId, fromTag, toTag }: DialogId, leg: Leg): boolean {
+  return leg.callId === callId && leg.remoteTag === fromTag && leg.localTag === toTag;
 }
 
 function isFrom(leg: Leg, request: SipMessage): boolean {

@@ -1,5 +1,6 @@
-import { buildRequest, H, withTag, type HeaderLine } from '../sip/index.ts';
+import { buildRequest, H, withTag, type Body, type HeaderLine } from '../sip/index.ts';
 import { anonymousMessage } from './anonymous-message.ts';
+import { rewritesTo } from './either-leg.ts';
 import { contactOf, viaOf, type Hop } from './hop.ts';
 import { MAX_FORWARDS } from './max-forwards.ts';
 import { supports } from './peer-capabilities.ts';
@@ -16,6 +17,8 @@ export interface LegRequest {
   /** CSeq number: from `takeCSeq`, for an ACK the one of its INVITE. */
   cseq: number;
   sdp?: string;
+  /** A body other than a session description. */
+  body?: Body;
   extraHeaders?: readonly HeaderLine[];
 }
 
@@ -40,9 +43,9 @@ export function buildLegRequest(record: DialogRecord, index: LegIndex, request: 
   );
   if (SENT_WITH_CONTACT.has(method)) addTargetHeaders(headers, record, index, hop);
   if (request.extraHeaders !== undefined) headers.push(...request.extraHeaders);
-  const body = { type: 'application/sdp', text: sdp ?? '' };
+  const body = request.body ?? { type: 'application/sdp', text: sdp ?? '' };
   const text = buildRequest({ method, uri: requestUri, headers, body });
-  return anonymousMessage(index === 1 ? rewriteOwnRequest(text, record.rewrites) : text, withheld);
+  return anonymousMessage(rewriteOwnRequest(text, rewritesTo(record, index)), withheld);
 }
 
 /** Adds the header fields of a target refresh: Contact, and the capabilities and identity of the far endpoint. */

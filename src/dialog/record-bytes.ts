@@ -1,6 +1,7 @@
 import type { EarlyDialog } from './early-dialogs.ts';
 import type { DialogRecord, Leg, OpenRequest, Replacement } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
+import type { Transfer } from './transfer-record.ts';
 
 /** Memory of a record besides the strings that are counted. */
 const RECORD_BYTES = 1_400;
@@ -15,6 +16,8 @@ export function recordBytes(record: DialogRecord): number {
   for (const rewrite of record.rewrites) bytes += answeredBytes(rewrite);
   for (const request of open) bytes += openBytes(request);
   if (record.replacement) bytes += replacementBytes(record.replacement);
+  if (record.callerReplacement) bytes += replacementBytes(record.callerReplacement);
+  if (record.transfer) bytes += transferBytes(record.transfer);
   return subscription ? bytes + subscription.event.length + subscription.accept.length : bytes;
 }
 
@@ -65,7 +68,16 @@ function replacementBytes(replacement: Replacement): number {
   let bytes = listBytes([consent?.key ?? '', firstCallId, calling?.cancel ?? '', ...formerServers]);
   for (const { name, value } of keptHeaders) bytes += listBytes([name, value]);
   for (const leg of switched?.former ? [switched.former.leg, ...leaving] : leaving) bytes += legBytes(leg);
+  bytes += billedBytes(replacement);
   return switched ? bytes + switched.ack.length + switched.callerSdp.length : bytes;
+}
+
+function billedBytes({ dialled, first }: Replacement): number {
+  return (first ? legBytes(first) : 0) + (dialled?.call.length ?? 0);
+}
+
+function transferBytes({ acceptance, dialling, referredBy, referTo }: Transfer): number {
+  return listBytes([acceptance, referredBy, referTo, dialling?.cancel ?? '']) + (dialling?.call.length ?? 0);
 }
 
 function openBytes({ answer, offer, recordRoutes, vias }: OpenRequest): number {

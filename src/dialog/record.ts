@@ -1,6 +1,7 @@
 import type { ClockReading } from '../common/clock-reading.ts';
 import type { Transport } from '../common/transport.ts';
 import type { Rewrite } from './rewrite.ts';
+import type { DialledLeg, MediaName, Transfer } from './transfer-record.ts';
 
 /** 0 is the caller's leg, 1 the callee's. */
 export type LegIndex = 0 | 1;
@@ -176,6 +177,8 @@ export interface PayloadType {
 export interface ContinuedSession {
   /** Those that the former servers have shown to the caller. */
   payloadTypes: PayloadType[];
+  /** The same for the callee. */
+  calleePayloadTypes: PayloadType[];
   /** Versions of the last offers that caller and callee have got and perhaps refused; '' for none. */
   callerVersion: string;
   calleeVersion: string;
@@ -236,25 +239,25 @@ export interface FormerServer {
   media?: MediaSession | undefined;
 }
 
-/** A new server has become leg 1, and the caller may not have accepted it yet. */
+/** A new endpoint has the leg, and the other endpoint may not have accepted it yet. `caller` stands for that one, on either leg. */
 export interface Switched {
   cause: ReplacementCause;
   /** The ACK of its 2xx, for a new owner. */
   ack: string;
-  /** The session description that the caller had before. */
+  /** The session description that the other endpoint had before. */
   callerSdp: string;
-  /** The CSeq number of the re-INVITE to the caller, whose 2xx a new owner may have to acknowledge. */
+  /** The CSeq number of the re-INVITE to the other endpoint, whose 2xx a new owner may have to acknowledge. */
   callerCSeq: number;
   /** Undefined if the call cannot return to it. */
   former: FormerServer | undefined;
 }
 
-/** What a call needs to go on at another server (protocol §10). */
+/** What a leg needs to get another endpoint (protocol §10). */
 export interface Replacement {
   /** Undefined if the present server has said nothing. */
   consent: Consent | undefined;
   keptHeaders: KeptHeader[];
-  /** Version of the last offer that the caller has got from its first server, accepted or not; '' for none. */
+  /** Version of the last offer that the other endpoint has got from the first server, accepted or not; '' for none. */
   offeredVersion: string;
   /** The Call-ID at the first server; '' before the first attempt. */
   firstCallId: string;
@@ -267,6 +270,22 @@ export interface Replacement {
   switched: Switched | undefined;
   /** Legs of servers that the call no longer uses, until their BYE is answered or has timed out. */
   leaving: Leg[];
+  /** The leg as it began, for the CDR. A callee that only gets other servers of its target needs none. */
+  first?: Leg | undefined;
+  /** Set if a transfer has dialled the endpoint, or the server that it replaces. */
+  dialled?: DialledLeg | undefined;
+  /** Tag and CSeq number of the last REFER that the pod has accepted, so that no pod carries it out again. */
+  lastRefer?: string | undefined;
+  /** The other endpoint has withheld its identity at the start, which its later messages need not repeat. */
+  isOtherWithheld?: boolean | undefined;
+}
+
+/** What a transfer exchanges besides the leg. */
+export interface Attachments extends Pick<DialogRecord, 'media' | 'mediaName'> {
+  dialled: DialledLeg | undefined;
+  /** `sdpOriginal` and `sdpReceived` of the remaining party. */
+  original: string;
+  received: string;
 }
 
 /** The state of a call: what is replicated to standbys and taken over by a new owner. */
@@ -312,8 +331,11 @@ export interface DialogRecord {
   formerShards: string[];
   hangUp: HangUp | undefined;
   media: MediaSession | undefined;
+  /** Undefined if the session at the relay is named after the call. */
+  mediaName: MediaName | undefined;
   /** Whether the caller itself has restricted the direction of the media, and not only agreed to a hold of the callee. */
   callerHolds: boolean;
+  calleeHolds: boolean;
   continuedSession: ContinuedSession | undefined;
   /** The CSeq numbers of the last REFERs, whose NOTIFYs may still come. */
   refers: ReferNumbers[];
@@ -321,6 +343,11 @@ export interface DialogRecord {
   subscription: Subscription | undefined;
   /** Set if a server has said whether it may be replaced, or its target replaces servers. */
   replacement: Replacement | undefined;
+  /** The same for the caller's leg. Pods of 0.3 skip it, and so never take it for the callee's. */
+  callerReplacement: Replacement | undefined;
+  transfer: Transfer | undefined;
+  /** What the call had with the referrer, from the commit of its transfer until the remaining party has responded. */
+  beforeTransfer: Attachments | undefined;
   /** The clock by which all times in the record count; undefined for the system clock. `shiftTimes` has to know each of them. */
   clock: ClockReading | undefined;
 }

@@ -5,6 +5,7 @@ import {
   type SessionExpires,
   type SipMessage,
 } from '../sip/index.ts';
+import { changesOf } from './either-leg.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex, type SessionTimer } from './record.ts';
 
 /** An endpoint that gets no refresh hangs up this long before the session expires (RFC 4028 §10). */
@@ -27,9 +28,12 @@ export function noteSessionTimer(
   record.legs[otherLeg(from)].session = sessionTimer(success, 'pod', nowMs);
 }
 
-/** Whether each leg has a timer of its own, because the callee is not the one with which the caller has agreed on its timer. */
-export function hasSeparateTimers({ replacement }: DialogRecord): boolean {
-  return replacement !== undefined && replacement.formerServers.length > 0;
+/** Whether each leg has a timer of its own, because its endpoints are not the two that have agreed on one. */
+export function hasSeparateTimers(record: DialogRecord): boolean {
+  return (
+    (record.replacement ?? record.callerReplacement) !== undefined &&
+    changesOf(record, 0) + changesOf(record, 1) > 0
+  );
 }
 
 /** Stores what a relayed INVITE or UPDATE from the endpoint of leg `from` and its 2xx mean for the timers of both legs. */

@@ -8,7 +8,7 @@ export function shiftTimes(record: DialogRecord, ms: number): void {
   record.negotiatedMs = shifted(record.negotiatedMs);
   if (record.hangUp) record.hangUp.atMs = shifted(record.hangUp.atMs);
   if (record.subscription) record.subscription.untilMs = shifted(record.subscription.untilMs);
-  const former = record.replacement?.switched?.former;
+  const former = (record.replacement?.switched ?? record.callerReplacement?.switched)?.former;
   for (const { rehomeResult, session } of former ? [...record.legs, former.leg] : record.legs) {
     rehomeResult.sinceMs = shifted(rehomeResult.sinceMs);
     if (session) session.refreshedAtMs = shifted(session.refreshedAtMs);

@@ -1,5 +1,6 @@
 import { clockReading } from '../common/clock-reading.ts';
 import {
+  bytes as binary,
   decode,
   encode,
   flag,
@@ -28,6 +29,7 @@ import {
 import { withoutLongPrefixes } from './long-prefixes.ts';
 import type {
   AddedCredentials,
+  Attachments,
   Calling,
   CallNumbers,
   Consent,
@@ -51,6 +53,7 @@ import type {
 } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
 import type { AddressRewrite } from './address-rewrite.ts';
+import type { DialledLeg, Dialling, MediaName, Transfer } from './transfer-record.ts';
 
 const peer: FieldType<PeerAddress> = struct<PeerAddress>({ address: [1, text], port: [2, uint] }, emptyPeer);
 
@@ -185,8 +188,11 @@ const openRequestFields: Fields<OpenRequest> = {
   ],
 };
 
+const payloadTypes = list(struct<PayloadType>({ stream: [1, uint], number: [2, text], encoding: [3, text] }));
+
 const continuedSession: FieldType<ContinuedSession> = struct<ContinuedSession>({
-  payloadTypes: [1, list(struct<PayloadType>({ stream: [1, uint], number: [2, text], encoding: [3, text] }))],
+  payloadTypes: [1, payloadTypes],
+  calleePayloadTypes: [4, payloadTypes],
   callerVersion: [2, text],
   calleeVersion: [3, text],
 });
@@ -234,6 +240,46 @@ const switched: FieldType<Switched> = struct<Switched>({
   ],
 });
 
+const allRewrites = readonlyList(rewrite);
+const rewrites: FieldType<readonly Rewrite[]> = {
+  ...allRewrites,
+  write: (id, value) => {
+    allRewrites.write(id, withoutLongPrefixes(value));
+  },
+};
+
+const dialled = optional(
+  struct<DialledLeg>({
+    route: [1, text],
+    target: [2, text],
+    rewrites: [3, rewrites],
+    sentRequestUri: [4, text],
+    call: [5, binary],
+  }),
+);
+const mediaName = optional(struct<MediaName>({ id: [1, text], isTurned: [2, flag] }));
+
+const attachments: FieldType<Attachments> = struct<Attachments>({
+  media: [1, media],
+  mediaName: [2, mediaName],
+  dialled: [3, dialled],
+  original: [4, text],
+  received: [5, text],
+});
+
+const transfer: FieldType<Transfer> = struct<Transfer>({
+  leg: [1, oneOf(0, 1)],
+  callId: [2, text],
+  cseq: [3, uint],
+  referTo: [4, text],
+  referredBy: [5, text],
+  acceptance: [6, text],
+  isUnreported: [7, flag],
+  hasLeft: [8, flag],
+  dialling: [9, optional(struct<Dialling>({ call: [1, binary], cancel: [2, text] }))],
+  status: [10, uint],
+});
+
 const replacement: FieldType<Replacement> = struct<Replacement>({
   consent: [1, consent],
   keptHeaders: [2, list(struct<KeptHeader>({ name: [1, text], value: [2, text] }))],
@@ -245,6 +291,10 @@ const replacement: FieldType<Replacement> = struct<Replacement>({
   switched: [8, optional(switched)],
   leaving: [9, list(leg)],
   offeredVersion: [10, text],
+  first: [11, optional(leg)],
+  dialled: [12, dialled],
+  lastRefer: [13, optional(text)],
+  isOtherWithheld: [14, optional(flag)],
 });
 
 const recordFields: Fields<DialogRecord> = {
@@ -271,10 +321,11 @@ const recordFields: Fields<DialogRecord> = {
   route: [19, text],
   chosenBy: [30, text],
   balanceKey: [36, text],
-  rewrites: [15, readonlyList(rewrite)],
+  rewrites: [15, rewrites],
   hangUp: [14, optional(struct<HangUp>({ by: [1, oneOf(0, 1)], atMs: [2, uint], reason: [3, text] }))],
   media: [16, media],
   callerHolds: [29, flag],
+  calleeHolds: [60, flag],
   continuedSession: [31, optional(continuedSession)],
   refers: [
     18,
@@ -294,6 +345,10 @@ const recordFields: Fields<DialogRecord> = {
     ),
   ],
   replacement: [32, optional(replacement)],
+  callerReplacement: [61, optional(replacement)],
+  transfer: [62, optional(transfer)],
+  beforeTransfer: [63, optional(attachments)],
+  mediaName: [64, mediaName],
   clock: [21, optional(clockReading)],
 };
 
@@ -307,8 +362,7 @@ function readonlyList<T>(item: FieldType<T>): FieldType<readonly T[]> {
 
 /** Encodes a record for standbys. */
 export function encodeRecord(value: DialogRecord): Uint8Array {
-  const rewrites = withoutLongPrefixes(value.rewrites);
-  return encode(dialogRecord, rewrites === value.rewrites ? value : { ...value, rewrites });
+  return encode(dialogRecord, value);
 }
 
 /** Decodes a record; undefined if the bytes are malformed or of another version. */

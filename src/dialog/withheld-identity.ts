@@ -10,6 +10,7 @@ import {
   type SipMessage,
 } from '../sip/index.ts';
 import { anonymousFrom, type Withheld } from './anonymous-message.ts';
+import { rewritesTo } from './either-leg.ts';
 import { WITHHELD_USER, type LegHop } from './hop.ts';
 import { otherLeg, type DialogRecord, type Leg, type LegIndex } from './record.ts';
 import type { Rewrite } from './rewrite.ts';
@@ -39,7 +40,7 @@ export function noteWithheld(
 ): Withheld | undefined {
   if (hop.isUntrusted !== true) return undefined;
   const leg = record.legs[to];
-  const rewrites = to === 1 ? record.rewrites : [];
+  const rewrites = rewritesTo(record, to);
   const parties: Party[] = [record.legs[otherLeg(to)]];
   if (message) parties.push(senderOf(message));
   const withheld = withheldOf(parties, rewrites, leg.contactUser === WITHHELD_USER);

@@ -21,6 +21,7 @@ import { newSteeringLayer, type SteeringLayer } from './steering/layer.ts';
 import type { Features } from './takeover/features.ts';
 import { newTakeoverLayer } from './takeover/layer.ts';
 import { newTransactionsLayer } from './transactions/layer.ts';
+import { newTransfersLayer } from './transfers/layer.ts';
 import type { TargetHosts } from './transport/dns/target-hosts.ts';
 import { newTransportLayer } from './transport/layer.ts';
 import type { Sockets } from './transport/sockets.ts';
@@ -58,7 +59,7 @@ export function newPod(environment: PodEnvironment): Pod {
     ...newRelayMovesLayer(rehoming),
     ...newServersLayer(core),
     ...newUpkeepLayer(rehoming),
-    ...replacement,
+    ...newTransfersLayer({ ...proxying, ...replacement }),
   };
   const pod = newSteeringLayer(newTakeoverLayer(features));
   return { ...pod, start: () => start(pod), stop: () => stop(pod) };

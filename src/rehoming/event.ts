@@ -32,7 +32,7 @@ export type RehomeEvent =
   | { type: 'relay'; reoffers?: readonly LegIndex[] }
   /** The session of a leg needs a refresh: it gets a re-INVITE even if it is home. */
   | { type: 'refresh'; leg: LegIndex }
-  /** The callee is gone, or another server has its leg: that leg needs no request, and those that it has got no longer count. */
-  | { type: 'calleeGone' }
+  /** The endpoint is gone, or another one has its leg: that leg needs no request, and those that it has got no longer count. */
+  | { type: 'gone'; leg: LegIndex }
   /** The call has ended in another way, such as by a BYE, or the pod must not act for it any more. */
   | { type: 'stop' };

@@ -21,7 +21,7 @@ export interface NewOwner {
   /** Whether the call gets another media relay, or may need one: then one re-INVITE can tell an endpoint both. */
   awaitsRelay?: boolean;
   /** Addresses of this pod's listeners for the two legs. */
-  hops: [LegHop, LegHop];
+  readonly hops: [LegHop, LegHop];
 }
 
 /**
@@ -183,11 +183,11 @@ export function methodFor(
   return mayUpdate && followsUpdate(leg) ? 'UPDATE' : 'INVITE';
 }
 
-/** Forgets what the job was doing for the callee. Its leg keeps the peer, whose pacing slot it may still have. */
-export function forgetCallee(job: RehomeJob): void {
-  const [, progress] = job.legs;
-  Object.assign(progress, newLegProgress(job.record, 1, []), { peer: progress.peer });
-  job.inherited = job.inherited.filter(({ kind, open }) => (kind === 'ack') === (open.from === 1));
+/** Forgets what the job was doing for an endpoint. Its leg keeps the peer, whose pacing slot it may still have. */
+export function forgetEndpoint(job: RehomeJob, leg: LegIndex): void {
+  const progress = job.legs[leg];
+  Object.assign(progress, newLegProgress(job.record, leg, []), { peer: progress.peer });
+  job.inherited = job.inherited.filter(({ kind, open }) => (kind === 'ack') === (open.from === leg));
 }
 
 function newLegProgress(record: DialogRecord, leg: LegIndex, away: readonly LegIndex[]): LegProgress {

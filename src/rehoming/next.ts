@@ -13,7 +13,14 @@ import {
   retransmitInherited,
   unansweredOffer,
 } from './finish-inherited.ts';
-import { forgetCallee, isHome, methodFor, type JobContext, type LegProgress, type RehomeJob } from './job.ts';
+import {
+  forgetEndpoint,
+  isHome,
+  methodFor,
+  type JobContext,
+  type LegProgress,
+  type RehomeJob,
+} from './job.ts';
 import { failAttempt, loseDialog, refuse, silence } from './outcome.ts';
 import { transactionLifeMs } from './policy.ts';
 import { acknowledgeSuccess, markHome, succeed } from './success.ts';
@@ -76,8 +83,8 @@ function react(job: RehomeJob, event: RehomeEvent, context: JobContext): RehomeE
     case 'refresh':
       job.legs[event.leg].reoffer = true;
       return [];
-    case 'calleeGone':
-      forgetCallee(job);
+    case 'gone':
+      forgetEndpoint(job, event.leg);
       return [];
     case 'stop':
       job.state = 'over';

@@ -3,7 +3,7 @@ import { buildLegRequest } from '../dialog/local-request.ts';
 import { acknowledge } from '../dialog/open-request.ts';
 import { noteCapabilities } from '../dialog/peer-capabilities.ts';
 import { otherLeg, type LegIndex } from '../dialog/record.ts';
-import { noteCallersAnswer } from '../dialog/server-offer.ts';
+import { noteHoldInAnswer } from '../dialog/server-offer.ts';
 import { noteOwnRefresh } from '../dialog/session-timer.ts';
 import { changesSession, flat, sdpOf, type SipMessage } from '../sip/index.ts';
 import { answerFor, hopOf } from './attempt.ts';
@@ -116,7 +116,7 @@ function takeAnswer(
   const far = job.record.legs[otherLeg(progress.leg)];
   const late = unansweredOffer(job, progress.leg);
   if (answer === '') return [];
-  if (progress.leg === 0) noteCallersAnswer(job.record, progress.offered, answer);
+  noteHoldInAnswer(job.record, progress.leg, progress.offered, answer);
   const known = leg.sdpReceived;
   if (answer !== known) leg.sdpReceived = flat(answer);
   if (late !== undefined) {

@@ -1,5 +1,5 @@
-import { emptyReplacement } from '../dialog/empty-record.ts';
-import type { Consent, DialogRecord, Replacement } from '../dialog/record.ts';
+import { replacementAt } from '../dialog/either-leg.ts';
+import type { Consent, DialogRecord, LegIndex, Replacement } from '../dialog/record.ts';
 import { flat, type SipMessage } from '../sip/index.ts';
 
 /** The header in which a server consents to its replacement, and in which the next one gets the key. */
@@ -10,11 +10,6 @@ export const MAX_KEY_BYTES = 256;
 /** Which calls may get another server: those with a key, or all whose server has not withdrawn its consent. */
 export type ConsentRule = 'WithState' | 'All';
 
-/** The replacement data of a call, which it gets when it first needs them. */
-export function replacementOf(record: DialogRecord): Replacement {
-  return (record.replacement ??= emptyReplacement());
-}
-
 /** What a message of a server says about its consent; undefined if it says nothing. A key that is too long withdraws it. */
 export function consentIn(message: SipMessage): Consent | undefined {
   const key = message.named(STATE_HEADER);
@@ -23,8 +18,7 @@ export function consentIn(message: SipMessage): Consent | undefined {
 }
 
 /** Stores what an INFO says, unless a later one has overtaken it. */
-export function noteConsent(record: DialogRecord, info: SipMessage): void {
-  const replacement = replacementOf(record);
+export function noteConsent(replacement: Replacement, info: SipMessage): void {
   if (info.cseq >= (replacement.consent?.cseq ?? 0)) replacement.consent = consentIn(info);
 }
 
@@ -32,10 +26,11 @@ export function noteConsent(record: DialogRecord, info: SipMessage): void {
  * Whether a server has to repeat an INFO later. Before the 2xx, that would overwrite it. While a new server is called, each new key would
  * need another attempt, and a drain might never end.
  */
-export function hasToWait({ replacement, state }: DialogRecord, info: SipMessage): boolean {
+export function hasToWait(record: DialogRecord, leg: LegIndex, info: SipMessage): boolean {
+  const replacement = replacementAt(record, leg);
   const key = consentIn(info)?.key;
   const isCalling = (replacement?.calling?.cancel ?? '') !== '';
-  return state === 'early' || (isCalling && key !== '' && key !== replacement?.consent?.key);
+  return record.state === 'early' || (isCalling && key !== '' && key !== replacement?.consent?.key);
 }
 
 export function hasLongKey(message: SipMessage): boolean {
@@ -43,12 +38,12 @@ export function hasLongKey(message: SipMessage): boolean {
 }
 
 /** Whether the server of a call allows that another one is called in its place. */
-export function hasConsent({ replacement }: DialogRecord, rule: ConsentRule): boolean {
+export function hasConsent(replacement: Replacement | undefined, rule: ConsentRule): boolean {
   const consent = replacement?.consent;
   return consent ? consent.key !== '' : rule === 'All';
 }
 
 /** Takes back the consent in a copy that may be outdated: its server may have withdrawn it since. */
-export function doubtConsent({ replacement }: DialogRecord): void {
-  if (replacement?.consent) replacement.consent = { ...replacement.consent, key: '' };
+export function doubtConsent(replacement: Replacement): void {
+  if (replacement.consent) replacement.consent = { ...replacement.consent, key: '' };
 }

@@ -1,11 +1,18 @@
 import type { CalleeStart } from '../dialog/call-start.ts';
 import { forkOf } from '../dialog/early-dialogs.ts';
+import { bareLeg, replacementOf, rewritesTo } from '../dialog/either-leg.ts';
 import { emptyLeg } from '../dialog/empty-record.ts';
 import { takeCSeq } from '../dialog/epoch-cseq.ts';
-import type { Hop } from '../dialog/hop.ts';
+import { withTokenOf, type Hop } from '../dialog/hop.ts';
 import { buildLegRequest } from '../dialog/local-request.ts';
 import { noteCapabilities } from '../dialog/peer-capabilities.ts';
-import type { DialogRecord, Leg, ReplacementCause } from '../dialog/record.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type Leg,
+  type LegIndex,
+  type ReplacementCause,
+} from '../dialog/record.ts';
 import { noteOwnRefresh } from '../dialog/session-timer.ts';
 import { SECRET_DIGITS } from '../dialog/token.ts';
 import { hideIdentities } from '../dialog/withheld-identity.ts';
@@ -17,14 +24,16 @@ import {
   SipMessage,
   type HeaderLine,
 } from '../sip/index.ts';
-import { replacementOf, STATE_HEADER } from './consent.ts';
+import { STATE_HEADER } from './consent.ts';
 
 /** Extensions that need requests before the 2xx, which only the caller could send. */
 const EARLY_EXTENSIONS: ReadonlySet<string> = new Set(['100rel', 'precondition', 'early-session']);
 
 /** The call to one new server. */
 export interface Invitation {
-  /** The call as it would be with that server. The real record stays as it is until the server has answered. */
+  /** The leg that the server is to get. */
+  readonly leg: LegIndex;
+  /** The call as it would be with that server as its callee. The real record stays as it is until the server has answered. */
   readonly draft: DialogRecord;
   readonly offer: string;
   /** What the server gets instead, if the call is to get another media relay with it. */
@@ -41,6 +50,7 @@ export interface Invitation {
 
 /** Input for an invitation. */
 export interface InvitationStart {
+  leg: LegIndex;
   readonly server: CalleeStart;
   readonly cause: ReplacementCause;
   readonly offer: string;
@@ -53,11 +63,12 @@ export interface InvitationStart {
 
 /** Begins the next attempt of a call. It has a new Call-ID, tag and token, so that nothing of the old dialog fits it. */
 export function newInvitation(record: DialogRecord, start: InvitationStart): Invitation {
-  const { cause, hex, nowMs, offer } = start;
-  const replacement = replacementOf(record);
-  const [caller, old] = record.legs;
+  const { cause, hex, leg, nowMs, offer } = start;
+  const replacement = replacementOf(record, leg);
+  const [caller, old] = [record.legs[otherLeg(leg)], record.legs[leg]];
   const key = replacement.consent?.key ?? '';
   replacement.attempts++;
+  if (leg === 0) replacement.first ??= bareLeg(old);
   replacement.firstCallId ||= old.callId;
   const headers: [string, string][] = [
     ['X-Rehome-Call-ID', replacement.firstCallId],
@@ -72,12 +83,30 @@ export function newInvitation(record: DialogRecord, start: InvitationStart): Inv
     .filter((tag) => !EARLY_EXTENSIONS.has(tag.toLowerCase()))
     .join(', ');
   const shownCaller = { ...caller, secret: hex(SECRET_DIGITS), supported };
-  const draft: DialogRecord = { ...record, legs: [shownCaller, newLeg(record, start)], open: [] };
-  return { draft, offer, relayedOffer: start.relayedOffer, key, headers, minSeconds: 0, credentials: [] };
+  const draft: DialogRecord = {
+    ...record,
+    legs: [shownCaller, newLeg(record, start)],
+    open: [],
+    replacement,
+    rewrites: rewritesTo(record, leg),
+    target: old.target,
+  };
+  return {
+    leg,
+    draft,
+    offer,
+    relayedOffer: start.relayedOffer,
+    key,
+    headers,
+    minSeconds: 0,
+    credentials: [],
+  };
 }
 
 /** The caller's token for the callee keeps its secret, because the caller may never get another one. */
-function newLeg({ epoch, legs: [, old] }: DialogRecord, { hex, nowMs, pod, server }: InvitationStart): Leg {
+function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): Leg {
+  const { hex, nowMs, pod, server } = start;
+  const old = legs[start.leg];
   const leg = Object.assign(emptyLeg(), {
     callId: hex(32),
     local: old.local,
@@ -115,7 +144,7 @@ export function writeInvite(invitation: Invitation, hop: Hop): SipMessage | unde
   const edit = new MessageEdit(request);
   hideIdentities(edit, request, hop);
   for (const [name, value] of headers) edit.setNamed(name, value);
-  const invite = parseMessage(edit.toString());
+  const invite = parseMessage(withTokenOf(edit.toString(), draft, draft.id, invitation.leg));
   return invite instanceof SipMessage ? invite : undefined;
 }
 
@@ -130,13 +159,13 @@ export function raiseInterval(invitation: Invitation, response: SipMessage): boo
 }
 
 /** The ACK of the 2xx, with the credentials of the INVITE (RFC 3261 §13.2.2.4). */
-export function writeAck(answered: DialogRecord, { credentials }: Invitation, hop: Hop): string {
+export function writeAck(answered: DialogRecord, credentials: readonly HeaderLine[], hop: Hop): string {
   const cseq = answered.legs[1].localCSeq;
   return buildLegRequest(answered, 1, { method: 'ACK', hop, cseq, extraHeaders: credentials });
 }
 
 /** The call with the dialog that the 2xx of the new server creates. */
-export function answeredDraft({ draft }: Invitation, success: SipMessage, nowMs: number): DialogRecord {
+export function answeredDraft(draft: DialogRecord, success: SipMessage, nowMs: number): DialogRecord {
   const answered = forkOf(draft, success);
   const [, leg] = answered.legs;
   noteCapabilities(leg, success);

@@ -1,4 +1,5 @@
-import type { DialogRecord, ReplacementCause } from '../dialog/record.ts';
+import { replacementAt } from '../dialog/either-leg.ts';
+import type { DialogRecord, LegIndex, ReplacementCause } from '../dialog/record.ts';
 import { offerForNewServer } from '../dialog/server-offer.ts';
 import { hasConsent, type ConsentRule } from './consent.ts';
 
@@ -25,10 +26,12 @@ export type Failure = keyof typeof FAILURES;
 /** What keeps a call from getting another server, however long it waits; undefined if nothing does. */
 export function obstacleTo(
   record: DialogRecord,
+  leg: LegIndex,
   policy: ReplacementPolicy,
   cause: ReplacementCause,
 ): Failure | undefined {
-  if (!hasConsent(record, policy.calls)) return 'no_consent';
-  if (cause !== 'move' && (record.replacement?.serversUsed ?? 0) >= policy.maxPerCall) return 'limit';
-  return offerForNewServer(record) === undefined ? 'media' : undefined;
+  const replacement = replacementAt(record, leg);
+  if (!hasConsent(replacement, policy.calls)) return 'no_consent';
+  if (cause !== 'move' && (replacement?.serversUsed ?? 0) >= policy.maxPerCall) return 'limit';
+  return offerForNewServer(record, leg) === undefined ? 'media' : undefined;
 }

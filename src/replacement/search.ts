@@ -1,9 +1,9 @@
 import { formatHostPort } from '../common/host-port.ts';
 import type { CalleeStart } from '../dialog/call-start.ts';
+import { replacementAt, replacementOf } from '../dialog/either-leg.ts';
 import { isBusy } from '../dialog/open-request.ts';
-import type { DialogRecord, PeerAddress, ReplacementCause } from '../dialog/record.ts';
+import type { DialogRecord, LegIndex, PeerAddress, ReplacementCause } from '../dialog/record.ts';
 import { offerForNewServer } from '../dialog/server-offer.ts';
-import { replacementOf } from './consent.ts';
 import type { Invitation } from './invite.ts';
 import { obstacleTo, type Failure, type ReplacementPolicy } from './policy.ts';
 
@@ -14,6 +14,7 @@ const BUSY_MS = 1_000;
 
 /** The search of one call for a new server. */
 export interface Search {
+  readonly leg: LegIndex;
   cause: ReplacementCause;
   readonly policy: ReplacementPolicy;
   deadlineMs: number;
@@ -55,9 +56,22 @@ export type AttemptFailure = number | 'silent' | 'unreachable' | 'unsent' | 'unu
 
 const WAIT: SearchStep = { type: 'wait' };
 
-export function newSearch(cause: ReplacementCause, policy: ReplacementPolicy, nowMs: number): Search {
+export function newSearch(
+  leg: LegIndex,
+  cause: ReplacementCause,
+  policy: ReplacementPolicy,
+  nowMs: number,
+): Search {
   const deadlineMs = nowMs + policy.giveUpAfterMs;
-  return { cause, policy, deadlineMs, phase: 'waiting', invitation: undefined, barredUntilMs: new Map() };
+  return {
+    leg,
+    cause,
+    policy,
+    deadlineMs,
+    phase: 'waiting',
+    invitation: undefined,
+    barredUntilMs: new Map(),
+  };
 }
 
 /** The old server has been lost meanwhile: the time counts from now. */
@@ -69,8 +83,8 @@ export function noteLoss(search: Search, nowMs: number): void {
 
 /** Decides the next step. A call that only waits for pacing does not give up. */
 export function nextStep(search: Search, record: DialogRecord, situation: Situation): SearchStep {
-  const { cause, invitation, phase, policy } = search;
-  const obstacle = obstacleTo(record, policy, cause);
+  const { cause, invitation, leg, phase, policy } = search;
+  const obstacle = obstacleTo(record, leg, policy, cause);
   if (obstacle) return { type: 'giveUp', failure: obstacle };
   if (invitation && isOutdated(invitation, record)) return { type: 'withdraw' };
   const isFree = situation.isQuiet && (situation.isStranded === true || isUndisturbed(record, cause));
@@ -91,8 +105,8 @@ export function isUndisturbed(record: DialogRecord, cause: ReplacementCause): bo
   return !isBusy(record) && (cause === 'lost' || record.refers.every(({ isOver }) => isOver));
 }
 
-function isOutdated({ key, offer }: Invitation, record: DialogRecord): boolean {
-  return key !== (record.replacement?.consent?.key ?? '') || offer !== offerForNewServer(record);
+function isOutdated({ key, leg, offer }: Invitation, record: DialogRecord): boolean {
+  return key !== (replacementAt(record, leg)?.consent?.key ?? '') || offer !== offerForNewServer(record, leg);
 }
 
 /** The first server that has not failed, and is not being called; undefined if there is none. */
@@ -116,7 +130,7 @@ export function noteFailure(
   const isFirst = !search.barredUntilMs.has(keyOf(server));
   const mayHaveCrashed = failure === 'silent' || (failure === 'unreachable' && isFirst);
   search.barredUntilMs.set(keyOf(server), PASSING.has(failure) ? nowMs + BUSY_MS : Infinity);
-  if (mayHaveCrashed && search.cause !== 'move') replacementOf(record).serversUsed++;
+  if (mayHaveCrashed && search.cause !== 'move') replacementOf(record, search.leg).serversUsed++;
   if (typeof failure === 'number' && failure >= 600) search.deadlineMs = nowMs;
 }
 

@@ -1,19 +1,21 @@
 import { formatHostPort } from '../common/host-port.ts';
 import type { CalleeStart } from '../dialog/call-start.ts';
 import { noteUsedVersion } from '../dialog/continued-session.ts';
+import { bareLeg, replacementAt, replacementOf } from '../dialog/either-leg.ts';
 import { emptyRehomeResult } from '../dialog/empty-record.ts';
 import { nextCSeq } from '../dialog/epoch-cseq.ts';
 import { acknowledge } from '../dialog/open-request.ts';
-import type {
-  Consent,
-  DialogRecord,
-  Leg,
-  MediaSession,
-  Replacement,
-  ReplacementCause,
+import {
+  otherLeg,
+  type Consent,
+  type DialogRecord,
+  type Leg,
+  type LegIndex,
+  type MediaSession,
+  type Replacement,
+  type ReplacementCause,
 } from '../dialog/record.ts';
-import { asAnswer, type SipMessage } from '../sip/index.ts';
-import { replacementOf } from './consent.ts';
+import { asAnswer } from '../sip/index.ts';
 
 /*
  * How the steps of a replacement change the record of a call. Each leaves a record from which a new owner can go on.
@@ -28,7 +30,7 @@ const MAX_LEAVING = 4;
 export interface NewServer {
   /** Its leg, with the session descriptions. */
   readonly leg: Leg;
-  /** End of the token that it has got for the caller. */
+  /** End of the token that it has got for the other endpoint. */
   readonly callerSecret: string;
   readonly consent: Consent | undefined;
   /** The ACK of its 2xx. */
@@ -40,41 +42,51 @@ export interface NewServer {
 }
 
 /** The first step: a server is chosen. */
-export function noteCalling(record: DialogRecord, server: CalleeStart, cause: ReplacementCause): void {
+export function noteCalling(
+  record: DialogRecord,
+  leg: LegIndex,
+  server: CalleeStart,
+  cause: ReplacementCause,
+): void {
   const { listener, peer, serverName = '', site = '', target = '', transport } = server;
-  replacementOf(record).calling = {
+  replacementOf(record, leg).calling = {
     cause,
     server: { listener, peer, serverName, site, target, transport },
     cancel: '',
   };
 }
 
-/** The commit: the new server becomes leg 1. The old one is kept for a return, unless it is known to be lost. */
-export function switchServer(record: DialogRecord, server: NewServer, cause: ReplacementCause): void {
-  const replacement = replacementOf(record);
-  const [caller, old] = record.legs;
+/** The commit: the new server gets the leg. The old one is kept for a return, unless it is known to be lost. */
+export function switchServer(
+  record: DialogRecord,
+  leg: LegIndex,
+  server: NewServer,
+  cause: ReplacementCause,
+): void {
+  const replacement = replacementOf(record, leg);
+  const [other, old] = [record.legs[otherLeg(leg)], record.legs[leg]];
   const former = {
     leg: old,
-    callerSecret: caller.secret,
+    callerSecret: other.secret,
     consent: replacement.consent,
     ...(server.media && { media: record.media }),
   };
   replacement.calling = undefined;
-  const callerCSeq = nextCSeq(caller, record.epoch);
-  replacement.switched = { cause, ack: server.ack, callerSdp: caller.sdpSent, callerCSeq, former };
+  const callerCSeq = nextCSeq(other, record.epoch);
+  replacement.switched = { cause, ack: server.ack, callerSdp: other.sdpSent, callerCSeq, former };
   replacement.consent = server.consent;
   if (cause !== 'move') replacement.serversUsed++;
   noteFormerServer(replacement.formerServers, old);
-  if (cause === 'lost' && server.isOldInDoubt !== true) releaseFormer(record);
-  record.legs[1] = server.leg;
+  if (cause === 'lost' && server.isOldInDoubt !== true) releaseFormer(replacement);
+  record.legs[leg] = server.leg;
   // What is left of earlier exchanges has the CSeq numbers of the old dialog.
   record.open = [];
   record.refers = [];
-  caller.secret = server.callerSecret;
-  caller.sdpSent = server.leg.sdpReceived;
+  other.secret = server.callerSecret;
+  other.sdpSent = server.leg.sdpReceived;
   if (!server.media) return;
   record.media = server.media;
-  caller.sdpReceived = server.leg.sdpSent;
+  other.sdpReceived = server.leg.sdpSent;
 }
 
 function noteFormerServer(servers: string[], { peer, server = peer }: Leg): void {
@@ -83,92 +95,79 @@ function noteFormerServer(servers: string[], { peer, server = peer }: Leg): void
   servers.push(formatHostPort(address, port));
 }
 
-/** Whether the caller has to accept another session description before it hears the new server. */
-export function needsReoffer({ legs: [caller], replacement }: DialogRecord): boolean {
-  return replacement?.switched !== undefined && replacement.switched.callerSdp !== caller.sdpSent;
+/** Whether the other endpoint has to accept another session description before it hears the new server. */
+export function needsReoffer(record: DialogRecord, leg: LegIndex): boolean {
+  const switched = replacementAt(record, leg)?.switched;
+  return switched !== undefined && switched.callerSdp !== record.legs[otherLeg(leg)].sdpSent;
 }
 
 /** The last step: the call stays with the new server, and the old one is due for its BYE. */
-export function confirmSwitch(record: DialogRecord): void {
-  releaseFormer(record);
-  replacementOf(record).switched = undefined;
+export function confirmSwitch(record: DialogRecord, leg: LegIndex): void {
+  const replacement = replacementOf(record, leg);
+  releaseFormer(replacement);
+  replacement.switched = undefined;
 }
 
-/** The caller has refused the new server: the old one is leg 1 again, and the new one is due for its BYE. False if the old one is gone. */
-export function switchBack(record: DialogRecord): boolean {
-  const replacement = replacementOf(record);
+/** The other endpoint has refused the new server: the old one has the leg again, and the new one is due for its BYE. False if the old one is gone. */
+export function switchBack(record: DialogRecord, leg: LegIndex): boolean {
+  const replacement = replacementOf(record, leg);
   const { callerSdp = '', former } = replacement.switched ?? {};
   if (!former) return false;
-  const [caller, refused] = record.legs;
-  noteUsedVersion(record, 0, caller.sdpSent);
-  leave(record, refused);
-  record.legs[1] = former.leg;
-  caller.secret = former.callerSecret;
-  caller.sdpSent = callerSdp;
+  const [other, refused] = [record.legs[otherLeg(leg)], record.legs[leg]];
+  noteUsedVersion(record, otherLeg(leg), other.sdpSent);
+  leave(replacement, refused);
+  record.legs[leg] = former.leg;
+  other.secret = former.callerSecret;
+  other.sdpSent = callerSdp;
   if (former.media) {
     record.media = former.media;
-    caller.sdpReceived = former.leg.sdpSent;
+    other.sdpReceived = former.leg.sdpSent;
   }
-  caller.rehomeResult = emptyRehomeResult();
+  other.rehomeResult = emptyRehomeResult();
   replacement.consent = former.consent;
   replacement.formerServers.pop();
   replacement.switched = undefined;
   return true;
 }
 
-function releaseFormer(record: DialogRecord): void {
-  const switched = record.replacement?.switched;
+function releaseFormer(replacement: Replacement): void {
+  const { switched } = replacement;
   if (!switched?.former) return;
-  leave(record, switched.former.leg);
+  leave(replacement, switched.former.leg);
   switched.former = undefined;
 }
 
 /** A BYE needs no session descriptions. */
-function leave(record: DialogRecord, leg: Leg): void {
-  const replacement = replacementOf(record);
-  const bare = { ...leg, sdpSent: '', sdpReceived: '', sdpOriginal: '' };
-  replacement.leaving = [...replacement.leaving.slice(1 - MAX_LEAVING), bare];
+function leave(replacement: Replacement, leg: Leg): void {
+  replacement.leaving = [...replacement.leaving.slice(1 - MAX_LEAVING), bareLeg(leg)];
 }
 
 /** The legs of replaced servers that may still have their dialogs. */
-export function formerLegsOf({ leaving, switched }: Replacement): readonly Leg[] {
+export function formerLegsOf(record: DialogRecord, leg: LegIndex): readonly Leg[] {
+  const { leaving = [], switched } = replacementAt(record, leg) ?? {};
   return switched?.former ? [switched.former.leg, ...leaving] : leaving;
 }
 
-/** The leg of a replaced server that a request comes from; undefined if it comes from none. */
-export function formerLegOf({ replacement }: DialogRecord, request: SipMessage): Leg | undefined {
-  return (replacement ? formerLegsOf(replacement) : []).find(
-    (leg) =>
-      leg.callId === request.callId && leg.remoteTag === request.fromTag && leg.localTag === request.toTag,
-  );
-}
-
 /** The dialog with a replaced server has ended. */
-export function forgetLeg(record: DialogRecord, { callId }: Leg): void {
-  const replacement = replacementOf(record);
+export function forgetLeg(replacement: Replacement, { callId }: Pick<Leg, 'callId'>): void {
   replacement.leaving = replacement.leaving.filter((leg) => leg.callId !== callId);
   if (replacement.switched?.former?.leg.callId === callId) replacement.switched.former = undefined;
 }
 
-/** An ACK for the caller, and the answer that it carries; '' for none. */
+/** An ACK for the other endpoint, and the answer that it carries; '' for none. */
 interface OwedAck {
   readonly cseq: number;
   readonly sdp: string;
 }
 
-/** Closes the INVITEs of a lost server that the caller has accepted. Returns the ACKs that the pod has to send in its place. */
-export function takeOwedAcks(record: DialogRecord): OwedAck[] {
-  const [caller] = record.legs;
-  const owed = record.open.filter(({ answer, from }) => from === 1 && answer !== '');
+/** Closes the INVITEs of a lost server that the other endpoint has accepted. Returns the ACKs that the pod has to send in its place. */
+export function takeOwedAcks(record: DialogRecord, leg: LegIndex): OwedAck[] {
+  const other = record.legs[otherLeg(leg)];
+  const owed = record.open.filter(({ answer, from }) => from === leg && answer !== '');
   return owed.map((open) => {
     const needsAnswer = open.lateOffer && !open.settled && open.offer !== '';
-    const sdp = needsAnswer ? asAnswer(caller.sdpSent, open.offer) : '';
+    const sdp = needsAnswer ? asAnswer(other.sdpSent, open.offer) : '';
     acknowledge(open);
     return { cseq: open.cseqOut, sdp };
   });
-}
-
-/** No new server is being called any more. */
-export function forgetCalling(record: DialogRecord): void {
-  replacementOf(record).calling = undefined;
 }

@@ -19,6 +19,7 @@ export { splitList } from './header-list.ts';
 export { H, headerId, headerName, type HeaderId, type HeaderLine } from './header-names.ts';
 export { isGroupAddress, parseHostPort } from './host.ts';
 export { identifyingPart } from './identifying-part.ts';
+export { keyPressIn, type KeyPress } from './key-press.ts';
 export { masked, maskCredentials } from './mask-credentials.ts';
 export { maskInput } from './mask-input.ts';
 export { MAGIC_COOKIE, parseMessage, SipMessage } from './message.ts';
@@ -61,6 +62,7 @@ export {
   isSips,
   isTelephoneNumber,
   parseUri,
+  uriFields,
   uriHeader,
   uriHeaders,
   uriParam,

@@ -115,6 +115,14 @@ export function uriHeaders(uri: string, name: string): string[] {
   return fields.map((field) => unescape(field.slice(indexOrEnd(field, '=', 0) + 1)));
 }
 
+/** The names and values of all header fields of a URI, without escapes. */
+export function uriFields(uri: string): [name: string, value: string][] {
+  return headersIn(uri).map((field) => {
+    const end = indexOrEnd(field, '=', 0);
+    return [unescape(field.slice(0, end)), unescape(field.slice(end + 1))];
+  });
+}
+
 /** The URI with another value of a header field that it has. */
 export function withUriHeader(uri: string, name: string, value: string): string {
   const fields = headersIn(uri).map((text) =>

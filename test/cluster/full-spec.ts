@@ -164,6 +164,8 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         probe: { intervalSeconds: 5, timeoutSeconds: 2, failureThreshold: 3, successThreshold: 1 },
         whenServerLost: 'Replace',
         whenServerDrains: 'Replace',
+        transfers: 'Handle',
+        dtmf: 'RFC4733',
         replacement: { calls: 'All', keepHeaders: ['X-Tenant'], giveUpAfter: '20s', maxPerCall: 2 },
         credentials: { secretName: 'trunk', realm: 'carrier.example' },
         register: { address: 'account@carrier.example', via: 'public', expiresSeconds: 600 },

@@ -30,6 +30,7 @@ const EXAMPLE: Cdr = {
   privacy: '',
   callId: 'a84b4c76e66710@trunk.example',
   calleeCallId: 'a84b4c76e66710@trunk.example',
+  transferOf: '',
   source: '198.51.100.7:5060',
   sourceTransport: 'TCP',
   destination: '10.0.0.9:5060',

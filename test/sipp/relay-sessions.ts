@@ -44,6 +44,7 @@ export class RelaySessions {
     this.#engine = relay.engine === 'RTPProxy' ? new RtpProxy(this.#client) : new Rtpengine(this.#client);
     const listener = (name: string): Listener => this.#listeners[Number(name)] ?? {};
     const parts = {
+      knownTargets: { named: () => undefined },
       limitReports: {
         relayFailed: (_relay, _command, result) => this.failures.push(result),
         suspectDescription: () => this.failures.push('suspect'),
@@ -121,7 +122,7 @@ export class RelaySessions {
     record.media = { target: 'relays', relay: this.relay.at };
     const call = { record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false };
     return new Promise((resolve) => {
-      this.#newServers.shutOut(call, `branch-${String(++record.version)}`, resolve);
+      this.#newServers.shutOut(call, 1, `branch-${String(++record.version)}`, resolve);
     });
   }
 
@@ -131,7 +132,7 @@ export class RelaySessions {
     return new Promise((resolve) => {
       this.#newServers.connect(
         { record, outbox: new Outbox(fakeRuntime(systemClock)), hasLostMedia: false },
-        answer,
+        { given: answer, leg: 1 },
         resolve,
       );
     });

@@ -280,6 +280,11 @@ export class ProxyMetrics extends MetricSet {
     'Calls that were to get another server, by cause (lost, drain, move) and result: replaced, no_consent, limit (`replacement.maxPerCall`), media (it cannot move without a relay), no_server, caller_refused.',
     ['target', 'cause', 'result'],
   );
+  readonly transfers: Counter<'result'> = this.counter(
+    'rehome_transfers_total',
+    'REFERs of servers with `transfers: Handle`, by result: transferred, failed (no new party was connected), refused (the REFER got an error), passed (the other endpoint got it).',
+    ['result'],
+  );
   readonly replacementAttempts: Counter<'target'> = this.counter(
     'rehome_replacement_attempts_total',
     'Servers that were called in the place of another one.',

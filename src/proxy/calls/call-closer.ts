@@ -6,6 +6,7 @@ import type { CallWriter } from './call-writer.ts';
 import { BOTH_LEGS, type Call } from './call.ts';
 import type { CallTable } from './call-table.ts';
 import type { CdrWriter } from './cdr/cdr-writer.ts';
+import type { CallEnd } from './cdr/cdr.ts';
 import type { LateByes } from './late-byes.ts';
 import type { OwnRequests } from './own-requests.ts';
 import { peersOf, type Pacer, type Turn } from './pacer.ts';
@@ -52,7 +53,7 @@ export interface CallCloserParts extends MediaLayer {
 export class CallCloser {
   readonly #runtime: Runtime;
   readonly #parts: CallCloserParts;
-  readonly #listeners: ((record: DialogRecord) => void)[] = [];
+  readonly #listeners: ((record: DialogRecord, end: CallEnd) => void)[] = [];
 
   constructor(runtime: Runtime, parts: CallCloserParts) {
     this.#runtime = runtime;
@@ -60,7 +61,7 @@ export class CallCloser {
   }
 
   /** Calls `listener` for each answered call that ends here. */
-  onClosed(listener: (record: DialogRecord) => void): void {
+  onClosed(listener: (record: DialogRecord, end: CallEnd) => void): void {
     this.#listeners.push(listener);
   }
 
@@ -139,14 +140,16 @@ export class CallCloser {
       return;
     }
     ends.end(record.shard, record);
-    for (const listener of this.#listeners) listener(record);
+
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
     const known = knownCause(record, cause);
     const isGuess = this.#isGuess(call, known);
     if (known === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
     this.#runtime.metrics.countCallEnded(known);
-    cdrs.answered(record, { cause: known, status: 200, reason, isGuess });
+    const end = { cause: known, status: 200, reason, isGuess };
+    for (const listener of this.#listeners) listener(record, end);
+    cdrs.answered(record, end);
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */

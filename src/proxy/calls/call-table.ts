@@ -1,6 +1,7 @@
 import { Tally } from '../../common/tally.ts';
 import { TransientMap } from '../../common/transient-map.ts';
 import { endCall } from '../../dialog/apply.ts';
+import { isInDialog, type DialogId } from '../../dialog/in-dialog-check.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
 import { publicPartOf } from '../../dialog/token.ts';
@@ -91,8 +92,7 @@ export class CallTable {
   setLeftAlone(call: Call, isLeftAlone: boolean): void {
     if (isLeftAlone === this.isLeftAlone(call)) return;
     const { decisions, metrics } = this.#runtime;
-    const { route, subscription, target } = call.record;
-    const limited = subscription ? [] : [route, target];
+    const limited = limitKeysOf(call.record);
     for (const key of call.exemptFrom ?? []) this.#exemptCounts.add(key, -1);
     call.exemptFrom = isLeftAlone ? limited : undefined;
     for (const key of call.exemptFrom ?? []) this.#exemptCounts.add(key, 1);
@@ -140,14 +140,19 @@ export class CallTable {
     for (const listener of this.#listeners) listener(record);
   }
 
-  /** Edits a record, which may give its call another callee. */
+  /** Edits a record, which may give its call another endpoint. */
   update(call: Call, edit: (record: DialogRecord) => void): void {
-    const [{ callId: callers }, { callId: before }] = call.record.legs;
+    const [{ callId: callers }, { callId: callees }] = call.record.legs;
+    const keys = limitKeysOf(call.record);
     edit(call.record);
     const { id, legs } = call.record;
-    if (legs[1].callId === before || this.#byId.get(id) !== call) return;
-    if (before !== callers) this.#unindex(before, call);
-    if (legs[1].callId !== callers) this.#index(legs[1].callId, call);
+    if ((legs[0].callId === callers && legs[1].callId === callees) || this.#byId.get(id) !== call) return;
+    if (isCounted(call.phase.name)) {
+      for (const key of keys) this.#counts.add(key, -1);
+      this.#count(call.record, 1);
+    }
+    for (const callId of [callers, callees]) this.#unindex(callId, call);
+    for (const callId of new Set([legs[0].callId, legs[1].callId])) this.#index(callId, call);
     call.measure();
   }
 
@@ -173,7 +178,7 @@ export class CallTable {
   findByTags(request: DialogId): Call | undefined {
     const found = this.#byCallId.get(request.callId);
     if (!found) return undefined;
-    return asList(found).find((call) => hasTags(call, request));
+    return asList(found).find((call) => call.record.legs.some((leg) => isInDialog(request, leg)));
   }
 
   /**
@@ -225,9 +230,8 @@ export class CallTable {
     this.#copyBytes -= call.copyBytes;
   }
 
-  #count({ route, subscription, target }: DialogRecord, change: number): void {
-    if (subscription) return;
-    for (const key of [route, target]) if (key !== '') this.#counts.add(key, change);
+  #count(record: DialogRecord, change: number): void {
+    for (const key of limitKeysOf(record)) this.#counts.add(key, change);
   }
 
   #countAtServers(call: Call): void {
@@ -248,6 +252,23 @@ export class CallTable {
   }
 }
 
+/** The routes and targets towards whose limits a call counts. */
+function limitKeysOf({
+  callerReplacement,
+  replacement,
+  route,
+  subscription,
+  target,
+}: DialogRecord): string[] {
+  if (subscription) return [];
+  const keys = replacement?.dialled
+    ? [route, replacement.dialled.route, replacement.dialled.target]
+    : [route, target];
+  if (callerReplacement?.dialled)
+    keys.push(callerReplacement.dialled.route, callerReplacement.dialled.target);
+  return keys.includes('') ? keys.filter((key) => key !== '') : keys;
+}
+
 /** The next owner of a call counts it, too. */
 function isCounted(phase: PhaseName): boolean {
   return phase !== 'relayed' && phase !== 'finishing';
@@ -255,13 +276,4 @@ function isCounted(phase: PhaseName): boolean {
 
 function asList(calls: Call | Call[]): Call[] {
   return Array.isArray(calls) ? calls : [calls];
-}
-
-type DialogId = Pick<SipMessage, 'callId' | 'fromTag' | 'toTag'>;
-
-function hasTags(call: Call, request: DialogId): boolean {
-  return call.record.legs.some(
-    (leg) =>
-      leg.callId === request.callId && leg.remoteTag === request.fromTag && leg.localTag === request.toTag,
-  );
 }

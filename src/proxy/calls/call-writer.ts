@@ -94,7 +94,7 @@ export class CallWriter {
   /** Goes on with a record that another pod has written. What this pod was doing with its own one ends. */
   adopt(call: Call, record: DialogRecord): void {
     this.#runtime.clock.adopt(record);
-    record.rewrites = this.#parts.routes.rewritesOf(record);
+    this.#parts.routes.completeRewrites(record);
     this.#parts.calls.update(call, () => {
       call.record = record;
     });

@@ -37,9 +37,9 @@ export interface KeepAliveState {
   answers: boolean | undefined;
 }
 
-/** A request of the caller that waits for the response of the callee. */
+/** A request that waits for the response of a server. */
 export interface WaitingRequest {
-  /** Refuses the request, because the callee is gone. */
+  /** Refuses the request, because that server is gone. */
   interrupt(): void;
 }
 
@@ -173,7 +173,7 @@ export class Call implements MediaCall {
       case 'ack':
         return open.some(({ acked, answer }) => !acked && answer !== '');
       case 'transfer':
-        return refers.some(({ isOver }) => !isOver);
+        return this.record.transfer !== undefined || refers.some(({ isOver }) => !isOver);
       case 'queue':
         return this.outbox.isWaiting;
       case 'askingCaller':

@@ -1,5 +1,6 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
 import { randomPartOf } from '../../dialog/token.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
@@ -57,10 +58,10 @@ export function matches(record: DialogRecord, filter: DialogFilter, pod: string,
 
 /** What a call can be selected by. */
 export function factsOf(record: DialogRecord): CallFacts {
-  const [caller, callee] = record.legs;
+  const [caller, callee] = [firstCallerOf(record), record.legs[1]];
   return {
     shard: record.shard,
-    callIds: [caller.callId, callee.callId],
+    callIds: [caller.callId, callee.callId, ...(caller === record.legs[0] ? [] : [record.legs[0].callId])],
     from: [caller.remote, caller.assertedIdentity, ...(record.numbers ? [record.numbers.calling] : [])],
     to: [
       callee.remote,

@@ -51,9 +51,7 @@ export function newCallsLayer(below: MediaLayer): CallsLayer {
   const { routes, runtime, servers } = below;
   const serverCalls = new ServerCalls(servers);
   const calls = new CallTable(runtime, serverCalls);
-  calls.onAdded((record) => {
-    if (record.rewrites.length > 0) record.rewrites = routes.rewritesOf(record);
-  });
+  calls.onAdded(routes.completeRewrites.bind(routes));
   const parts = {
     ...below,
     absent: new AbsentEndpoints(runtime, below),

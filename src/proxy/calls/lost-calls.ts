@@ -23,10 +23,10 @@ const REASONS: Readonly<Record<Loss['cause'], Reason>> = {
   restarted: { protocol: 'SIP', cause: 481, text: 'Server lost the call' },
 };
 
-/** What can give a call another callee. */
+/** What can give a call another server. */
 export interface Rescuer {
-  /** Whether a callee that is gone would be replaced. */
-  mayRescue(call: Call): boolean;
+  /** Whether a server that is gone would be replaced. */
+  mayRescue(call: Call, leg: LegIndex): boolean;
   /** Returns whether the call is taken care of: it gets another server, or its BYE if none is found. */
   rescue(call: Call, loss: Loss): boolean;
 }
@@ -60,25 +60,28 @@ export class LostCalls {
     });
   }
 
-  /** Asks `rescuer` before an answered call is ended. */
+  /** Asks `rescuer` before an answered call is ended, and before those of lower layers. */
   register(rescuer: Rescuer): void {
-    this.#rescuers.push(rescuer);
+    this.#rescuers.unshift(rescuer);
   }
 
-  /** Whether a callee that is gone would be replaced. If not, whoever finds that out ends the call as in any other. */
-  mayRescue(call: Call): boolean {
-    return this.#rescuers.some((each) => each.mayRescue(call));
+  /** Whether a server that is gone would be replaced. If not, whoever finds that out ends the call as in any other. */
+  mayRescue(call: Call, leg: LegIndex): boolean {
+    return this.#rescuers.some((each) => each.mayRescue(call, leg));
   }
 
-  /** A request within a call has found its callee gone. Returns whether the call is taken care of. */
-  calleeGone(call: Call, cause: Loss['cause']): boolean {
-    const [, server] = call.servers;
-    return server !== undefined && this.mayRescue(call) && this.rescue(call, { leg: 1, server, cause });
+  /** A request within a call has found the server of a leg gone. Returns whether the call is taken care of. */
+  serverGone(call: Call, leg: LegIndex, cause: Loss['cause']): boolean {
+    const server = call.servers[leg];
+    return server !== undefined && this.mayRescue(call, leg) && this.rescue(call, { leg, server, cause });
   }
 
   /** Looks again whether a call has lost its server. */
   add(call: Call): void {
-    const priority = call.phase.name === 'ringing' || call.record.replacement ? 'call' : 'hangUp';
+    const priority =
+      call.phase.name === 'ringing' || call.record.replacement || call.record.callerReplacement
+        ? 'call'
+        : 'hangUp';
     this.#parts.pacer.add({ priority, peers: peersOf(call.record), run: () => this.#take(call) });
   }
 

@@ -5,6 +5,8 @@ import { ruleOf, type Intent, type OperationKind } from './operation-rules.ts';
 /** An operation with its state. */
 export interface Operation {
   readonly kind: OperationKind;
+  /** The leg that is getting another endpoint. */
+  readonly leg?: LegIndex;
   /** The status for a request of an endpoint that would disturb it; undefined if the request may pass. */
   refusal?(from: LegIndex, request: SipMessage): number | undefined;
   /** Called when it has lost its slot: ends what it has begun. */

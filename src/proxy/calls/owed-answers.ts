@@ -43,7 +43,7 @@ export class OwedAnswers {
     if (mesh.hasOverslept(record.shard)) return true;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
-    const isDeserted = from === 1 && call.slot.current?.kind === 'replacement';
+    const isDeserted = call.slot.current?.kind === 'replacement' && from === call.slot.current.leg;
     const isKnown = open !== undefined && !isDeserted && mesh.mayAct(record.shard);
     // A relay must not get its description a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);

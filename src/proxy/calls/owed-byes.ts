@@ -1,4 +1,5 @@
 import { fnv1a } from '../../common/fnv.ts';
+import { bareLeg } from '../../dialog/either-leg.ts';
 import { takeOverRecord } from '../../dialog/epoch-cseq.ts';
 import { otherLeg, type DialogRecord, type HangUp, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { recordBytes } from '../../dialog/record-bytes.ts';
@@ -245,7 +246,6 @@ export class OwedByes implements RecordKind {
 
 /** What a BYE needs of a record. */
 function endedDialog(record: DialogRecord, hangUp: HangUp): EndedDialog {
-  const bare = (leg: Leg): Leg => ({ ...leg, sdpOriginal: '', sdpReceived: '', sdpSent: '' });
-  const legs: DialogRecord['legs'] = [bare(record.legs[0]), bare(record.legs[1])];
+  const legs: DialogRecord['legs'] = [bareLeg(record.legs[0]), bareLeg(record.legs[1])];
   return { ...record, state: 'ended', hangUp, legs, open: [] };
 }

@@ -49,9 +49,9 @@ export class OwnRequests {
 
   /** Sends a finished request to a leg's endpoint, and retransmits it only while the pod may act for the call. */
   open(record: DialogRecord, leg: LegIndex, request: OwnRequest, user: OwnRequestUser): void {
-    const { branch, method, text } = request;
+    const { branch, isPrivate, method, text } = request;
     this.#parts.nextHops.ofLeg(record, leg, (flow) => {
-      this.#openAt(flow, record, { method, text: viaOver(text, flow.transport), branch }, user);
+      this.#openAt(flow, record, { method, text: viaOver(text, flow.transport), branch, isPrivate }, user);
     });
   }
 

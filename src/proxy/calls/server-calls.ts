@@ -2,7 +2,7 @@ import { hostPortKey } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
 import { TransientMap } from '../../common/transient-map.ts';
 import { defaultPort } from '../../common/transport.ts';
-import type { DialogRecord, Leg, LegIndex, PeerAddress } from '../../dialog/record.ts';
+import type { DialogRecord, Leg, LegIndex, PeerAddress, Replacement } from '../../dialog/record.ts';
 import { nextHopUri } from '../../dialog/route-set.ts';
 import { parseUri } from '../../sip/index.ts';
 import type { Server, ServerPath } from '../routes/server.ts';
@@ -40,7 +40,12 @@ export class ServerCalls {
   /** Counts a call at the servers that its record names now. */
   count(call: Call): void {
     for (const leg of BOTH_LEGS) this.#move(call, leg, this.#serverOf(call, leg));
-    this.#move(call, REPLACED, this.#otherServerOf(call.record));
+    this.#move(
+      call,
+      REPLACED,
+      this.#otherServerOf(call.record.replacement) ??
+        (call.record.callerReplacement && this.#otherServerOf(call.record.callerReplacement)),
+    );
   }
 
   discount(call: Call): void {
@@ -48,15 +53,16 @@ export class ServerCalls {
     this.#move(call, REPLACED, undefined);
   }
 
-  /** The callee of a call has answered it. */
-  answered({ servers: [, server] }: Call): void {
+  /** The server of a leg has answered a call. */
+  answered({ servers }: Call, leg: LegIndex = 1): void {
+    const server = servers[leg];
     if (server) this.#servers.noteAlive(server);
   }
 
   #serverOf({ record, servers }: Call, index: LegIndex): Server | undefined {
     const leg: Leg = record.legs[index];
     // Pods of 35dc2ae6 write the target of the callee only into the record itself.
-    if (index === 1) leg.target ||= record.target;
+    if (index === 1 && !record.replacement?.dialled) leg.target ||= record.target;
     if (leg.target === '') return undefined;
     const address = (leg.server ??= this.#find(record, index));
     if (!address) return undefined;
@@ -65,11 +71,12 @@ export class ServerCalls {
     return this.#servers.ofCall(leg.target, address, () => pathOf(leg, address), leg);
   }
 
-  /** The new server that is being called, or the old one until the caller has accepted the new one. */
-  #otherServerOf({ replacement, target }: DialogRecord): Server | undefined {
-    if (replacement?.calling) return this.#servers.get(target, replacement.calling.server.peer);
+  /** The new server that is being called, or the old one until the other endpoint has accepted the new one. */
+  #otherServerOf(replacement: Replacement | undefined): Server | undefined {
+    const called = replacement?.calling?.server;
+    if (called) return this.#servers.get(called.target, called.peer);
     const former = replacement?.switched?.former?.leg;
-    return former?.server && this.#servers.get(target, former.server, former);
+    return former?.server && this.#servers.get(former.target, former.server, former);
   }
 
   /** The server of a leg that does not name it: the caller of a new call, or either endpoint in a record of 35dc2ae6. */

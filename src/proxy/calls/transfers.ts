@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
+import type { LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from './call.ts';
@@ -35,4 +36,9 @@ export class Transfers {
   find({ method }: SipMessage, id: string): Call | undefined {
     return method === 'NOTIFY' ? this.#calls.get(id)?.call : undefined;
   }
+}
+
+/** Whether the pod carries out the REFERs of a leg's endpoint. */
+export function handlesTransfers({ servers }: Call, leg: LegIndex): boolean {
+  return servers[leg]?.settings?.transfers === 'Handle';
 }

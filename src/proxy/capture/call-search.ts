@@ -1,4 +1,5 @@
 import { fnv1a } from '../../common/fnv.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TraceMatch } from '../../schema/reports/trace-report.ts';
 import { H, parseMessage, SipMessage } from '../../sip/index.ts';
@@ -102,7 +103,7 @@ export class CallSearch {
     const { answeredMs, createdMs, legs, subscription } = record;
     if (subscription || createdMs + this.#offsetMs < this.#sinceMs || !this.#selectsCall(factsOf(record)))
       return;
-    const key = fnv1a(legs[0].callId);
+    const key = fnv1a(firstCallerOf(record).callId);
     if (answeredMs > 0 && '200'.startsWith(this.#search.status ?? '-')) this.#withStatus.add(key);
     this.#add({ atMs: createdMs, key, otherKey: fnv1a(legs[1].callId) });
   }

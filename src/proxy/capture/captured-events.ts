@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../sip/index.ts';
@@ -77,7 +78,7 @@ export class CapturedEvents implements MessageTap, DecisionTap {
     if (code === 'target') this.rates.tried(record);
     else if (code === 'ended') this.rates.ended(record);
     if (this.#listeners.length === 0) return;
-    const [caller, callee] = record.legs;
+    const [caller, callee] = [firstCallerOf(record), record.legs[1]];
     if (callee.callId !== caller.callId) this.#remember(callee.callId, caller.callId);
     this.#showDecision(caller.callId, code, text);
   }
@@ -119,7 +120,8 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   }
 
   #correlationOf(callId: string): string {
-    return this.#parts.calls.withCallId(callId)?.record.legs[0].callId ?? this.#masks.get(callId) ?? callId;
+    const call = this.#parts.calls.withCallId(callId);
+    return call ? firstCallerOf(call.record).callId : (this.#masks.get(callId) ?? callId);
   }
 
   #remember(maskedId: string, callId: string): void {

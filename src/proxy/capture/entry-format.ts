@@ -1,4 +1,5 @@
 import type { Transport } from '../../common/transport.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord, Leg } from '../../dialog/record.ts';
 import type {
   CallOutline,
@@ -57,8 +58,8 @@ export function readDecision({ head, text }: Entry): StoredDecision {
 }
 
 /** The Call-IDs of a call, the caller's first. */
-function callIdsOf({ legs: [caller, callee] }: DialogRecord): string[] {
-  return callee.callId === caller.callId ? [caller.callId] : [caller.callId, callee.callId];
+function callIdsOf(record: DialogRecord): string[] {
+  return [...new Set([firstCallerOf(record), ...record.legs].map(({ callId }) => callId))];
 }
 
 /** A decision with all that a ladder needs of a call whose messages are gone. */

@@ -1,4 +1,5 @@
 import { fnv1a } from '../../common/fnv.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn } from '../../sip/index.ts';
@@ -104,10 +105,8 @@ export class RecentEvents implements MessageTap, DecisionTap {
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void {
     if (this.#isOff) return;
     const { buffer } = this.#parts;
-    const {
-      legs: [caller, callee],
-      subscription,
-    } = record;
+    const { legs, subscription } = record;
+    const [caller, callee] = [firstCallerOf(record), legs[1]];
     const traffic = subscription ? 'requests' : 'calls';
     const keys = [this.#keyOf(callee.callId), this.#keyOf(caller.callId)];
     for (const key of keys) this.#accepted.add(key, traffic);

@@ -88,8 +88,8 @@ function groupedShards({
 
 function handlePodMessages(layer: ClusterLayer): void {
   const { addresses, inbox, leaving, peers, reconnections, registered, stalled, unwritable, ways } = layer;
-  inbox.on('accept', (from, { offerId, replaces }) => {
-    peers.accepted(from, offerId, replaces);
+  inbox.on('accept', (from, { offerId, record, replaces }) => {
+    peers.accepted(from, offerId, replaces, record);
   });
   inbox.on('decline', (from, { offerId }) => {
     peers.declined(from, offerId);

@@ -15,6 +15,7 @@ const MAX_OUTLINE = 2_000;
 interface Finder {
   pod: string;
   replaces: string;
+  readonly record?: Uint8Array | undefined;
 }
 
 /** Called if no pod takes an offered request. */
@@ -109,6 +110,14 @@ export class Peers {
     if (!this.#ask(replaces.length, question, settle)) use();
   }
 
+  /** Asks for the record of the call or phone that the INVITE of a transfer names. The pod itself has written that INVITE. */
+  findParty(invite: string, use: (record?: Uint8Array) => void): void {
+    const settle = (outcome: Outcome): void => {
+      use(typeof outcome === 'string' ? undefined : outcome.record);
+    };
+    if (!this.#ask(0, (offerId) => ({ kind: 'party', offerId, invite }), settle)) use();
+  }
+
   /** Asks whether another pod still has to re-home legs that send to this one. No answer in time counts as yes. */
   askIfNeeded(use: (isNeeded: boolean) => void): void {
     const settle = (outcome: Outcome): void => {
@@ -118,8 +127,8 @@ export class Peers {
   }
 
   /** A pod has what was asked for. The first one counts. */
-  accepted(pod: string, offerId: number, replaces = ''): void {
-    this.#settle(offerId, { pod, replaces });
+  accepted(pod: string, offerId: number, replaces = '', record?: Uint8Array): void {
+    this.#settle(offerId, { pod, replaces, record });
   }
 
   /** A pod has nothing that was asked for. */

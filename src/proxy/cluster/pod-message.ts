@@ -53,6 +53,8 @@ import { siteStandingFields, type SiteStanding } from '../../sites/standing.ts';
  *   receiver answers `accept`, and gets the request by `handle`, or `decline`.
  * - `find`: the sender looks for the call that a Replaces value names. The receiver answers `accept`, with the value as the endpoint that it is
  *   for knows the call, or `decline`.
+ * - `party`: the INVITE of a transfer replaces a call, or names a registered phone. The receiver answers `accept`, with the record of that call
+ *   or the binding, or `decline`.
  * - `needed`: the sender is stopping, and asks whether the receiver still has to re-home legs that send to it. The receiver answers `accept` if
  *   so, or `decline`.
  * - `emit`: the receiver sends this SIP message along a flow of its own. With `gateway`, only its site reaches that address: it puts its own
@@ -107,8 +109,9 @@ export type PodMessage =
     }
   | { kind: 'offer'; offerId: number; flow: Flow; text: string }
   | { kind: 'find'; offerId: number; replaces: string }
+  | { kind: 'party'; offerId: number; invite: string }
   | { kind: 'needed'; offerId: number }
-  | { kind: 'accept'; offerId: number; replaces?: string }
+  | { kind: 'accept'; offerId: number; replaces?: string; record?: Uint8Array }
   | { kind: 'decline'; offerId: number }
   | { kind: 'emit'; flow: Flow; text: string; gateway?: GatewayOrder }
   | { kind: 'unsent'; key: string }
@@ -161,6 +164,8 @@ export type PodMessage =
 export const MESSAGE_LEVEL = 3;
 /** Pods of a lower level drop the replacement of a server from a record. */
 export const REPLACEMENT_LEVEL = 2;
+/** From this level on, a pod goes on with transfers, and with the replacement of a caller. */
+export const EITHER_LEG_LEVEL = 3;
 /** Pods of a lower level answer no `turnQuestion`. */
 export const BALANCE_LEVEL = 2;
 /** Pods of a lower level deliver no CDRs, and take no history of ended calls. */
@@ -263,7 +268,8 @@ const podMessage: MessageType<PodMessage> = union<PodMessage>({
       level: [4, optional(uint)],
     },
   ],
-  accept: [9, { offerId: [1, uint], replaces: [2, optional(text)] }],
+  accept: [9, { offerId: [1, uint], replaces: [2, optional(text)], record: [3, optional(bytes)] }],
+  party: [100, { offerId: [1, uint], invite: [2, text] }],
   find: [10, { offerId: [1, uint], replaces: [2, text] }],
   unsent: [11, { key: [1, text] }],
   limitedCalls: [12, { counts: [1, list(struct<CallCount>({ key: [1, text], calls: [2, uint] }))] }],

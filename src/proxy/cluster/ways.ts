@@ -166,10 +166,11 @@ export class Ways {
 
   /** Whether this pod may refresh the sessions of a call, and re-home it: it has the lease, or no other pod can act for the call. */
   mayRefresh(record: DialogRecord): boolean {
-    const { legs, replacement, shard } = record;
+    const { callerReplacement, legs, replacement, shard } = record;
     if (this.#mesh.mayAct(shard)) return true;
-    // Another site may give the caller a new server.
-    const isExclusive = replacement ? this.#isOnlyHere(legs[0]) : this.isBoundHere(record);
+    // Another site may give a leg a new server.
+    const isExclusive =
+      (!callerReplacement && this.#isOnlyHere(legs[0])) || (!replacement && this.#isOnlyHere(legs[1]));
     return isExclusive && this.#isWholeSiteCutOff(shard);
   }
 

@@ -1,4 +1,4 @@
-import { descriptionFor, fittedToCaller } from '../../dialog/continued-session.ts';
+import { descriptionFor, fittedTo } from '../../dialog/continued-session.ts';
 import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts';
 import { otherLeg, type DialogRecord, type LegIndex, type MediaSession } from '../../dialog/record.ts';
 import {
@@ -8,6 +8,7 @@ import {
   parseStreams,
   sdpOf,
   withDescription,
+  type KeyPress,
   type SipMessage,
 } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -270,6 +271,11 @@ export class MediaSessions {
     });
   }
 
+  /** Has the relay of a call send a key in the place of the endpoint of leg `from`; later messages of the call wait. */
+  play({ outbox, record }: MediaCall, from: LegIndex, key: KeyPress, use: (isPlayed: boolean) => void): void {
+    outbox.after(this.#commands.play.bind(this.#commands, record, from, key), use);
+  }
+
   /** Whether a call has its media at this relay. */
   isAt({ media }: DialogRecord, relay: RelayAddress): boolean {
     return this.#parts.relays.isSame(relay, media && relayOf(media));
@@ -345,9 +351,9 @@ function streamsIn(message: SipMessage): string {
   return sdp.includes('\nm=') ? sdp : '';
 }
 
-/** The caller's own descriptions suit every server, since each has begun with one of them. */
+/** The descriptions of an endpoint that was never replaced suit all others, since each has begun with one of them. */
 function fitted(record: DialogRecord, from: LegIndex, sdp: string): string {
-  return from === 1 ? fittedToCaller(record, sdp) : sdp;
+  return from === 1 || record.callerReplacement ? fittedTo(record, otherLeg(from), sdp) : sdp;
 }
 
 /** Whether a relay has other ports for a stream than an endpoint knows: it has lost the session, and taken the offer for a new one. */

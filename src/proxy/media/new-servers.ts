@@ -1,6 +1,12 @@
-import { descriptionFor, fittedToCaller, sessionToContinue } from '../../dialog/continued-session.ts';
-import type { DialogRecord, Leg, MediaSession } from '../../dialog/record.ts';
-import { asCallerWants, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
+import { descriptionFor, fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type Leg,
+  type LegIndex,
+  type MediaSession,
+} from '../../dialog/record.ts';
+import { asWantedBy, isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
 import { asOffer, flat, isSentAlike } from '../../sip/index.ts';
 import type { Place } from '../cluster/ways.ts';
 import type { Description } from './engines/relay-engine.ts';
@@ -8,7 +14,7 @@ import type { MediaCall, MediaSessions } from './media-sessions.ts';
 import { relayOf } from '../../dialog/relay-address.ts';
 import type { MediaRelays } from './relays.ts';
 
-/** The session descriptions of the leg to a new server. The caller needs an offer if `sdpReceived` is not what it has got last. */
+/** The session descriptions of the leg to a new server. The other endpoint needs an offer if `sdpReceived` is not what it has got last. */
 export type ServerDescriptions = Pick<Leg, 'sdpOriginal' | 'sdpReceived' | 'sdpSent'>;
 
 /** Maximum number of calls that are offered to new relays concurrently. With many more, a busy relay would answer none in time. */
@@ -20,7 +26,7 @@ export interface NextRelay {
   readonly offer: string;
 }
 
-/** Connects the media of calls to the servers that replace their callees. */
+/** Connects the media of calls to their new servers. */
 export class NewServers {
   readonly #sessions: MediaSessions;
   readonly #relays: MediaRelays;
@@ -35,9 +41,14 @@ export class NewServers {
 
   /**
    * Finds the relay for a new server. A call keeps its own, at once, unless that is abroad: it may have died there, or be
-   * out of the server's reach. The old server goes on with it until the caller accepts the new one.
+   * out of the server's reach. The old server goes on with it until the other endpoint accepts the new one.
    */
-  prepare(call: MediaCall, server: Place, use: (relay: NextRelay | 'own' | 'none') => void): void {
+  prepare(
+    call: MediaCall,
+    leg: LegIndex,
+    server: Place,
+    use: (relay: NextRelay | 'own' | 'none') => void,
+  ): void {
     const { media } = call.record;
     const own = media && relayOf(media);
     const isUsable = (): boolean => own !== undefined && this.#relays.isUsable(media?.target ?? '', own);
@@ -51,6 +62,7 @@ export class NewServers {
         .filter((each) => !this.#relays.isSame(each, own));
       this.#offerTo(
         call,
+        leg,
         others.map((relay) => this.#relays.sessionAt(media.target, relay)),
         (next) => {
           this.#open--;
@@ -66,13 +78,18 @@ export class NewServers {
    * Shuts a server that is gone out of the call's relay, since its media may outlive its signalling. The record then has other ports to
    * offer. `name` is unique within the call.
    */
-  shutOut(call: MediaCall, name: string, done: () => void): void {
+  shutOut(call: MediaCall, leg: LegIndex, name: string, done: () => void): void {
     const { record } = call;
-    const [caller, callee] = record.legs;
-    const offer: Description = { from: 0, role: 'offer', sdp: caller.sdpOriginal, reopening: name };
+    const other = record.legs[otherLeg(leg)];
+    const offer: Description = {
+      from: otherLeg(leg),
+      role: 'offer',
+      sdp: other.sdpOriginal,
+      reopening: name,
+    };
     this.#sessions.exchange(call, [offer], ([sdp]) => {
       if (sdp !== undefined)
-        callee.sdpSent = caller.sdpReceived = flat(descriptionFor(record, 1, asOffer(sdp)));
+        record.legs[leg].sdpSent = other.sdpReceived = flat(descriptionFor(record, leg, asOffer(sdp)));
       done();
     });
   }
@@ -86,6 +103,7 @@ export class NewServers {
 
   #offerTo(
     call: MediaCall,
+    leg: LegIndex,
     [media, ...others]: readonly MediaSession[],
     use: (next?: NextRelay) => void,
   ): void {
@@ -95,12 +113,12 @@ export class NewServers {
     }
     const { record } = call;
     const offer: Description = {
-      from: 0,
+      from: otherLeg(leg),
       role: 'offer',
-      sdp: asCallerWants(record, record.legs[0].sdpOriginal),
+      sdp: originalFor(record, leg),
     };
     const described = ([sdp]: readonly string[]): void => {
-      if (sdp === undefined) this.#offerTo(call, others, use);
+      if (sdp === undefined) this.#offerTo(call, leg, others, use);
       else use({ media, offer: flat(asOffer(sdp)) });
     };
     this.#sessions.exchange(call, [offer], described, media);
@@ -112,27 +130,26 @@ export class NewServers {
    */
   connect(
     call: MediaCall,
-    given: string,
+    { given, leg, next }: { given: string; leg: LegIndex; next?: NextRelay | undefined },
     use: (descriptions: ServerDescriptions | undefined) => void,
-    next?: NextRelay,
   ): void {
     const { record } = call;
-    const offer = offerForNewServer(record);
+    const offer = offerForNewServer(record, leg);
     if (offer === undefined || !isUsableAnswer(record, given)) {
       use(undefined);
       return;
     }
-    record.continuedSession = sessionToContinue(record);
+    record.continuedSession = sessionToContinue(record, leg);
     const sdpSent = flat(offer);
-    const answer = flat(fittedToCaller(record, given));
+    const answer = flat(fittedTo(record, otherLeg(leg), given));
     if (!record.media) {
-      use({ sdpSent, sdpReceived: descriptionForCaller(record, answer), sdpOriginal: '' });
+      use({ sdpSent, sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), answer), sdpOriginal: '' });
       return;
     }
-    const ofCaller = asCallerWants(record, record.legs[0].sdpOriginal);
+    const ofOther = originalFor(record, leg);
     const exchange: Description[] = [
-      { from: 0, role: 'offer', sdp: ofCaller },
-      { from: 1, role: 'answer', sdp: answer, offer: ofCaller },
+      { from: otherLeg(leg), role: 'offer', sdp: ofOther },
+      { from: leg, role: 'answer', sdp: answer, offer: ofOther },
     ];
     if (next) {
       const answered = ([relayed]: readonly string[]): void => {
@@ -141,7 +158,7 @@ export class NewServers {
             ? undefined
             : {
                 sdpSent: next.offer,
-                sdpReceived: descriptionForCaller(record, relayed),
+                sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), relayed),
                 sdpOriginal: answer,
               },
         );
@@ -149,18 +166,28 @@ export class NewServers {
       this.#sessions.exchange(call, exchange.slice(1), answered, next.media);
       return;
     }
-    // If the relay fails, the caller keeps what it has until another one has the call.
-    this.#sessions.exchange(call, exchange, ([, relayed = record.legs[0].sdpSent]) => {
-      use({ sdpSent, sdpReceived: descriptionForCaller(record, relayed), sdpOriginal: answer });
+    // If the relay fails, the other endpoint keeps what it has until another one has the call.
+    this.#sessions.exchange(call, exchange, ([, relayed = record.legs[otherLeg(leg)].sdpSent]) => {
+      use({
+        sdpSent,
+        sdpReceived: descriptionAfterSwitch(record, otherLeg(leg), relayed),
+        sdpOriginal: answer,
+      });
     });
   }
 }
 
-/** What the caller has got last if that still fits; otherwise the next offer. */
-export function descriptionForCaller(record: DialogRecord, sdp: string): string {
-  const known = record.legs[0].sdpSent;
+/** What the other endpoint would itself offer to the next one of this leg. */
+export function originalFor(record: DialogRecord, leg: LegIndex): string {
+  const { sdpOriginal, sdpReceived } = record.legs[otherLeg(leg)];
+  return asWantedBy(record, otherLeg(leg), record.media ? sdpOriginal : sdpReceived);
+}
+
+/** What the endpoint of leg `to` has got last if that still fits; otherwise the next offer. */
+export function descriptionAfterSwitch(record: DialogRecord, to: LegIndex, sdp: string): string {
+  const known = record.legs[to].sdpSent;
   if (isSentAlike(sdp, known) && playsSourcesOf(sdp, known)) return known;
-  return flat(descriptionFor(record, 0, asOffer(sdp)));
+  return flat(descriptionFor(record, to, asOffer(sdp)));
 }
 
 /** A browser that has been told the sources of a stream (RFC 5576) accepts packets of others, but does not play them. */

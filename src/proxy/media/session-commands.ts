@@ -1,7 +1,8 @@
-import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { publicPartOf } from '../../dialog/token.ts';
-import { mediaFamilyOf } from '../../sip/index.ts';
+import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
+import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type {
@@ -18,6 +19,7 @@ import { SuspectDescriptions } from './suspect-descriptions.ts';
 
 /** Dependencies of `SessionCommands`. */
 export interface SessionCommandParts {
+  readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
   readonly listeners: Listeners;
   readonly relays: MediaRelays;
@@ -55,7 +57,7 @@ export class SessionCommands {
         use(sdps);
         return;
       }
-      engine.translate(session, next, (outcome) => {
+      engine.translate(session, { ...next, from: sideAt(record, next.from) }, (outcome) => {
         if (typeof outcome === 'string') {
           sdps.push(outcome);
           giveNext();
@@ -66,6 +68,14 @@ export class SessionCommands {
       });
     };
     giveNext();
+  }
+
+  /** Has the relay of a call play a key; `use` gets false if it cannot. */
+  play(record: DialogRecord, from: LegIndex, key: KeyPress, use: (isPlayed: boolean) => void): void {
+    const relay = record.media && relayOf(record.media);
+    const engine = relay && this.#engineOf(record, relay);
+    if (relay && engine?.play) engine.play(this.#sessionOf(record, relay), sideAt(record, from), key, use);
+    else use(false);
   }
 
   /** Asks a relay for the session of a call; `use` gets false if the relay answers that it has none. */
@@ -88,7 +98,7 @@ export class SessionCommands {
     const isThere = (): boolean => relays.isSame(relay, record.media && relayOf(record.media));
     const wasThere = isThere();
     engine.end(session, (quality) => {
-      settled(quality);
+      settled(quality && record.mediaName?.isTurned ? turned(quality) : quality);
       if (quality) return;
       relays.afterSilence(relay, () => {
         // The call may have come to this relay since.
@@ -112,10 +122,12 @@ export class SessionCommands {
     return this.#parts.relays.engineOf(media?.target ?? '', relay);
   }
 
-  #sessionOf({ continuedSession, id, legs, media }: DialogRecord, relay: RelayAddress): RelaySession {
-    const { listeners, relays } = this.#parts;
+  #sessionOf(record: DialogRecord, relay: RelayAddress): RelaySession {
+    const { continuedSession, id, legs, media, mediaName } = record;
+    const { knownTargets, listeners, relays } = this.#parts;
     const target = media?.target ?? '';
-    const sideOf = ({ listener, sdpOriginal, sdpSent }: Leg): RelaySide => ({
+    const sideOf = ({ listener, sdpOriginal, sdpSent, target: own }: Leg): RelaySide => ({
+      needsEvents: knownTargets.named(own)?.dtmf === 'RFC4733',
       sdp: sdpOriginal,
       sdpSent,
       media: listeners.mediaOf(listener),
@@ -126,10 +138,19 @@ export class SessionCommands {
     return {
       relay,
       // Relays write the id into their logs, so they get no more of it than anyone may see.
-      id: publicPartOf(id),
-      sides: [sideOf(legs[0]), sideOf(legs[1])],
+      id: mediaName?.id ?? publicPartOf(id),
+      sides: [sideOf(legs[sideAt(record, 0)]), sideOf(legs[sideAt(record, 1)])],
       flags: relays.settingsOf(target)?.flags ?? [],
       isContinued: continuedSession !== undefined,
     };
   }
+}
+
+/** What the relay calls the endpoint of a leg, and the other way round. */
+function sideAt({ mediaName }: DialogRecord, leg: LegIndex): LegIndex {
+  return mediaName?.isTurned ? otherLeg(leg) : leg;
+}
+
+function turned(quality: MediaQuality): MediaQuality {
+  return { ...quality, callerPackets: quality.calleePackets, calleePackets: quality.callerPackets };
 }

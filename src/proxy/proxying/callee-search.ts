@@ -1,3 +1,4 @@
+import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyRequest } from '../../dialog/apply.ts';
 import { retargetCall, type CalleeStart } from '../../dialog/call-start.ts';
 import { takeCSeq } from '../../dialog/epoch-cseq.ts';
@@ -12,6 +13,7 @@ import type { CallTable } from '../calls/call-table.ts';
 import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { TIMER_C_MS } from '../calls/outgoing-invite.ts';
 import { withHeader } from '../calls/replaced-calls.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
 import type { TriedServer } from '../cluster/server-messages.ts';
 import { LogIn } from '../routes/log-in.ts';
 import type { Balancing } from '../routes/next-hop.ts';
@@ -33,14 +35,16 @@ import { SearchNotes } from './search-notes.ts';
 
 /** The caller's side of a new call, which is told how the search goes. */
 export interface SearchUser {
+  /** Sends each INVITE, when and as it sees fit. */
+  beforeSending?(invite: ClientRequest, send: (invite: ClientRequest) => void): void;
   /** A provisional response other than 100, or a 2xx. */
   progressed(response: SipMessage): void;
   /** A final response that is for the caller. */
   refused(response: SipMessage): void;
   /** An address has run out of time. */
-  timedOut(): void;
+  timedOut?(): void;
   /** A call with `timeouts` has been sent again. */
-  movedOn(): void;
+  movedOn?(): void;
   /** The search has ended without a response for the caller. */
   giveUp(end: CallEnd): void;
   /** Another pod goes on with the call. */
@@ -51,7 +55,7 @@ export interface SearchUser {
 export interface SearchStart {
   readonly call: Call;
   readonly targets: RequestTargets;
-  readonly exclusive: ExclusiveInvite;
+  readonly exclusive: Pick<ExclusiveInvite, 'beforeFinal' | 'mayBeTakenOver'>;
   readonly forks: Forks;
   readonly user: SearchUser;
   /** The INVITE for the callee, without what differs between addresses. */
@@ -173,7 +177,7 @@ export class CalleeSearch {
 
   /** Goes on with `end` if the pod has no listener for the address. */
   #send(address: CalleeStart, logIn: LogIn, end: CallEnd, limits: TimeLimits | undefined): void {
-    const { call, exclusive, forks, targets } = this.#start;
+    const { user } = this.#start;
     const hop = this.#parts.listeners.newHop(address.listener, address.transport);
     if (!hop) {
       this.#tryNext(end);
@@ -181,6 +185,12 @@ export class CalleeSearch {
     }
     hop.credentials = logIn.credentials;
     const sent = this.#writeInvite(address, hop);
+    if (user.beforeSending) user.beforeSending(sent, this.#open.bind(this, address, logIn, limits));
+    else this.#open(address, logIn, limits, sent);
+  }
+
+  #open(address: CalleeStart, logIn: LogIn, limits: TimeLimits | undefined, sent: ClientRequest): void {
+    const { call, exclusive, forks, targets } = this.#start;
     const silent = (): void => {
       this.#notes.silent(address, targets.hasRung);
       this.#tryNext(unanswered(408));
@@ -208,7 +218,7 @@ export class CalleeSearch {
         attempt.isAbandoned = true;
       },
     });
-    if (targets.hasTimeouts && this.#invitesSent > 1) this.#start.user.movedOn();
+    if (targets.hasTimeouts && this.#invitesSent > 1) this.#start.user.movedOn?.();
   }
 
   /** A timeout counts like a 408 of the callee (RFC 3261 §16.8): it waits for earlier messages, and until no other pod has the call. */
@@ -228,7 +238,7 @@ export class CalleeSearch {
   }
 
   #timeOut(address: CalleeStart, limits: TimeLimits): void {
-    this.#start.user.timedOut();
+    this.#start.user.timedOut?.();
     this.#notes.late(address, limits);
     this.#start.targets.noteTimeout();
     this.#tryNext(unanswered(408));
@@ -245,8 +255,9 @@ export class CalleeSearch {
     hop.mayRepeat = mayRepeat;
     const forwarded = forwardInvite(record, invite, hop);
     applyRequest(record, 0, invite, { ...forwarded, vias: invite.vias, peer: record.legs[0].peer });
+    const text = handlesTransfers(call, 1) ? withTransfersAllowed(forwarded.text) : forwarded.text;
     return {
-      text: replaces === undefined ? forwarded.text : withHeader(forwarded.text, H.Replaces, replaces),
+      text: replaces === undefined ? text : withHeader(text, H.Replaces, replaces),
       method: 'INVITE',
       branch: forwarded.branch,
       flow: this.#parts.gateways.toCallee(record.legs[1]),

@@ -1,9 +1,10 @@
 import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../dialog/apply.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
 import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../dialog/forward-request.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import { viaOver, type LegHop } from '../../dialog/hop.ts';
-import { isReplacedCallee, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { isReplaced, makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../sip/index.ts';
@@ -137,7 +138,8 @@ export class InDialogExchange implements WaitingRequest {
     const { method } = server.request;
     if (method === 'BYE') beginHangUp(this.#parts, this.#start);
     const connection = connectionOf(call.record.legs[otherLeg(this.#start.from)]);
-    if (call.record.replacement && this.#start.from === 0) (call.waitingRequests ??= new Set()).add(this);
+    if (replacementAt(call.record, otherLeg(this.#start.from)))
+      (call.waitingRequests ??= new Set()).add(this);
     const mayBeEarly = mayFollowAnswer(call, server.request);
     const user = {
       response: (message: SipMessage): void => {
@@ -224,7 +226,7 @@ export class InDialogExchange implements WaitingRequest {
   }
 
   #receiveResponse(response: SipMessage, sent: SentRequest): void {
-    const { call, from, server } = this.#start;
+    const { call, from } = this.#start;
     if (this.#isInterrupted) {
       this.#acceptLate(response);
       return;
@@ -238,10 +240,14 @@ export class InDialogExchange implements WaitingRequest {
       call.outbox[mayRecur ? 'admit' : 'add'](this.#receiveResponse.bind(this, response, sent));
       return;
     }
-    const isOfFormerServer = isReplacedCallee(call.record, from === 0 ? response : server.request);
-    if (!isOfFormerServer || !acceptsInvite(response)) this.#take(response, sent);
-    // The caller repeats a 2xx that its former server can no longer acknowledge.
+    if (!acceptsInvite(response) || !this.#isOfFormerServer(response)) this.#take(response, sent);
+    // An endpoint repeats a 2xx that its former server can no longer acknowledge.
     else this.#acceptLate(response);
+  }
+
+  #isOfFormerServer(response: SipMessage): boolean {
+    const { call, from, request } = this.#start;
+    return isReplaced(call.record, from, request) || isReplaced(call.record, otherLeg(from), response);
   }
 
   #take(response: SipMessage, sent: SentRequest): void {
@@ -295,7 +301,7 @@ export class InDialogExchange implements WaitingRequest {
   /** Acknowledges a 2xx to a re-INVITE whose sender will not, or whose call has ended (RFC 3261 §13.2.2.4). */
   #acceptLate(response: SipMessage): void {
     const { call, from } = this.#start;
-    if (from === 0 && isReplacedCallee(call.record, response)) return;
+    if (isReplaced(call.record, otherLeg(from), response)) return;
     if (acceptsInvite(response)) this.#parts.requests.acknowledge(call.record, otherLeg(from), response);
   }
 
@@ -331,7 +337,7 @@ export class InDialogExchange implements WaitingRequest {
   #sendAgain(): void {
     const { call, from, request } = this.#start;
     // The leg of the new server would take the CSeq and the source of the old one's request.
-    if (from === 1 && isReplacedCallee(call.record, request)) this.#refuse(statusOfWait(request));
+    if (isReplaced(call.record, from, request)) this.#refuse(statusOfWait(request));
     else this.#withNextHop(this.#forward.bind(this));
   }
 

@@ -12,6 +12,7 @@ import { requestHash } from '../transactions/request-hash.ts';
 import { sourceOf, type Flow } from '../transport/flow.ts';
 import type { CalleeChanges } from './callee-changes.ts';
 import { type ExchangeStart, InDialogExchange } from './in-dialog-exchange.ts';
+import { playKey } from './played-keys.ts';
 import { statusOfRefusal } from './refused-request.ts';
 import type { Responder } from './responder.ts';
 import { saveChanges } from './save-changes.ts';
@@ -26,8 +27,15 @@ export interface InDialogParts extends UndeliveredByeParts, CalleeChanges {
   readonly reconnected: ReconnectedCallers;
 }
 
+/** A request that may concern a transfer. `from` is undefined if it belongs to neither leg. */
+export interface ReceivedRequest extends Pick<ExchangeStart, 'call' | 'postpone' | 'server'> {
+  readonly from: LegIndex | undefined;
+}
+
 /** Takes the requests inside dialogs: refuses those that may not pass, passes on each ACK, and starts an exchange for any other. */
 export class InDialogRequests {
+  /** Gets each REFER, and each request during a transfer. Returns whether it answers that. */
+  takeForTransfer: (received: ReceivedRequest) => boolean = () => false;
   readonly #runtime: Runtime;
   readonly #parts: InDialogParts;
 
@@ -48,14 +56,21 @@ export class InDialogRequests {
     }
     const back = from === undefined ? flow : this.#parts.gateways.fromLeg(call.record.legs[from], flow);
     const server = this.#parts.transactions.openServer(request, back, call.transactions);
-    if (!server) return;
+    if (server) this.#take({ call, from, server, postpone });
+  }
+
+  #take(received: ReceivedRequest): void {
+    const { call, from, postpone, server } = received;
+    const { request } = server;
+    if ((call.record.transfer || request.method === 'REFER') && this.takeForTransfer(received)) return;
     if (from === undefined)
       this.#parts.responder.respond(server, this.#parts.formerLegs.answer(call, request));
     else this.#begin({ call, from, server, postpone });
   }
 
-  #begin({ call, from, server, postpone }: Omit<ExchangeStart, 'back' | 'request'>): void {
-    const { consents, listeners, responder } = this.#parts;
+  #begin(received: Omit<ExchangeStart, 'back' | 'request'>): void {
+    const { call, from, server } = received;
+    const { consents, responder } = this.#parts;
     const { request } = server;
     if (request.method === 'INVITE') {
       this.#runtime.wheel.set(TRYING_MS, sayTrying.bind(undefined, responder, server));
@@ -68,13 +83,21 @@ export class InDialogRequests {
     }
     call.slot.offers?.reached(from, request);
     const leg = call.record.legs[from];
-    if (from === 1 && consents.isConsent(request)) {
+    if (consents.isConsent(call, from, request)) {
       noteRemoteCSeq(leg, request.cseq);
-      consents.receive(call, request, (status) => {
+      consents.receive(call, from, request, (status) => {
         responder.respond(server, status);
       });
       return;
     }
+    if (request.method === 'INFO') playKey(this.#parts, received, this.#relay.bind(this, received));
+    else this.#relay(received);
+  }
+
+  #relay({ call, from, server, postpone }: Omit<ExchangeStart, 'back' | 'request'>): void {
+    const { listeners, responder } = this.#parts;
+    const { request } = server;
+    const leg = call.record.legs[from];
     const back = listeners.hop(leg.listener, leg.transport);
     if (!back) {
       responder.respond(server, 503);

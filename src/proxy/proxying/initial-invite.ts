@@ -1,3 +1,4 @@
+import { withTransfersAllowed } from '../../dialog/allow.ts';
 import { applyResponse, type Applied } from '../../dialog/apply.ts';
 import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
 import { forwardResponse } from '../../dialog/forward-response.ts';
@@ -13,6 +14,7 @@ import type { CallEnd } from '../calls/cdr/cdr.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
 import type { RingingCall } from '../calls/ringing-call.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL } from './call-failures.ts';
 import type { CalleeChanges } from './callee-changes.ts';
@@ -266,7 +268,8 @@ export class InitialInvite implements SearchUser, Setup {
     const { record } = this.#call;
     const request = this.#invite;
     const exchange = { response, request, vias: request.vias };
-    const text = forwardResponse(record, 1, exchange, this.#callerHop);
+    const relayed = forwardResponse(record, 1, exchange, this.#callerHop);
+    const text = handlesTransfers(this.#call, 0) ? withTransfersAllowed(relayed) : relayed;
     return { text, applied: applyResponse(record, 1, exchange, { text, nowMs: this.#runtime.wallMs() }) };
   }
 

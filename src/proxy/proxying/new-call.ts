@@ -39,7 +39,7 @@ export function newMask(random: RandomSource): { callId: string; tag: string } {
 export function newRecord(
   { clock, random, wallMs }: Runtime,
   { config, gateways, knownTargets, mesh, routes }: AskingLayer,
-  { flow, request }: ServerHandle,
+  { flow, request }: Pick<ServerHandle, 'flow' | 'request'>,
   { epoch, id, shard, targets, isResumed }: RecordStart,
 ): DialogRecord {
   const destination = targets.current;

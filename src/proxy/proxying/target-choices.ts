@@ -1,6 +1,8 @@
 import { MAX_SERVICE_TIMEOUT_MS } from '../../schema/config/proxy-config.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { RingingCopy } from '../calls/ringing-copies.ts';
+import type { RouteAnswer } from '../routes/route-answer.ts';
 import type { Route } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice } from '../routes/target-chooser.ts';
 import type { ServerHandle } from '../transactions/handles.ts';
@@ -98,15 +100,21 @@ export class TargetChoices {
     };
   }
 
-  /** The route to the first chosen target that has room. The route's own target has counted the request already. */
   #follow({ route, server }: ChoiceStart, choice: TargetChoice): Route | undefined {
     if (choice.kind === 'refusal') {
       this.#parts.responder.refuse(server, choice.answer);
       return undefined;
     }
+    const outcome = this.withRoom(server.request, route, choice.route);
+    if (!('status' in outcome)) return outcome;
+    this.#parts.responder.refuse(server, outcome);
+    return undefined;
+  }
+
+  /** The route to the first chosen target that has room. The route's own target has counted the request already. */
+  withRoom(request: SipMessage, route: Route, chosen: Route): Route | RouteAnswer {
     const { callLimits, marks } = this.#parts;
-    const { request } = server;
-    for (let next: Route | undefined = choice.route; next; next = next.next) {
+    for (let next: Route | undefined = chosen; next; next = next.next) {
       if (!callLimits.stillHasRoom(request.method, next.meters) && !marks.admitted.has(request)) continue;
       if (next.target !== route.target && !callLimits.enterFurther(request.method, next.meters)) continue;
       if (next !== route)
@@ -117,12 +125,7 @@ export class TargetChoices {
         );
       return next;
     }
-    this.#parts.responder.refuse(server, {
-      status: 503,
-      rule: 'target_call_limit',
-      chosenBy: choice.route.chosenBy,
-    });
-    return undefined;
+    return { status: 503, rule: 'target_call_limit', chosenBy: chosen.chosenBy };
   }
 }
 

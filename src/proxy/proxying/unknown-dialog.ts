@@ -1,3 +1,4 @@
+import { replacementAt } from '../../dialog/either-leg.ts';
 import { legOfRequest, makesOffer } from '../../dialog/in-dialog-check.ts';
 import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
@@ -28,24 +29,29 @@ export function judgeUnknown(
 ): void {
   const { lateByes, lostCalls } = parts;
   const to = otherLeg(from);
-  const isOfServer = to === 1 && call.record.replacement !== undefined && NEED_DIALOG.has(response.method);
+  const isOfServer = replacementAt(call.record, to) !== undefined && NEED_DIALOG.has(response.method);
   const isOwnDialog = response.toTag === call.record.legs[to].remoteTag;
-  const mayEnd = makesOffer(response) || (isOfServer && lostCalls.mayRescue(call));
+  const mayEnd = makesOffer(response) || (isOfServer && lostCalls.mayRescue(call, to));
   const judge = (): void => {
-    done(!(isOfServer && goesOnElsewhere(parts, call, response)));
+    done(!(isOfServer && goesOnElsewhere(parts, call, to, response)));
   };
   if (mayEnd && call.phase.name === 'up' && isOwnDialog) lateByes.wait(call, to, judge);
   else judge();
 }
 
 /** Another pod that acts for the call may have replaced the server already. */
-function goesOnElsewhere({ mesh, lostCalls }: AskingLayer, call: Call, { callId }: SipMessage): boolean {
+function goesOnElsewhere(
+  { mesh, lostCalls }: AskingLayer,
+  call: Call,
+  leg: LegIndex,
+  { callId }: SipMessage,
+): boolean {
   const { phase, record } = call;
   if (phase.name === 'ended' || record.hangUp) return false;
   // The next request goes to the owner, which knows.
   if (phase.name === 'finishing') call.needsLease = true;
-  if (callId !== record.legs[1].callId || !mesh.mayAct(record.shard)) return true;
-  return lostCalls.calleeGone(call, 'restarted');
+  if (callId !== record.legs[leg].callId || !mesh.mayAct(record.shard)) return true;
+  return lostCalls.serverGone(call, leg, 'restarted');
 }
 
 /** Whether a request of a ringing callee may follow a 2xx that is lost, or comes through another pod. */

@@ -1,5 +1,5 @@
-import { isReplacedCallee } from '../../dialog/in-dialog-check.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import { isReplaced } from '../../dialog/in-dialog-check.ts';
+import { otherLeg, type LegIndex } from '../../dialog/record.ts';
 import {
   bringsOffer,
   next,
@@ -10,7 +10,7 @@ import {
 } from '../../rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
-import type { Call } from '../calls/call.ts';
+import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { OwnOffers } from '../calls/operation-slot.ts';
 import { RETRY_MS, type Turn } from '../calls/pacer.ts';
@@ -113,6 +113,12 @@ export class CallOffers implements OwnOffers {
     const [first, last] = this.#observers;
     last.settled?.(this.#call, 'stopped');
     this.#observers = [first, observer];
+    // A new endpoint may be at another listener.
+    const { hops } = this.#job.owner;
+    for (const leg of BOTH_LEGS) {
+      const { listener, transport } = this.#call.record.legs[leg];
+      hops[leg] = this.#parts.listeners.hop(listener, transport) ?? hops[leg];
+    }
     this.notify({ type: 'relay', reoffers: legs });
   }
 
@@ -140,12 +146,12 @@ export class CallOffers implements OwnOffers {
     const { calls, ways } = this.#parts;
     const { legs, record, state } = this.#job;
     if (state !== 'active') return false;
-    const isReplacing = this.#call.slot.current?.kind === 'replacement';
+    const replaced = this.#call.slot.current?.leg;
     let hasChanged = false;
     for (const progress of legs) {
       const { isLeftAlone, leg, reoffer } = progress;
-      // The caller gets one re-INVITE, for both its new server and this pod.
-      const awaitsServer = leg === 0 && isLeftAlone && isReplacing && !reoffer;
+      // The other endpoint gets one re-INVITE, for both its new server and this pod.
+      const awaitsServer = isLeftAlone && otherLeg(leg) === replaced && !reoffer;
       progress.isLeftAlone = awaitsServer || ways.isLeftAlone(record, leg);
       hasChanged ||= isLeftAlone !== progress.isLeftAlone;
     }
@@ -231,10 +237,10 @@ export class CallOffers implements OwnOffers {
     const { leg, method, cseq } = effect;
     const call = this.#call;
     const sentOn = call.record.legs[leg];
-    const isReplaced = (): boolean => leg === 1 && isReplacedCallee(call.record, sentOn);
+
     requests.open(call.record, leg, effect, {
       response: (message, flow, credentials) => {
-        if (isReplaced()) return;
+        if (isReplaced(call.record, leg, sentOn)) return;
         reached.add(flow, monotonicMs());
         gateways.noteResponse(call.record.legs[leg], flow, message);
         const othersReached = this.#reachesOthers(flow);
@@ -248,11 +254,11 @@ export class CallOffers implements OwnOffers {
         });
       },
       failed: (flow, cause) => {
-        if (isReplaced()) return;
+        if (isReplaced(call.record, leg, sentOn)) return;
         const isAwaited = cause === 'transport' && this.#awaits(leg);
         // Silence towards a pod without the lease proves nothing about the endpoint.
         const othersReached = !isAwaited && mesh.mayAct(call.record.shard) && this.#reachesOthers(flow);
-        if (leg === 1 && cause === 'timeout' && othersReached && lostCalls.calleeGone(call, 'silent')) return;
+        if (cause === 'timeout' && othersReached && lostCalls.serverGone(call, leg, 'silent')) return;
         this.notify({ type: 'silence', leg, cseq, othersReached });
       },
     });
@@ -278,8 +284,7 @@ export class CallOffers implements OwnOffers {
       return;
     }
     lateByes.wait(call, leg, () => {
-      const isRescued =
-        leg === 1 && (isReplacedCallee(call.record, message) || lostCalls.calleeGone(call, 'restarted'));
+      const isRescued = isReplaced(call.record, leg, message) || lostCalls.serverGone(call, leg, 'restarted');
       if (!isRescued) this.notify(event);
     });
   }

@@ -9,7 +9,7 @@ import type { Loss } from '../calls/lost-calls.ts';
 import type { Intent } from '../calls/operation-rules.ts';
 import type { Operation } from '../calls/operation-slot.ts';
 import { peersOf, type Turn } from '../calls/pacer.ts';
-import { placeOfCallee, policyOf } from './policy-of.ts';
+import { placeOfServer, policyOf } from './policy-of.ts';
 import { ServerSearch, type ServerSearchParts } from './server-search.ts';
 import { ServerSwitch, type ServerSwitchParts } from './server-switch.ts';
 import { standIn } from './stand-in.ts';
@@ -25,6 +25,7 @@ export type ReplacementResult = 'replaced' | 'interrupted' | Failure;
 
 /** Why a call is to get another server. */
 export interface ReplacementRequest {
+  readonly leg: LegIndex;
   readonly cause: ReplacementCause;
   /** host:port of the server; any if left out. */
   readonly wanted?: string | undefined;
@@ -36,19 +37,21 @@ export interface ReplacementRequest {
 /** The replacement of one call's server: a search, then a switch. A call that is left without a server is ended. */
 export class CallReplacement implements Operation {
   readonly kind = 'replacement';
+  readonly leg: LegIndex;
   readonly #parts: ReplacementParts;
   readonly #call: Call;
   readonly #request: ReplacementRequest;
   #stage: ServerSearch | ServerSwitch | undefined;
   /** Set while the call waits for its BYE. */
   #failure: Failure | undefined;
-  /** How leg 1 was lost; undefined while its server is there. */
+  /** How the leg was lost; undefined while its server is there. */
   #loss: Loss | undefined;
 
   constructor(parts: ReplacementParts, call: Call, intent: Intent, request: ReplacementRequest) {
     this.#parts = parts;
     this.#call = call;
     this.#request = request;
+    this.leg = request.leg;
     call.slot.begin(intent, this);
     new RepeatedTask(parts.wheel, STEP_MS, () => {
       this.#advance();
@@ -80,7 +83,7 @@ export class CallReplacement implements Operation {
   search(): void {
     const { cause, isStranded = false, wanted } = this.#request;
     const call = this.#call;
-    const search = newSearch(cause, policyOf(call), this.#parts.monotonicMs());
+    const search = newSearch(this.leg, cause, policyOf(call, this.leg), this.#parts.monotonicMs());
     this.#stage = new ServerSearch(this.#parts.runtime, this.#parts, {
       call,
       search,
@@ -88,7 +91,7 @@ export class CallReplacement implements Operation {
       isStranded,
       found: (server, accept) => {
         this.#loss = undefined;
-        if (isStranded) standIn(this.#parts, call);
+        if (isStranded) standIn(this.#parts, call, this.leg);
         this.#switch(search.cause).commit(server, accept);
       },
       failed: (failure) => {
@@ -106,23 +109,29 @@ export class CallReplacement implements Operation {
   #switch(cause: ReplacementCause): ServerSwitch {
     const call = this.#call;
     const done = (failure?: Failure, isStranded = false): void => {
-      const [, server] = call.servers;
+      const server = call.servers[this.leg];
       if (failure === undefined) {
         this.#replaced(cause);
         return;
       }
-      this.#loss = isStranded && server ? { leg: 1, server, cause: 'silent' } : undefined;
+      this.#loss = isStranded && server ? { leg: this.leg, server, cause: 'silent' } : undefined;
       this.#fail(cause, failure);
     };
-    const patienceMs = policyOf(call).giveUpAfterMs;
-    this.#stage = new ServerSwitch(this.#parts.runtime, this.#parts, { call, cause, patienceMs, done });
+    const patienceMs = policyOf(call, this.leg).giveUpAfterMs;
+    this.#stage = new ServerSwitch(this.#parts.runtime, this.#parts, {
+      call,
+      leg: this.leg,
+      cause,
+      patienceMs,
+      done,
+    });
     return this.#stage;
   }
 
   /** The new server may be gone already. */
   #replaced(cause: ReplacementCause): void {
     const { lostCalls, notes } = this.#parts;
-    notes.replaced(this.#call.record, cause);
+    notes.replaced(this.#call.record, this.leg, cause);
     this.#end('replaced');
     if (this.#loss && !lostCalls.rescue(this.#call, this.#loss)) lostCalls.add(this.#call);
   }
@@ -130,7 +139,7 @@ export class CallReplacement implements Operation {
   #fail(cause: ReplacementCause, failure: Failure): void {
     const { lostCalls, notes, pacer } = this.#parts;
     const [call, loss] = [this.#call, this.#loss];
-    notes.failed(call.record, cause, failure);
+    notes.failed(call.record, this.leg, cause, failure);
     if (!loss) {
       this.#end(failure);
       return;
@@ -151,7 +160,7 @@ export class CallReplacement implements Operation {
   #advance(): void {
     const call = this.#call;
     if (call.slot.current === this && this.#loss && this.#parts.mesh.mayAct(call.record.shard))
-      standIn(this.#parts, call);
+      standIn(this.#parts, call, this.leg);
     // That may have finished a BYE.
     if (call.slot.current !== this) return;
     if (this.#isNeedless()) this.interrupt();
@@ -166,7 +175,7 @@ export class CallReplacement implements Operation {
     return (
       this.#request.isStranded === true &&
       !this.#loss &&
-      !this.#parts.ways.isCutOff(placeOfCallee(this.#call, this.#parts.ways))
+      !this.#parts.ways.isCutOff(placeOfServer(this.#call, this.leg, this.#parts.ways))
     );
   }
 

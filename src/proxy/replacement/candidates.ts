@@ -1,6 +1,6 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
-import type { ReplacementCause } from '../../dialog/record.ts';
+import type { LegIndex, ReplacementCause } from '../../dialog/record.ts';
 import { uriAtNewServer } from '../../replacement/request-uri.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
@@ -17,16 +17,16 @@ export class Candidates {
   }
 
   /** The servers of a call's target that take new calls and have room, in the order of its `balance`. With `wanted`, only the one at that host:port. */
-  of(call: Call, cause: ReplacementCause, wanted: string | undefined): CalleeStart[] {
+  of(call: Call, leg: LegIndex, cause: ReplacementCause, wanted: string | undefined): CalleeStart[] {
     const { balancer, targets } = this.#parts;
     const { record } = call;
-    const [, own] = call.servers;
+    const own = call.servers[leg];
     if (!own?.settings) return [];
     const { settings, target } = own;
-    const [{ callId }, { listener }] = record.legs;
+    const [{ callId }, { listener }] = [record.legs[0], record.legs[leg]];
     const request = { callId, method: 'INVITE', requestUri: record.sentRequestUri };
     const hosts = settings.addresses.map(({ address }) => address);
-    const { balanceKey: key } = record;
+    const key = leg === 1 ? record.balanceKey : '';
     const hashKey = isShared(key) ? key : undefined;
     const ranked = targets
       .inOrder({ addresses: settings.addresses, hashKey, target, via: listener }, request)
@@ -52,15 +52,15 @@ export class Candidates {
     );
     return servers.map((server) => {
       const { address, port, routeSet, uriHost } = server;
-      const requestUri = uriAtNewServer(record, hosts, uriHost ?? formatHostPort(address, port));
+      const requestUri = uriAtNewServer(record, leg, hosts, uriHost ?? formatHostPort(address, port));
       return { ...targets.servers.legTo(target, listener, server), requestUri, routeSet };
     });
   }
 
   /** Counts an attempt towards `callsPerSecond` of the target; false if that leaves no room now. Its `maxCalls` counts the call already. */
-  enter({ record }: Call): boolean {
+  enter({ target = '' }: CalleeStart): boolean {
     const nowMs = this.#parts.monotonicMs();
-    const meter = this.#parts.routes.meterOf(record.target);
+    const meter = this.#parts.routes.meterOf(target);
     if (meter?.hasRoom(nowMs, 0) === false) return false;
     meter?.spend(nowMs);
     return true;

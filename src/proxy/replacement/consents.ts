@@ -1,12 +1,7 @@
-import type { DialogRecord } from '../../dialog/record.ts';
-import {
-  consentIn,
-  hasLongKey,
-  hasToWait,
-  noteConsent,
-  replacementOf,
-  STATE_HEADER,
-} from '../../replacement/consent.ts';
+import { replacementOf } from '../../dialog/either-leg.ts';
+import type { Consent, DialogRecord, LegIndex } from '../../dialog/record.ts';
+import { withholdsIdentity } from '../../dialog/withheld-identity.ts';
+import { consentIn, hasLongKey, hasToWait, noteConsent, STATE_HEADER } from '../../replacement/consent.ts';
 import { keptHeadersOf } from '../../replacement/kept-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
@@ -29,31 +24,42 @@ export class Consents {
 
   /** A server has answered the INVITE of a new call. The record gets no more than it had unless the call may be replaced. */
   answered(call: Call, invite: SipMessage, success: SipMessage): void {
-    const { record, servers } = call;
-    const settings = servers[1]?.settings;
+    const [caller, callee] = call.servers;
+    const ofCaller = caller?.settings && consentIn(invite);
+    if (ofCaller) this.#keep(call, 0, invite, ofCaller);
+    const settings = callee?.settings;
     if (!settings) return;
+    if (settings.transfers === 'Handle' && withholdsIdentity(invite))
+      replacementOf(call.record, 1).isOtherWithheld = true;
     const consent = consentIn(success);
-    if (!consent && !settings.replacement && !replacesServers(settings)) return;
-    const keptHeaders = keptHeadersOf(invite, policyOf(call).keepHeaders);
-    Object.assign(replacementOf(record), { consent, keptHeaders });
-    if (consent) this.#parts.notes.consent(record);
+    if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
   }
 
-  /** Whether a request of the callee is for the pod. */
-  isConsent(request: SipMessage): boolean {
-    return request.method === 'INFO' && request.named(STATE_HEADER) !== undefined;
+  #keep(call: Call, leg: LegIndex, invite: SipMessage, consent: Consent | undefined): void {
+    const keptHeaders = keptHeadersOf(invite, policyOf(call, leg).keepHeaders);
+    Object.assign(replacementOf(call.record, leg), { consent, keptHeaders });
+    if (consent) this.#parts.notes.consent(call.record, leg);
+  }
+
+  /** Whether a request is for the pod. */
+  isConsent({ servers }: Call, from: LegIndex, request: SipMessage): boolean {
+    return (
+      request.method === 'INFO' &&
+      request.named(STATE_HEADER) !== undefined &&
+      (from === 1 || servers[0] !== undefined)
+    );
   }
 
   /** Takes such a request. It gets 200 only if the next owner of the call would know of it, also a remote one that has a copy. */
-  receive(call: Call, info: SipMessage, respond: (status: number) => void): void {
+  receive(call: Call, from: LegIndex, info: SipMessage, respond: (status: number) => void): void {
     const { record } = call;
-    if (hasToWait(record, info)) {
+    if (hasToWait(record, from, info)) {
       respond(500);
       return;
     }
     const note = (changed: DialogRecord): void => {
-      noteConsent(changed, info);
-      this.#parts.notes.consent(changed);
+      noteConsent(replacementOf(changed, from), info);
+      this.#parts.notes.consent(changed, from);
     };
     this.#parts.writer.change(call, note, 'remote', (isSafe) => {
       if (hasLongKey(info)) respond(400);

@@ -1,9 +1,10 @@
+import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Call } from '../calls/call.ts';
+import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { Server } from '../routes/server.ts';
-import { placeOfCallee } from './policy-of.ts';
+import { placeOfServer } from './policy-of.ts';
 import type { Replacements } from './replacements.ts';
 
 /** How often the servers are looked at, in ms. */
@@ -57,25 +58,31 @@ export class Evacuations {
       .filter(mayBeEmptied)
       .filter((server) => server.drainCause !== undefined || ways.isDrained(server));
     if (stranded.length + draining.length === 0 || this.#roundsToWait-- > 0) return watched.length > 0;
-    const callsAt = (server: Server): Call[] =>
-      [...serverCalls.at(server)].filter(({ servers }) => servers[1] === server);
-    for (const call of stranded.flatMap(callsAt)) this.#rescue(call);
-    for (const server of draining) for (const call of callsAt(server)) this.#drain(call, server);
+    for (const server of stranded) for (const [call, leg] of this.#legsAt(server)) this.#rescue(call, leg);
+    for (const server of draining)
+      for (const [call, leg] of this.#legsAt(server)) this.#drain(call, leg, server);
     this.#roundsToWait = RETRY_ROUNDS;
     return true;
   }
 
-  #rescue(call: Call): void {
-    const { replacements, ways } = this.#parts;
-    if (ways.isGone(placeOfCallee(call, ways)) && ways.to(call.record.legs[0]) !== 'wait')
-      replacements.attempt(call, { cause: 'lost', isStranded: true });
+  #legsAt(server: Server): (readonly [Call, LegIndex])[] {
+    return [...this.#parts.serverCalls.at(server)].flatMap((call) =>
+      BOTH_LEGS.filter((leg) => call.servers[leg] === server).map((leg) => [call, leg] as const),
+    );
   }
 
-  #drain(call: Call, server: Server): void {
+  #rescue(call: Call, leg: LegIndex): void {
     const { replacements, ways } = this.#parts;
-    if (isOnlyMissingInDns(server, call) && !ways.isDrained(server)) return;
+    if (ways.isGone(placeOfServer(call, leg, ways)) && ways.to(call.record.legs[otherLeg(leg)]) !== 'wait')
+      replacements.attempt(call, { leg, cause: 'lost', isStranded: true });
+  }
+
+  #drain(call: Call, leg: LegIndex, server: Server): void {
+    const { replacements, ways } = this.#parts;
+    if (isOnlyMissingInDns(server, call.record.legs[leg]) && !ways.isDrained(server)) return;
     // The media of a caller behind a gateway might not reach a server here.
-    if (ways.to(call.record.legs[0]) === 'send') replacements.attempt(call, { cause: 'drain' });
+    if (ways.to(call.record.legs[otherLeg(leg)]) === 'send')
+      replacements.attempt(call, { leg, cause: 'drain' });
   }
 }
 
@@ -84,12 +91,11 @@ function mayBeEmptied({ drainCause, isAbroad, settings }: Server): boolean {
 }
 
 /** A name server may return only some addresses at a time, so its answer is no reason to move a call. */
-function isOnlyMissingInDns(server: Server, { record }: Call): boolean {
+function isOnlyMissingInDns(server: Server, { serverName }: Leg): boolean {
   const { drainCause, isCordoned, isRequested, settings } = server;
   if (drainCause !== 'unlisted' || isCordoned || isRequested) return false;
   return (settings?.addresses ?? []).some(
-    ({ address, byDns, port }) =>
-      address === record.legs[1].serverName && (byDns !== undefined || port === server.port),
+    ({ address, byDns, port }) => address === serverName && (byDns !== undefined || port === server.port),
   );
 }
 

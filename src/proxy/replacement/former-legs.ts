@@ -1,8 +1,9 @@
-import { statusOfWait } from '../../dialog/in-dialog-check.ts';
-import type { DialogRecord, Leg } from '../../dialog/record.ts';
-import { forgetLeg, formerLegOf, formerLegsOf } from '../../replacement/steps.ts';
+import { changesOf, replacementAt, replacementOf, withLeg } from '../../dialog/either-leg.ts';
+import { isInDialog, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
+import { forgetLeg, formerLegsOf } from '../../replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../sip/index.ts';
-import type { Call } from '../calls/call.ts';
+import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import type { ByeOptions } from '../calls/owed-byes.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 
@@ -17,45 +18,55 @@ export class FormerLegs {
     this.#parts = parts;
   }
 
-  /** Sends a BYE to each server that is due for one. */
-  end(call: Call): void {
-    for (const leg of call.record.replacement?.leaving ?? []) {
-      this.#hangUp(call.record, leg, { reason: GOES_ON, settled: this.#forget.bind(this, call, leg) });
-    }
+  /** Sends a BYE to each server that is due for one. A referrer gets its last NOTIFY first. */
+  end(call: Call, index: LegIndex): void {
+    const replacement = replacementAt(call.record, index);
+    const { transfer } = call.record;
+    for (const leg of replacement?.leaving ?? [])
+      if (transfer?.status !== 200 || transfer.callId !== leg.callId)
+        this.#hangUp(call.record, index, leg, {
+          reason: GOES_ON,
+          settled: this.#forget.bind(this, call, index, leg),
+        });
   }
 
   /** A call has ended, maybe before its former servers had their BYE. */
   callEnded(record: DialogRecord): void {
-    if (!record.replacement) return;
-    for (const leg of formerLegsOf(record.replacement)) this.#hangUp(record, leg, {});
+    if (!record.replacement && !record.callerReplacement) return;
+    for (const index of BOTH_LEGS)
+      for (const leg of formerLegsOf(record, index)) this.#hangUp(record, index, leg, {});
   }
 
   /** Another pod has ended a call. If it has missed a replacement, its BYE has gone to the old server. */
   endedElsewhere({ phase, record }: Call): void {
-    if (phase.name !== 'up' || (record.replacement?.formerServers.length ?? 0) === 0) return;
-    this.#parts.requests.hangUp(record, 1);
-    this.callEnded(record);
+    if (phase.name !== 'up') return;
+    const changed = BOTH_LEGS.filter((leg) => changesOf(record, leg) > 0);
+    for (const leg of changed) this.#parts.requests.hangUp(record, leg);
+    if (changed.length > 0) this.callEnded(record);
   }
 
   /** The status for a request that belongs to neither leg of a call. The BYE of a replaced server ends only its own dialog. */
   answer(call: Call, request: SipMessage): number {
-    const leg = formerLegOf(call.record, request);
-    if (leg && request.method === 'BYE') {
-      this.#forget(call, leg);
-      return 200;
+    for (const index of BOTH_LEGS) {
+      const leg = formerLegsOf(call.record, index).find((each) => isInDialog(request, each));
+      if (!leg) continue;
+      if (request.method === 'BYE') {
+        this.#forget(call, index, leg);
+        return 200;
+      }
+      if (leg === replacementAt(call.record, index)?.switched?.former?.leg) return statusOfWait(request);
     }
-    const mayReturn = leg !== undefined && leg === call.record.replacement?.switched?.former?.leg;
-    return mayReturn ? statusOfWait(request) : 481;
+    return 481;
   }
 
-  #hangUp(record: DialogRecord, leg: Leg, options: ByeOptions): void {
-    this.#parts.requests.hangUp({ ...record, legs: [record.legs[0], leg] }, 1, options);
+  #hangUp(record: DialogRecord, index: LegIndex, leg: Leg, options: ByeOptions): void {
+    this.#parts.requests.hangUp(withLeg(record, index, leg), index, options);
   }
 
-  #forget(call: Call, leg: Leg): void {
+  #forget(call: Call, index: LegIndex, leg: Leg): void {
     if (call.phase.name !== 'up') return;
     this.#parts.writer.change(call, (record) => {
-      forgetLeg(record, leg);
+      forgetLeg(replacementOf(record, index), leg);
     });
   }
 }

@@ -1,3 +1,4 @@
+import type { LegIndex } from '../../dialog/record.ts';
 import type { ReplacementPolicy } from '../../replacement/policy.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Call } from '../calls/call.ts';
@@ -10,10 +11,10 @@ const DEFAULTS: ReplacementPolicy = {
   maxPerCall: 3,
 };
 
-/** The settings by which the server of a call is replaced. */
-export function policyOf({ servers: [, server] }: Call): ReplacementPolicy {
-  const given = server?.settings?.replacement;
-  return given ? { ...DEFAULTS, ...given } : DEFAULTS;
+/** The settings by which the server of a leg is replaced. One that has placed the call always has to consent. */
+export function policyOf({ servers }: Call, leg: LegIndex): ReplacementPolicy {
+  const given = servers[leg]?.settings?.replacement;
+  return given ? { ...DEFAULTS, ...given, ...(leg === 0 && { calls: DEFAULTS.calls }) } : DEFAULTS;
 }
 
 /** Whether the pods replace the servers of a target by themselves. */
@@ -22,6 +23,6 @@ export function replacesServers({ whenServerDrains, whenServerLost }: TargetConf
 }
 
 /** Where the server is that a call would lose. */
-export function placeOfCallee({ record, servers }: Call, ways: Ways): Place {
-  return ways.placeOfServer(record.legs[1], servers[1]);
+export function placeOfServer({ record, servers }: Call, leg: LegIndex, ways: Ways): Place {
+  return ways.placeOfServer(record.legs[leg], servers[leg]);
 }

@@ -1,5 +1,6 @@
 import { formatHostPort } from '../../common/host-port.ts';
-import type { DialogRecord, ReplacementCause } from '../../dialog/record.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
+import type { DialogRecord, Leg, LegIndex, ReplacementCause } from '../../dialog/record.ts';
 import { FAILURES, type Failure } from '../../replacement/policy.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -25,30 +26,30 @@ export class ReplacementNotes {
     this.#runtime = runtime;
   }
 
-  consent(record: DialogRecord): void {
-    const isGiven = record.replacement?.consent?.key !== '';
+  consent(record: DialogRecord, leg: LegIndex): void {
+    const isGiven = replacementAt(record, leg)?.consent?.key !== '';
     this.#note(record, `the server ${isGiven ? 'consents' : 'withdraws its consent'} to its replacement`);
   }
 
   calling(draft: DialogRecord, cause: ReplacementCause): void {
     const attempt = String(draft.replacement?.attempts);
-    this.#note(draft, `calls server ${serverOf(draft)} (attempt ${attempt}): ${CAUSES[cause]}`);
+    this.#note(draft, `calls server ${serverOf(draft.legs[1])} (attempt ${attempt}): ${CAUSES[cause]}`);
     this.#runtime.metrics.replacementAttempts.inc({ target: draft.target });
   }
 
   notTaken(draft: DialogRecord, failure: AttemptFailure): void {
     const how = typeof failure === 'number' ? `refuses the call with ${String(failure)}` : ATTEMPTS[failure];
-    this.#note(draft, `server ${serverOf(draft)} ${how}`);
+    this.#note(draft, `server ${serverOf(draft.legs[1])} ${how}`);
   }
 
-  replaced(record: DialogRecord, cause: ReplacementCause): void {
-    this.#note(record, `the call goes on at server ${serverOf(record)}`);
-    this.#runtime.metrics.replacements.inc({ target: record.target, cause, result: 'replaced' });
+  replaced(record: DialogRecord, leg: LegIndex, cause: ReplacementCause): void {
+    this.#note(record, `the call goes on at server ${serverOf(record.legs[leg])}`);
+    this.#runtime.metrics.replacements.inc({ target: record.legs[leg].target, cause, result: 'replaced' });
   }
 
-  failed(record: DialogRecord, cause: ReplacementCause, failure: Failure): void {
+  failed(record: DialogRecord, leg: LegIndex, cause: ReplacementCause, failure: Failure): void {
     this.#note(record, `${CAUSES[cause]}, but the call gets no other one: ${FAILURES[failure]}`);
-    this.#runtime.metrics.replacements.inc({ target: record.target, cause, result: failure });
+    this.#runtime.metrics.replacements.inc({ target: record.legs[leg].target, cause, result: failure });
   }
 
   #note(record: DialogRecord, text: string): void {
@@ -56,6 +57,6 @@ export class ReplacementNotes {
   }
 }
 
-function serverOf({ legs: [, { peer, server = peer }] }: DialogRecord): string {
+function serverOf({ peer, server = peer }: Leg): string {
   return formatHostPort(server.address, server.port);
 }

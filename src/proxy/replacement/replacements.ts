@@ -1,14 +1,14 @@
+import { replacementAt } from '../../dialog/either-leg.ts';
 import { emptyLeg } from '../../dialog/empty-record.ts';
-import type { Leg } from '../../dialog/record.ts';
+import { otherLeg, type Leg, type LegIndex } from '../../dialog/record.ts';
 import { doubtConsent } from '../../replacement/consent.ts';
 import { obstacleTo } from '../../replacement/policy.ts';
-import { forgetCalling } from '../../replacement/steps.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { SipMessage } from '../../sip/index.ts';
-import type { Call } from '../calls/call.ts';
+import { BOTH_LEGS, type Call } from '../calls/call.ts';
 import { answeredLeg, sendInheritedCancel } from '../calls/inherited-cancel.ts';
 import type { Intent } from '../calls/operation-rules.ts';
-import { REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
+import { EITHER_LEG_LEVEL, REPLACEMENT_LEVEL } from '../cluster/pod-message.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
 import { flowTo } from '../transport/flow.ts';
 import {
@@ -32,10 +32,18 @@ export class Replacements implements Rescuer {
 
   /** Why no replacement begins; undefined if all pods that may take a call over understand them. */
   get whyOff(): string | undefined {
-    const { mesh, peers } = this.#parts;
-    const pods = [...mesh.alivePods(), ...mesh.silentPods()];
-    const outdated = pods.find((pod) => peers.isOutdated(pod, REPLACEMENT_LEVEL));
+    const outdated = this.podBelow(REPLACEMENT_LEVEL);
     return outdated && `no server is replaced while ${podNameOf(outdated)} runs an earlier release`;
+  }
+
+  /** A pod that may take a call over, and whose level is lower. */
+  podBelow(level: number): string | undefined {
+    const { mesh, peers } = this.#parts;
+    return [...mesh.alivePods(), ...mesh.silentPods()].find((pod) => peers.isOutdated(pod, level));
+  }
+
+  #isOn(leg: LegIndex): boolean {
+    return this.podBelow(leg === 1 ? REPLACEMENT_LEVEL : EITHER_LEG_LEVEL) === undefined;
   }
 
   /** The targets whose settings have no effect for that reason. */
@@ -46,8 +54,8 @@ export class Replacements implements Rescuer {
   }
 
   /** Whether a server that is not known to be lost can be replaced now. */
-  mayBegin(call: Call, intent: Intent = 'replacement'): boolean {
-    return call.isFreeFor(intent) && this.#parts.mesh.mayAct(call.record.shard) && this.whyOff === undefined;
+  mayBegin(call: Call, leg: LegIndex, intent: Intent = 'replacement'): boolean {
+    return call.isFreeFor(intent) && this.#parts.mesh.mayAct(call.record.shard) && this.#isOn(leg);
   }
 
   /** Begins to replace a server that is still there. */
@@ -58,10 +66,13 @@ export class Replacements implements Rescuer {
   /** The same if the call allows it, a server has room, and no earlier attempt has just failed; to be called repeatedly. */
   attempt(call: Call, request: ReplacementRequest): void {
     const { candidates, monotonicMs } = this.#parts;
-    const { cause } = request;
+    const { cause, leg } = request;
     const intent = intentOf(request);
-    if (call.slot.isPaused(intent, monotonicMs()) || !this.mayBegin(call, intent)) return;
-    if (obstacleTo(call.record, policyOf(call), cause) || candidates.of(call, cause, undefined).length === 0)
+    if (call.slot.isPaused(intent, monotonicMs()) || !this.mayBegin(call, leg, intent)) return;
+    if (
+      obstacleTo(call.record, leg, policyOf(call, leg), cause) ||
+      candidates.of(call, leg, cause, undefined).length === 0
+    )
       return;
     const settled = (result: ReplacementResult): void => {
       if (result === 'no_server') call.slot.pause(intent, monotonicMs(), PAUSE_MS);
@@ -73,42 +84,50 @@ export class Replacements implements Rescuer {
 
   rescue(call: Call, loss: Loss): boolean {
     const { current } = call.slot;
-    const known = current instanceof CallReplacement ? current : undefined;
-    if (loss.leg !== 1 || call.record.hangUp) return false;
-    if (!known && !(this.#isReplaced(loss.server) && call.isFreeFor('rescue'))) return false;
+    const { leg } = loss;
+    const known = current instanceof CallReplacement && current.leg === leg ? current : undefined;
+    if (call.record.hangUp) return false;
+    if (!known && !(this.#isReplaced(call, leg) && call.isFreeFor('rescue'))) return false;
     // `Evacuations` looks after it.
     if (this.#parts.lostCalls.isInDoubt(call, loss)) return true;
-    (known ?? new CallReplacement(this.#parts, call, 'rescue', { cause: 'lost' })).lose(loss);
+    (known ?? new CallReplacement(this.#parts, call, 'rescue', { leg, cause: 'lost' })).lose(loss);
     return true;
   }
 
-  mayRescue(call: Call): boolean {
-    if (call.slot.current?.kind === 'replacement') return true;
-    return this.#isReplaced(call.servers[1]) && obstacleTo(call.record, policyOf(call), 'lost') === undefined;
+  mayRescue(call: Call, leg: LegIndex): boolean {
+    if (call.slot.current?.leg === leg) return true;
+    return (
+      this.#isReplaced(call, leg) && obstacleTo(call.record, leg, policyOf(call, leg), 'lost') === undefined
+    );
   }
 
-  #isReplaced(server: Loss['server'] | undefined): boolean {
-    return server?.settings?.whenServerLost === 'Replace' && this.whyOff === undefined;
+  #isReplaced({ record, servers }: Call, leg: LegIndex): boolean {
+    if (leg === 0 && !record.callerReplacement) return false;
+    return servers[leg]?.settings?.whenServerLost === 'Replace' && this.#isOn(leg);
   }
 
   /** Goes on with what the former owner of a call has left. `isDoubtful`: its record may be outdated. */
   resume(call: Call, isDoubtful: boolean): void {
-    const { record } = call;
-    if (!record.replacement) return;
-    if (isDoubtful) this.#parts.writer.change(call, doubtConsent, 'local');
-    this.#cancelInherited(call);
-    const { leaving, switched } = record.replacement;
-    if (switched) new CallReplacement(this.#parts, call, 'rescue', switched).resume(switched);
-    else if (leaving.length > 0) this.#parts.formerLegs.end(call);
+    for (const leg of BOTH_LEGS) {
+      const replacement = replacementAt(call.record, leg);
+      if (!replacement) continue;
+      if (isDoubtful) this.#parts.writer.change(call, doubtConsent.bind(undefined, replacement), 'local');
+      this.#cancelInherited(call, leg);
+      const { switched } = replacement;
+      // The switch may be that of a transfer.
+      if (switched && call.slot.current?.leg !== leg)
+        new CallReplacement(this.#parts, call, 'rescue', { leg, cause: switched.cause }).resume(switched);
+      else this.#parts.formerLegs.end(call, leg);
+    }
   }
 
   /** Whatever has caused that attempt causes the next one. The media relay may have the answer of its server. */
-  #cancelInherited(call: Call): void {
+  #cancelInherited(call: Call, leg: LegIndex): void {
     const { media, mesh, requests, writer, transactions } = this.#parts;
-    const { replacement } = call.record;
+    const replacement = replacementAt(call.record, leg);
     if (!replacement?.calling) return;
     const { cancel: text, server } = replacement.calling;
-    writer.change(call, forgetCalling);
+    writer.change(call, () => (replacement.calling = undefined));
     // A former owner that is only cut off may be using that server.
     const isOrphan = mesh.silentPods().length === 0;
     sendInheritedCancel(transactions, text, flowTo(server), (toTag, cancel) => {
@@ -118,7 +137,14 @@ export class Replacements implements Rescuer {
         { ...calleeOf(cancel), ...server, localCSeqEpoch: call.record.epoch - 1 },
         toTag,
       );
-      requests.endFork({ ...call.record, legs: [call.record.legs[0], callee] }, cancel.cseq);
+      requests.endFork(
+        {
+          ...call.record,
+          legs: [call.record.legs[otherLeg(leg)], callee],
+          rewrites: leg === 1 ? call.record.rewrites : [],
+        },
+        cancel.cseq,
+      );
     });
     media.restore(call);
   }

@@ -1,6 +1,8 @@
+import { withTransfersAllowed } from '../../dialog/allow.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { buildCancel } from '../../dialog/cancel.ts';
-import { isReplacedCallee } from '../../dialog/in-dialog-check.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
+import { isReplaced } from '../../dialog/in-dialog-check.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../replacement/invite.ts';
 import type { AttemptFailure } from '../../replacement/search.ts';
 import { sdpOf, type SipMessage } from '../../sip/index.ts';
@@ -9,6 +11,7 @@ import { SilenceTimer } from '../base/silence-timer.ts';
 import type { Call } from '../calls/call.ts';
 import { Forks } from '../calls/forks.ts';
 import { OutgoingInvite } from '../calls/outgoing-invite.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { SentRequest } from '../routes/credentials.ts';
 import { SILENCE_LIMIT_MS } from '../transactions/fallback.ts';
@@ -63,7 +66,7 @@ export class ServerInvite {
     const { call, invitation, server } = this.start;
     const hop = this.#parts.listeners.newHop(server.listener, server.transport);
     const invite = hop && writeInvite(invitation, hop);
-    const calling = call.record.replacement?.calling;
+    const calling = replacementAt(call.record, invitation.leg)?.calling;
     if (!invite || !calling) {
       this.start.failed('unusable');
       return;
@@ -72,7 +75,8 @@ export class ServerInvite {
       calling.cancel = buildCancel(invite, []);
     };
     this.#parts.writer.change(call, noteCancel, 'request', () => {
-      if (!this.#isAbandoned) this.#open(invite.text, hop.branch);
+      const text = handlesTransfers(call, invitation.leg) ? withTransfersAllowed(invite.text) : invite.text;
+      if (!this.#isAbandoned) this.#open(text, hop.branch);
     });
   }
 
@@ -146,9 +150,11 @@ export class ServerInvite {
   /** A next owner that knows the server acknowledges it. Otherwise the server would keep its dialog until it gives up. */
   #repeated(success: SipMessage): void {
     const { phase, record } = this.start.call;
-    const isOrphaned = phase.name === 'relayed' && !isReplacedCallee(record, success);
+    const { draft, leg } = this.start.invitation;
+    const isOrphaned = phase.name === 'relayed' && !isReplaced(record, leg, success);
     if (this.#acknowledge) this.#acknowledge();
-    else if (isOrphaned && ++this.#orphanedRepeats > MAX_ORPHANED_REPEATS) this.#forks.end(record, success);
+    else if (isOrphaned && ++this.#orphanedRepeats > MAX_ORPHANED_REPEATS)
+      this.#forks.end({ ...draft, legs: [draft.legs[0], record.legs[leg]] }, success);
   }
 
   #refused(response: SipMessage, sent: SentRequest): void {

@@ -1,5 +1,12 @@
 import type { CalleeStart } from '../../dialog/call-start.ts';
-import type { DialogRecord, PeerAddress, ReplacementCause } from '../../dialog/record.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type LegIndex,
+  type PeerAddress,
+  type ReplacementCause,
+} from '../../dialog/record.ts';
 import { offerForNewServer } from '../../dialog/server-offer.ts';
 import { consentIn } from '../../replacement/consent.ts';
 import { answeredDraft, newInvitation, writeAck } from '../../replacement/invite.ts';
@@ -11,7 +18,7 @@ import {
   type Search,
   type SearchStep,
 } from '../../replacement/search.ts';
-import { forgetCalling, noteCalling, type NewServer } from '../../replacement/steps.ts';
+import { noteCalling, type NewServer } from '../../replacement/steps.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Call } from '../calls/call.ts';
 import type { Turn } from '../calls/pacer.ts';
@@ -75,6 +82,10 @@ export class ServerSearch {
     return this.search.cause;
   }
 
+  get #leg(): LegIndex {
+    return this.search.leg;
+  }
+
   /** Takes the next step; to be called repeatedly. */
   advance(): void {
     if (this.#isConnecting || this.#isChoosing || !this.#mayAct()) return;
@@ -85,7 +96,7 @@ export class ServerSearch {
   /** Ends what has been begun at a new server. */
   stop(): void {
     const { call } = this.#start;
-    const { replacement } = this.#record;
+    const replacement = replacementAt(this.#record, this.#leg);
     const wasStored = (replacement?.calling?.cancel ?? '') !== '';
     this.#isChoosing = false;
     this.#invite?.abandon();
@@ -95,7 +106,7 @@ export class ServerSearch {
     this.search.phase = 'waiting';
     this.search.invitation = undefined;
     if (!replacement?.calling || !this.#hasCall()) return;
-    this.#parts.writer.change(call, forgetCalling, wasStored ? 'soon' : 'local');
+    this.#parts.writer.change(call, () => (replacement.calling = undefined), wasStored ? 'soon' : 'local');
   }
 
   #hasCall(): boolean {
@@ -114,10 +125,11 @@ export class ServerSearch {
     const invite = this.search.phase === 'calling' ? this.#invite : undefined;
     return nextStep(this.search, call.record, {
       nowMs: this.#runtime.monotonicMs(),
-      isQuiet: !call.outbox.isWaiting && !call.slot.offers?.isAsking(isStranded ? 0 : undefined),
+      isQuiet:
+        !call.outbox.isWaiting && !call.slot.offers?.isAsking(isStranded ? otherLeg(this.#leg) : undefined),
       isStranded,
       isSilent: invite !== undefined && (invite.isSilent || candidates.isLost(invite.start.server)),
-      servers: () => candidates.of(call, this.cause, wanted),
+      servers: () => candidates.of(call, this.#leg, this.cause, wanted),
     });
   }
 
@@ -146,8 +158,8 @@ export class ServerSearch {
   /** Where the calls of the servers matter, `first` is only a guess: other pods may be choosing servers, too. */
   #choose(first: CalleeStart): void {
     const { call } = this.#start;
-    const { balanceKey: key } = call.record;
-    const settings = call.servers[1]?.settings ?? {};
+    const key = this.#leg === 1 ? call.record.balanceKey : '';
+    const settings = call.servers[this.#leg]?.settings ?? {};
     if (key === '' && !dependsOnCalls(settings)) {
       this.#queue(first);
       return;
@@ -165,12 +177,12 @@ export class ServerSearch {
   #queue(server: CalleeStart): void {
     const { call } = this.#start;
     const { candidates, monotonicMs, pacer, writer } = this.#parts;
-    if (!candidates.enter(call)) return;
+    if (!candidates.enter(server)) return;
     this.search.phase = 'queued';
     writer.change(
       call,
       (record) => {
-        noteCalling(record, server, this.cause);
+        noteCalling(record, this.#leg, server, this.cause);
       },
       'local',
     );
@@ -211,9 +223,9 @@ export class ServerSearch {
       if (relay !== 'none' && this.#turn === turn && this.#mayAct()) this.#call(server);
       else this.stop();
     };
-    newServers.prepare(call, server, (relay) => {
+    newServers.prepare(call, this.#leg, server, (relay) => {
       if (relay === 'own' && call.record.media && this.#isOldGone() && this.#mayAct())
-        newServers.shutOut(call, this.#runtime.random.hex(16), prepared.bind(undefined, relay));
+        newServers.shutOut(call, this.#leg, this.#runtime.random.hex(16), prepared.bind(undefined, relay));
       else prepared(relay);
     });
   }
@@ -227,9 +239,10 @@ export class ServerSearch {
     const { call } = this.#start;
     const { random, wallMs } = this.#runtime;
     const invitation = newInvitation(call.record, {
+      leg: this.#leg,
       server,
       cause: this.cause,
-      offer: offerForNewServer(call.record) ?? '',
+      offer: offerForNewServer(call.record, this.#leg) ?? '',
       relayedOffer: this.#nextRelay?.offer,
       pod: this.#parts.mesh.pod,
       nowMs: wallMs(),
@@ -280,9 +293,9 @@ export class ServerSearch {
       if (!descriptions) {
         this.#failed('unusable');
       } else if (this.#invite === invite && this.#mayAct()) {
-        const draft = answeredDraft(start.invitation, success, this.#runtime.wallMs());
+        const draft = answeredDraft(start.invitation.draft, success, this.#runtime.wallMs());
         const [{ secret: callerSecret }, leg] = draft.legs;
-        const ack = writeAck(draft, start.invitation, hop);
+        const ack = writeAck(draft, start.invitation.credentials, hop);
         this.#invite = undefined;
         const server = {
           leg: Object.assign(leg, descriptions),
@@ -298,7 +311,7 @@ export class ServerSearch {
         if (this.#hasCall()) media.restore(call);
       }
     };
-    newServers.connect(call, answer, connected, this.#nextRelay);
+    newServers.connect(call, { given: answer, leg: this.#leg, next: this.#nextRelay }, connected);
   }
 
   #endRelay(): void {

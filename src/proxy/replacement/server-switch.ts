@@ -1,4 +1,12 @@
-import type { DialogRecord, MediaSession, ReplacementCause, Switched } from '../../dialog/record.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type LegIndex,
+  type MediaSession,
+  type ReplacementCause,
+  type Switched,
+} from '../../dialog/record.ts';
 import { isTemporary, type RehomeEffect } from '../../rehoming/index.ts';
 import type { Failure } from '../../replacement/policy.ts';
 import {
@@ -15,9 +23,7 @@ import { relayOf } from '../../dialog/relay-address.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
 import type { FormerLegs } from './former-legs.ts';
-
-/** A lease that still holds so long after a commit was renewed since, so the standbys are not merely cut off. In ms. */
-const LEASE_PROOF_MS = 1_000;
+import { mayBeCutOff } from './lease-proof.ts';
 
 /** Dependencies of `ServerSwitch`. */
 export interface ServerSwitchParts extends RehomingLayer {
@@ -26,15 +32,18 @@ export interface ServerSwitchParts extends RehomingLayer {
 
 /** The call that changes its server, and who is told the result. */
 export interface SwitchStart {
+  readonly leg: LegIndex;
   readonly call: Call;
   readonly cause: ReplacementCause;
-  /** How long a caller may refuse for a reason that passes, if the call cannot return. */
+  /** How long the other endpoint may refuse for a reason that passes, if the call cannot return. */
   readonly patienceMs: number;
-  /** `isStranded`: the caller has refused, and the old server is gone. */
+  /** Further edits of the record: with the commit, and with the step that ends the switch. */
+  readonly edits?: { commit: () => void; finish: (isAccepted: boolean) => void };
+  /** `isStranded`: the other endpoint has refused, and the old server is gone. */
   readonly done: (failure?: Failure, isStranded?: boolean) => void;
 }
 
-/** Connects the caller to the server that has answered, and lets the old one go; or returns to it if the caller refuses. */
+/** Connects the other endpoint to the server that has answered, and lets the old one go; or returns to it if the other endpoint refuses. */
 export class ServerSwitch {
   readonly cause: ReplacementCause;
   readonly #runtime: Runtime;
@@ -44,7 +53,7 @@ export class ServerSwitch {
   #state: 'uncopied' | 'copying' | 'copied' | 'offered' | 'accepted' | 'over' = 'uncopied';
   /** Sends the ACK to the new server. */
   #acknowledge: () => void = () => undefined;
-  /** Undefined unless the caller has refused. */
+  /** Undefined unless the other endpoint has refused. */
   #patientUntilMs: number | undefined;
   /** The media relays of the two servers, if they differ. The call keeps one of them. */
   #relays: readonly (MediaSession | undefined)[] = [];
@@ -60,23 +69,24 @@ export class ServerSwitch {
   /** The ACK waits for a standby: a server that gets none ends its dialog by itself, if the next owner does not know it. */
   commit(server: NewServer, accept: (acknowledge: () => void) => void): void {
     const { requests, writer } = this.#parts;
-    const { call } = this.#start;
+    const { call, leg } = this.#start;
     const { record } = call;
-    offersOf(call)?.notify({ type: 'calleeGone' });
+    offersOf(call)?.notify({ type: 'gone', leg });
     if (server.media) {
       this.#relays = [record.media, server.media];
       call.hasLostMedia = false;
     }
     const edit = (changed: DialogRecord): void => {
-      switchServer(changed, server, this.cause);
+      this.#start.edits?.commit();
+      switchServer(changed, leg, server, this.cause);
     };
     writer.change(call, edit, 'local');
-    this.#parts.serverCalls.answered(call);
+    this.#parts.serverCalls.answered(call, leg);
     call.unknownSince = undefined;
     call.keepAlive = undefined;
     const answered = { ...record, legs: [...record.legs] } satisfies typeof record;
     this.#acknowledge = accept.bind(undefined, () => {
-      requests.acknowledge(answered, 1, server.ack);
+      requests.acknowledge(answered, leg, server.ack);
     });
     this.#copy();
   }
@@ -85,9 +95,10 @@ export class ServerSwitch {
   resume({ ack, callerCSeq, former }: Switched): void {
     const { requests } = this.#parts;
     const { record } = this.#start.call;
+    const { leg } = this.#start;
     if (former?.media) this.#relays = [former.media, record.media];
-    requests.acknowledge(record, 1, ack);
-    if (needsReoffer(record)) requests.acknowledge(record, 0, { cseq: callerCSeq });
+    requests.acknowledge(record, leg, ack);
+    if (needsReoffer(record, leg)) requests.acknowledge(record, otherLeg(leg), { cseq: callerCSeq });
     this.#state = 'copied';
     this.advance();
   }
@@ -112,8 +123,10 @@ export class ServerSwitch {
 
   #copy(): void {
     this.#state = 'copying';
-    this.#parts.writer.save(this.#start.call, 'confirmed', (isConfirmed) => {
-      const isSafe = isConfirmed && !this.#mayBeCutOff();
+    // Another site that missed the commit of a transfer would call its party again.
+    const durability = this.#start.call.record.beforeTransfer ? 'remote' : 'confirmed';
+    this.#parts.writer.save(this.#start.call, durability, (isConfirmed) => {
+      const isSafe = isConfirmed && !mayBeCutOff(this.#parts, this.#start.call, this.#beganMs);
       if (isSafe) this.#acknowledge();
       if (this.#state !== 'copying') return;
       this.#state = isSafe ? 'copied' : 'uncopied';
@@ -121,25 +134,17 @@ export class ServerSwitch {
     });
   }
 
-  /** The streams to the standbys break before the lease ends. */
-  #mayBeCutOff(): boolean {
-    const { config, mesh, monotonicMs } = this.#parts;
-    if (config.replication.factor === 0 || mesh.inSyncStandbys(this.#start.call.record.shard) > 0)
-      return false;
-    return mesh.alivePods().length > 0 && monotonicMs() - this.#beganMs < LEASE_PROOF_MS;
-  }
-
   #offer(): void {
-    const { call } = this.#start;
-    this.#parts.formerLegs.end(call);
-    this.#state = needsReoffer(call.record) ? 'offered' : 'accepted';
+    const { call, leg } = this.#start;
+    this.#parts.formerLegs.end(call, leg);
+    this.#state = needsReoffer(call.record, leg) ? 'offered' : 'accepted';
     if (this.#state === 'offered')
-      this.#parts.rehoming.reoffer(call, [0], { leg: this.#responded.bind(this) });
+      this.#parts.rehoming.reoffer(call, [otherLeg(leg)], { leg: this.#responded.bind(this) });
   }
 
-  /** A caller that does not respond is left to re-homing, which waits for it or ends the call. */
+  /** An endpoint that does not respond is left to re-homing, which waits for it or ends the call. */
   #responded(_call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void {
-    if (this.#state !== 'offered' || effect.leg !== 0) return;
+    if (this.#state !== 'offered' || effect.leg === this.#start.leg) return;
     if (effect.type === 'home') {
       if (effect.by === 'INVITE') this.#state = 'accepted';
     } else if (effect.rehomeResult.state === 'refused') {
@@ -156,9 +161,9 @@ export class ServerSwitch {
   }
 
   #refused(patientUntilMs: number): void {
-    const { call, done } = this.#start;
+    const { call, done, leg } = this.#start;
 
-    const { former } = call.record.replacement?.switched ?? {};
+    const { former } = replacementAt(call.record, leg)?.switched ?? {};
     // The return to a server that is cut off is no better than having none.
     if ((!former || this.cause === 'lost') && this.#runtime.monotonicMs() < patientUntilMs) return;
     if (!former) {
@@ -172,19 +177,23 @@ export class ServerSwitch {
   /** The old server has missed a failover that came after the commit. */
   #return(): void {
     const { media, mesh, rehoming } = this.#parts;
-    const { call } = this.#start;
-    offersOf(call)?.notify({ type: 'calleeGone' });
+    const { call, leg } = this.#start;
+    offersOf(call)?.notify({ type: 'gone', leg });
     this.#finish(switchBack);
     media.restore(call);
-    const isHome = call.record.legs[1].home.pod === mesh.pod;
-    rehoming.reoffer(call, isHome ? [] : [1]);
+    const isHome = call.record.legs[leg].home.pod === mesh.pod;
+    rehoming.reoffer(call, isHome ? [] : [leg]);
   }
 
-  #finish(edit: (record: DialogRecord) => void): void {
-    const { call } = this.#start;
+  #finish(step: (record: DialogRecord, leg: LegIndex) => void): void {
+    const { call, leg } = this.#start;
     this.#state = 'over';
+    const edit = (record: DialogRecord): void => {
+      step(record, leg);
+      this.#start.edits?.finish(step === confirmSwitch);
+    };
     this.#parts.writer.change(call, edit, 'request', () => {
-      this.#parts.formerLegs.end(call);
+      this.#parts.formerLegs.end(call, leg);
     });
   }
 }

@@ -1,5 +1,6 @@
 import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
+import { rewritesTo } from '../../dialog/either-leg.ts';
 import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
 import { findReplaced } from '../../dialog/replaces.ts';
 import { rewriteUri, unrewritablePart, type Rewrite } from '../../dialog/rewrite.ts';
@@ -36,7 +37,7 @@ export type Addressee =
 /** The rules for a new request. One that names the callee of a call by its token follows the rules of that call. */
 export function rewritesFor(addressee: Addressee): readonly Rewrite[] {
   if (addressee.kind === 'route') return addressee.route.rewrites;
-  return addressee.kind === 'endpoint' && addressee.leg === 1 ? addressee.record.rewrites : [];
+  return addressee.kind === 'endpoint' ? rewritesTo(addressee.record, addressee.leg) : [];
 }
 
 function atPhone(binding: Binding, request: SipMessage): Destination {

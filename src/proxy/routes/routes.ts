@@ -2,6 +2,7 @@ import type { Dialing } from '../../common/phone-number.ts';
 import { finish, type Steps } from '../../common/steps.ts';
 import { lackPrefixes, withLongPrefixes } from '../../dialog/long-prefixes.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialledLeg } from '../../dialog/transfer-record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import { rewriteUri, type Rewrite } from '../../dialog/rewrite.ts';
 import { contextsIn } from '../../dialog/uri-number.ts';
@@ -186,12 +187,18 @@ export class RouteTable {
   }
 
   /** The rules of a record with what its copy has left out, as the config has that now. */
-  rewritesOf({ rewrites, route, target }: DialogRecord): readonly Rewrite[] {
+  rewritesOf({ rewrites, route, target }: DialogRecord | DialledLeg): readonly Rewrite[] {
     const configured = [
       this.#byKey.get(route)?.config.rewrite,
       this.#targets.get(target)?.config.rewrite,
     ] as const;
     return withFormats(lackPrefixes(rewrites) ? withLongPrefixes(rewrites, configured) : rewrites);
+  }
+
+  /** Completes the rules in a record that has come from a copy. */
+  completeRewrites(record: DialogRecord): void {
+    for (const ruled of [record, record.replacement?.dialled, record.callerReplacement?.dialled])
+      if (ruled && ruled.rewrites.length > 0) ruled.rewrites = this.rewritesOf(ruled);
   }
 
   /** Undefined if no route matches. */

@@ -1,6 +1,7 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { fnv1a } from '../../common/fnv.ts';
 import { hex32 } from '../../common/hex.ts';
+import { firstCallerOf } from '../../dialog/either-leg.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import { formatReason } from '../../sip/index.ts';
 import type { Ending } from '../calls/call-closer.ts';
@@ -23,7 +24,8 @@ const RINGS_AGAIN_MS = 5_000;
 const EXCHANGE_WAIT_MS = 5_000;
 
 /** Names a call by the caller's Call-ID and tag. Its id would change when it rings again after a failover. */
-export function hangUpKey({ legs: [{ callId, remoteTag }] }: DialogRecord): string {
+export function hangUpKey(record: DialogRecord): string {
+  const { callId, remoteTag } = firstCallerOf(record);
   return hex32(fnv1a(callId)) + hex32(fnv1a(`${remoteTag} ${callId}`));
 }
 

@@ -244,6 +244,7 @@ export class CallTakeover {
     call.slot.makeWay('rehome');
     const awaitsRelay = mediaMoves.mayNeedRelay(call, target, deadOwner !== undefined);
     if (!rehoming.begin(call, { ...owner, awaitsRelay }, progress)) progress.settled(call, 'rehomed');
+    this.#parts.referrals.resume(call, doubtful);
     this.#parts.replacements.resume(call, doubtful);
   }
 

@@ -53,9 +53,9 @@ export class CarriedReports {
     const { callTakeover } = this.#parts;
     const { record, takenFrom } = call;
     const { hangUp } = carried;
-    if (hangUp && !(hasReplacedServer(record, carried) && hangUp.by === 1)) {
+    if (hangUp && !hasReplacedServer(record, carried, hangUp.by)) {
       // The BYE must go to the server that has the call.
-      this.#parts.writer.change(call, (own) => (own.legs[1] = mergeCarried(own, carried).legs[1]), 'local');
+      this.#parts.writer.change(call, (own) => (own.legs = mergeCarried(own, carried).legs), 'local');
       this.#runtime.clock.adopt(carried);
       this.#parts.closer.finishHangUp(call, hangUp);
     } else if (takenFrom?.epoch !== carried.epoch || takenFrom.version !== carried.version) {

@@ -188,9 +188,10 @@ function serverNamed(name: string, { replacements, servers }: RequestedMoveParts
       const own = server && servers.get(target, server);
       return own !== undefined && !own.names.includes(name) && there.some((each) => each.target === target);
     },
-    mayMove: (call) => replacements.mayBegin(call),
+    mayMove: (call) => replacements.mayBegin(call, 1),
     move: (call, settled) => {
       replacements.begin(call, {
+        leg: 1,
         cause: 'move',
         wanted: name,
         settled: (result) => {

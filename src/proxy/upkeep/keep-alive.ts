@@ -115,7 +115,7 @@ export class KeepAlive {
 
   #gone(call: Call, leg: LegIndex, cause: 'silent' | 'restarted'): void {
     const { lost, lostCalls } = this.#parts;
-    if (leg === 1 && lostCalls.calleeGone(call, cause)) return;
+    if (lostCalls.serverGone(call, leg, cause)) return;
     lost(call, cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)]);
   }
 }

@@ -103,6 +103,10 @@ export const cdrSchema = object({
     schema: anyText,
     doc: 'Call-ID towards the callee, or towards its first server. It differs with `topologyHiding.callId: mask`.',
   },
+  transferOf: {
+    schema: anyText,
+    doc: 'For a leg that a transfer has dialled, `cdr` of the first call; otherwise empty. Both have the same `callId`.',
+  },
   source: { schema: anyText, doc: 'host:port of the caller, as the pod saw it when the INVITE came.' },
   sourceTransport: { schema: anyText, doc: 'Transport of the caller: UDP, TCP, TLS, WS or WSS.' },
   destination: {

@@ -32,6 +32,7 @@ export type DecisionCode =
   | 'relay'
   /** A step by which the call gets another server. */
   | 'replace'
+  | 'transfer'
   | 'ended'
   /** The pod has the call at the time of the query. */
   | 'live';

@@ -1,7 +1,7 @@
 import { replacement, whenServerDrains } from './replacement-settings.ts';
 import { choice } from '../base/schema-value.ts';
 
-/** Settings of a target for the calls of a server that goes away. */
+/** Settings of a target for what the pods do in the place of its servers. */
 export const serverSettings = {
   whenServerLost: {
     schema: choice('Keep', 'HangUp', 'Replace'),
@@ -10,4 +10,14 @@ export const serverSettings = {
   },
   whenServerDrains,
   replacement,
+  transfers: {
+    schema: choice('Pass', 'Handle'),
+    doc: 'What happens to a REFER that a server sends within a call. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass.',
+    optional: true,
+  },
+  dtmf: {
+    schema: choice('Pass', 'RFC4733'),
+    doc: 'How the servers get keys that the other endpoint sends by INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass.',
+    optional: true,
+  },
 } as const;

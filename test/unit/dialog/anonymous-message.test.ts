@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { buildLegRequest } from '../../../src/dialog/local-request.ts';
 import { repeatAnswer } from '../../../src/dialog/local-response.ts';
 import type { DialogRecord, LegIndex } from '../../../src/dialog/record.ts';
-import { replacementOf } from '../../../src/replacement/consent.ts';
+import { replacementOf } from '../../../src/dialog/either-leg.ts';
 import { newInvitation, writeInvite } from '../../../src/replacement/invite.ts';
 import { buildResponse, type HeaderLine, type SipMessage } from '../../../src/sip/index.ts';
 import { proxyConfig } from '../proxy/fakes.ts';
@@ -129,9 +129,10 @@ test('a caller stays hidden for the whole call, after a failover, and from a new
   expect(sentAt(pod, 'public')).not.toContain('anonymous');
   const record = structuredClone(recordOf(pod));
   expect(ownRequests(record, 1)).not.toMatch(TELLING);
-  replacementOf(record).keptHeaders = [{ name: 'X-Caller', value: '0307654321' }];
+  replacementOf(record, 1).keptHeaders = [{ name: 'X-Caller', value: '0307654321' }];
   const server = { ...record.legs[1], requestUri: 'sip:c@d' };
   const invitation = newInvitation(record, {
+    leg: 1,
     server,
     cause: 'lost',
     offer: '',

@@ -106,10 +106,15 @@ export function sampleRecord(): DialogRecord {
     hangUp: undefined,
     media: undefined,
     callerHolds: false,
+    calleeHolds: false,
     continuedSession: undefined,
     refers: [],
     subscription: undefined,
     replacement: undefined,
+    callerReplacement: undefined,
+    transfer: undefined,
+    beforeTransfer: undefined,
+    mediaName: undefined,
     clock: undefined,
   });
 }

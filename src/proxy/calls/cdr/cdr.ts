@@ -1,6 +1,7 @@
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printableJson } from '../../../common/printable.ts';
 import { DAY_MS } from '../../../common/time-units.ts';
+import { firstCallerOf } from '../../../dialog/either-leg.ts';
 import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
 import { publicPartOf } from '../../../dialog/token.ts';
 import type { Cdr, CdrCause } from '../../../schema/reports/cdr.ts';
@@ -40,6 +41,8 @@ export interface CallEnd {
   readonly offer?: string;
   /** The call may have ended earlier, unseen by this pod. */
   readonly isGuess?: boolean;
+  /** The id in the CDR of the call whose transfer has dialled this one. */
+  readonly transferOf?: string;
   readonly media?: RelayedMedia | undefined;
 }
 
@@ -69,8 +72,8 @@ export interface CdrContext {
 /** The CDR of a call with a record. */
 export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
   const { cluster, offsetMs, pod } = context;
-  const { formerPods, hangUp, legs } = record;
-  const [caller, callee] = legs;
+  const { formerPods, hangUp, legs, replacement } = record;
+  const [caller, callee] = [firstCallerOf(record), replacement?.first ?? legs[1]];
   const endMs = endOf(record, end, context);
   const endGuessed = end.isGuess === true;
   const { start, ring, answer, end: endTime, durationMs } = timesOf(record, endMs, offsetMs);
@@ -78,7 +81,7 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const { callerMedia, calleeMedia, codec } = audioOf(record, end);
   const { calledNumber, callingNumber } = numbersOf(record.numbers);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
-  const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record);
+  const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record, callee);
   return {
     cdr: publicPartOf(record.id),
     revision: revisionFor(record, endGuessed),
@@ -106,12 +109,13 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     privacy: textOf(caller.privacy),
     callId: unmaskedTextOf(caller.callId),
     calleeCallId: unmaskedTextOf(firstCallIdOf(record)),
+    transferOf: end.transferOf ?? '',
     source: firstPeerOf(caller),
     sourceTransport: caller.transport,
     destination,
     destinationTransport,
     listener: caller.listener,
-    target: record.target,
+    target: firstTargetOf(record),
     chosenBy: textOf(record.chosenBy),
     via: callee.listener,
     shard: record.shard,
@@ -162,6 +166,7 @@ export function cdrOfRefusal(
     privacy: textOf(valueOf(H.Privacy)),
     callId: unmaskedTextOf(invite.callId),
     calleeCallId: '',
+    transferOf: '',
     source: formatHostPort(address, port),
     sourceTransport: transport,
     destination: '',
@@ -210,18 +215,20 @@ function statusLinesOf(record: DialogRecord, end: CallEnd): Pick<Cdr, 'statusLin
   };
 }
 
-function sentInviteOf({
-  legs: [, callee],
-  replacement,
-  sentRequestUri,
-  wasSentOverTcp,
-}: DialogRecord): Pick<Cdr, 'sentRequestUri' | 'destination' | 'destinationTransport'> {
+function sentInviteOf(
+  { replacement, sentRequestUri, wasSentOverTcp }: DialogRecord,
+  callee: Leg,
+): Pick<Cdr, 'sentRequestUri' | 'destination' | 'destinationTransport'> {
   if (callee.localCSeq === 0) return { sentRequestUri: '', destination: '', destinationTransport: '' };
   return {
     sentRequestUri: textOf(sentRequestUri),
     destination: replacement?.formerServers[0] ?? firstPeerOf(callee),
     destinationTransport: wasSentOverTcp ? 'TCP' : callee.transport,
   };
+}
+
+function firstTargetOf({ replacement, target }: DialogRecord): string {
+  return replacement?.first?.target ?? target;
 }
 
 function firstCallIdOf({ legs: [, { callId }], replacement }: DialogRecord): string {

@@ -7,7 +7,7 @@ const MAX_REASON_LENGTH = 200;
 
 /** A command of the ng protocol. */
 export interface NgCommand {
-  readonly command: 'ping' | 'offer' | 'answer' | 'query' | 'delete';
+  readonly command: 'ping' | 'offer' | 'answer' | 'query' | 'delete' | 'play DTMF';
   readonly [argument: string]: Bencodable;
 }
 

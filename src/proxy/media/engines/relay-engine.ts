@@ -1,6 +1,7 @@
 import type { DescriptionRole } from '../../../dialog/description-role.ts';
 import type { LegIndex, PeerAddress } from '../../../dialog/record.ts';
 import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
+import type { KeyPress } from '../../../sip/index.ts';
 import type { MediaQuality } from './media-quality.ts';
 
 /** Names of the two endpoints of a call in commands to relays. No text that an endpoint has chosen names a session. */
@@ -13,7 +14,7 @@ export interface Description {
   readonly sdp: string;
   /** The offer that an answer belongs to, unless that is the description in force of the other endpoint. */
   readonly offer?: string | undefined;
-  /** With an offer of the caller: the relay closes the callee's ports, and opens others. The value is unique within the call. */
+  /** With an offer: the relay closes the other endpoint's ports, and opens others. The value is unique within the call. */
   readonly reopening?: string;
 }
 
@@ -29,6 +30,8 @@ export interface RelaySide {
   readonly interface: string | undefined;
   /** The address that it gets instead of the relay's own. */
   readonly external: string | undefined;
+  /** Its target has `dtmf: RFC4733`. */
+  readonly needsEvents?: boolean;
 }
 
 /** A call at one relay. */
@@ -60,6 +63,8 @@ export interface RelayEngine {
     description: Description,
     settled: (outcome: string | RelayFailure) => void,
   ): void;
+  /** Adds a key to the audio that comes from one endpoint. */
+  play?(session: RelaySession, from: LegIndex, key: KeyPress, settled: (isPlayed: boolean) => void): void;
   /** `settled` gets the reason if the relay answers that it lacks the session. */
   find(session: RelaySession, settled: (lacking: string | undefined) => void): void;
   /** `settled` gets undefined if the relay does not answer. */

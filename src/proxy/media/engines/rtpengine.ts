@@ -1,5 +1,5 @@
 import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
-import { flat } from '../../../sip/index.ts';
+import { flat, type KeyPress } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';
 import { NG, type NgCommand, type NgReply } from './ng-protocol.ts';
@@ -73,6 +73,24 @@ export class Rtpengine implements RelayEngine {
     sendFrom(0, '');
   }
 
+  play(
+    { id, relay }: RelaySession,
+    from: LegIndex,
+    key: KeyPress,
+    settled: (isPlayed: boolean) => void,
+  ): void {
+    const command: NgCommand = {
+      command: 'play DTMF',
+      'call-id': id,
+      'from-tag': TAGS[from],
+      code: key.event,
+      duration: key.durationMs,
+    };
+    this.#channel.ask(relay, NG, command, (reply) => {
+      settled(reply?.result === 'ok');
+    });
+  }
+
   find({ id, relay }: RelaySession, settled: (lacking: string | undefined) => void): void {
     this.#channel.ask(relay, NG, { command: 'query', 'call-id': id }, (reply) => {
       settled(reply?.result === 'error' ? `no session${reasonIn(reply)}` : undefined);
@@ -104,14 +122,15 @@ function stepsFor(session: RelaySession, description: Description): Steps {
  */
 function reopeningSteps(session: RelaySession, offer: Description, branch: string): Steps {
   const translating = commandFor(session, offer);
-  const { media, sdp } = session.sides[1];
+  const to = otherLeg(offer.from);
+  const { media, sdp } = session.sides[to];
   const answer = commandFor(
     { ...session, flags: [...session.flags, NO_LEARNING] },
-    { from: 1, role: 'answer', sdp },
+    { from: to, role: 'answer', sdp },
   );
   const commands = [
     { ...translating, 'to-tag': branch, 'via-branch': branch },
-    deletionOf(session.id, 1),
+    deletionOf(session.id, to),
     { ...answer, 'via-branch': branch, sdp: withoutAddresses(forRelay(media, sdp)) },
     translating,
   ];
@@ -123,7 +142,16 @@ function deletionOf(id: string, leg: LegIndex): NgCommand {
   return { command: 'delete', 'call-id': id, 'from-tag': TAGS[leg], 'delete-delay': 0 };
 }
 
-function commandFor(session: RelaySession, { from, role, sdp }: Description): NgCommand {
+/** An endpoint that sends keys by INFO may not offer their events, so the relay adds them. */
+function keyFlags({ sides }: RelaySession, { from, role, sdp }: Description): string[] {
+  if (sides[0].needsEvents !== true && sides[1].needsEvents !== true) return [];
+  const lacksEvents =
+    role === 'offer' && sides[otherLeg(from)].needsEvents === true && !/telephone-event/i.test(sdp);
+  return lacksEvents ? ['inject-DTMF', 'codec-transcode-telephone-event'] : ['inject-DTMF'];
+}
+
+function commandFor(session: RelaySession, description: Description): NgCommand {
+  const { from, role, sdp } = description;
   const { flags, id, isContinued, sides } = session;
   const to = otherLeg(from);
   const { external, media } = sides[to];
@@ -134,7 +162,7 @@ function commandFor(session: RelaySession, { from, role, sdp }: Description): Ng
     ...(role === 'offer' ? offerArguments(sides[from], sides[to]) : { 'to-tag': TAGS[from] }),
     ...profileFor(media, role),
     ...(external !== undefined && { 'media-address': external }),
-    flags: [LEARNING, ...(isContinued ? [SAME_PORTS] : []), ...flags],
+    flags: [LEARNING, ...(isContinued ? [SAME_PORTS] : []), ...keyFlags(session, description), ...flags],
     sdp: forRelay(sides[from].media, sdp),
   };
 }

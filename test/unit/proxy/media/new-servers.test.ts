@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { offerForNewServer } from '../../../../src/dialog/server-offer.ts';
 import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
-import { descriptionForCaller } from '../../../../src/proxy/media/new-servers.ts';
+import { descriptionAfterSwitch } from '../../../../src/proxy/media/new-servers.ts';
 import { sdpOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { TwoPhones } from '../two-phones.ts';
 
@@ -40,7 +40,7 @@ function talk(offer = ofCaller(1), answer = ofOld(10)): void {
 /** A new server answers, and the caller accepts. Returns what the caller has got; undefined if the answer is unusable. */
 function replace(answer: string): string | undefined {
   let forCaller: string | undefined;
-  phones.pod.newServers.connect(call, answer, (descriptions) => {
+  phones.pod.newServers.connect(call, { given: answer, leg: 1 }, (descriptions) => {
     if (!descriptions) return;
     Object.assign(call.record.legs[1], descriptions);
     forCaller = call.record.legs[0].sdpSent = descriptions.sdpReceived;
@@ -144,7 +144,7 @@ describe('the offer for a new server', () => {
     talk();
     serverOffers(ofOld(11, `a=${offered}`), ofCaller(2, `a=${answered}`));
     callerOffers(ofCaller(2, `a=${answered}`), ofOld(11, `a=${offered}`));
-    expect(offerForNewServer(call.record)).toBe(ofCaller(2, 'a=sendrecv'));
+    expect(offerForNewServer(call.record, 1)).toBe(ofCaller(2, 'a=sendrecv'));
     replace(ofNew(1));
     // The new server knows version 2 with another direction.
     expect(callerOffers(ofCaller(2, `a=${answered}`), ofNew(2))[0]).toBe(ofCaller(3, `a=${answered}`));
@@ -157,16 +157,16 @@ describe('the offer for a new server', () => {
     talk();
     callerOffers(ofCaller(2, `a=${offered}`), ofOld(11, `a=${answered}`));
     serverOffers(ofOld(11, `a=${answered}`), ofCaller(2, `a=${offered}`));
-    expect(offerForNewServer(call.record)).toBe(ofCaller(2, `a=${offered}`));
+    expect(offerForNewServer(call.record, 1)).toBe(ofCaller(2, `a=${offered}`));
   });
 
   test('follows a caller that holds and resumes in its answers', () => {
     talk();
     serverOffers(ofOld(10), ofCaller(2, 'a=sendonly'));
-    expect(offerForNewServer(call.record)).toBe(ofCaller(2, 'a=sendonly'));
+    expect(offerForNewServer(call.record, 1)).toBe(ofCaller(2, 'a=sendonly'));
     serverOffers(ofOld(10), ofCaller(3));
     serverOffers(ofOld(11, 'a=sendonly'), ofCaller(4, 'a=recvonly'));
-    expect(offerForNewServer(call.record)).toBe(ofCaller(4, 'a=sendrecv'));
+    expect(offerForNewServer(call.record, 1)).toBe(ofCaller(4, 'a=sendrecv'));
   });
 
   test.each([
@@ -175,7 +175,7 @@ describe('the offer for a new server', () => {
     'a=ice-ufrag:abcd',
   ])('does not exist without a relay if the endpoints have agreed on %s', (line) => {
     talk(ofCaller(1, line), ofOld(10, line));
-    expect(offerForNewServer(call.record)).toBeUndefined();
+    expect(offerForNewServer(call.record, 1)).toBeUndefined();
   });
 });
 
@@ -214,7 +214,7 @@ describe('a caller that goes on sending to the same address, as with a relay,', 
   ])('%s', (_what, before, after, version) => {
     talk(offer, ofOld(10));
     call.record.legs[0].sdpSent = ofOld(10, ...before);
-    expect(descriptionForCaller(call.record, sdp('new', 1, 'old', ...after))).toContain(
+    expect(descriptionAfterSwitch(call.record, 0, sdp('new', 1, 'old', ...after))).toContain(
       `o=old 1 ${version} `,
     );
   });

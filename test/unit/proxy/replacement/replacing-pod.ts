@@ -28,6 +28,8 @@ const RELAYS = { name: 'relays', addresses: ['10.0.0.31:2223'], mediaRelays: {} 
 export interface Content {
   headers?: readonly HeaderLine[];
   sdp?: string;
+  /** That of a body which is no session description. */
+  type?: string;
 }
 
 /** How an endpoint answers a request; undefined for not at all. */
@@ -171,7 +173,12 @@ export class ReplacingPod extends TestPod {
     flow: Flow,
     method: string,
     { callId, from, to, uri }: Record<'callId' | 'from' | 'to' | 'uri', string>,
-    { cseq = 10 + this.#serial, headers = [], sdp = '' }: Content & { cseq: number | undefined },
+    {
+      cseq = 10 + this.#serial,
+      headers = [],
+      sdp = '',
+      type = 'application/sdp',
+    }: Content & { cseq: number | undefined },
   ): number {
     const all: HeaderLine[] = [
       [H.Via, `SIP/2.0/UDP ${flow.address};branch=z9hG4bKtest${String(++this.#serial)}`],
@@ -182,10 +189,7 @@ export class ReplacingPod extends TestPod {
       [H.Contact, `<sip:${flow.address}>`],
       ...headers,
     ];
-    this.receive(
-      buildRequest({ method, uri, headers: all, body: { type: 'application/sdp', text: sdp } }),
-      flow,
-    );
+    this.receive(buildRequest({ method, uri, headers: all, body: { type, text: sdp } }), flow);
     return cseq;
   }
 

@@ -1,0 +1,255 @@
+import { flat } from '../../common/flat.ts';
+import { fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
+import { replacementAt } from '../../dialog/either-leg.ts';
+import { makesOffer, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import { isBusy } from '../../dialog/open-request.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
+import { findReplaced } from '../../dialog/replaces.ts';
+import { isUsableAnswer } from '../../dialog/server-offer.ts';
+import { decodeRecord } from '../../dialog/snapshot.ts';
+import { consentIn } from '../../replacement/consent.ts';
+import { writeAck } from '../../replacement/invite.ts';
+import { referredInvite } from '../../replacement/referral.ts';
+import { attachParty, settleParty } from '../../replacement/transfer-steps.ts';
+import { RepeatedTask } from '../../runtime/repeated-task.ts';
+import { asOffer, H, type SipMessage } from '../../sip/index.ts';
+import type { CallEnd } from '../calls/cdr/cdr.ts';
+
+import type { Loss } from '../calls/lost-calls.ts';
+import type { Operation } from '../calls/operation-slot.ts';
+import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
+import { descriptionAfterSwitch, originalFor } from '../media/new-servers.ts';
+import { CANCELLED } from '../proxying/call-failures.ts';
+import { relayOf } from '../../dialog/relay-address.ts';
+import { ServerSwitch } from '../replacement/server-switch.ts';
+import { standIn } from '../replacement/stand-in.ts';
+import { billParty, detach } from './dialled-legs.ts';
+import { DialledParty } from './dialled-party.ts';
+import { InheritedParty } from './inherited-party.ts';
+import { INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
+import type { RunningTransfer, TransferParts } from './running-transfer.ts';
+import type { TransferReports } from './transfer-reports.ts';
+
+/** How often a transfer looks whether it can go on, in ms. */
+const STEP_MS = 20;
+/** How long a party that has picked up may wait for the commit, in ms. It gives up after 32 s without an ACK. */
+const COMMIT_LIMIT_MS = 25_000;
+const UNUSABLE: CallEnd = { status: 488, cause: 'lost' };
+
+/** One transfer: the call to a new party, then the same switch as in a replacement. Until that, the referrer has the call as before. */
+export class CallTransfer implements Operation {
+  kind: 'dialling' | 'replacement' = 'dialling';
+  readonly leg: LegIndex;
+  readonly #parts: TransferParts;
+  readonly #reports: TransferReports;
+  readonly #running: RunningTransfer;
+  #party: Party | undefined;
+  #switch: ServerSwitch | undefined;
+  /** The answer of the party as the remaining one needs it; '' while the relay is asked. */
+  #answer: string | undefined;
+  /** Why the transfer fails, whatever the party does. */
+  #failure: CallEnd | undefined;
+  /** How the server of the leg was lost. That matters once the transfer is over. */
+  #loss: Loss | undefined;
+  #isDoubtful = false;
+
+  constructor(parts: TransferParts, reports: TransferReports, running: RunningTransfer) {
+    const { slot } = running.call;
+    this.#parts = parts;
+    this.#reports = reports;
+    this.#running = running;
+    this.leg = running.transfer.leg;
+    slot.begin('rescue', this);
+    new RepeatedTask(parts.wheel, STEP_MS, () => {
+      if (slot.current === this) this.#advance();
+      return slot.current === this;
+    }).wake();
+  }
+
+  dial(): void {
+    const { call, transfer } = this.#running;
+    if (call.slot.current !== this) return;
+    const offer = asOffer(originalFor(call.record, this.leg));
+    const invite = referredInvite(call.record, transfer, { offer, tag: this.#parts.runtime.random.hex(16) });
+    const isOwnCall = findReplaced(invite?.get(H.Replaces) ?? '', call.record) !== undefined;
+    if (invite && !isOwnCall) this.#party = new DialledParty(this.#parts, this.#running, invite);
+    else this.#failure = { status: 400, cause: 'refused' };
+  }
+
+  /** Goes on with the transfer of a former owner. A copy that `isDoubtful` may lack a party that has picked up. */
+  resume(isDoubtful: boolean): void {
+    const { call, transfer } = this.#running;
+    const switched = replacementAt(call.record, this.leg)?.switched;
+    const party = transfer.dialling && decodeRecord(transfer.dialling.call);
+    this.#isDoubtful = isDoubtful;
+    if (switched) this.#beginSwitch().resume(switched);
+    else if (party) this.#party = new InheritedParty(this.#parts, this.#running, party);
+    else if (isDoubtful) this.#failure = INTERRUPTED;
+    else this.dial();
+    if (!switched && transfer.hasLeft) standIn(this.#parts, call, this.leg);
+  }
+
+  refusal(_from: LegIndex, request: SipMessage): number | undefined {
+    return (this.#switch ?? this.#loss ?? this.#party?.answer) && makesOffer(request) ? 491 : undefined;
+  }
+
+  /** The status for a request that the party sends before it has the leg; undefined for that of anybody else. */
+  answerParty(request: SipMessage): number | undefined {
+    const party = this.#party?.record.legs[1];
+    if (party?.callId !== request.callId || party.localTag !== request.toTag) return undefined;
+    if (request.method !== 'BYE') return statusOfWait(request);
+    this.#failure = { status: 480, cause: 'bye' };
+    return 200;
+  }
+
+  /** A server of the call is gone. Returns whether the transfer goes on without it. */
+  lose(loss: Loss): boolean {
+    if (loss.leg === this.leg) this.#loss = loss;
+    else if (!this.#switch) this.#fail(CANCELLED);
+    return loss.leg === this.leg;
+  }
+
+  interrupt(): void {
+    const { call, transfer } = this.#running;
+    const { phase, record } = call;
+    this.#switch?.stop();
+    if (record.transfer === transfer && (phase.name === 'ended' || phase.name === 'ending'))
+      this.#fail(CANCELLED);
+    else this.#party?.leave();
+    if (this.#loss) this.#parts.lostCalls.add(call);
+  }
+
+  #advance(): void {
+    const { call, transfer } = this.#running;
+    if (!this.#parts.mesh.mayAct(call.record.shard)) return;
+    if (this.#loss ?? (transfer.hasLeft && !this.#switch)) standIn(this.#parts, call, this.leg);
+    // That may have finished a BYE.
+    if (call.slot.current !== this) return;
+    if (this.#switch) this.#switch.advance();
+    else this.#advanceDialling();
+  }
+
+  #advanceDialling(): void {
+    const { call } = this.#running;
+    if (call.phase.name === 'ending') this.#fail(CANCELLED);
+    else if (this.#failure) this.#fail(this.#failure);
+    // That pod would forget the party.
+    else if (this.#parts.replacements.podBelow(EITHER_LEG_LEVEL) !== undefined) this.#fail(INTERRUPTED);
+    else if (this.#party) this.#follow(this.#party);
+  }
+
+  #follow(party: Party): void {
+    const { answer, failure, record } = party;
+    if (party instanceof InheritedParty && party.mayRingAgain && !this.#isDoubtful) {
+      this.#dropParty(INTERRUPTED);
+      this.dial();
+    } else if (failure) {
+      this.#fail(failure);
+    } else if (answer) {
+      if (this.#answer === undefined) this.#connect(record, answer);
+      if (this.#answer && this.#isQuiet()) this.#commit(party, answer, this.#answer);
+      else if (this.#parts.runtime.wallMs() - record.answeredMs > COMMIT_LIMIT_MS) this.#fail(INTERRUPTED);
+    }
+  }
+
+  #isQuiet(): boolean {
+    const { outbox, record, slot } = this.#running.call;
+    return !outbox.isWaiting && !isBusy(record) && slot.offers?.isAsking(otherLeg(this.leg)) !== true;
+  }
+
+  #connect(party: DialogRecord, { sdp }: PartyAnswer): void {
+    const { record } = this.#running.call;
+    const fitted = flat(
+      fittedTo({ ...record, continuedSession: sessionToContinue(record, this.leg) }, otherLeg(this.leg), sdp),
+    );
+    this.#answer = '';
+    if (!isUsableAnswer(party, sdp)) {
+      this.#failure = UNUSABLE;
+    } else if (party.media) {
+      party.legs[1].sdpOriginal = fitted;
+      this.#parts.media.describe(party, relayOf(party.media), (descriptions) => {
+        if (descriptions) [this.#answer] = descriptions;
+        else this.#failure = INTERRUPTED;
+      });
+    } else {
+      this.#answer = fitted;
+    }
+  }
+
+  #commit(party: Party, { credentials, success }: PartyAnswer, answer: string): void {
+    const { listeners, writer } = this.#parts;
+    const { call, transfer } = this.#running;
+    const [{ secret: callerSecret }, leg] = party.record.legs;
+    const hop = listeners.newHop(leg.listener, leg.transport);
+    if (!hop) {
+      this.#fail(INTERRUPTED);
+      return;
+    }
+    writer.change(call, (record) => (record.continuedSession = sessionToContinue(record, this.leg)), 'local');
+    leg.sdpReceived = descriptionAfterSwitch(call.record, otherLeg(this.leg), answer);
+    // The remaining party may never get another token.
+    leg.secret = call.record.legs[this.leg].secret;
+    // Whatever its target says, a party that has not consented may be a person.
+    const consent = consentIn(success) ?? { key: '', cseq: 0 };
+    const server = { leg, callerSecret, consent, ack: writeAck(party.record, credentials, hop) };
+    const attach = attachParty.bind(undefined, call.record, transfer, party.record);
+    this.#party = undefined;
+    this.#loss = undefined;
+    call.hasLostMedia = false;
+    this.#beginSwitch(attach).commit(server, party.handOver());
+  }
+
+  #beginSwitch(commit = (): void => undefined): ServerSwitch {
+    const { call, transfer } = this.#running;
+    const finish = (isAccepted: boolean): void => {
+      const unused = settleParty(call.record, this.leg, isAccepted);
+      if (unused) detach(this.#parts, call.record, unused);
+      if (!isAccepted) this.#loss = undefined;
+      transfer.status = isAccepted ? 200 : UNUSABLE.status;
+    };
+    this.kind = 'replacement';
+    this.#switch = new ServerSwitch(this.#parts.runtime, this.#parts, {
+      call,
+      leg: this.leg,
+      cause: 'move',
+      patienceMs: 0,
+      edits: { commit, finish },
+      done: this.#end.bind(this),
+    });
+    return this.#switch;
+  }
+
+  #dropParty(end: CallEnd): void {
+    const { call, transfer } = this.#running;
+    const party = this.#party;
+    this.#party = undefined;
+    party?.abandon();
+    if (party)
+      billParty(this.#parts, call.record, party.record, { ...end, isGuess: party instanceof InheritedParty });
+    this.#parts.writer.change(call, () => (transfer.dialling = undefined), 'local');
+  }
+
+  #fail(end: CallEnd): void {
+    const { call, transfer } = this.#running;
+    this.#dropParty(end);
+    this.#parts.writer.change(call, () => (transfer.status = end.status), 'local');
+    this.#end();
+  }
+
+  #end(): void {
+    const { lostCalls, runtime } = this.#parts;
+    const { call, transfer } = this.#running;
+    const isDone = transfer.status === 200;
+    call.slot.end(this);
+    this.#switch?.stop();
+    runtime.metrics.transfers.inc({ result: isDone ? 'transferred' : 'failed' });
+    runtime.decisions.aboutCall(
+      call.record,
+      'transfer',
+      isDone ? 'the call goes on with the new party' : `the transfer fails with ${String(transfer.status)}`,
+    );
+    this.#reports.conclude(this.#running);
+    const loss = isDone || !transfer.hasLeft ? this.#loss : undefined;
+    if (loss && call.phase.name === 'up' && !lostCalls.rescue(call, loss)) lostCalls.add(call);
+  }
+}

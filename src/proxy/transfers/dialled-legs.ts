@@ -1,0 +1,50 @@
+import { replacementAt } from '../../dialog/either-leg.ts';
+import type { Attachments, DialogRecord } from '../../dialog/record.ts';
+import { decodeRecord } from '../../dialog/snapshot.ts';
+import { publicPartOf } from '../../dialog/token.ts';
+import { BOTH_LEGS } from '../calls/call.ts';
+import type { CallEnd } from '../calls/cdr/cdr.ts';
+import type { TransferParts } from './running-transfer.ts';
+
+/** Writes the CDR of the call to a new party, and ends its media session if it still has one. */
+export function billParty(
+  { cdrs, media }: TransferParts,
+  first: DialogRecord,
+  party: DialogRecord,
+  end: CallEnd,
+): void {
+  const record = { ...party, formerPods: first.formerPods, shard: first.shard };
+  const named = { ...end, transferOf: publicPartOf(first.id) };
+  if (party.answeredMs > 0) {
+    cdrs.answered(record, { ...named, status: 200 });
+  } else {
+    cdrs.unanswered(record, named);
+    media.end(record);
+  }
+}
+
+/** Ends the media session and the dialled leg that a call no longer uses. */
+export function detach(
+  parts: TransferParts,
+  record: DialogRecord,
+  { dialled, media, mediaName }: Attachments,
+): void {
+  const party = dialled && decodeRecord(dialled.call);
+  if (party) billParty(parts, record, party, { cause: 'bye', status: 200 });
+  parts.media.end({ ...record, media, mediaName });
+}
+
+/** A call has ended, and with it the legs that transfers have dialled. */
+export function endDialledLegs(parts: TransferParts, record: DialogRecord, end: CallEnd): void {
+  const { beforeTransfer, callerReplacement, hangUp, replacement } = record;
+  if (!replacement && !callerReplacement) return;
+  if (beforeTransfer) detach(parts, record, beforeTransfer);
+  for (const leg of BOTH_LEGS) {
+    const dialled = replacementAt(record, leg)?.dialled;
+    const party = dialled && decodeRecord(dialled.call);
+    if (!party) continue;
+    parts.runtime.clock.adopt(party);
+    party.hangUp = hangUp && { ...hangUp, by: hangUp.by === leg ? 1 : 0 };
+    billParty(parts, record, party, end);
+  }
+}

@@ -1,0 +1,259 @@
+import { flat } from '../../common/flat.ts';
+import { buildCancel } from '../../dialog/cancel.ts';
+import { forkOf, type EarlyDialogs } from '../../dialog/early-dialogs.ts';
+import { noteHangUp } from '../../dialog/hang-up.ts';
+import { withTokenOf } from '../../dialog/hop.ts';
+import { otherLeg, type DialogRecord } from '../../dialog/record.ts';
+import { storedCall } from '../../replacement/transfer-steps.ts';
+import type { TimerEntry } from '../../runtime/timing-wheel.ts';
+import { H, parseMessage, sdpOf, SipMessage, type HeaderLine } from '../../sip/index.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
+import type { Setup } from '../calls/call-phase.ts';
+import type { Durability } from '../calls/call-writer.ts';
+import type { Call } from '../calls/call.ts';
+import type { CallEnd } from '../calls/cdr/cdr.ts';
+import { Forks } from '../calls/forks.ts';
+import { peersOf, type Turn } from '../calls/pacer.ts';
+import { NO_MEDIA_RELAY, unanswered } from '../proxying/call-failures.ts';
+import { CalleeSearch, type SearchUser } from '../proxying/callee-search.ts';
+import { newRecord } from '../proxying/new-call.ts';
+import { RequestTargets } from '../proxying/request-targets.ts';
+import type { Answer } from '../proxying/responder.ts';
+import type { Destination } from '../routes/next-hop.ts';
+import type { ClientRequest } from '../transactions/handles.ts';
+import { flowTo, type Flow } from '../transport/flow.ts';
+import { asReplacing, findParty, type PartyRoute } from './party-routes.ts';
+import { answeredParty, INTERRUPTED, type Party, type PartyAnswer } from './party.ts';
+import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
+
+/** How long a new party may ring if its route has no `timeouts`, in ms. */
+const RING_MS = 60_000;
+/** By then, the next owner has cancelled or acknowledged the INVITE if it can, in ms. */
+const SUCCESSOR_MS = 8_000;
+const NOWHERE: Destination = { target: '', rewrites: [], hops: [], media: '' };
+
+/** Calls a new party like the callee of any call, and is in the table as one until then. Each INVITE waits until a standby can cancel it. */
+export class DialledParty implements Party, SearchUser, Setup {
+  readonly early: EarlyDialogs = [];
+  /** The transferred call has the copy. */
+  readonly version = 0;
+  record: DialogRecord;
+  answer: PartyAnswer | undefined;
+  failure: CallEnd | undefined;
+  readonly #parts: TransferParts;
+  readonly #running: RunningTransfer;
+  readonly #invite: SipMessage;
+  readonly #forks: Forks;
+  #state: 'calling' | 'handedOver' | 'left' | 'abandoned' = 'calling';
+  #call: Call | undefined;
+  #targets: RequestTargets | undefined;
+  #search: CalleeSearch | undefined;
+  #limit: TimerEntry | undefined;
+  #sent: SipMessage | undefined;
+  #earlySdp = '';
+  #acknowledge: (() => void) | undefined;
+
+  constructor(parts: TransferParts, running: RunningTransfer, invite: SipMessage) {
+    const flow = flowTo(running.call.record.legs[running.transfer.leg]);
+    this.#parts = parts;
+    this.#running = running;
+    this.#invite = invite;
+    this.#forks = new Forks(parts.requests);
+    this.record = this.#newRecord(NOWHERE);
+    this.record.numbers = parts.routes.dialings.read(invite, flow).numbers;
+    this.#limitTo(RING_MS);
+    findParty(parts, { invite, flow, use: this.#routed.bind(this, flow) });
+  }
+
+  #newRecord(current: Destination): DialogRecord {
+    const { runtime, tokens } = this.#parts;
+    const { legs, shard } = this.#running.call.record;
+    const id = tokens.mint(shard, (digits) => runtime.random.hex(digits));
+    const source = { flow: flowTo(legs[otherLeg(this.#running.transfer.leg)]), request: this.#invite };
+    // The party gets a Call-ID of its own.
+    const record = newRecord(runtime, this.#parts, source, {
+      id,
+      shard,
+      targets: { current },
+      isResumed: true,
+    });
+    // The transferred call counts at the server of the remaining party.
+    record.legs[0].target = '';
+    record.legs[0].sdpOriginal = sdpOf(this.#invite);
+    return record;
+  }
+
+  #routed(flow: Flow, outcome: PartyRoute | Answer): void {
+    if ('status' in outcome) {
+      const { chosenBy = '', rule, status } = outcome;
+      this.record.chosenBy = chosenBy;
+      this.giveUp({ cause: 'refused', status, ...(rule && { rule }) });
+      return;
+    }
+    const { addressee, left } = outcome;
+    const { destinations, monotonicMs } = this.#parts;
+    destinations.find(addressee, this.#invite, (found) => {
+      const start = { addressee, destination: asReplacing(found, addressee), isResumed: false };
+      if (this.#state !== 'calling') left?.();
+      else
+        this.#begin(
+          new RequestTargets(this.#parts, { flow, request: this.#invite }, start, monotonicMs),
+          left,
+        );
+    });
+  }
+
+  /** The call gets a session of its own at a relay, so that the referrer is heard until the party answers. */
+  #begin(targets: RequestTargets, left: Call['left']): void {
+    const { calls, media } = this.#parts;
+    targets.begin();
+    this.#targets = targets;
+    this.record = this.#newRecord(targets.current);
+    const call = calls.add(this.record, { name: 'ringing', setup: this });
+    this.#call = call;
+    call.left = left;
+    if (targets.hasTimeouts) this.#limitTo(LONGEST_TRANSFER_MS - RING_MS);
+    const seek = (invite: SipMessage | undefined): void => {
+      if (this.#state !== 'calling') {
+        media.end(call.record);
+      } else if (invite) {
+        this.#search = new CalleeSearch(this.#parts.runtime, this.#parts, {
+          call,
+          targets,
+          exclusive: this,
+          forks: this.#forks,
+          user: this,
+          invite,
+        });
+        this.#search.start();
+      } else {
+        this.giveUp(NO_MEDIA_RELAY);
+      }
+    };
+    const relays = targets.current.media || (this.#running.call.record.media?.target ?? '');
+    if (relays === '') seek(this.#invite);
+    else media.begin(call, relays, this.#invite, seek);
+  }
+
+  #limitTo(limitMs: number): void {
+    this.#parts.wheel.clear(this.#limit);
+    this.#limit = this.#parts.wheel.set(limitMs, () => {
+      if (!this.answer) this.giveUp(unanswered(408));
+    });
+  }
+
+  beforeSending(request: ClientRequest, send: (invite: ClientRequest) => void): void {
+    const { mesh, pacer } = this.#parts;
+    const { call, transfer } = this.#running;
+    const sent = parseMessage(withTokenOf(request.text, this.record, call.record.id, transfer.leg));
+    if (!(sent instanceof SipMessage) || this.#state !== 'calling') return;
+    const mayAct = (): boolean => this.#state === 'calling' && mesh.mayAct(call.record.shard);
+    const run = (): Turn => {
+      if (!mayAct()) return this.#state === 'calling' ? 'later' : 'needless';
+      send({ ...request, text: sent.text, mayAct });
+      return 'sent';
+    };
+    this.#sent = sent;
+    this.#earlySdp = '';
+    this.record.legs[1].sdpSent = flat(sdpOf(sent));
+    this.#store(this.record, 'local');
+    untilCopied(this.#parts, this.#running, (isCopied) => {
+      if (isCopied) pacer.add({ priority: 'call', peers: peersOf(this.record, [1]), run });
+    });
+  }
+
+  #store(party: DialogRecord, durability: Durability): void {
+    const { call, transfer } = this.#running;
+    const dialling = this.#sent && { call: storedCall(party), cancel: buildCancel(this.#sent, []) };
+    this.#parts.writer.change(call, () => (transfer.dialling = dialling), durability);
+  }
+
+  get mayBeTakenOver(): boolean {
+    return !this.#parts.mesh.mayAct(this.record.shard);
+  }
+
+  beforeFinal(_response: unknown, run: () => void): void {
+    if (this.#state !== 'left') run();
+  }
+
+  progressed(response: SipMessage): void {
+    if (response.status >= 200) this.#succeeded(response);
+    else if (this.#state === 'calling' && response.toTag !== '') this.#rang(response);
+  }
+
+  #rang(response: SipMessage): void {
+    this.#targets?.noteRinging();
+    this.#earlySdp = sdpOf(response) || this.#earlySdp;
+    this.record.ringMs ||= Math.max(1, this.#parts.runtime.wallMs() - this.record.createdMs);
+    this.#store(forkOf(this.record, response), 'soon');
+  }
+
+  #succeeded(success: SipMessage): void {
+    if (this.answer) {
+      if (this.answer.success.toTag === success.toTag) this.#acknowledge?.();
+      else this.#forks.end(this.record, success);
+      return;
+    }
+    const credentials = [H.Authorization, H.ProxyAuthorization].flatMap((header) =>
+      (this.#sent?.all(header) ?? []).map((value): HeaderLine => [header, value]),
+    );
+    this.answer = { success, sdp: sdpOf(success) || this.#earlySdp, credentials };
+    this.record = answeredParty(this.record, success, this.#parts.runtime.wallMs());
+    this.#store(this.record, 'now');
+  }
+
+  refused(response: SipMessage): void {
+    noteHangUp(this.record, 1, response, this.#parts.runtime.wallMs());
+    this.giveUp({ status: response.status, cause: 'rejected' });
+  }
+
+  giveUp(end: CallEnd): void {
+    this.failure ??= { ...end, calleeStatusLine: this.#search?.lastFailure ?? '' };
+  }
+
+  withdraw(): void {
+    this.giveUp(INTERRUPTED);
+  }
+
+  copy(): undefined {
+    return undefined;
+  }
+
+  leaveServer(end: CallEnd | undefined): void {
+    this.#search?.leaveServer(end);
+  }
+
+  handOver(): (acknowledge: () => void) => void {
+    this.#end('handedOver');
+    return (acknowledge) => {
+      this.#acknowledge = acknowledge;
+      acknowledge();
+    };
+  }
+
+  abandon(): void {
+    this.#cancel();
+    if (this.answer) this.#forks.end(this.record, this.answer.success);
+  }
+
+  /** A party that still rings or repeats its 2xx after a while has heard nothing from the next owner. */
+  leave(): void {
+    this.#end('left');
+    this.#search?.current?.finish();
+    if (!this.#sent) this.#parts.media.end(this.record);
+    new SilenceTimer(this.#parts.runtime, SUCCESSOR_MS, this.#cancel.bind(this));
+  }
+
+  #cancel(): void {
+    this.#end('abandoned');
+    this.#search?.current?.abandon();
+  }
+
+  #end(state: 'handedOver' | 'left' | 'abandoned'): void {
+    this.#state = state;
+    this.#parts.wheel.clear(this.#limit);
+    if (this.#call) this.#parts.closer.forget(this.#call);
+    this.#call = undefined;
+  }
+}

@@ -1,0 +1,127 @@
+import { findReplaced } from '../../dialog/replaces.ts';
+import { decodeRecord, encodeRecord } from '../../dialog/snapshot.ts';
+import { tokenOfUri } from '../../dialog/token.ts';
+import { H, parseMessage, SipMessage } from '../../sip/index.ts';
+import type { PodMessage } from '../cluster/pod-message.ts';
+import { decodeBinding, encodeBinding } from '../phones/binding.ts';
+import { phoneToken } from '../phones/phones.ts';
+import type { Answer } from '../proxying/responder.ts';
+import type { Addressee } from '../routes/destinations.ts';
+import type { Destination } from '../routes/next-hop.ts';
+import type { Route } from '../routes/routes.ts';
+import type { Flow } from '../transport/flow.ts';
+import type { TransferParts } from './running-transfer.ts';
+
+/** The other pods are asked so often for a call or a phone, whose shard may be changing its owner. */
+const MAX_QUESTIONS = 4;
+const QUESTION_PAUSE_MS = 700;
+
+/** The way to a new party, within the limits until `left` is called. */
+export interface PartyRoute {
+  readonly addressee: Addressee;
+  readonly left?: () => void;
+}
+
+/** The INVITE of a transfer, the flow of its referrer, and who is told where it goes or why it does not. */
+interface PartyQuestion {
+  readonly invite: SipMessage;
+  readonly flow: Flow;
+  readonly use: (outcome: PartyRoute | Answer) => void;
+}
+
+/** Finds a new party. Only the endpoint of a replaced call and a registered phone are reached without a route, as by any INVITE. */
+export function findParty(parts: TransferParts, question: PartyQuestion, asked = 1): void {
+  const { invite, use } = question;
+  const isPhone = phoneToken(invite) !== undefined;
+  const found = (bytes?: Uint8Array): void => {
+    const addressee = bytes && addresseeIn(parts, invite, bytes);
+    if (addressee) use({ addressee });
+    else if (!tokenOfUri(invite.requestUri)) route(parts, question);
+    else if (asked === MAX_QUESTIONS)
+      use(isPhone ? { status: 480, rule: 'unregistered' } : { status: 481, rule: 'unknown_call' });
+    else
+      parts.wheel.set(QUESTION_PAUSE_MS, () => {
+        findParty(parts, question, asked + 1);
+      });
+  };
+  const here = partyHere(parts, invite);
+  if (here) found(here);
+  else if (isPhone || invite.has(H.Replaces)) parts.peers.findParty(invite.text, found);
+  else route(parts, question);
+}
+
+/** Answers the same question of another pod. */
+export function answerForParty(
+  parts: TransferParts,
+  from: string,
+  { invite, offerId }: PodMessage & { kind: 'party' },
+): void {
+  const request = parseMessage(invite);
+  const record = request instanceof SipMessage && partyHere(parts, request);
+  parts.peers.send(from, record ? { kind: 'accept', offerId, record } : { kind: 'decline', offerId });
+}
+
+function partyHere({ calls, phones, shards }: TransferParts, invite: SipMessage): Uint8Array | undefined {
+  const phone = phoneToken(invite);
+  if (phone) {
+    const location = phones.find(invite, phone.id, shards.find(phone.shardHash) ?? '');
+    return location.kind === 'here' || location.kind === 'pod' ? encodeBinding(location.binding) : undefined;
+  }
+  const record = calls.findReplaced(invite.get(H.Replaces) ?? '')?.record;
+  return record && calls.get(record.id)?.phase.name !== 'relayed' ? encodeRecord(record) : undefined;
+}
+
+function addresseeIn(
+  { mesh, routes }: TransferParts,
+  invite: SipMessage,
+  bytes: Uint8Array,
+): Addressee | undefined {
+  if (phoneToken(invite)) {
+    const binding = decodeBinding(bytes);
+    if (!binding || binding.pod === mesh.pod) return binding && { kind: 'phone', binding };
+    return { kind: 'phone', binding: { ...binding, flow: { ...binding.flow, via: binding.pod } } };
+  }
+  const record = decodeRecord(bytes);
+  const replaced = record && findReplaced(invite.get(H.Replaces) ?? '', record);
+  if (!record || !replaced) return undefined;
+  routes.completeRewrites(record);
+  return { kind: 'endpoint', record, leg: replaced.leg };
+}
+
+function route(parts: TransferParts, question: PartyQuestion): void {
+  const found = parts.routes.find(question.invite, question.flow);
+  if (!found || 'status' in found) question.use(found ?? { status: 404, rule: 'no_route' });
+  else enter(parts, question, found);
+}
+
+function enter(parts: TransferParts, question: PartyQuestion, own: Route): void {
+  const { callLimits, choices, chooser, limitReports, room } = parts;
+  const { flow, invite, use } = question;
+  const left = room.hasMemory() ? callLimits.enter('INVITE', flow, own.meters) : 'dialog_limit';
+  if (left === 'target_call_limit' && own.next) {
+    enter(parts, question, own.next);
+  } else if (typeof left === 'string') {
+    limitReports.add(left, flow.address);
+    use({ status: 503, rule: left, chosenBy: own.chosenBy });
+  } else {
+    let isChosen = false;
+    chooser.choose(own, invite, flow, (choice) => {
+      if (isChosen) return;
+      isChosen = true;
+      const chosen = choice.kind === 'refusal' ? choice.answer : choices.withRoom(invite, own, choice.route);
+      if ('status' in chosen) left();
+      use('status' in chosen ? chosen : { addressee: { kind: 'route', route: chosen }, left });
+    });
+  }
+}
+
+/** A leg that replaces a call goes on with its relays, and counts and is billed where that was. */
+export function asReplacing(destination: Destination, addressee: Addressee): Destination {
+  if (addressee.kind !== 'endpoint') return destination;
+  const { chosenBy, media, numbers, route: key, target } = addressee.record;
+  return {
+    ...destination,
+    media: media?.target ?? '',
+    ...(addressee.leg === 1 && { chosenBy, numbers, route: key, target }),
+  };
+}

@@ -1,0 +1,164 @@
+import { flat } from '../../common/flat.ts';
+import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
+import { noteHangUp } from '../../dialog/hang-up.ts';
+import { isInDialog, statusOfWait } from '../../dialog/in-dialog-check.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
+import { offerForNewServer } from '../../dialog/server-offer.ts';
+import { noteRemoteCSeq } from '../../dialog/skipped-cseqs.ts';
+import type { Transfer } from '../../dialog/transfer-record.ts';
+import { FAILURES } from '../../replacement/policy.ts';
+import { transferIn } from '../../replacement/referral.ts';
+import { referrerOf } from '../../replacement/transfer-steps.ts';
+import { asRequestUri, H, type SipMessage } from '../../sip/index.ts';
+import type { Call } from '../calls/call.ts';
+import type { Loss, Rescuer } from '../calls/lost-calls.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
+import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
+import type { ReceivedRequest } from '../proxying/in-dialog.ts';
+import { statusOfRefusal } from '../proxying/refused-request.ts';
+import { flowTo } from '../transport/flow.ts';
+import { CallTransfer } from './call-transfer.ts';
+import { untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+import { TransferReports } from './transfer-reports.ts';
+
+/** Begins the transfers of servers with `transfers: Handle`, and takes what else concerns them (protocol §10). */
+export class Referrals implements Rescuer {
+  readonly #parts: TransferParts;
+  readonly #reports: TransferReports;
+
+  constructor(parts: TransferParts) {
+    this.#parts = parts;
+    this.#reports = new TransferReports(parts);
+  }
+
+  /** Returns whether the pod answers the request itself. */
+  take(received: ReceivedRequest): boolean {
+    const { call, from, server } = received;
+    const { transfer } = call.record;
+    if (server.request.method === 'REFER' && from !== undefined && handlesTransfers(call, from))
+      return this.#refer(received, from);
+    const status = transfer && this.#answer({ call, transfer }, from, server.request);
+    if (status !== undefined) this.#parts.responder.respond(server, status);
+    return status !== undefined;
+  }
+
+  /** Goes on with what the former owner of a call has left. `isDoubtful`: its record may be outdated. */
+  resume(call: Call, isDoubtful: boolean): void {
+    const { transfer } = call.record;
+    if (!transfer) return;
+    const referrer = referrerOf(call.record, transfer);
+    if (referrer && !transfer.dialling) this.#parts.send(flowTo(referrer), transfer.acceptance);
+    if (transfer.status === 0)
+      new CallTransfer(this.#parts, this.#reports, { call, transfer }).resume(isDoubtful);
+    else this.#reports.conclude({ call, transfer });
+  }
+
+  mayRescue(call: Call, leg: LegIndex): boolean {
+    return transferOf(call)?.leg === leg;
+  }
+
+  rescue(call: Call, loss: Loss): boolean {
+    return transferOf(call)?.lose(loss) === true;
+  }
+
+  #refer(received: ReceivedRequest, from: LegIndex): boolean {
+    const { replacements, responder, runtime } = this.#parts;
+    const { call, server } = received;
+    const { request } = server;
+    if (replacementAt(call.record, from)?.lastRefer === nameOf(request)) {
+      responder.respond(server, 202);
+      return true;
+    }
+    if (replacements.podBelow(EITHER_LEG_LEVEL) !== undefined)
+      return this.#pass(call, 'a pod runs an earlier release');
+    if (call.phase.name === 'up' && offerForNewServer(call.record, from) === undefined)
+      return this.#pass(call, FAILURES.media);
+    const transfer =
+      statusOfRefusal(call, from, request) ?? this.#statusOfWait(call) ?? transferIn(request, from);
+    if (typeof transfer === 'number') {
+      runtime.metrics.transfers.inc({ result: 'refused' });
+      responder.respond(server, transfer, transfer === 500 ? [[H.RetryAfter, '1']] : []);
+    } else {
+      this.#begin(received, transfer);
+    }
+    return true;
+  }
+
+  #statusOfWait(call: Call): number | undefined {
+    if (transferOf(call)) return 491;
+    return call.isFreeFor('rescue') && this.#parts.mesh.mayAct(call.record.shard) ? undefined : 500;
+  }
+
+  #pass({ record }: Call, why: string): false {
+    const { decisions, metrics } = this.#parts.runtime;
+    decisions.aboutCall(record, 'transfer', `passes the REFER on: ${why}`);
+    metrics.transfers.inc({ result: 'passed' });
+    return false;
+  }
+
+  #begin({ call, postpone, server }: ReceivedRequest, transfer: Transfer): void {
+    const { runtime, transactions, writer } = this.#parts;
+    const running = { call, transfer };
+    const note = (record: DialogRecord): void => {
+      noteRemoteCSeq(record.legs[transfer.leg], transfer.cseq);
+      replacementOf(record, transfer.leg).lastRefer = flat(nameOf(server.request));
+      record.transfer = transfer;
+    };
+    writer.change(call, note, 'local');
+    runtime.decisions.aboutCall(
+      call.record,
+      'transfer',
+      `transfers the call to ${asRequestUri(transfer.referTo)}`,
+    );
+    const operation = new CallTransfer(this.#parts, this.#reports, running);
+    // The 202 promises a last NOTIFY, so it waits for a standby. If the call leaves meanwhile, its next owner answers.
+    untilCopied(this.#parts, running, (isCopied) => {
+      if (!isCopied) {
+        transactions.abandon(server);
+        postpone();
+        return;
+      }
+      transactions.respond(server, 202, transfer.acceptance);
+      this.#reports.begin(running);
+      operation.dial();
+    });
+  }
+
+  /** The status for a request during a transfer; undefined if it takes its usual way. */
+  #answer(running: RunningTransfer, from: LegIndex | undefined, request: SipMessage): number | undefined {
+    const { call, transfer } = running;
+    const referrer = referrerOf(call.record, transfer);
+    if (!referrer || call.phase.name === 'ended') return undefined;
+    if (isInDialog(request, referrer)) return this.#answerReferrer(running, referrer, request);
+    if (from === undefined) return transferOf(call)?.answerParty(request);
+    if (!transfer.hasLeft || referrer !== call.record.legs[transfer.leg]) return undefined;
+    if (request.method !== 'BYE') return statusOfWait(request);
+    noteHangUp(call.record, from, request, this.#parts.runtime.wallMs());
+    this.#parts.closer.close(call, 'bye');
+    return 200;
+  }
+
+  /** A referrer that hangs up leaves the call to the transfer (RFC 5589 §6.1). */
+  #answerReferrer(
+    { call, transfer }: RunningTransfer,
+    referrer: Leg,
+    request: SipMessage,
+  ): number | undefined {
+    if (request.method === 'REFER' && request.cseq === transfer.cseq) return 202;
+    if (request.method !== 'BYE' || (transfer.status >= 300 && !transfer.hasLeft)) return undefined;
+    const leave = (): void => {
+      transfer.hasLeft = true;
+      referrer.session = undefined;
+    };
+    this.#parts.writer.change(call, leave, 'now');
+    return 200;
+  }
+}
+
+function transferOf({ slot: { current } }: Call): CallTransfer | undefined {
+  return current instanceof CallTransfer ? current : undefined;
+}
+
+function nameOf({ cseq, toTag }: SipMessage): string {
+  return `${toTag} ${String(cseq)}`;
+}

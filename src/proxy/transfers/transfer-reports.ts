@@ -1,0 +1,143 @@
+import { replacementOf, withLeg } from '../../dialog/either-leg.ts';
+import { takeCSeq } from '../../dialog/epoch-cseq.ts';
+import type { Hop } from '../../dialog/hop.ts';
+import { buildLegRequest } from '../../dialog/local-request.ts';
+import type { DialogRecord, Leg } from '../../dialog/record.ts';
+import type { Transfer } from '../../dialog/transfer-record.ts';
+import { forgetLeg } from '../../replacement/steps.ts';
+import { referrerOf } from '../../replacement/transfer-steps.ts';
+import { formatReason, H, reasonPhrase, type HeaderLine } from '../../sip/index.ts';
+import type { Turn } from '../calls/pacer.ts';
+import { isCurrent, untilCopied, type RunningTransfer, type TransferParts } from './running-transfer.ts';
+
+/** How long a transfer may take at most, and so its subscription. */
+export const LONGEST_TRANSFER_MS = 600_000;
+/** How often the last NOTIFY is sent at most, if it is challenged, overtaken or unanswered. */
+const MAX_SENDINGS = 3;
+/** In any other phase, the next owner reports. */
+const AT_THIS_POD: readonly string[] = ['up', 'ending', 'ended'];
+
+/** One NOTIFY. */
+interface Report extends RunningTransfer {
+  readonly referrer: Leg;
+  readonly status: number;
+  readonly sendings: number;
+  readonly credentials?: readonly HeaderLine[] | undefined;
+}
+
+/** Tells referrers how their transfers go (RFC 3515 §2.4.4), and then lets go of whoever is left over. */
+export class TransferReports {
+  readonly #parts: TransferParts;
+  readonly #concluding = new WeakSet<Transfer>();
+
+  constructor(parts: TransferParts) {
+    this.#parts = parts;
+  }
+
+  begin(running: RunningTransfer): void {
+    this.#report(running, 100);
+  }
+
+  /** Reports the status of a transfer, once no successor can come to another one. */
+  conclude(running: RunningTransfer): void {
+    const { call, transfer } = running;
+    if (this.#concluding.has(transfer)) return;
+    this.#concluding.add(transfer);
+    const { record } = call;
+    untilCopied(this.#parts, running, (isCopied) => {
+      // The record of another pod has its own result.
+      if (call.record !== record) return;
+      this.#report(running, transfer.status);
+      if (!isCopied || !transfer.hasLeft || transfer.status < 300 || call.phase.name !== 'up') return;
+      const reason = formatReason({ protocol: 'SIP', cause: transfer.status, text: 'Transfer failed' });
+      this.#parts.closer.finishHangUp(call, { by: transfer.leg, atMs: this.#parts.runtime.wallMs(), reason });
+    });
+  }
+
+  #report(running: RunningTransfer, status: number): void {
+    const referrer = referrerOf(running.call.record, running.transfer);
+    if (referrer && !running.transfer.isUnreported)
+      this.#queue({ ...running, referrer, status, sendings: 1 });
+    else if (status >= 200) this.#release(running);
+  }
+
+  #queue(report: Report): void {
+    const { mesh, pacer, ways } = this.#parts;
+    const { call, referrer, transfer } = report;
+    const run = (): Turn => {
+      const { outbox, phase, record } = call;
+      if (report.status < 200 && record.transfer !== transfer) return 'needless';
+      if (!AT_THIS_POD.includes(phase.name)) {
+        this.#concluding.delete(transfer);
+        return 'needless';
+      }
+      if (phase.name !== 'ended' && (!mesh.mayAct(record.shard) || ways.to(referrer) === 'wait'))
+        return 'later';
+      outbox.add(this.#send.bind(this, report));
+      return 'sent';
+    };
+    pacer.add({ priority: 'call', peers: [referrer.peer], run });
+  }
+
+  #send(report: Report): void {
+    const { listeners, requests, writer } = this.#parts;
+    const { call, sendings, status, transfer } = report;
+    const referrer = referrerOf(call.record, transfer) ?? report.referrer;
+    const hop = listeners.newHop(referrer.listener, referrer.transport);
+    const settle = (isRepeated: boolean, credentials?: readonly HeaderLine[]): void => {
+      if (status < 200) return;
+      if (isRepeated && sendings < MAX_SENDINGS)
+        this.#queue({ ...report, credentials, sendings: sendings + 1 });
+      else this.#release(report);
+    };
+    if (!hop) {
+      settle(false);
+      return;
+    }
+    const dialog = withLeg(call.record, transfer.leg, referrer);
+    const request = {
+      method: 'NOTIFY',
+      text: writeNotify(dialog, report, hop),
+      branch: hop.branch,
+      isPrivate: call.phase.name === 'ended',
+    };
+    if (isCurrent(report)) writer.save(call);
+    requests.open(dialog, transfer.leg, request, {
+      response: (response, _flow, credentials) => {
+        if (response.status >= 200) settle(credentials !== undefined || response.status === 500, credentials);
+      },
+      failed: () => {
+        settle(!this.#parts.mesh.mayAct(dialog.shard) || this.#parts.ways.hasOutage);
+      },
+    });
+  }
+
+  #release({ call, transfer }: RunningTransfer): void {
+    this.#concluding.delete(transfer);
+    if (call.phase.name !== 'up') return;
+    this.#parts.writer.change(call, (record) => {
+      if (record.transfer === transfer) record.transfer = undefined;
+      if (transfer.hasLeft) forgetLeg(replacementOf(record, transfer.leg), transfer);
+    });
+    this.#parts.formerLegs.end(call, transfer.leg);
+  }
+}
+
+function writeNotify(dialog: DialogRecord, { credentials = [], status, transfer }: Report, hop: Hop): string {
+  const state =
+    status < 200 ? `active;expires=${String(LONGEST_TRANSFER_MS / 1_000)}` : 'terminated;reason=noresource';
+  return buildLegRequest(dialog, transfer.leg, {
+    method: 'NOTIFY',
+    hop,
+    cseq: takeCSeq(dialog.legs[transfer.leg], dialog.epoch),
+    extraHeaders: [
+      [H.Event, `refer;id=${String(transfer.cseq)}`],
+      [H.SubscriptionState, state],
+      ...credentials,
+    ],
+    body: {
+      type: 'message/sipfrag;version=2.0',
+      text: `SIP/2.0 ${String(status)} ${reasonPhrase(status)}\r\n`,
+    },
+  });
+}

@@ -1,0 +1,114 @@
+import { flat } from '../common/flat.ts';
+import { formatHostPort } from '../common/host-port.ts';
+import type { Rewritten } from '../dialog/address-rewrite.ts';
+import { firstCallerOf, replacementAt, rewritesTo } from '../dialog/either-leg.ts';
+import { WITHHELD_USER } from '../dialog/hop.ts';
+import { isOwnHeader } from '../dialog/own-headers.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../dialog/record.ts';
+import { rewriteAddress } from '../dialog/rewrite.ts';
+import type { Transfer } from '../dialog/transfer-record.ts';
+import {
+  asRequestUri,
+  buildRequest,
+  buildResponse,
+  H,
+  MAGIC_COOKIE,
+  parseMessage,
+  parseUri,
+  SipMessage,
+  splitList,
+  uriFields,
+  uriHeader,
+  uriOf,
+  uriParam,
+  validateRequest,
+  withTag,
+  type HeaderLine,
+} from '../sip/index.ts';
+
+/** Longest Refer-To and Referred-By together, in bytes. */
+const MAX_BYTES = 2_048;
+/** The header fields of a Refer-To that the new party gets. Others could forge an identity or a route (RFC 3261 §19.1.5). */
+const PASSED = /^(?:replaces|subject|user-to-user|x-[\w-]+)$/i;
+const PRINTABLE = /^[\t\x20-\x7e\x80-\xff]*$/;
+
+/** The transfer that a REFER asks for, or the status that refuses it (RFC 3515 §2.4.2). */
+export function transferIn(refer: SipMessage, leg: LegIndex): Transfer | number {
+  const [given, second] = refer.list(H.ReferTo);
+  const referredBy = refer.get(H.ReferredBy) ?? '';
+  if (given === undefined || second !== undefined || given.length + referredBy.length > MAX_BYTES) return 400;
+  const referTo = uriOf(given);
+  const isUnreported = /^false\b/i.test(refer.named('Refer-Sub') ?? '');
+  return (
+    refusalOfUri(referTo) ?? {
+      leg,
+      callId: flat(refer.callId),
+      cseq: refer.cseq,
+      referTo: flat(referTo),
+      referredBy: flat(referredBy),
+      acceptance: flat(buildResponse(refer, 202, { headers: isUnreported ? [['Refer-Sub', 'false']] : [] })),
+      isUnreported,
+      hasLeft: false,
+      dialling: undefined,
+      status: 0,
+    }
+  );
+}
+
+function refusalOfUri(uri: string): number | undefined {
+  if (!/^(?:sips?|tel):/i.test(uri)) return 416;
+  if (!parseUri(asRequestUri(uri)) || !uriFields(uri).every(([, value]) => PRINTABLE.test(value))) return 400;
+  return (uriParam(uri, 'method') ?? 'INVITE') === 'INVITE' ? undefined : 501;
+}
+
+/** The INVITE that the routes judge: as if the referrer placed a call in the name of the remaining party, whom it shows as it knows it. */
+export function referredInvite(
+  record: DialogRecord,
+  { leg, referredBy, referTo }: Transfer,
+  { offer, tag }: { offer: string; tag: string },
+): SipMessage | undefined {
+  const { local, peer, transport } = record.legs[leg];
+  const { allow } = record.legs[otherLeg(leg)];
+  const uri = asRequestUri(referTo);
+  const source = formatHostPort(peer.address, peer.port);
+  const optional: HeaderLine[] = [
+    [H.Allow, allow],
+    [H.ReferredBy, referredBy],
+    // A party that ignored Replaces would ring a second time.
+    [H.Require, uriHeader(referTo, 'replaces') === undefined ? '' : 'replaces'],
+    ...identityOf(record, leg),
+    ...uriFields(referTo).filter(([name]) => PASSED.test(name) && !isOwnHeader(name)),
+  ];
+  const headers: HeaderLine[] = [
+    [H.Via, `SIP/2.0/${transport} ${source};branch=${MAGIC_COOKIE}${tag}`],
+    [H.From, withTag(local, tag)],
+    [H.To, `<${uri}>`],
+    [H.CallId, firstCallerOf(record).callId],
+    [H.CSeq, '1 INVITE'],
+    [H.Contact, `<sip:${source}>`],
+    ...optional.filter(([, value]) => value !== ''),
+  ];
+  const invite = parseMessage(
+    buildRequest({ method: 'INVITE', uri, headers, body: { type: 'application/sdp', text: offer } }),
+  );
+  return invite instanceof SipMessage && validateRequest(invite, { extensions: ['replaces'] }).ok
+    ? invite
+    : undefined;
+}
+
+function identityOf(record: DialogRecord, leg: LegIndex): HeaderLine[] {
+  const { assertedIdentity, privacy, remotePartyId } = record.legs[otherLeg(leg)];
+  const shown = (values: string, which: Rewritten): string =>
+    values === ''
+      ? ''
+      : splitList(values)
+          .map((value) => rewriteAddress(value, rewritesTo(record, leg), which))
+          .join(', ');
+  const wasWithheld =
+    replacementAt(record, leg)?.isOtherWithheld === true || record.legs[leg].contactUser === WITHHELD_USER;
+  return [
+    [H.PAssertedIdentity, shown(assertedIdentity, 'assertedIdentity')],
+    [H.RemotePartyId, shown(remotePartyId, 'remoteParty')],
+    [H.Privacy, wasWithheld && !/id|user|header/i.test(privacy) ? 'id' : privacy],
+  ];
+}

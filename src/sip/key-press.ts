@@ -1,0 +1,24 @@
+import { H } from './header-names.ts';
+import type { SipMessage } from './message.ts';
+
+/** In the order of their event codes (RFC 4733 §3.2). */
+const KEYS = '0123456789*#ABCD';
+const DEFAULT_MS = 250;
+
+/** A key that was pressed. */
+export interface KeyPress {
+  readonly event: number;
+  readonly durationMs: number;
+}
+
+/** The key in an INFO; undefined if it has none. Some endpoints send the code of a key, such as 10 for the asterisk. */
+export function keyPressIn(info: SipMessage): KeyPress | undefined {
+  const { body } = info;
+  if (!/^application\/dtmf(-relay)?\s*(;|$)/i.test(info.get(H.ContentType) ?? '')) return undefined;
+  const signal = /^(?:Signal *= *)?(1[0-5]|[\d*#A-D]) *$/im.exec(body)?.[1];
+  if (signal === undefined) return undefined;
+  return {
+    event: signal.length > 1 ? Number(signal) : KEYS.indexOf(signal.toUpperCase()),
+    durationMs: Number(/^Duration *= *(\d{1,5})/im.exec(body)?.[1] ?? DEFAULT_MS),
+  };
+}

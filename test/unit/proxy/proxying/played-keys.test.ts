@@ -1,0 +1,38 @@
+import { expect, test } from '@jest/globals';
+import { ONE, ReplacingPod, sdpAt, takingCalls } from '../replacement/replacing-pod.ts';
+
+const RELAY = 'application/dtmf-relay';
+
+/** What the relay is asked to play, and the number of INFOs that the server gets. */
+function press(
+  type: string,
+  body: string,
+  { dtmf = 'RFC4733', hasRelay = true, codec = 'telephone-event', works = true } = {},
+): unknown[] {
+  const pod = new ReplacingPod({ dtmf }, hasRelay);
+  pod.behaviours.set(ONE, takingCalls({ status: 200, sdp: sdpAt(ONE, `a=rtpmap:101 ${codec}/8000`) }));
+  pod.callerSends('INFO', pod.talk(), { type, sdp: body });
+  const played = pod.relayed.map(
+    ({ command }) => `${command['from-tag']} ${command.code} ${command.duration}`,
+  );
+  if (!works) pod.relayed.pop().settled(undefined);
+  pod.run(10);
+  expect(pod.finalStatuses).toEqual(['200', '200']);
+  return [...played, pod.sentTo(ONE, 'INFO').length];
+}
+
+test.each([
+  [RELAY, 'Signal=5\r\nDuration=160\r\n', 'caller 5 160'],
+  [RELAY, 'Duration= 200\nsignal= #', 'caller 11 200'],
+  [RELAY, 'Signal=10\r\n', 'caller 10 250'],
+  ['application/dtmf', 'a', 'caller 12 250'],
+])('the relay plays the key in %s %j', (type, body, played) => {
+  expect(press(type, body)).toEqual([played, 0]);
+});
+
+test('the server gets each INFO whose key is not played', () => {
+  for (const setup of [{ dtmf: 'Pass' }, { hasRelay: false }, { codec: 'other' }])
+    expect(press(RELAY, 'Signal=5', setup)).toEqual([1]);
+  expect([press(RELAY, 'Signal=16'), press('text/plain', '5')]).toEqual([[1], [1]]);
+  expect(press(RELAY, 'Signal=5', { works: false })).toEqual(['caller 5 250', 1]);
+});
