@@ -10,6 +10,7 @@ import type { Habits, PhoneDialog } from './endpoints/phone-dialog.ts';
 import { judge, type CdrSummary, type Violation } from './judge.ts';
 import { SimProxy } from './sim-proxy.ts';
 import { addressOf, PBX, PHONES, podAt, SERVICE, SipNetwork } from './sip-network.ts';
+import { firstCallerOf } from '../../../src/dialog/either-leg.ts';
 
 /** A drain polls at this interval. It waits for promises, which settle only between two steps. */
 const STEP_MS = 50;
@@ -126,7 +127,9 @@ export class CallWorld {
 
   /** The pods that act for a call now. */
   actors({ name }: CallEnds): string[] {
-    return this.pods.filter((pod) => this.#callsAt(pod).some(({ record }) => record.legs[0].callId === name));
+    return this.pods.filter((pod) =>
+      this.#callsAt(pod).some(({ record }) => firstCallerOf(record).callId === name),
+    );
   }
 
   /** Moves a call to another pod from the one that acts for it; undefined if that is not possible now. */
@@ -137,7 +140,7 @@ export class CallWorld {
   ): string | undefined {
     const [from] = this.actors(ends);
     if (from === undefined || from === to) return undefined;
-    const call = this.#callsAt(from).find(({ record }) => record.legs[0].callId === ends.name);
+    const call = this.#callsAt(from).find(({ record }) => firstCallerOf(record).callId === ends.name);
     const moves = this.proxy(from).pod.callMoves;
     if (!call || !moves.mayMove(call, to)) return undefined;
     this.proxy(from).loop.timer(moves.move.bind(moves, call, to, settled));

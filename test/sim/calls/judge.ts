@@ -4,10 +4,18 @@ import { HEALING_RULES } from './rules/healing-rules.ts';
 import { History, type CdrSummary, type Observations, type WireEntry } from './rules/history.ts';
 import { SERVER_RULES } from './rules/server-rules.ts';
 import { SETUP_RULES } from './rules/setup-rules.ts';
+import { TRANSFER_RULES } from './rules/transfer-rules.ts';
 
 export type { CdrSummary, WireEntry };
 
-export const RULES = { ...SETUP_RULES, ...DIALOG_RULES, ...SERVER_RULES, ...CDR_RULES, ...HEALING_RULES };
+export const RULES = {
+  ...SETUP_RULES,
+  ...DIALOG_RULES,
+  ...SERVER_RULES,
+  ...TRANSFER_RULES,
+  ...CDR_RULES,
+  ...HEALING_RULES,
+};
 
 export type Rule = keyof typeof RULES;
 

@@ -1,5 +1,7 @@
 import { hangUpKey } from '../../../../src/proxy/steering/hang-ups.ts';
 import type { Stage } from './stage.ts';
+import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
+import type { DialogRecord } from '../../../../src/dialog/record.ts';
 
 const ROUND_MS = 500;
 
@@ -11,7 +13,7 @@ export function orderHangUps(stage: Stage, withinMs: number): Map<string, number
   const listed = () =>
     proxies()
       .flatMap(({ pod }) => [...pod.calls.values()])
-      .filter(({ phase, record }) => phase.name !== 'relayed' && !record.subscription);
+      .filter(({ phase, record }) => phase.name !== 'relayed' && !record.subscription && !isDialled(record));
   const request = (key: string): void => {
     for (const { loop, pod } of proxies()) loop.timer(() => pod.hangUps.request([key], 'simulation'));
     network.after(ROUND_MS, () => request(key));
@@ -19,7 +21,7 @@ export function orderHangUps(stage: Stage, withinMs: number): Map<string, number
   const order = (): void => {
     if (listed().length === 0) return;
     const { record } = stage.pick(listed());
-    const [{ callId }] = record.legs;
+    const { callId } = firstCallerOf(record);
     if (orderedMs.has(callId)) return;
     orderedMs.set(callId, network.nowMs);
     request(hangUpKey(record));
@@ -27,4 +29,9 @@ export function orderHangUps(stage: Stage, withinMs: number): Map<string, number
   if (stage.scenario.traits.has('hangUps'))
     for (let count = 0; count < 3; count++) network.after(stage.between(0, withinMs), order);
   return orderedMs;
+}
+
+/** To end the call to a new party only makes its transfer fail. */
+function isDialled({ state, legs }: DialogRecord): boolean {
+  return state === 'early' && legs[0].local.includes('desk.test');
 }

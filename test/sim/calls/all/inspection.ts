@@ -1,6 +1,7 @@
 import type { CallWorld } from '../call-world.ts';
 import type { Remark } from '../rules/history.ts';
 import type { Stage } from './stage.ts';
+import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
 
 /** The live calls that have no owner, or an end that sends neither to that pod nor to the gateway in its own site. */
 export function awayFromOwner(stage: Stage): Remark[] {
@@ -47,7 +48,7 @@ export function relaySessions({ relays, run }: Stage): Remark[] {
 function callsAt(run: CallWorld, pod: string): Remark[] {
   const calls = [...run.proxy(pod).pod.calls.values()];
   return calls.map(({ phase, record }) => ({
-    call: record.legs[0].callId,
+    call: firstCallerOf(record).callId,
     text: `is still ${phase.name} at ${pod}`,
   }));
 }

@@ -35,6 +35,7 @@ function describe({ endpoint, isSent, message, pod }: WireEntry): string {
   const name = endpoint === PHONES ? 'phone' : `srv ${parseInt(endpoint.split('.')[3] ?? '')}`;
   const session = /^o=\S+ \S+ (\d+)[^]*^c=IN IP4 (\S+)/m.exec(message.body)?.slice(1).join('@');
   const branch = isSent && message.method === 'ACK' ? '' : `#${message.branch.slice(-3)}`;
-  const details = [branch, session, message.get('X-Rehome-Cause'), message.get('Reason')];
+  const report = /^SIP\S+ (\d+)/.exec(message.body)?.[1];
+  const details = [branch, session, report, message.get('X-Rehome-Cause'), message.get('Reason')];
   return [name, isSent ? '>' : '<', podAt(pod), String(message), ...details].filter(Boolean).join(' ');
 }

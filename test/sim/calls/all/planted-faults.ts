@@ -121,7 +121,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a CDR has the true times',
   },
   'a withdrawal of consent is ignored': {
-    edits: [['proxy/replacement/consents.ts', 'noteConsent(changed, info);', '']],
+    edits: [['proxy/replacement/consents.ts', 'noteConsent(replacementOf(changed, from), info);', '']],
     needs: ['replacement', 'serverDrain'],
     shows: 'nobody is called again without consent',
   },
@@ -144,6 +144,31 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a caller can set the headers of the pods': {
     edits: [['dialog/own-headers.ts', 'FILTER.apply(message)', 'message']],
     shows: 'no header of the pods is passed on',
+  },
+  'a referrer keeps its dialog': {
+    edits: [['proxy/transfers/transfer-reports.ts', 'this.#parts.formerLegs.end(call, transfer.leg);', '']],
+    needs: ['transfers'],
+    shows: 'a transfer leaves exactly one other party',
+  },
+  'a new owner forgets a transfer': {
+    edits: [['proxy/takeover/call-takeover.ts', 'this.#parts.referrals.resume(call, doubtful);', '']],
+    needs: ['transfers', 'crash'],
+    shows: 'a referrer gets a final NOTIFY',
+  },
+  'a new owner calls the party of a transfer without asking it': {
+    edits: [['proxy/transfers/inherited-party.ts', 'mayRingAgain = false;', 'mayRingAgain = true;']],
+    needs: ['transfers', 'pause'],
+    shows: 'nobody who has picked up is rung again',
+  },
+  'a dialled leg is not billed': {
+    edits: [['proxy/transfers/dialled-legs.ts', 'billParty(parts, record, party, end);', '']],
+    needs: ['transfers'],
+    shows: 'a dialled leg has a CDR',
+  },
+  'the consent in an INVITE is ignored': {
+    edits: [['proxy/replacement/consents.ts', 'if (ofCaller)', 'if (false)']],
+    needs: ['outbound', 'replacement', 'serverDeath'],
+    shows: 'a call with consent goes on',
   },
   'a call stays at a dead relay': {
     edits: [['proxy/relay-moves/media-moves.ts', '#mustMove(call: Call): boolean {', '$& return false;']],

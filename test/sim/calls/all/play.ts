@@ -1,3 +1,4 @@
+import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { SESSION_SECONDS } from '../endpoints/session-timer.ts';
 import type { Observations, Remark, WireEntry } from '../rules/history.ts';
 import { STATE } from '../servers/agent.ts';
@@ -131,6 +132,7 @@ class Play {
   /** Most calls come through the Service. In some, nobody does anything that would bring a forgotten dialog to light. */
   #act(): void {
     const stage = this.#stage;
+    if (stage.scenario.traits.has('outbound') && stage.chance(0.5)) this.#servers.placeCall();
     const pod = stage.pick(stage.run.pods);
     const way = stage.chance(0.3) &&
       stage.isReady(pod) && { to: addressOf(pod, PHONES), isOutboundProxy: false };
@@ -215,6 +217,7 @@ class Play {
     const glareMs = run.sip.wire.findLast(({ message }) => message.status === 491)?.atMs ?? 0;
     return (
       glareMs + 4_000 < network.nowMs &&
+      !run.pods.some((pod) => [...run.proxy(pod).pod.calls.values()].some(isInTransfer)) &&
       ![run.people.phones, ...this.#servers.running].some(({ isWaiting }) => isWaiting)
     );
   }
@@ -235,4 +238,8 @@ class Play {
     do await run.run(500);
     while (!isDone() && network.nowMs < untilMs);
   }
+}
+
+function isInTransfer({ phase, record }: Call): boolean {
+  return phase.name === 'up' && record.transfer !== undefined;
 }

@@ -18,6 +18,9 @@ const FEATURES = {
 };
 /** These have a random stream of their own. */
 const ROUTING = { timeouts: 0.25, dialing: 0.3, priorities: 0.4 };
+/** Servers hand calls to a desk, and place calls with their consent. These have a random stream of their own. */
+const AGENTS = { transfers: 0.25, outbound: 0.2 };
+
 const HABITS = {
   eager: 0.3,
   lax: 0.3,
@@ -66,6 +69,7 @@ export type Outage = keyof typeof OUTAGES;
 export type Trait =
   | keyof typeof FEATURES
   | keyof typeof ROUTING
+  | keyof typeof AGENTS
   | keyof typeof HABITS
   | Trouble
   | Outage
@@ -132,6 +136,8 @@ export function drawScenario(seed: number): Scenario {
 function addIndependent(traits: Set<Trait>, seed: number): void {
   addRouting(traits, seededRandom(seed ^ 0x5eed_e164));
   if (seededRandom(seed ^ RECEIVER_STREAM)() < 0.4) traits.add('receiver');
+  const forAgents = seededRandom(seed ^ 0x7265_6665);
+  for (const [trait, chance] of Object.entries(AGENTS)) if (forAgents() < chance) traits.add(trait as Trait);
   if (seed % AFTERMATH_EVERY === 0) traits.add('aftermath');
   if (seededRandom(seed ^ HANG_UPS.stream)() < HANG_UPS.chance) traits.add('hangUps');
 }

@@ -1,13 +1,16 @@
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Phones } from '../endpoints/phones.ts';
 import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
-import { CHEAP_CARRIER, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
+import { DESK, CHEAP_CARRIER, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
 import type { Stage } from './stage.ts';
+import { referToDesk } from '../servers/referral.ts';
+import { addressOf } from '../sip-network.ts';
 
 /** The servers behind the pods. They give and withdraw their consent, die, restart and drain. */
 export class Servers {
   readonly agents: readonly Agent[];
   readonly #stage: Stage;
+  readonly #desks: Agent[] = [];
   /** One server at a time is dead or drains, so that there is always another one. */
   #isTroubled = false;
 
@@ -26,6 +29,12 @@ export class Servers {
       sip.connect(address, agent, site);
       return agent;
     });
+    if (!scenario.traits.has('transfers')) return;
+    this.#desks.push(
+      new Agent(sip.surroundings(DESK), this.#planOfDesk.bind(this), { isLax: scenario.traits.has('lax') }),
+    );
+    sip.connect(DESK, this.#desks[0]);
+    stage.run.people.refer = this.#transfer.bind(this);
     if (!scenario.traits.has('priorities')) return;
     const refuses = { screen: () => ({ status: 503 }) };
     const planOf = (call: string): AgentPlan => ({ ...stage.run.people.planOf(call), consents: false });
@@ -33,7 +42,51 @@ export class Servers {
   }
 
   get running(): Phones[] {
-    return this.agents.flatMap(({ phones }) => phones ?? []);
+    return [...this.agents, ...this.#desks].flatMap(({ phones }) => phones ?? []);
+  }
+
+  /** A server calls a phone through a pod that it reaches. */
+  placeCall(): void {
+    const stage = this.#stage;
+    const { network, run, scenario } = stage;
+    const [agent, pod] = [stage.pick(this.agents), stage.pick(run.pods)];
+    const { site = stage.siteOf(pod) } = serversOf(scenario)[this.agents.indexOf(agent)];
+    if (!agent.phones || !stage.isReady(pod) || site !== stage.siteOf(pod)) return;
+    const fields = scenario.traits.has('replacement') ? [[STATE, agent.newKey()] as const] : [];
+    const ends = run.people.call(
+      { to: addressOf(pod, agent.address), domain: 'carrier.test', fields },
+      agent.phones,
+    );
+    if (scenario.traits.has('transfers'))
+      network.after(stage.between(0, 8_000), () => this.#transfer(ends.caller));
+  }
+
+  /** Some servers hold the call first, and some hang up as soon as the REFER is accepted. */
+  #transfer(dialog: PhoneDialog | undefined): void {
+    const stage = this.#stage;
+    if (stage.run.people.areSilent || !this.agents.some(({ phones }) => phones?.liveDialogs.includes(dialog)))
+      return;
+    if (stage.chance(0.3)) dialog.reinvite('sendonly');
+    referToDesk(dialog, (status) => {
+      if (status === 202 && stage.chance(0.2)) dialog.hangUp();
+    });
+  }
+
+  /** A person at the desk does nothing before the ACK (RFC 3261 §15). */
+  #planOfDesk(call: string): AgentPlan {
+    const stage = this.#stage;
+    const answered = (dialog: PhoneDialog): void => {
+      if (dialog.isConfirmed) stage.run.people.planOf(call).answered(dialog);
+      else if (!dialog.isOver) stage.network.after(200, () => answered(dialog));
+    };
+    const ringMs = stage.between(0, stage.pick([50, 2_000, 8_000]));
+    return {
+      consents: false,
+      provisional: [100, 180],
+      ringMs,
+      status: stage.chance(0.2) ? 486 : 200,
+      answered,
+    };
   }
 
   /** Some servers that drain die before their calls have left. */
@@ -64,6 +117,10 @@ export class Servers {
     const consents = scenario.traits.has('replacement') && !/[27]$/.test(call);
     const answered = (dialog: PhoneDialog): void => {
       plan.answered(dialog);
+      if (scenario.traits.has('transfers') && this.#stage.chance(0.6))
+        this.#stage.network.after(this.#stage.between(0, 6_000 * run.people.manners.slowness), () => {
+          if (dialog.isConfirmed) this.#transfer(dialog);
+        });
       if (consents && this.#stage.chance(0.6)) this.#changeConsent(dialog, agent);
     };
     const isSlow =

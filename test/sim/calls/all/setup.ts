@@ -21,6 +21,8 @@ export const TIMEOUTS = { ringingMs: 1_500, answerMs: 3_000 };
 export const CALLING = { written: '<sip:2345678@caller.test>', sent: '<sip:+49302345678@caller.test>' };
 /** The carrier in the first row of a table with priorities. It refuses all calls. */
 export const CHEAP_CARRIER = '198.51.100.20:5060';
+/** Where people take the calls that servers transfer. */
+export const DESK = '198.51.100.50:5060';
 const SHARED_MEDIA = '10.0.9.100';
 
 /** The sites with pods; [''] without sites. */
@@ -59,11 +61,31 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     ...(traits.has('callLimit') && { callsPerSecond: 2 }),
   };
   return {
-    routes: [calls, { ...route, to: 'pbx', match: { methods: ['REGISTER'] } }],
-    targets: targetsOf(scenario, drained),
+    routes: [
+      ...routesOfServers(scenario, route.via),
+      calls,
+      { ...route, to: 'pbx', match: { methods: ['REGISTER'] } },
+    ],
+    targets: [...targetsOf(scenario, drained), ...targetsOfServers(scenario)],
     ...(traits.has('maskedCallIds') && { topologyHiding: { callId: 'mask' } }),
     ...(servers === 'routed' && { sites: { reachable: ['10.0.0.0/16'] } }),
   };
+}
+
+function targetsOfServers({ traits }: Scenario): object[] {
+  const desk = { name: 'desk', addresses: [DESK] };
+  const carrier = {
+    name: 'carrier',
+    addresses: [PHONES + (traits.has('tcpPhones') ? ';transport=tcp' : '')],
+  };
+  return [...(traits.has('transfers') ? [desk] : []), ...(traits.has('outbound') ? [carrier] : [])];
+}
+
+function routesOfServers({ traits }: Scenario, from: string): object[] {
+  const route = { from, via: 'public', ...(traits.has('relays') && { media: 'relays' }) };
+  const toDesk = { ...route, match: { requestUri: '*@desk.test' }, to: 'desk', timeouts: { answer: '6s' } };
+  const toCarrier = { ...route, match: { requestUri: '*@carrier.test' }, to: 'carrier' };
+  return [...(traits.has('transfers') ? [toDesk] : []), ...(traits.has('outbound') ? [toCarrier] : [])];
 }
 
 function targetsOf(scenario: Scenario, drained: string): object[] {
@@ -82,6 +104,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
       whenServerLost: 'HangUp',
     }),
     ...(traits.has('replacement') && { whenServerLost: 'Replace', whenServerDrains: 'Replace' }),
+    ...(traits.has('transfers') && { transfers: 'Handle' }),
   };
   const relays = {
     name: 'relays',

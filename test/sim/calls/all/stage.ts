@@ -13,6 +13,7 @@ import { SteeredWorld } from '../steered-world.ts';
 import { CallMemory } from './call-memory.ts';
 import type { Outage, Scenario, Trouble } from './scenario.ts';
 import { habitsOf, RELAYS, settingsOf, SITE_OF, sitesOf } from './setup.ts';
+import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
 
 const REQUEST_ID_LINE = new RegExp(`${REQUEST_ID}: (.*)`);
 const TABLE = {
@@ -110,7 +111,7 @@ export class Stage {
     const table = this.run.pods.includes(pod) ? [...this.run.proxy(pod).pod.calls.values()] : [];
     const calls = table
       .filter(({ phase }) => phase.name !== 'relayed')
-      .map(({ record }) => record.legs[0].callId);
+      .map(({ record }) => firstCallerOf(record).callId);
     const fault = { kind, pod, atMs: nowMs, untilMs: nowMs + forMs, calls };
     this.faults.push(fault);
     if (end) this.network.after(forMs, end);

@@ -8,6 +8,8 @@ export const MAX_CHALLENGES = 6;
 /** A call to make. */
 export interface CallerPlan {
   call: string;
+  /** That of the Request-URI. */
+  readonly domain?: string;
   /** Where the INVITE is sent. */
   to: string;
   fields?: readonly Field[];
@@ -49,7 +51,7 @@ export class OutgoingCall {
 
   #send(credentials: readonly Field[]): void {
     const { habits, transactions } = this.#parts;
-    const uri = `sip:${this.#plan.call}@callee.test`;
+    const uri = `sip:${this.#plan.call}@${this.#plan.domain ?? 'callee.test'}`;
     const fields = [...(this.#plan.fields ?? []), ...credentials];
     const supported = [habits.usesPrack && '100rel', habits.usesTimer && 'timer'].filter(Boolean);
     if (supported.length > 0) fields.push(['Supported', supported.join(', ')]);

@@ -41,6 +41,10 @@ export class People {
   areLeaving = false;
   /** Makes all stay in their calls, and do nothing. */
   areSilent = false;
+  /** What a callee does to transfer its call. */
+  refer = (dialog: PhoneDialog): void => {
+    dialog.send('REFER', [['Refer-To', '<sip:other@callee.test>']]);
+  };
   manners: Manners = { registers: true, eagerness: 0, stamina: 0, slowness: 1 };
   readonly #around: PhoneSurroundings;
   /** Where the phones send new calls: the Service. */
@@ -139,7 +143,7 @@ export class People {
     } else if (choice < 0.8 || isCaller) {
       dialog.reinvite(this.#pick(['sendonly', 'sendrecv']));
     } else {
-      dialog.send('REFER', [['Refer-To', '<sip:other@callee.test>']]);
+      this.refer(dialog);
     }
   }
 

@@ -4,6 +4,7 @@ import {
   finalTo,
   idOf,
   isNewCall,
+  isReferral,
   isRequest,
   isSameDialog,
   isSameTransaction,
@@ -65,8 +66,8 @@ function* endsOfLiveCalls(history: History): Generator<Finding> {
 /** Whether this is a message of a server whose call another one has answered, too. */
 function hasRival(history: History, entry: WireEntry): boolean {
   return (
-    !history.isCaller(entry) &&
-    history.partners.some((leg) => leg.atMs <= entry.atMs && !isSameDialog(leg, entry))
+    history.isCaller(entry) === history.isOutbound &&
+    history.changing.some((leg) => leg.atMs <= entry.atMs && !isSameDialog(leg, entry))
   );
 }
 
@@ -89,7 +90,8 @@ function isAwaited(history: History, request: WireEntry): boolean {
 
 function isRightStatus(history: History, request: WireEntry, final: WireEntry): boolean {
   const { isSuccess, method, status } = final.message;
-  if (isSuccess || (status === 491 && ['INVITE', 'UPDATE'].includes(method))) return true;
+  if (isSuccess || (status === 491 && (['INVITE', 'UPDATE'].includes(method) || isReferral(request))))
+    return true;
   if (history.isBetweenServers(request.atMs, final.atMs)) return true;
   if (method === 'BYE')
     return status === 481 && (hasCrossed(history, final) || metRestart(history, request, final));
@@ -120,8 +122,8 @@ function mayBeOutdated(history: History, request: WireEntry, final: WireEntry): 
   return isForPod(request) || (request.message.method === 'NOTIFY' && isOvertaken);
 }
 
-function isForPod({ message }: WireEntry): boolean {
-  return message.all(STATE).length > 0;
+function isForPod(entry: WireEntry): boolean {
+  return entry.message.all(STATE).length > 0 || isReferral(entry);
 }
 
 /** A request is carried out once if its sender got a 2xx, and never twice. */

@@ -27,8 +27,8 @@ function liveAt(history: History, atMs: number): WireEntry[] {
   );
 }
 
-function isWhole({ answer }: History, live: readonly WireEntry[]): boolean {
-  return live.length === 2 && live[0] === answer;
+function isWhole({ staying }: History, live: readonly WireEntry[]): boolean {
+  return live.length === 2 && live.includes(staying);
 }
 
 function* halfCalls(history: History): Generator<Finding> {
@@ -70,7 +70,8 @@ function* strayMedia(history: History): Generator<Finding> {
     const isOwn = (entry: WireEntry): boolean =>
       isSameDialog(entry, end) || entry.message.branch === end.message.branch;
     const last = once(entries).findLast(
-      (entry) => entry.atMs < seen.calmMs && entry.message.body !== '' && isOwn(entry) && isAccepted(entry),
+      (entry) =>
+        entry.atMs < seen.calmMs && entry.message.body.startsWith('v=') && isOwn(entry) && isAccepted(entry),
     );
     return /^c=IN IP4 (\S+)/m.exec(last?.message.body ?? '')?.[1] ?? 'nowhere';
   };

@@ -1,5 +1,6 @@
 import { REQUEST_ID } from '../endpoints/phone-dialog.ts';
 import type { SipText } from '../endpoints/sip-text.ts';
+import { TRANSFER } from '../servers/referral.ts';
 
 /** Marks the INVITE to a server that is to replace another one. */
 export const ATTEMPT = 'X-Rehome-Attempt';
@@ -22,6 +23,8 @@ export interface CdrSummary {
   readonly revision: number;
   readonly endGuessed: boolean;
   readonly callId: string;
+  readonly calleeCallId: string;
+  readonly transferOf?: string;
   readonly status: number;
   readonly cause: string;
   readonly rule: string;
@@ -85,7 +88,7 @@ export class History {
   readonly invite: WireEntry | undefined;
   readonly outcome: WireEntry | undefined;
   readonly answer: WireEntry | undefined;
-  /** The INVITEs that have reached a callee for the caller's last one, and those for the replacement of a server. */
+  /** The INVITEs that have reached a callee for the caller's last one, and those for a replacement or a transfer. */
   readonly rings: readonly WireEntry[];
   readonly attempts: readonly WireEntry[];
   /** The 2xx with which callees have begun dialogs. */
@@ -103,13 +106,13 @@ export class History {
     this.sent = this.entries.filter(({ isSent }) => isSent);
     this.received = this.entries.filter(({ isSent }) => !isSent);
     this.tap = seen.tap.filter(isOwn);
-    this.cdrs = seen.cdrs.filter(({ callId }) => callId === call);
+    this.cdrs = seen.cdrs.filter(({ callId, transferOf }) => callId === call && !transferOf);
     this.invites = once(this.sent.filter(isNewCall));
     this.invite = this.invites.at(-1);
     this.outcome = this.invite && this.#outcomeOf(this.invite);
     this.answer = this.outcome?.message.isSuccess ? this.outcome : undefined;
     const invited = once(this.received.filter(isNewCall));
-    this.attempts = invited.filter(({ message }) => message.get(ATTEMPT) !== '');
+    this.attempts = invited.filter(({ message }) => message.get(ATTEMPT) + message.get(TRANSFER) !== '');
     this.rings = invited.filter((ring) => !this.attempts.includes(ring) && idOf(ring) === idOf(this.invite));
     this.legs = this.#answersTo(invited);
     const calleeTag = /^o=(\S+)/m.exec(this.answer?.message.body ?? '')?.[1];
@@ -117,7 +120,54 @@ export class History {
       ...this.legs.filter(({ message }) => message.toTag === calleeTag),
       ...this.#answersTo(this.attempts),
     ];
-    this.hangUps = once(this.sent.filter((entry) => isRequest(entry, 'BYE') && this.isInCall(entry)));
+    this.hangUps = once(
+      this.sent.filter(
+        (entry) => isRequest(entry, 'BYE') && this.isInCall(entry) && !this.#hasHandedOn(entry),
+      ),
+    );
+  }
+
+  /** Whether a server has placed the call, so that new servers and parties take the caller's side. */
+  get isOutbound(): boolean {
+    return this.invite?.message.requestUri.endsWith('@carrier.test') === true;
+  }
+
+  /** The 2xx of the dialog that is never replaced. */
+  get staying(): WireEntry | undefined {
+    return this.ends[Number(this.isOutbound)];
+  }
+
+  /** Those of the dialogs on the other side. */
+  get changing(): WireEntry[] {
+    return this.ends.filter((end) => end !== this.staying);
+  }
+
+  /** The REFERs for the pods. */
+  get referrals(): WireEntry[] {
+    return once(this.sent.filter(isReferral));
+  }
+
+  /** The INVITEs that a REFER has caused. */
+  dialledFor({ message }: WireEntry): WireEntry[] {
+    const name = /=([^&>]+)/.exec(message.get('Refer-To'))?.[1];
+    return this.attempts.filter((each) => each.message.get(TRANSFER) === name);
+  }
+
+  /** The statuses in the last NOTIFYs about a REFER. */
+  resultsOf(refer: WireEntry): number[] {
+    return this.received
+      .filter(
+        (each) =>
+          isSameDialog(each, refer) &&
+          each.message.get('Event') === `refer;id=${refer.message.cseq}` &&
+          each.message.get('Subscription-State').startsWith('terminated'),
+      )
+      .map(({ message }) => Number(message.body.split(' ')[1]));
+  }
+
+  /** Whether a BYE is that of a referrer whose transfer succeeds. */
+  #hasHandedOn(bye: WireEntry): boolean {
+    return this.referrals.some((refer) => isSameDialog(refer, bye) && this.resultsOf(refer).includes(200));
   }
 
   /** The 2xx that have begun the dialogs in which caller and callee talk. */
@@ -130,7 +180,9 @@ export class History {
   }
 
   isCaller({ endpoint }: WireEntry): boolean {
-    return endpoint === this.invite?.endpoint;
+    return this.isOutbound && this.staying
+      ? endpoint !== this.staying.endpoint
+      : endpoint === this.invite?.endpoint;
   }
 
   /** Whether someone has hung up by then. */
@@ -165,16 +217,21 @@ export class History {
 
   /** Whether, at some moment in this time, a server of the call was dead and not replaced, or was being replaced. */
   isBetweenServers(fromMs: number, toMs: number): boolean {
-    const hasBegun = this.hasLostServerAt(toMs) || this.attempts.some(({ atMs }) => atMs <= toMs);
-    const live = this.partners.filter((leg) => leg.atMs <= toMs && this.endOf(leg) >= fromMs);
+    const hasBegun =
+      this.hasLostServerAt(toMs) || [...this.attempts, ...this.referrals].some(({ atMs }) => atMs <= toMs);
+    const live = this.changing.filter((leg) => leg.atMs <= toMs && this.endOf(leg) >= fromMs);
     const isSettled = (leg: WireEntry): boolean =>
       this.endOf(leg) > toMs &&
-      this.received.some((ack) => isRequest(ack, 'ACK') && isSameDialog(ack, leg) && ack.atMs < fromMs);
+      (leg.isSent ? this.received : this.sent).some(
+        (ack) => isRequest(ack, 'ACK') && isSameDialog(ack, leg) && ack.atMs < fromMs,
+      );
     const isSearching = this.attempts.some(
       (attempt) =>
-        attempt.atMs <= toMs && (finalTo(attempt, this.sent)?.atMs ?? attempt.atMs + 10_000) >= fromMs,
+        attempt.message.get(ATTEMPT) !== '' &&
+        attempt.atMs <= toMs &&
+        (finalTo(attempt, this.sent)?.atMs ?? attempt.atMs + 10_000) >= fromMs,
     );
-    const hasCaller = this.invite !== undefined && this.deathOf(this.invite) > toMs;
+    const hasCaller = this.isOutbound || (this.invite !== undefined && this.deathOf(this.invite) > toMs);
     return hasBegun && (isSearching || !hasCaller || live.length !== 1 || !live.every(isSettled));
   }
 
@@ -199,6 +256,10 @@ export class History {
 
 export function isRequest({ message }: WireEntry, method: string): boolean {
   return message.isRequest && message.method === method;
+}
+
+export function isReferral({ message }: WireEntry): boolean {
+  return message.get('Refer-To').includes(TRANSFER);
 }
 
 export function isNewCall({ message }: WireEntry): boolean {

@@ -1,5 +1,6 @@
 import { STATE } from '../servers/agent.ts';
 import {
+  ATTEMPT,
   finalTo,
   isRequest,
   isSameDialog,
@@ -25,10 +26,11 @@ export const SERVER_RULES = {
 /** A server may rely on its withdrawal as soon as that has got its 200. */
 function* attemptsWithoutConsent(history: History): Generator<Finding> {
   const { attempts, received, sent, tap } = history;
-  for (const attempt of attempts) {
+  for (const attempt of attempts.filter(isReplacing)) {
     const key = attempt.message.get(STATE);
     const given = sent.find(
-      (entry) => !history.isCaller(entry) && key !== '' && entry.message.get(STATE) === key,
+      (entry) =>
+        history.isCaller(entry) === history.isOutbound && key !== '' && entry.message.get(STATE) === key,
     );
     if (!given) {
       yield [attempt, 'has no key of a server'];
@@ -43,30 +45,32 @@ function* attemptsWithoutConsent(history: History): Generator<Finding> {
   }
 }
 
-function* tooManyServers({ answer, cdrs: [cdr] }: History): Generator<Finding> {
-  if (answer && cdr && cdr.servers.length > 1 + MAX_PER_CALL) yield [answer, `had ${String(cdr.servers)}`];
+function* tooManyServers({ answer, cdrs: [cdr], referrals }: History): Generator<Finding> {
+  if (answer && cdr && cdr.servers.length > 1 + MAX_PER_CALL + Math.min(1, referrals.length))
+    yield [answer, `had ${String(cdr.servers)}`];
 }
 
 /** After the death of its server, a caller gets a BYE only if that has not consented, or the call has had its share of servers. */
 function* lostCalls(history: History): Generator<Finding> {
-  const { answer, attempts, partners, received, sent } = history;
-  const bye = answer && received.find((entry) => isRequest(entry, 'BYE') && isSameDialog(entry, answer));
+  const { attempts, changing, invite, received, sent, staying } = history;
+  const bye = staying && received.find((entry) => isRequest(entry, 'BYE') && isSameDialog(entry, staying));
   if (!bye || !history.hasLostServerAt(bye.atMs) || history.isOverAt(bye.atMs)) return;
   const hasConsent =
-    partners.every(({ message }) => message.get(STATE) !== '') &&
+    changing.every((end) => (end.isSent ? end : invite).message.get(STATE) !== '') &&
     !sent.some((entry) => isWithdrawal(entry) && entry.atMs <= bye.atMs);
-  if (hasConsent && attempts.length < MAX_PER_CALL)
+  if (hasConsent && attempts.filter(isReplacing).length < MAX_PER_CALL)
     yield [bye, `came with the reason ${bye.message.get('Reason')}`];
 }
 
 /** RFC 3264 §8, as far as the callee keeps it. Descriptions that were lost, or have changed places, may leave a gap in the versions. */
-function* brokenSessions({ answer, received, sent }: History): Generator<Finding> {
-  if (!answer || withReusedVersion(sent).length > 0) return;
+function* brokenSessions({ isOutbound, received, sent, staying }: History): Generator<Finding> {
+  if (!staying || withReusedVersion(sent).length > 0) return;
   const nameOf = (entry: WireEntry): string => originOf(entry).split(' ').toSpliced(2, 1).join();
-  const descriptions = once(
-    received.filter((entry) => entry.message.body !== '' && isSameDialog(entry, answer)),
-  );
-  for (const entry of descriptions) if (nameOf(entry) !== nameOf(answer)) yield [entry, 'has another origin'];
+  const isOwn = (entry: WireEntry): boolean =>
+    isSameDialog(entry, staying) || isSameTransaction(entry, staying);
+  const descriptions = once(received.filter((entry) => entry.message.body !== '' && isOwn(entry)));
+  const first = isOutbound ? descriptions[0] : staying;
+  for (const entry of descriptions) if (nameOf(entry) !== nameOf(first)) yield [entry, 'has another origin'];
   for (const entry of withReusedVersion(descriptions)) yield [entry, 'has other content in the same version'];
 }
 
@@ -77,7 +81,7 @@ function withReusedVersion(entries: readonly WireEntry[]): WireEntry[] {
 
 function* leakedHeaders(history: History): Generator<Finding> {
   for (const entry of once(history.received))
-    if (!history.attempts.includes(entry) && /^x-rehome-/im.test(entry.message.text))
+    if (!(history.attempts.includes(entry) && isReplacing(entry)) && /^x-rehome-/im.test(entry.message.text))
       yield [entry, 'has such a header'];
 }
 
@@ -88,4 +92,8 @@ export function originOf({ message }: WireEntry): string {
 
 function isWithdrawal(entry: WireEntry): boolean {
   return isRequest(entry, 'INFO') && entry.message.all(STATE)[0] === '';
+}
+
+function isReplacing({ message }: WireEntry): boolean {
+  return message.get(ATTEMPT) !== '';
 }

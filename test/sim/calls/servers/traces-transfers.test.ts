@@ -1,0 +1,220 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Trait } from '../all/scenario.ts';
+import { DESK, serversOf, settingsOf } from '../all/setup.ts';
+import { Stage } from '../all/stage.ts';
+import type { CallEnds } from '../endpoints/people.ts';
+import { tagIn, type PhoneDialog } from '../endpoints/phone-dialog.ts';
+import { describeViolations, judge, type WireEntry } from '../judge.ts';
+import { isNewCall, isRequest, once } from '../rules/history.ts';
+import { addressOf, PHONES } from '../sip-network.ts';
+import { Agent, STATE } from './agent.ts';
+import { referToDesk } from './referral.ts';
+
+let stage: Stage;
+let agents: Agent[];
+let desk: Agent;
+let ringMs: number;
+/** The first dialog of an agent. */
+let bot: PhoneDialog;
+
+/** Starts three pods, and a call at A between a phone and the first agent. */
+async function begin(...more: Trait[]): Promise<void> {
+  const traits = new Set<Trait>(['transfers', 'replacement', ...more]);
+  stage = new Stage({
+    seed: 1,
+    pods: 3,
+    traits,
+    troubles: [],
+    outages: [],
+    servers: 'private',
+    balance: 'Ordered',
+    network: 0,
+  });
+  const { run, scenario } = stage;
+  const answered = (): void => undefined;
+  ringMs = 300;
+  agents = serversOf(scenario).map(
+    ({ address }) =>
+      new Agent(run.sip.surroundings(address), () => ({ consents: true, ringMs: 20, answered })),
+  );
+  desk = new Agent(run.sip.surroundings(DESK), () => ({
+    consents: false,
+    provisional: [180],
+    ringMs,
+    answered,
+  }));
+  for (const each of [...agents, desk]) run.sip.connect(each.address, each);
+  await run.run(4_000);
+  if (traits.has('outbound')) place('A', 'carrier.test');
+  else run.call('A');
+  await run.run(500);
+  [bot] = agents[0].phones.liveDialogs;
+}
+
+function place(pod: string, domain: string): CallEnds {
+  const [{ address, phones }] = agents;
+  return stage.run.people.call(
+    { to: addressOf(pod, address), domain, fields: [[STATE, 'key']], ringMs: 0, status: 200, isQuiet: true },
+    phones,
+  );
+}
+
+async function until(matches: (entry: WireEntry) => boolean): Promise<void> {
+  const { wire } = stage.run.sip;
+  const from = wire.length;
+  for (let steps = 0; !wire.slice(from).some(matches); steps++) {
+    if (steps > 20_000) throw new Error('there is no such message');
+    await stage.run.run(0.5);
+  }
+}
+
+/** Who has the call after a while, the results of transfers, and all that the judge finds after its end. */
+async function outcome(afterMs = 6_000): Promise<string[]> {
+  const { network, relays, run } = stage;
+  await run.run(afterMs);
+  const all = [...agents, desk];
+  const parties = all.flatMap(({ address, phones }) => phones?.liveDialogs.map(() => address) ?? []);
+  const busy = (): string[] =>
+    [...relays.values()].flatMap(({ mediaAddress, sessions }) => [...sessions].map(() => mediaAddress));
+  const seen = {
+    calmMs: network.nowMs,
+    tap: run.sip.tap,
+    relays: busy(),
+    deathsMs: new Map(all.map(({ address, deathsMs }) => [address, deathsMs])),
+  };
+  for (const dialog of run.people.phones.liveDialogs) dialog.hangUp();
+  await run.run(1_000);
+  const results = new Set(run.sip.wire.filter(isResult).map(({ message }) => message.body.slice(8, 11)));
+  return [...parties, ...results, ...describeViolations({ violations: judge(run.sip.wire, run.cdrs, seen) })];
+}
+
+function isResult({ message }: WireEntry): boolean {
+  return message.get('Subscription-State').startsWith('terminated');
+}
+
+function rings(): WireEntry[] {
+  return once(stage.run.sip.wire.filter((entry) => entry.endpoint === DESK && isNewCall(entry)));
+}
+
+const FAULTS = {
+  dies: () => stage.run.world.node('A').crash(),
+  stalls: () => stage.run.proxy('A').loop.stop(3_000),
+  drains: () => void stage.stop('A'),
+};
+const SWITCH: Record<string, (entry: WireEntry) => boolean> = {
+  'the new party rings': isNewCall,
+  'it picks up': ({ message }) => message.isInitial && message.isSuccess,
+  'it has its ACK': (entry) => isRequest(entry, 'ACK'),
+  'the phone accepts it': ({ endpoint, message }) => endpoint === PHONES && message.isSuccess,
+};
+const STEPS = {
+  'the REFER is accepted': ({ message }) => message.status === 202,
+  ...SWITCH,
+  'the agent is told': isResult,
+};
+
+describe.each<[string, Trait[]]>([
+  ['has taken', []],
+  ['has placed through a relay', ['outbound', 'relays']],
+])('Trace 92: an agent transfers a call that it %s', (_, traits) => {
+  it.each(Object.keys(FAULTS).flatMap((fault) => Object.keys(STEPS).map((step) => [fault, step])))(
+    'and the pod %s when %s',
+    async (fault, step) => {
+      await begin(...traits);
+      bot.reinvite('sendonly');
+      await stage.run.run(100);
+      referToDesk(bot);
+      await until(STEPS[step]);
+      FAULTS[fault]();
+      // Until a standby has the 180, nothing can show a successor that nobody has picked up.
+      const mayFail = fault !== 'drains' && Object.keys(STEPS).indexOf(step) < 2;
+      expect([[DESK, '200'], ...(mayFail ? [[agents[0].address, '503']] : [])]).toContainEqual(
+        await outcome(),
+      );
+    },
+  );
+
+  it('and hangs up at once, before the pod dies', async () => {
+    await begin(...traits);
+    referToDesk(bot, () => bot.hangUp());
+    await stage.run.run(100);
+    FAULTS.dies();
+    expect(await outcome()).toEqual([DESK, '200']);
+    expect([...stage.relays.values()].flatMap(({ sessions }) => [...sessions])).toEqual([]);
+  });
+
+  it('and the desk rings on after a drain, for longer than its route allows', async () => {
+    await begin(...traits);
+    ringMs = 60_000;
+    referToDesk(bot);
+    FAULTS.drains();
+    expect(await outcome(15_000)).toEqual([agents[0].address, '408']);
+  });
+
+  it('and dies while the desk rings, which then is busy', async () => {
+    await begin(...traits);
+    [ringMs, desk.status] = [5_000, 486];
+    referToDesk(bot, () => agents[0].kill(stage.network.nowMs));
+    expect(await outcome(8_000)).toEqual([agents[1].address, '486']);
+  });
+});
+
+it.each(['A', 'B'])(
+  'Trace 93: an attended transfer replaces a call at %s, as the desk knows it',
+  async (pod) => {
+    await begin('maskedCallIds');
+    const consultation = place(pod, 'desk.test');
+    await stage.run.run(1_000);
+    const [{ state }] = desk.phones.liveDialogs;
+    const { callId, local, remote, target } = consultation.caller.state;
+    const replaces = encodeURIComponent(`${callId};to-tag=${tagIn(remote)};from-tag=${tagIn(local)}`);
+    bot.send('REFER', [['Refer-To', `<${target}?Replaces=${replaces}>`]]);
+    await stage.run.run(1_000);
+    expect(rings()[1].message.get('Replaces').split(';').sort()).toEqual(
+      [state.callId, `from-tag=${tagIn(state.remote)}`, `to-tag=${tagIn(state.local)}`].sort(),
+    );
+    expect([bot.isOver, stage.run.sip.wire.find(isResult).message.body]).toEqual([
+      true,
+      'SIP/2.0 200 OK\r\n',
+    ]);
+  },
+);
+
+it.each(['A', 'B'])('Trace 93: a transfer reaches a phone that has registered through %s', async (pod) => {
+  await begin();
+  const { run } = stage;
+  run.configure({ registrations: { header: 'Contact' } });
+  await run.run(100);
+  desk.phones.register('alice', addressOf(pod, DESK));
+  await run.run(500);
+  const { message } = run.sip.wire.find((entry) => !entry.isSent && isRequest(entry, 'REGISTER'));
+  bot.send('REFER', [['Refer-To', message.get('Contact')]]);
+  await run.run(1_000);
+  expect([bot.isOver, desk.phones.liveDialogs.length]).toEqual([true, 1]);
+  desk.phones.liveDialogs[0].hangUp();
+  await run.run(500);
+  expect(run.people.phones.liveDialogs).toEqual([]);
+});
+
+describe('Trace 94: the agent of a call that it has placed', () => {
+  it.each(Object.keys(SWITCH))('is killed, and the pod dies when %s', async (step) => {
+    await begin('outbound');
+    agents[0].kill(stage.network.nowMs);
+    await until(SWITCH[step]);
+    FAULTS.dies();
+    expect(await outcome()).toEqual([agents[1].address]);
+  });
+
+  it('drains, and the call keeps its CDR', async () => {
+    await begin('outbound', 'relays');
+    stage.run.configure(settingsOf(stage.scenario, agents[0].address));
+    expect(await outcome(2_000)).toEqual([agents[1].address]);
+    expect(stage.run.cdrs).toMatchObject([{ callId: 'call0', source: agents[0].address, target: 'carrier' }]);
+  });
+
+  it('is not replaced after it has withdrawn its consent', async () => {
+    await begin('outbound');
+    bot.send('INFO', [[STATE, '']], () => agents[0].kill(stage.network.nowMs));
+    expect(await outcome()).toEqual([]);
+  });
+});
