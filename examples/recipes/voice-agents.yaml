@@ -33,4 +33,5 @@ targets:
     probe: { intervalSeconds: 1, timeoutSeconds: 1 }
     whenServerLost: Replace
     whenServerDrains: Replace
+    transfers: Handle
   - { name: carrier, addresses: ['127.0.0.3:5060'] }

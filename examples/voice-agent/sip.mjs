@@ -1,4 +1,4 @@
-// Just enough SIP over UDP to answer the calls of Rehome. It needs an offer in each INVITE.
+// Just enough SIP over UDP to answer, place and transfer calls through Rehome. It needs an offer in each INVITE.
 // A real agent uses a SIP library instead.
 import { Buffer } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
@@ -14,7 +14,7 @@ const CHECK_MS = 2000;
 /** Together they take 32 s, in which another pod would have taken the call over. */
 const MAX_UNANSWERED_CHECKS = 8;
 const COPIED = /^(via|from|to|call-id|cseq):/i;
-const ALLOW = { Allow: 'INVITE, ACK, BYE, CANCEL, OPTIONS' };
+const ALLOW = { Allow: 'INVITE, ACK, BYE, CANCEL, OPTIONS, NOTIFY' };
 
 const socket = createSocket({ type: 'udp4', recvBufferSize: 1 << 20 });
 const calls = new Map();
@@ -29,6 +29,19 @@ export async function listen(address, onCall) {
   socket.bind(PORT, address);
   await once(socket, 'listening');
   return calls;
+}
+
+/** A call to a SIP URI that has the address of a pod. `place` begins it. */
+export function callTo(uri) {
+  const { address } = socket.address();
+  // As if the callee had called.
+  const headers = {
+    From: `<${uri}>`,
+    To: `<sip:agent@${address}>`,
+    'Call-ID': randomUUID(),
+    Contact: `<${uri}>`,
+  };
+  return new Call({ header: (name) => headers[name] });
 }
 
 async function receive(message, onCall) {
@@ -49,11 +62,15 @@ class Call {
   #tag = randomUUID();
   #tone = new Tone();
   #contact;
+  #remote;
   #cseq = 0;
+  #onTransferred;
 
   constructor(invite) {
     this.#invite = invite;
     this.header = invite.header;
+    this.#contact = invite.header('Contact');
+    this.#remote = invite.header('From');
   }
 
   get isUp() {
@@ -69,6 +86,29 @@ class Call {
     calls.set(this.header('Call-ID'), this);
     await this.#tone.open(socket.address().address);
     if (!(await this.#answer(this.#invite, headers))) this.#end(undefined);
+  }
+
+  /** Resolves when the callee has answered, or the call has ended. */
+  async place(headers) {
+    calls.set(this.header('Call-ID'), this);
+    await this.#tone.open(socket.address().address);
+    const [invite, pod] = this.#write(
+      'INVITE',
+      { ...ALLOW, ...headers, 'Content-Type': 'application/sdp' },
+      this.#tone.offer(),
+    );
+    const answer = await repeat(invite, pod, 120);
+    if (answer?.status !== 200) return this.#end('');
+    this.#contact = answer.header('Contact');
+    this.#remote = answer.header('To');
+    this.#tone.answer(answer.body);
+    send(...this.#write('ACK'));
+  }
+
+  /** Resolves to whether the call has gone to this URI. Rehome then sends a BYE. */
+  async transfer(uri) {
+    const result = new Promise((resolve) => (this.#onTransferred = resolve));
+    return (await this.request('REFER', { 'Refer-To': `<${uri}>` })) === 202 && result;
   }
 
   play(hertz) {
@@ -88,17 +128,23 @@ class Call {
 
   /** Resolves to the status of the response, or to undefined without one. */
   async request(method, headers) {
+    return (await repeat(...this.#write(method, headers), 4))?.status;
+  }
+
+  /** A request, and where it goes. */
+  #write(method, headers, body) {
     const [, uri, address, port = PORT] = /<(sip:(?:[^@>]*@)?([^:;>]+)(?::(\d+))?[^>]*)>/.exec(this.#contact);
-    const text = write([`${method} ${uri} SIP/2.0`], {
+    const all = {
       Via: `SIP/2.0/UDP ${socket.address().address}:${PORT};branch=z9hG4bK${randomUUID()}`,
       'Max-Forwards': 70,
       From: `${this.header('To')};tag=${this.#tag}`,
-      To: this.header('From'),
+      To: this.#remote,
       'Call-ID': this.header('Call-ID'),
-      CSeq: `${++this.#cseq} ${method}`,
+      CSeq: `${method === 'ACK' ? this.#cseq : ++this.#cseq} ${method}`,
+      Contact: ownContact(),
       ...headers,
-    });
-    return (await repeat(text, { address, port: Number(port) }, 4))?.status;
+    };
+    return [write([`${method} ${uri} SIP/2.0`], all, body), { address, port: Number(port) }];
   }
 
   async receive(request) {
@@ -108,6 +154,8 @@ class Call {
     if (method === 'INVITE') return this.#answer(request);
     const status = ALLOW.Allow.includes(method) ? '200 OK' : '405 Method Not Allowed';
     send(response(request, status, ALLOW), source);
+    if (/^terminated/.test(header('Subscription-State')))
+      this.#onTransferred?.(request.body.startsWith('SIP/2.0 2'));
     if (method === 'BYE') this.#end(header('Reason') ?? '');
   }
 
@@ -117,8 +165,8 @@ class Call {
     if (!sdp) return send(response(invite, '488 Not Acceptable Here'), invite.source);
     // A re-INVITE names the pod that has the call now.
     this.#contact = invite.header('Contact');
-    const contact = `<sip:agent@${socket.address().address}:${PORT}>`;
-    const all = { Contact: contact, ...ALLOW, ...headers, 'Content-Type': 'application/sdp' };
+
+    const all = { Contact: ownContact(), ...ALLOW, ...headers, 'Content-Type': 'application/sdp' };
     return repeat(response(invite, '200 OK', all, sdp, this.#tag), invite.source, 64);
   }
 
@@ -127,6 +175,10 @@ class Call {
     this.#tone.close();
     this.onEnd(reason);
   }
+}
+
+function ownContact() {
+  return `<sip:agent@${socket.address().address}:${PORT}>`;
 }
 
 /** Sends a message at most so many times. Resolves to its ACK or final response, if one comes. */

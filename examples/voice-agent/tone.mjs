@@ -30,6 +30,11 @@ export class Tone {
     await once(this.#socket, 'listening');
   }
 
+  /** The offer for a new call. Give its answer to `answer`, too. */
+  offer() {
+    return this.answer('c=IN IP4 0.0.0.0\r\nm=audio 9 RTP/AVP 8\r\n');
+  }
+
   /** The answer to an offer (RFC 3264); undefined if it has no G.711. */
   answer(offer) {
     const [session, ...offered] = offer.split(/^(?=m=)/m);

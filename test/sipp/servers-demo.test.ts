@@ -16,6 +16,7 @@ nightlyTest(
     const { stdout } = await promisify(execFile)(REHOME, ['demo', '--servers', '--calls', '5']);
     expect(stdout).toMatch(/5 callers hear the agent at \S+\.3, which goes on with "(order|address)"/);
     expect(stdout).toMatch(/5 callers hear the agent at \S+\.2, which goes on with "goodbye"/);
+    expect(stdout).toContain('5 callers are connected to the desk');
     expect(stdout).toContain('5 of 5 calls are up and work. They had 5 greetings and 5 payments.');
   },
   240_000,

@@ -10,10 +10,10 @@ import type { ConfigDocument } from '../static/static-config.ts';
 import type { StaticPod } from '../static/static-pod.ts';
 import { pause, until } from '../until.ts';
 import { AgentCaller } from './agent-caller.ts';
-import { ExampleAgent, type AgentPace } from './example-agent.ts';
+import { ExampleAgent, type AgentPace, type AgentTasks } from './example-agent.ts';
 
 const CALLERS_HOST = 1;
-const HOSTS = { first: 2, second: 3 };
+const HOSTS = { first: 2, second: 3, desk: 4 };
 const CALLS_AT_ONCE = 20;
 /** With the time that a group takes, this makes about 150 calls a second. */
 const BETWEEN_GROUPS_MS = 100;
@@ -53,6 +53,11 @@ export class AgentFarm {
     return this.#cluster?.pods ?? [];
   }
 
+  /** Where the calls and transfers of the agents go. */
+  get desk(): SocketAddress {
+    return at(this.#options.network, HOSTS.desk, SIP_PORT);
+  }
+
   /** Resolves to the agents. Call `stop` even if it fails. */
   async start(): Promise<[ExampleAgent, ExampleAgent]> {
     const { configure, network } = this.#options;
@@ -64,15 +69,22 @@ export class AgentFarm {
       callees: addresses,
       network,
       configure: (config) => {
-        config['targets'] = [{ name: 'callees', addresses, ...REPLACING }];
+        config['targets'] = [
+          { name: 'callees', addresses, ...REPLACING, transfers: 'Handle' },
+          { name: 'desk', addresses: [hostPort(this.desk)] },
+        ];
+        config['routes'] = [
+          ...(config['routes'] as object[]),
+          { from: 'internal', to: 'desk', via: 'public' },
+        ];
         configure?.(config);
       },
     });
     return [first, second];
   }
 
-  async startAgent(address: SocketAddress): Promise<ExampleAgent> {
-    const agent = await ExampleAgent.start(address, this.#folder, this.#options);
+  async startAgent(address: SocketAddress, tasks: AgentTasks = {}): Promise<ExampleAgent> {
+    const agent = await ExampleAgent.start(address, this.#folder, this.#options, tasks);
     this.agents.push(agent);
     return agent;
   }

@@ -15,6 +15,12 @@ export interface AgentPace {
   packetMs?: number;
 }
 
+/** The SIP URIs that an agent calls at its start, and to which it hands its calls in the end. */
+export interface AgentTasks {
+  CALL?: string;
+  DESK?: string;
+}
+
 /** A step of a conversation that an agent has begun. */
 export interface AgentStep {
   key: string;
@@ -30,11 +36,16 @@ export class ExampleAgent {
   readonly #child: ChildProcess;
   #isListening = false;
 
-  private constructor(at: SocketAddress, folder: string, { packetMs = 20, stepSeconds }: AgentPace) {
+  private constructor(
+    at: SocketAddress,
+    folder: string,
+    { packetMs = 20, stepSeconds }: AgentPace,
+    tasks: AgentTasks = {},
+  ) {
     this.at = at;
     const child = spawn(process.execPath, [PROGRAM, at.address, folder], {
       stdio: ['ignore', 'pipe', 'inherit'],
-      env: { PACKET_MS: String(packetMs), STEP_SECONDS: String(stepSeconds) },
+      env: { PACKET_MS: String(packetMs), STEP_SECONDS: String(stepSeconds), ...tasks },
     });
     this.#child = child;
     createInterface(child.stdout).on('line', (line) => {
@@ -50,8 +61,13 @@ export class ExampleAgent {
   }
 
   /** `folder` has the conversations of all agents. */
-  static async start(at: SocketAddress, folder: string, pace: AgentPace): Promise<ExampleAgent> {
-    const agent = new ExampleAgent(at, folder, pace);
+  static async start(
+    at: SocketAddress,
+    folder: string,
+    pace: AgentPace,
+    tasks: AgentTasks = {},
+  ): Promise<ExampleAgent> {
+    const agent = new ExampleAgent(at, folder, pace, tasks);
     await until(() => agent.#isListening, STARTED_WITHIN_MS, `the agent at ${at.address}`);
     return agent;
   }

@@ -2,6 +2,7 @@ import { AgentFarm } from '../agents/agent-farm.ts';
 import type { ExampleAgent } from '../agents/example-agent.ts';
 import { FIRST_DEMO_NETWORK, freeNetwork } from '../free-network.ts';
 import { hostPort } from '../phones/phone-address.ts';
+import { Phone } from '../phones/phone.ts';
 import { until } from '../until.ts';
 import { wallClockMs } from '../wall-clock.ts';
 import type { DemoPage } from './demo-page.ts';
@@ -10,11 +11,12 @@ import type { DemoScreen, Tone } from './demo-screen.ts';
 const STEP_SECONDS = 3;
 const STEP_WITHIN_MS = 60_000;
 
-/** The demo of servers: calls to a voice agent go on at another one, after a kill -9 and in a rollout. */
+/** The demo of servers: calls to a voice agent go on at another one, after a kill -9 and in a rollout, and end up at a desk. */
 export class ServersDemo {
   readonly #screen: DemoScreen;
   readonly #page: DemoPage | undefined;
   #farm: AgentFarm | undefined;
+  #desk: Phone | undefined;
 
   constructor(screen: DemoScreen, page?: DemoPage) {
     this.#screen = screen;
@@ -38,7 +40,9 @@ export class ServersDemo {
     this.#event('each conversation has the steps greeting, order, address, payment and goodbye', 'dim');
     await untilStep(farm, 'order');
     await this.#kill(farm, first, second);
-    await this.#roll(farm, second, await farm.startAgent(first.at));
+    this.#desk = await Phone.open(farm.desk);
+    await this.#roll(farm, second, await farm.startAgent(first.at, { DESK: 'sip:desk@example.com' }));
+    await this.#transfer(farm, this.#desk);
     return this.#check(farm, count);
   }
 
@@ -49,6 +53,7 @@ export class ServersDemo {
   /** Stops everything that was started. */
   async clear(): Promise<void> {
     await this.#farm?.stop();
+    await this.#desk?.close();
   }
 
   async #kill(farm: AgentFarm, victim: ExampleAgent, next: ExampleAgent): Promise<void> {
@@ -71,6 +76,18 @@ export class ServersDemo {
     this.#event(`the agent at ${old.at.address} had no calls left, and has stopped`);
     await farm.untilHeard(3);
     await this.#showArrival(farm, next);
+  }
+
+  async #transfer({ callers, pods }: AgentFarm, desk: Phone): Promise<void> {
+    this.#chapter('Hand the calls to people');
+    this.#event(
+      'after its goodbye, the new agent sends REFER; the proxies call the desk, and the callers stay in their dialogs',
+      'dim',
+    );
+    const isDone = async (): Promise<boolean> =>
+      (await Promise.all(pods.map(transfersAt))).reduce((sum, count) => sum + count) >= callers.length;
+    await until(isDone, STEP_WITHIN_MS, 'all transfers');
+    this.#event(`${desk.calls.length} callers are connected to the desk at ${desk.local.address}`, 'good');
   }
 
   async #showArrival({ callers }: AgentFarm, agent: ExampleAgent): Promise<void> {
@@ -115,4 +132,9 @@ function timesBegun({ agents }: AgentFarm, step: string): number {
 function untilStep(farm: AgentFarm, step: string): Promise<void> {
   const isReached = (): boolean => timesBegun(farm, step) >= farm.callers.length;
   return until(isReached, STEP_WITHIN_MS, `all conversations to reach the step "${step}"`);
+}
+
+async function transfersAt({ url }: { url: string }): Promise<number> {
+  const metrics = await (await fetch(`${url}/metrics`)).text();
+  return Number(/^rehome_transfers_total\{result="transferred"\} (\d+)/m.exec(metrics)?.[1] ?? 0);
 }
