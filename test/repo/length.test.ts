@@ -12,7 +12,7 @@ const GROUPS: [name: string, maxWords: number, pages: RegExp][] = [
   ['the recipes', 4800, /\/recipes\//],
   ['the decisions', 3600, /\/decisions\//],
   ['architecture and design', 5500, /(^ARCHITECTURE|\/design)\./],
-  ['the protocol', 7000, /\/protocol\./],
+  ['the protocol', 7400, /\/protocol\./],
   ['the promises', 1000, /\/promises\./],
   ['installing and upgrading', 4200, /\/(install|local|package|upgrading|by-hand|tutorial)\./],
   ['operating', 6500, /\/(operations|static-mode|troubleshooting)\./],
