@@ -21,6 +21,11 @@ export const SETUP_FAULTS = {
     windows: placedAfterRefusal,
     rate: 1,
   },
+  'a call whose timeouts run out during a takeover has its start at that takeover': {
+    rules: ['a CDR has the true times'],
+    windows: timedOutAtTakeover,
+    rate: 1,
+  },
   'an outdated copy of a ringing call is taken over': {
     rules: [...TWO_CALLS, ...LOST_CALL, ACK],
     windows: staleRingingCopy,
@@ -97,4 +102,10 @@ function refusedAtTakeover(facts: Facts): Window[] {
   return cancel && facts.history.cdrs.some(({ rule }) => rule === 'service_reject')
     ? [facts.wholeCall(podOf(cancel))]
     : [];
+}
+
+function timedOutAtTakeover(facts: Facts): Window[] {
+  const { entry, text } = facts.violation;
+  if (entry.message.status !== 408 || !text.startsWith('has its start') || !facts.run.timeouts) return [];
+  return facts.deathsDuringSetUp().map(({ pod }) => momentOf(entry, pod));
 }

@@ -19,6 +19,11 @@ export const SITE_FAULTS = {
     windows: deafSiteLostCall,
     rate: 4,
   },
+  'a request at another site does not reach the deaf one that keeps its call': {
+    rules: ['a request is answered', 'a CDR has the true cause'],
+    windows: missedByDeafOwner,
+    rate: 1,
+  },
   'a BYE is not kept until it is answered': {
     rules: [...HALF_CALL, 'a session is refreshed in time', 'a request is answered'],
     windows: byeGivenUp,
@@ -174,4 +179,14 @@ function cameBack(facts: Facts): Window[] {
   return faults
     .filter(({ calls, kind, untilMs }) => kind === 'siteDeath' && calls.includes(call) && isCutAfter(untilMs))
     .map(({ pod }) => momentOf(entry, pod));
+}
+
+/** No majority takes the call over. If a BYE is among those requests, the CDR says that its sender has left. */
+function missedByDeafOwner(facts: Facts): Window[] {
+  const { cdrs, hangUps } = facts.history;
+  const { entry, text } = facts.violation;
+  const request = text.includes('cause left') ? hangUps[0] : text === 'got no final response' && entry;
+  const [owner, next] = cdrs.flatMap(({ pods }) => pods);
+  if (!request || next || facts.siteOf(podOf(request)) === facts.siteOf(owner)) return [];
+  return facts.faultsAt(owner, ['deaf'], request.atMs).map(() => momentOf(entry, owner));
 }
