@@ -4,6 +4,7 @@ import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../dialog/
 import { forwardResponse } from '../../dialog/forward-response.ts';
 import { noteHangUp } from '../../dialog/hang-up.ts';
 import type { LegHop } from '../../dialog/hop.ts';
+import { findOpen } from '../../dialog/open-request.ts';
 import { asRelayed } from '../../dialog/unavailable.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { H, sdpOf, type SipMessage } from '../../sip/index.ts';
@@ -36,6 +37,8 @@ export interface InitialInviteParts extends CalleeChanges, ResponderParts {
 /** Reason of the CANCEL by the next owner: phones then list no missed call (RFC 3326). */
 const GOES_ON = 'SIP;cause=200;text="Call completed elsewhere"';
 const TRYING = 100;
+/** After so many times T1, the pod itself acknowledges the repeats of a 2xx whose ACK it has passed on. */
+const RELAYS_REPEATS_FOR = 8;
 
 /** A call from its INVITE to its final answer: has the callee sought, relays its responses to the caller, confirms the dialog. */
 export class InitialInvite implements SearchUser, Setup {
@@ -239,10 +242,7 @@ export class InitialInvite implements SearchUser, Setup {
 
     this.#parts.consents.answered(call, this.#server.request, response);
     this.#runtime.metrics.callsAnswered.inc();
-    // A call may last for hours. Its INVITE is needed only as long as the answer may be repeated.
-    this.#needed = this.#runtime.wheel.set(64 * this.#parts.transactions.timers.t1, () => {
-      call.left = this.#left;
-    });
+    this.#keepWhileNeeded(response.callId);
     const { owedAnswers, writer, ringing } = this.#parts;
     writer.answered(call, (isSafe) => {
       this.#exclusive.beforeAnswering(isSafe);
@@ -252,6 +252,25 @@ export class InitialInvite implements SearchUser, Setup {
       });
     });
     ringing.end(this.#copy);
+  }
+
+  /** The set-up takes several times the memory of its call, so it stays only as long as repeats of the answer need it. */
+  #keepWhileNeeded(callId: string): void {
+    const call = this.#call;
+    const { wheel } = this.#runtime;
+    const { t1 } = this.#parts.transactions.timers;
+    const forget = (): void => {
+      call.left = this.#left;
+    };
+    this.#needed = wheel.set(RELAYS_REPEATS_FOR * t1, () => {
+      const open = findOpen(call.record, 0, 'INVITE', this.#invite.cseq);
+      // The pod could not write an ACK that has an answer or credentials.
+      const isPlain = open?.acked === true && !open.lateOffer && !open.credentials;
+      if (isPlain && call.phase.name === 'up' && call.record.legs[1].callId === callId) {
+        forget();
+        this.#handOn();
+      } else this.#needed = wheel.set((64 - RELAYS_REPEATS_FOR) * t1, forget);
+    });
   }
 
   refused(given: SipMessage): void {
@@ -283,8 +302,11 @@ export class InitialInvite implements SearchUser, Setup {
   /** The call leaves this pod. If it was answered and has ended, its record is enough for what may still come from the callee. */
   #release(): void {
     this.#left();
-    const { phase, record } = this.#call;
-    if (phase.name !== 'ended' || this.#server.tx.state !== 'accepted') return;
+    if (this.#call.phase.name === 'ended' && this.#server.tx.state === 'accepted') this.#handOn();
+  }
+
+  #handOn(): void {
+    const { record } = this.#call;
     this.#runtime.wheel.clear(this.#needed);
     this.#parts.transactions.release(this.#server);
     this.#search?.current?.invite.handOn(new LateAnswers(record, this.#parts.requests, this.#forks));

@@ -6,8 +6,8 @@ import type { ClientUser } from '../transactions/handles.ts';
 import type { Forks } from '../calls/forks.ts';
 
 /**
- * Takes the 2xx that still come to the INVITE of a call that has ended: a repeated one gets its ACK, and the dialog of another
- * branch is ended (RFC 3261 §13.2.2.4).
+ * Takes the 2xx that still come to the INVITE of a call that has ended, or was acknowledged a while ago: a repeated one gets
+ * its ACK, and the dialog of another branch is ended (RFC 3261 §13.2.2.4).
  */
 export class LateAnswers implements ClientUser {
   // Only what an ACK and a BYE need, because this object stays in memory for up to 32 s.

@@ -43,6 +43,20 @@ test('an ACK that the caller repeats reaches the callee unchanged, so that it is
   expect(phones.atCallee('ACK').branch).not.toBe(message(acks[0] ?? '').branch);
 });
 
+test.each([
+  ['acknowledges a 2xx that is repeated seconds after its ACK', true, 1, 2],
+  ['goes on relaying a 2xx that has had no ACK', false, 2, 0],
+])('the pod %s', (_what, isAcknowledged, answers, acks) => {
+  const phones = new TwoPhones();
+  const invite = phones.invite({ sdp: 'offer' });
+  phones.calleeAnswers(invite, 200, { sdp: 'answer' });
+  if (isAcknowledged) phones.callerSends('ACK', 1, phones.atCaller('SIP/2.0 200'));
+  phones.clock.advance(7_500);
+  phones.calleeAnswers(invite, 200, { sdp: 'answer' });
+  expect(phones.sent.filter(({ text }) => text.startsWith('SIP/2.0 200'))).toHaveLength(answers);
+  expect(phones.sentTo(CALLEE.address, 'ACK')).toHaveLength(acks);
+});
+
 describe('if the callee has answered over TCP, and does not repeat its 200 (RFC 3261 §13.3.1.4)', () => {
   let phones: TwoPhones;
 
