@@ -6,6 +6,7 @@ import { keptHeadersOf } from '../../replacement/kept-headers.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { RehomingLayer } from '../rehoming/layer.ts';
+import { handlesTransfers } from '../calls/transfers.ts';
 import { policyOf, replacesServers } from './policy-of.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';
 
@@ -26,11 +27,13 @@ export class Consents {
   answered(call: Call, invite: SipMessage, success: SipMessage): void {
     const [caller, callee] = call.servers;
     const ofCaller = caller?.settings && consentIn(invite);
+    // A transfer has to know the versions of all offers.
+    if (handlesTransfers(call, 0)) replacementOf(call.record, 0);
     if (ofCaller) this.#keep(call, 0, invite, ofCaller);
     const settings = callee?.settings;
     if (!settings) return;
-    if (settings.transfers === 'Handle' && withholdsIdentity(invite))
-      replacementOf(call.record, 1).isOtherWithheld = true;
+    if (settings.transfers === 'Handle')
+      replacementOf(call.record, 1).isOtherWithheld = withholdsIdentity(invite);
     const consent = consentIn(success);
     if (consent ?? settings.replacement ?? replacesServers(settings)) this.#keep(call, 1, invite, consent);
   }

@@ -23,7 +23,7 @@ export class FormerLegs {
     const replacement = replacementAt(call.record, index);
     const { transfer } = call.record;
     for (const leg of replacement?.leaving ?? [])
-      if (transfer?.status !== 200 || transfer.callId !== leg.callId)
+      if (transfer?.callId !== leg.callId)
         this.#hangUp(call.record, index, leg, {
           reason: GOES_ON,
           settled: this.#forget.bind(this, call, index, leg),

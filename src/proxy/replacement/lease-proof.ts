@@ -10,6 +10,9 @@ export function mayBeCutOff(
   { record }: Call,
   sinceMs: number,
 ): boolean {
-  if (config.replication.factor === 0 || mesh.inSyncStandbys(record.shard) > 0) return false;
+  // The steps of a transfer need a remote standby, if there are any.
+  const remote = record.transfer && mesh.remoteCopies(record.shard);
+  if (config.replication.factor === 0 || (remote?.inSync ?? mesh.inSyncStandbys(record.shard)) > 0)
+    return false;
   return mesh.alivePods().length > 0 && monotonicMs() - sinceMs < LEASE_PROOF_MS;
 }

@@ -71,7 +71,7 @@ export class Referrals implements Rescuer {
     }
     if (replacements.podBelow(EITHER_LEG_LEVEL) !== undefined)
       return this.#pass(call, 'a pod runs an earlier release');
-    if (call.phase.name === 'up' && offerForNewServer(call.record, from) === undefined)
+    if (hasSession(call) && offerForNewServer(call.record, from) === undefined)
       return this.#pass(call, FAILURES.media);
     const transfer =
       statusOfRefusal(call, from, request) ?? this.#statusOfWait(call) ?? transferIn(request, from);
@@ -86,7 +86,9 @@ export class Referrals implements Rescuer {
 
   #statusOfWait(call: Call): number | undefined {
     if (transferOf(call)) return 491;
-    return call.isFreeFor('rescue') && this.#parts.mesh.mayAct(call.record.shard) ? undefined : 500;
+    return hasSession(call) && call.isFreeFor('rescue') && this.#parts.mesh.mayAct(call.record.shard)
+      ? undefined
+      : 500;
   }
 
   #pass({ record }: Call, why: string): false {
@@ -157,6 +159,11 @@ export class Referrals implements Rescuer {
 
 function transferOf({ slot: { current } }: Call): CallTransfer | undefined {
   return current instanceof CallTransfer ? current : undefined;
+}
+
+/** After an INVITE without an offer, the answer comes only with the ACK. */
+function hasSession({ record }: Call): boolean {
+  return record.legs.every(({ sdpReceived }) => sdpReceived !== '');
 }
 
 function nameOf({ cseq, toTag }: SipMessage): string {

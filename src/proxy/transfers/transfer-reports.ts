@@ -14,6 +14,7 @@ import { isCurrent, untilCopied, type RunningTransfer, type TransferParts } from
 export const LONGEST_TRANSFER_MS = 600_000;
 /** How often the last NOTIFY is sent at most, if it is challenged, overtaken or unanswered. */
 const MAX_SENDINGS = 3;
+const REPEAT_MS = 500;
 /** In any other phase, the next owner reports. */
 const AT_THIS_POD: readonly string[] = ['up', 'ending', 'ended'];
 
@@ -22,6 +23,8 @@ interface Report extends RunningTransfer {
   readonly referrer: Leg;
   readonly status: number;
   readonly sendings: number;
+  /** When it is given up in any case, by the monotonic clock. */
+  readonly untilMs: number;
   readonly credentials?: readonly HeaderLine[] | undefined;
 }
 
@@ -56,13 +59,14 @@ export class TransferReports {
 
   #report(running: RunningTransfer, status: number): void {
     const referrer = referrerOf(running.call.record, running.transfer);
+    const untilMs = this.#parts.monotonicMs() + LONGEST_TRANSFER_MS;
     if (referrer && !running.transfer.isUnreported)
-      this.#queue({ ...running, referrer, status, sendings: 1 });
+      this.#queue({ ...running, referrer, status, sendings: 1, untilMs });
     else if (status >= 200) this.#release(running);
   }
 
   #queue(report: Report): void {
-    const { mesh, pacer, ways } = this.#parts;
+    const { mesh, pacer } = this.#parts;
     const { call, referrer, transfer } = report;
     const run = (): Turn => {
       const { outbox, phase, record } = call;
@@ -71,23 +75,29 @@ export class TransferReports {
         this.#concluding.delete(transfer);
         return 'needless';
       }
-      if (phase.name !== 'ended' && (!mesh.mayAct(record.shard) || ways.to(referrer) === 'wait'))
-        return 'later';
+      if ((phase.name !== 'ended' && !mesh.mayAct(record.shard)) || this.#isCutOff(report)) return 'later';
       outbox.add(this.#send.bind(this, report));
       return 'sent';
     };
     pacer.add({ priority: 'call', peers: [referrer.peer], run });
   }
 
+  #isCutOff({ referrer, sendings, untilMs }: Report): boolean {
+    const { monotonicMs, ways } = this.#parts;
+    return (
+      (sendings === 1 ? ways.to(referrer) === 'wait' : ways.isCutOff(referrer)) && monotonicMs() < untilMs
+    );
+  }
+
   #send(report: Report): void {
-    const { listeners, requests, writer } = this.#parts;
+    const { listeners, requests, wheel, writer } = this.#parts;
     const { call, sendings, status, transfer } = report;
     const referrer = referrerOf(call.record, transfer) ?? report.referrer;
     const hop = listeners.newHop(referrer.listener, referrer.transport);
     const settle = (isRepeated: boolean, credentials?: readonly HeaderLine[]): void => {
       if (status < 200) return;
       if (isRepeated && sendings < MAX_SENDINGS)
-        this.#queue({ ...report, credentials, sendings: sendings + 1 });
+        wheel.set(REPEAT_MS, this.#queue.bind(this, { ...report, credentials, sendings: sendings + 1 }));
       else this.#release(report);
     };
     if (!hop) {
@@ -104,10 +114,17 @@ export class TransferReports {
     if (isCurrent(report)) writer.save(call);
     requests.open(dialog, transfer.leg, request, {
       response: (response, _flow, credentials) => {
+        // The NOTIFY may have overtaken a BYE of the pod, which then gets 500.
+        if (response.status === 200 && request.isPrivate && !dialog.hangUp)
+          requests.hangUp(dialog, transfer.leg, { isPrivate: true });
         if (response.status >= 200) settle(credentials !== undefined || response.status === 500, credentials);
       },
       failed: () => {
-        settle(!this.#parts.mesh.mayAct(dialog.shard) || this.#parts.ways.hasOutage);
+        settle(
+          !this.#parts.mesh.mayAct(dialog.shard) ||
+            this.#parts.ways.hasOutage ||
+            this.#parts.ways.to(referrer) !== 'send',
+        );
       },
     });
   }

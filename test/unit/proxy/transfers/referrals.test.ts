@@ -210,3 +210,8 @@ test('when a pod of 0.3 joins, a transfer that rings fails, and the next REFER i
     1,
   ]);
 });
+
+test('a REFER that overtakes the answer in the first ACK has to wait, and is not passed on', () => {
+  pod.talk({ sdp: '' });
+  expect([refer(), pod.sentTo(CALLER.address, 'REFER')]).toEqual([500, []]);
+});
