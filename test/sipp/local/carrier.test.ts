@@ -37,7 +37,7 @@ function manifest(ca: string): string {
   const spec = {
     replicas: 1,
     shards: 1,
-    listeners: [{ name: 'public' }, { name: 'internal', port: 5070 }],
+    listeners: [{ name: 'public' }, { name: 'internal', port: 5070, dialing: { country: 'DE' } }],
     targets: [target],
     routes: [{ from: 'internal', to: 'carrier', via: 'public' }],
   };
