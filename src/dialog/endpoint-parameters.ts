@@ -13,8 +13,7 @@ const REACH: ReadonlySet<string> = new Set(['transport', 'maddr', 'ttl', 'lr', '
 const PRIVATE = /^(?:gr|pn-.*|alias|received|fs_nat|fs_path|x-ast-orig-host)$/;
 const WITH_ADDRESS = /\d\.\d{1,3}\.\d{1,3}\.\d|\[/;
 
-/** How most Contacts are written. */
-const PLAIN = /^[^;]*(?:;transport=\w+)?$/;
+
 
 /** The URI without the parameters that say how its host is reached. */
 export function withoutReach(uri: string): string {
@@ -28,7 +27,7 @@ export function withoutReach(uri: string): string {
  * address stay hidden.
  */
 export function endpointParameters(uri: string): string {
-  if (PLAIN.test(uri) || !/^sips?:/i.test(uri)) return '';
+  if (!uri.includes(';') || !/^sips?:/i.test(uri)) return '';
   let shown = '';
   for (const parameter of uriParams(uri)) {
     const name = uriParamName(parameter);

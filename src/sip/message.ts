@@ -15,6 +15,8 @@ import { cutTrimmed } from './whitespace.ts';
 /** Start of every branch of RFC 3261 (§8.1.1.7). */
 export const MAGIC_COOKIE = 'z9hG4bK';
 
+const NO_CSEQ: CSeq = { number: NaN, method: '' };
+
 /** A SIP message as received. What identifies it is parsed at once, any other header on first use. */
 export class SipMessage {
   /** The message in latin1, without leading line breaks and without bytes beyond Content-Length. */
@@ -62,9 +64,9 @@ export class SipMessage {
     if (end < text.length) this.text = text.slice(0, end);
     this.body = this.text.slice(bodyStart);
 
-    const cseq = parseCSeq(this.get(H.CSeq) ?? '');
-    this.cseq = cseq?.number ?? NaN;
-    this.cseqMethod = cseq?.method ?? '';
+    const cseq = parseCSeq(this.get(H.CSeq) ?? '') ?? NO_CSEQ;
+    this.cseq = cseq.number;
+    this.cseqMethod = cseq.method;
     this.status = startLine.status;
     this.isRequest = startLine.status === 0;
     this.method = this.isRequest ? startLine.method : this.cseqMethod;

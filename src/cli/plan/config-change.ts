@@ -46,14 +46,17 @@ export async function planConfigChange(
     stderr.write(problemsText(file, problems));
     return EXIT_USAGE;
   }
-  const report = configChange(before, after);
-  if (line.has('message')) stdout.write(showMessage(line, file, { ...after, routes }));
-  else if (line.text('output') === 'json')
-    stdout.write(`${JSON.stringify([{ file, ...report }], undefined, 2)}\n`);
-  else
-    stdout.write(line.has('from') ? changeText(file, report, 'needs a restart') : verdictLine(file, after));
+    if (line.has('message')) stdout.write(showMessage(line, file, { ...after, routes }));
+  else stdout.write(showChange(line, file, before, after));
   return 0;
 }
+
+function showChange(line: CommandLine, file: string, before: ProxyConfig, after: ProxyConfig): string {
+  const report = configChange(before, after);
+  if (line.text('output') === 'json') return `${JSON.stringify([{ file, ...report }], undefined, 2)}\n`;
+  return line.has('from') ? changeText(file, report, 'needs a restart') : verdictLine(file, after);
+}
+
 
 function configChange(before: ProxyConfig, after: ProxyConfig): ChangeReport & { needsRestart: boolean } {
   const changes = fieldChanges(proxySchema, before, after);

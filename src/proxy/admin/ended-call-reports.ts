@@ -56,7 +56,7 @@ function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | st
 
 function factsOf(cdr: Cdr): CallFacts {
   // Those of 0.3 lack them.
-  const { calledNumber = '', callingNumber = '' }: Partial<Cdr> = cdr;
+  const { calledNumber = '', callingNumber = '' } = cdr as Partial<Cdr>;
   const [source = '', destination = ''] = [cdr.source, cdr.destination].map(
     (each) => splitHostPort(each)?.host,
   );

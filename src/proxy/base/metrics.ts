@@ -1,28 +1,13 @@
 import type { Counter, Gauge, Histogram } from 'prom-client';
 import { registerDeprecatedMetrics } from '../../compat/metrics.ts';
-import { MetricSet } from '../../runtime/metric-set.ts';
-
-/** Why an answered call ends. */
-export const END_CAUSES = [
-  'bye',
-  'left',
-  'lost',
-  'unreachable',
-  'shutdown',
-  'session_expired',
-  'max_duration',
-  'keep_alive',
-  'server_lost',
-  'site_lost',
-  'hangup',
-] as const;
+import { CallMetrics } from './call-metrics.ts';
 
 const MOS_BUCKETS = [2, 2.5, 3, 3.5, 4, 4.25, 4.5];
 const SERVICE_BUCKETS_S = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10];
 const FAILOVER_BUCKETS_S = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60];
 
 /** The metrics of one proxy, each declared once. */
-export class ProxyMetrics extends MetricSet {
+export class ProxyMetrics extends CallMetrics {
   /** As for counters: otherwise the first failover would create the series, and the dashboard would not show it. */
   constructor() {
     super();
@@ -31,76 +16,6 @@ export class ProxyMetrics extends MetricSet {
     registerDeprecatedMetrics(this.registry);
   }
 
-  readonly callsStarted: Counter = this.counter('rehome_calls_started_total', 'Calls started by an INVITE.');
-  readonly callsAnswered: Counter = this.counter('rehome_calls_answered_total', 'Calls answered with a 2xx.');
-  readonly routeAnswers: Counter<'status'> = this.counter(
-    'rehome_route_answers_total',
-    'Requests that a route has rejected or redirected, by status code.',
-    ['status'],
-  );
-  readonly callsEnded: Counter<'cause'> = this.counter(
-    'rehome_calls_ended_total',
-    `Answered calls that have ended, by cause: ${END_CAUSES.join(', ')}.`,
-    { cause: END_CAUSES },
-  );
-  readonly countCallEnded: (cause: string) => void = this.tally((cause, count) => {
-    this.callsEnded.inc({ cause }, count);
-  });
-  readonly sessionRefreshes: Counter<'result'> = this.counter(
-    'rehome_session_refreshes_total',
-    'Session refreshes that the pod itself sent, by result: accepted, refused, unreached.',
-    { result: ['accepted', 'refused', 'unreached'] },
-  );
-  readonly callsLost: Counter<'reason'> = this.counter(
-    'rehome_calls_lost_total',
-    'Calls lost, by reason: ringing (their pod died, and the callee was not called again), drain, shutdown.',
-    { reason: ['ringing', 'drain', 'shutdown'] },
-  );
-  readonly ringingResumed: Counter = this.counter(
-    'rehome_ringing_calls_resumed_total',
-    'Calls that rang when their pod died, and whose callee this pod has called again.',
-  );
-  readonly dialogs: Gauge<'state' | 'role'> = this.gauge(
-    'rehome_dialogs',
-    'Dialogs of calls by state, and by the role of this pod: owner, relay (it forwards late messages to the owner).',
-    ['state', 'role'],
-  );
-  readonly receiveBuffer: Gauge<'socket'> = this.gauge(
-    'rehome_udp_receive_buffer_bytes',
-    'Receive buffer that the kernel has granted, by socket: sip, mesh.',
-    ['socket'],
-  );
-  readonly wantedReceiveBuffer: Gauge<'socket'> = this.gauge(
-    'rehome_udp_receive_buffer_wanted_bytes',
-    'Receive buffer that the pod has asked for, by socket: sip, mesh.',
-    ['socket'],
-  );
-  readonly dialogCopies: Gauge = this.gauge('rehome_dialog_copies', 'Copies of dialogs that other pods own.');
-  readonly registrations: Gauge = this.gauge(
-    'rehome_registrations',
-    'Registered phones in the shards of this pod.',
-  );
-  readonly silentPhones: Gauge = this.gauge(
-    'rehome_registrations_silent',
-    'Registered phones behind NAT that have stopped answering keep-alives.',
-  );
-  readonly subscriptions: Gauge = this.gauge(
-    'rehome_subscriptions',
-    'Subscriptions (SUBSCRIBE) in the shards of this pod.',
-  );
-  readonly absentEndpoints: Gauge = this.gauge(
-    'rehome_calls_awaiting_endpoint',
-    'Calls that wait for a browser, or a phone behind NAT, to connect again.',
-  );
-  readonly callsLeftAlone: Gauge = this.gauge(
-    'rehome_calls_awaiting_site',
-    'Calls whose endpoints get nothing from this pod, because a silent site may still carry them.',
-  );
-  readonly rejectedPhases: Counter<'from' | 'to'> = this.counter(
-    'rehome_call_phases_rejected_total',
-    'Phase changes of calls that were rejected, by the old and the new phase. Any of them is a bug.',
-    ['from', 'to'],
-  );
   readonly transactions: Gauge = this.gauge('rehome_transactions', 'Open SIP transactions.');
   readonly timers: Gauge = this.gauge('rehome_timers', 'Running timers.');
   readonly heldMessages: Gauge = this.gauge(

@@ -1,5 +1,5 @@
 import { otherLeg, type DialogRecord, type HangUp, type LegIndex } from '../../dialog/record.ts';
-import type { END_CAUSES } from '../base/metrics.ts';
+import type { END_CAUSES } from '../base/call-metrics.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaLayer } from '../media/layer.ts';
 import type { CallWriter } from './call-writer.ts';

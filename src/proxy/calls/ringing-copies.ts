@@ -114,8 +114,9 @@ export class RingingCopies {
     }
     if (setup.version === copy.version || !this.#mesh.isReady(shard)) return;
     const ringing = key !== '' || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
-    if (ringing) this.#put(copy, ringing, setup.version, isPrompt);
-    if (ringing && key === '') this.#announce(ringing);
+        if (!ringing) return;
+    this.#put(copy, ringing, setup.version, isPrompt);
+    if (key === '') this.#announce(ringing);
   }
 
   #put(copy: RingingCopy, ringing: RingingCall, version: number, isPrompt: boolean): void {
