@@ -45,11 +45,11 @@ export class Consents {
   }
 
   /** Whether a request is for the pod. */
-  isConsent({ servers }: Call, from: LegIndex, request: SipMessage): boolean {
+  isConsent({ record }: Call, from: LegIndex, request: SipMessage): boolean {
     return (
       request.method === 'INFO' &&
       request.named(STATE_HEADER) !== undefined &&
-      (from === 1 || servers[0] !== undefined)
+      (from === 1 || record.legs[0].server !== undefined)
     );
   }
 

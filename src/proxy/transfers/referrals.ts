@@ -12,7 +12,6 @@ import { referrerOf } from '../../replacement/transfer-steps.ts';
 import { asRequestUri, H, type SipMessage } from '../../sip/index.ts';
 import type { Call } from '../calls/call.ts';
 import type { Loss, Rescuer } from '../calls/lost-calls.ts';
-import { handlesTransfers } from '../calls/transfers.ts';
 import { EITHER_LEG_LEVEL } from '../cluster/pod-message.ts';
 import type { ReceivedRequest } from '../proxying/in-dialog.ts';
 import { statusOfRefusal } from '../proxying/refused-request.ts';
@@ -35,7 +34,7 @@ export class Referrals implements Rescuer {
   take(received: ReceivedRequest): boolean {
     const { call, from, server } = received;
     const { transfer } = call.record;
-    if (server.request.method === 'REFER' && from !== undefined && handlesTransfers(call, from))
+    if (server.request.method === 'REFER' && from !== undefined && this.#handles(call.record.legs[from]))
       return this.#refer(received, from);
     const status = transfer && this.#answer({ call, transfer }, from, server.request);
     if (status !== undefined) this.#parts.responder.respond(server, status);
@@ -59,6 +58,11 @@ export class Referrals implements Rescuer {
 
   rescue(call: Call, loss: Loss): boolean {
     return transferOf(call)?.lose(loss) === true;
+  }
+
+  /** A call that this pod only finishes counts at no server, but its REFER must not get past the routes. */
+  #handles({ server, target }: Leg): boolean {
+    return server !== undefined && this.#parts.knownTargets.named(target)?.transfers === 'Handle';
   }
 
   #refer(received: ReceivedRequest, from: LegIndex): boolean {

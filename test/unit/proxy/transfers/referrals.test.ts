@@ -215,3 +215,9 @@ test('a REFER that overtakes the answer in the first ACK has to wait, and is not
   pod.talk({ sdp: '' });
   expect([refer(), pod.sentTo(CALLER.address, 'REFER')]).toEqual([500, []]);
 });
+
+test('a pod that only finishes an exchange does not pass a REFER on', () => {
+  pod.talk();
+  pod.call.enter({ name: 'finishing' });
+  expect([refer(), pod.sentTo(CALLER.address, 'REFER')]).toEqual([500, []]);
+});
