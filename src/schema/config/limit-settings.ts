@@ -40,7 +40,7 @@ export const limits = {
     },
     callBytes: {
       schema: integer(1_000_000, 1_000_000_000_000),
-      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %: up to some 35,000 calls with a memory limit of 512 MiB.',
+      doc: 'Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %.',
       optional: true,
     },
     registrations: {

@@ -1554,6 +1554,20 @@ spec:
                             minimum: 1
                             maximum: 100
                             type: integer
+                      transfers:
+                        description: "What happens to a REFER that a server sends within a call. Pass: the other endpoint gets it. Handle: the pod calls the new party by the routes of the listener of that server, and connects the other endpoint within its dialog. Default: Pass. Values: Pass, Handle."
+                        type: string
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.upperAscii() in ['PASS', 'HANDLE']
+                            message: must be one of Pass, Handle
+                      dtmf:
+                        description: "How the servers get keys that the other endpoint sends by INFO. Pass: as that INFO. RFC4733: as RTP events, if the call goes through rtpengine. Default: Pass. Values: Pass, RFC4733."
+                        type: string
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.upperAscii() in ['PASS', 'RFC4733']
+                            message: must be one of Pass, RFC4733
                       contact:
                         description: "An address that outlives pods: host:port, or Service for the cluster IP of the cluster's own Service, with the port of the listener that sends to the target. For servers that keep sending to the first Contact of a call, such as LiveKit SIP. Their calls in both directions get this address in Contact instead of that of a pod. It must lead to any living pod, as a load balancer does. A change affects only new calls."
                         maxLength: 270
@@ -3041,7 +3055,7 @@ spec:
                       default: 200000
                       type: integer
                     callBytes:
-                      description: "Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %: up to some 35,000 calls with a memory limit of 512 MiB. From 1000000 to 1000000000000."
+                      description: Maximum memory for calls, with the same effect; long session descriptions fill it sooner. Without it, calls get up to 23 % of the memory limit of the pod, and their copies 14 %. From 1000000 to 1000000000000.
                       minimum: 1000000
                       maximum: 1000000000000
                       type: integer
