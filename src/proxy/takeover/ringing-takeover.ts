@@ -146,12 +146,15 @@ export class RingingTakeover implements RecordKind {
   #goOn(ringing: RingingCall): void {
     const [cancel, invite] = [parseMessage(ringing.cancel), parseMessage(ringing.invite)];
     if (!(invite instanceof SipMessage)) return;
-    const { claims, mesh } = this.#parts;
+    const { claims, forwarded, mesh } = this.#parts;
     const { id, legs, shard } = ringing.record;
     const key = serverKey(invite) ?? '';
     // A pod that is only cut off may carry that call.
     if (claims.isFinishing(key) && mesh.silentPods().includes(legs[0].home.pod)) return;
-    claims.reserve(key);
+        claims.reserve(key);
+    // A pod that restarts at once never counts as dead, but its new process knows nothing of the INVITE.
+    if (forwarded.podOf(invite) === legs[0].home.pod) forwarded.giveUp(invite);
+
     // A record of the first dialog must not come back with its pod.
     mesh.end(shard, id);
     const again =

@@ -4,7 +4,7 @@ import { decodeRingingCall, encodeRingingCall } from '../../../../src/proxy/call
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import type { SipMessage } from '../../../../src/sip/index.ts';
 import { proxyConfig, SHARD, takenOver } from '../fakes.ts';
-import { CALLER, requestText, TestPod } from '../test-pod.ts';
+import { CALLER, message, requestText, TestPod } from '../test-pod.ts';
 
 const OWN_URI = 'sip:c@203.0.113.1';
 const INVITE = requestText('INVITE', OWN_URI);
@@ -70,6 +70,16 @@ describe('a call that rang when its pod died', () => {
     expect([answer?.branch, answer?.callId]).toEqual(['z9hG4bKINVITE', 'x']);
     expect(answer?.contact?.uri).toContain('203.0.113.1');
     expect(await next.metric('rehome_ringing_calls_resumed_total')).toBe(1);
+  });
+
+    test('does not go back to that pod if it has restarted before it counted as dead', () => {
+    next.mesh.setAlive('b');
+        next.mesh.bootOf = () => 'restarted';
+    next.pod.forwarded.add('b', { request: message(INVITE), flow: CALLER }, next.runtime.monotonicMs());
+    ring();
+    takeOver();
+        cancelled();
+    expect(callee('INVITE')).toBeDefined();
   });
 
   test('is not refused by a limit on new calls', () => {
