@@ -16,6 +16,8 @@ import { revisionIn, REVISIONS } from './revision.ts';
 /** How long a CDR waits until its pod knows who owns the shard, in ms. */
 const MAX_WAIT_MS = 60_000;
 const RETRY_MS = 500;
+/** An owner that has got a CDR has at least so long to confirm it, or both pods would write it, in ms. */
+const CONFIRMATION_MS = 10_000;
 /** Beyond this number, CDRs are written without waiting. */
 const MAX_WAITING = 10_000;
 /** Number of calls taken over from other pods of which this one remembers that it has written the CDR. */
@@ -33,7 +35,7 @@ export interface AnsweredCdr {
 interface WaitingCdr {
   readonly cdr: AnsweredCdr;
   /** In ms of the monotonic clock. */
-  readonly untilMs: number;
+    untilMs: number;
   /** The process that has got the CDR, and may have written it before it stalled. */
   sentTo: Owner | undefined;
 }
@@ -159,6 +161,7 @@ export class CdrWriter {
     const owner = sentTo && stalled.isThere(sentTo) ? sentTo : mesh.ownerOf(cdr.shard);
     if (owner !== undefined && owner.pod !== mesh.pod) {
       if (!peers.send(owner.pod, { kind: 'ended', ...cdr })) return false;
+            if (!sentTo) waiting.untilMs = Math.max(waiting.untilMs, this.#runtime.monotonicMs() + CONFIRMATION_MS);
       waiting.sentTo = owner;
       return peers.isOutdated(owner.pod);
     }

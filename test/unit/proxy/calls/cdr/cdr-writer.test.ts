@@ -96,6 +96,17 @@ describe('a pod that sees the end of a call', () => {
     expect(pod.cdrs).toHaveLength(1);
   });
 
+    test('leaves the CDR to an owner that has got it at the end of that minute', () => {
+    pod.mesh.hasLease = false;
+    close();
+    pod.clock.advance(59_000);
+    pod.mesh.lose(SHARD, 'b');
+    pod.clock.advance(3_000);
+    pod.pod.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: false });
+    pod.clock.advance(100_000);
+    expect(pod.cdrs).toEqual([]);
+  });
+
   test('writes the CDR itself when it stops', async () => {
     pod.mesh.hasLease = false;
     close();
