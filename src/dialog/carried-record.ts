@@ -53,11 +53,20 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
     // The other pod has finished what was open when the copy was made.
     open: hasDiverged(own, carried) && !isNewer ? own.open : carried.open,
   };
+    if (isNewer && hasGoneOnWithTransfer(own, carried))
+    merged.transfer = own.transfer && { ...own.transfer, hasLeft: carried.transfer?.hasLeft === true || own.transfer.hasLeft };
   // The endpoint that stays has seen the versions of both sessions (RFC 3264 §8).
   const stays = caller.callId === carried.legs[0].callId ? 0 : 1;
   const dropped = (isNewer ? own : carried).legs[stays].sdpSent;
   if (isEarlierVersion(merged.legs[stays].sdpSent, dropped)) noteUsedVersion(merged, stays, dropped);
   return merged;
+}
+
+/** Whether the owner has inherited the transfer that the cut-off pod could not finish without a lease. */
+function hasGoneOnWithTransfer(own: DialogRecord, carried: DialogRecord): boolean {
+  const { transfer } = carried;
+  if (transfer?.status !== 0 || hasDiverged(own, carried)) return false;
+  return replacementAt(own, transfer.leg)?.lastRefer === replacementAt(carried, transfer.leg)?.lastRefer;
 }
 
 function mergeLeg(own: Leg, carried: Leg, isNewer: boolean): Leg {

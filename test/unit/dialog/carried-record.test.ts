@@ -36,11 +36,31 @@ describe('mergeCarried', () => {
     [4, 'own'],
   ])('takes a later server from the report, unless its own has accepted it (epoch %d)', (epoch, callId) => {
     const reported = recordWith(
-      { epoch: 3, replacement: { formerServers: ['10.0.0.1:5060'] } },
+      { epoch: 3, replacement: { formerServers: ['10.0.0.1:5060'], leaving: [] } },
       { callId: 'reported' },
     );
     const stale = recordWith({ epoch: 4 }, { callId: 'own', home: { pod: 'a', epoch } });
     expect(mergeCarried(stale, reported).legs[1].callId).toBe(callId);
+  });
+
+    it('gives up its own server if the report owes it a BYE', () => {
+    const replacement = { formerServers: ['10.0.0.1:5060'], leaving: [{ callId: 'own' }] };
+    const reported = recordWith({ epoch: 3, replacement }, { callId: 'reported' });
+    const rehomed = recordWith({ epoch: 4 }, { callId: 'own', home: { pod: 'a', epoch: 4 } });
+    expect(mergeCarried(rehomed, reported).legs[1].callId).toBe('reported');
+  });
+
+  it.each([
+    ['tag 7', 486],
+    ['tag 6', 0],
+  ])('keeps its own result of a transfer that the report still waits for (%s)', (lastRefer, status) => {
+    const transferring = (refer, result) => ({
+      replacement: { formerServers: [], lastRefer: refer },
+      transfer: { leg: 1, status: result },
+    });
+    const reported = { ...carried(), ...transferring('tag 7', 0) };
+    const present = recordWith({ negotiatedMs: 1_000, ...transferring(lastRefer, 486) }, own);
+    expect(mergeCarried(present, reported).transfer.status).toBe(status);
   });
 
   it('continues after the highest SDP version that either pod has shown the caller', () => {
