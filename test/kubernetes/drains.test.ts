@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../src/kube/objects.ts';
 import { isReady, ownedBy, stayingPods } from '../../workbench/demo/demo-view.ts';
 import { pause, until } from '../../workbench/until.ts';
@@ -24,8 +24,10 @@ describe('nodes and pods that are drained during live calls', () => {
     cluster = await E2eCluster.start('drains');
   }, START_MS);
 
+    afterEach(uncordon, START_MS);
+
   afterAll(async () => {
-    await uncordon();
+
     await cluster.stop();
   }, START_MS);
 
