@@ -53,8 +53,8 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
     // The other pod has finished what was open when the copy was made.
     open: hasDiverged(own, carried) && !isNewer ? own.open : carried.open,
   };
-    if (isNewer && hasGoneOnWithTransfer(own, carried))
-    merged.transfer = own.transfer && { ...own.transfer, hasLeft: carried.transfer?.hasLeft === true || own.transfer.hasLeft };
+  if (isNewer) merged.transfer = laterTransfer(own, carried);
+
   // The endpoint that stays has seen the versions of both sessions (RFC 3264 §8).
   const stays = caller.callId === carried.legs[0].callId ? 0 : 1;
   const dropped = (isNewer ? own : carried).legs[stays].sdpSent;
@@ -62,11 +62,13 @@ export function mergeCarried(own: DialogRecord, carried: DialogRecord): DialogRe
   return merged;
 }
 
-/** Whether the owner has inherited the transfer that the cut-off pod could not finish without a lease. */
-function hasGoneOnWithTransfer(own: DialogRecord, carried: DialogRecord): boolean {
+/** The owner may have inherited the transfer that the cut-off pod could not finish without a lease. */
+function laterTransfer(own: DialogRecord, carried: DialogRecord): DialogRecord['transfer'] {
   const { transfer } = carried;
-  if (transfer?.status !== 0 || hasDiverged(own, carried)) return false;
-  return replacementAt(own, transfer.leg)?.lastRefer === replacementAt(carried, transfer.leg)?.lastRefer;
+  if (transfer?.status !== 0 || hasDiverged(own, carried)) return transfer;
+  const { hasLeft, leg } = transfer;
+  if (replacementAt(own, leg)?.lastRefer !== replacementAt(carried, leg)?.lastRefer) return transfer;
+  return own.transfer && { ...own.transfer, hasLeft: hasLeft || own.transfer.hasLeft };
 }
 
 function mergeLeg(own: Leg, carried: Leg, isNewer: boolean): Leg {

@@ -13,8 +13,6 @@ const REACH: ReadonlySet<string> = new Set(['transport', 'maddr', 'ttl', 'lr', '
 const PRIVATE = /^(?:gr|pn-.*|alias|received|fs_nat|fs_path|x-ast-orig-host)$/;
 const WITH_ADDRESS = /\d\.\d{1,3}\.\d{1,3}\.\d|\[/;
 
-
-
 /** The URI without the parameters that say how its host is reached. */
 export function withoutReach(uri: string): string {
   if (!uri.includes(';')) return uri;

@@ -72,7 +72,8 @@ function textBounds(schema: StructuralSchema): Broken[] {
   if (maxLength !== undefined)
     broken.push({ bound: 'maxLength', value: 'a'.repeat(maxLength + 1), says: 'Too long' });
   if (minLength !== undefined) broken.push({ bound: 'minLength', value: '', says: 'at least' });
-  if (pattern !== undefined) broken.push({ bound: 'pattern', value: ' \n!'.slice(0, maxLength), says: 'should match' });
+  if (pattern !== undefined)
+    broken.push({ bound: 'pattern', value: ' \n!'.slice(0, maxLength), says: 'should match' });
   const words = wordsOf(schema)?.join(', ');
   if (words !== undefined) broken.push({ bound: 'words', value: 'Nope', says: `must be one of ${words}` });
   return broken;

@@ -24,10 +24,9 @@ describe('nodes and pods that are drained during live calls', () => {
     cluster = await E2eCluster.start('drains');
   }, START_MS);
 
-    afterEach(uncordon, START_MS);
+  afterEach(uncordon, START_MS);
 
   afterAll(async () => {
-
     await cluster.stop();
   }, START_MS);
 

@@ -55,7 +55,10 @@ async function startTrunk(carrier: Carrier, listener: ListenerForm = withCertifi
       writeFileSync(join(directory, 'username'), ACCOUNT.user);
       writeFileSync(join(directory, 'password'), ACCOUNT.password);
       const [outside, inside] = config['listeners'] as object[];
-      config['listeners'] = [{ ...outside, ...listener(certificates) }, { ...inside, dialing: { country: 'DE' } }];
+      config['listeners'] = [
+        { ...outside, ...listener(certificates) },
+        { ...inside, dialing: { country: 'DE' } },
+      ];
       const target = {
         ...targetOfRecipe('carrier-trunk', 'carrier'),
         addresses: [`localhost:${String(port)};transport=tls`],

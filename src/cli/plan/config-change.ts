@@ -46,7 +46,7 @@ export async function planConfigChange(
     stderr.write(problemsText(file, problems));
     return EXIT_USAGE;
   }
-    if (line.has('message')) stdout.write(showMessage(line, file, { ...after, routes }));
+  if (line.has('message')) stdout.write(showMessage(line, file, { ...after, routes }));
   else stdout.write(showChange(line, file, before, after));
   return 0;
 }
@@ -56,7 +56,6 @@ function showChange(line: CommandLine, file: string, before: ProxyConfig, after:
   if (line.text('output') === 'json') return `${JSON.stringify([{ file, ...report }], undefined, 2)}\n`;
   return line.has('from') ? changeText(file, report, 'needs a restart') : verdictLine(file, after);
 }
-
 
 function configChange(before: ProxyConfig, after: ProxyConfig): ChangeReport & { needsRestart: boolean } {
   const changes = fieldChanges(proxySchema, before, after);

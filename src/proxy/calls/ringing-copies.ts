@@ -114,7 +114,7 @@ export class RingingCopies {
     }
     if (setup.version === copy.version || !this.#mesh.isReady(shard)) return;
     const ringing = key !== '' || this.#mesh.mayAct(shard) ? setup.copy() : undefined;
-        if (!ringing) return;
+    if (!ringing) return;
     this.#put(copy, ringing, setup.version, isPrompt);
     if (key === '') this.#announce(ringing);
   }

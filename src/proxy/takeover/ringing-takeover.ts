@@ -151,7 +151,7 @@ export class RingingTakeover implements RecordKind {
     const key = serverKey(invite) ?? '';
     // A pod that is only cut off may carry that call.
     if (claims.isFinishing(key) && mesh.silentPods().includes(legs[0].home.pod)) return;
-        claims.reserve(key);
+    claims.reserve(key);
     // A pod that restarts at once never counts as dead, but its new process knows nothing of the INVITE.
     if (forwarded.podOf(invite) === legs[0].home.pod) forwarded.giveUp(invite);
 

@@ -43,7 +43,7 @@ describe('mergeCarried', () => {
     expect(mergeCarried(stale, reported).legs[1].callId).toBe(callId);
   });
 
-    it('gives up its own server if the report owes it a BYE', () => {
+  it('gives up its own server if the report owes it a BYE', () => {
     const replacement = { formerServers: ['10.0.0.1:5060'], leaving: [{ callId: 'own' }] };
     const reported = recordWith({ epoch: 3, replacement }, { callId: 'reported' });
     const rehomed = recordWith({ epoch: 4 }, { callId: 'own', home: { pod: 'a', epoch: 4 } });

@@ -35,7 +35,7 @@ export interface AnsweredCdr {
 interface WaitingCdr {
   readonly cdr: AnsweredCdr;
   /** In ms of the monotonic clock. */
-    untilMs: number;
+  untilMs: number;
   /** The process that has got the CDR, and may have written it before it stalled. */
   sentTo: Owner | undefined;
 }
@@ -161,7 +161,7 @@ export class CdrWriter {
     const owner = sentTo && stalled.isThere(sentTo) ? sentTo : mesh.ownerOf(cdr.shard);
     if (owner !== undefined && owner.pod !== mesh.pod) {
       if (!peers.send(owner.pod, { kind: 'ended', ...cdr })) return false;
-            if (!sentTo) waiting.untilMs = Math.max(waiting.untilMs, this.#runtime.monotonicMs() + CONFIRMATION_MS);
+      if (!sentTo) waiting.untilMs = Math.max(waiting.untilMs, this.#runtime.monotonicMs() + CONFIRMATION_MS);
       waiting.sentTo = owner;
       return peers.isOutdated(owner.pod);
     }

@@ -41,14 +41,12 @@ export class RouteMatcher {
     const byListener = new Map<string, Entry[]>(routes.map(({ from }) => [from, []]));
     for (const [position, { from, match = {}, reject }] of routes.entries()) {
       const conditions = yield* conditionsOf(match);
-      byListener
-        .get(from)
-        ?.push({
-          position,
-          methods: match.methods ?? DEFAULT_METHODS,
-          conditions,
-          isBlock: reject !== undefined,
-        });
+      byListener.get(from)?.push({
+        position,
+        methods: match.methods ?? DEFAULT_METHODS,
+        conditions,
+        isBlock: reject !== undefined,
+      });
     }
     const matcher = new RouteMatcher();
     for (const [listener, entries] of byListener) {

@@ -72,13 +72,13 @@ describe('a call that rang when its pod died', () => {
     expect(await next.metric('rehome_ringing_calls_resumed_total')).toBe(1);
   });
 
-    test('does not go back to that pod if it has restarted before it counted as dead', () => {
+  test('does not go back to that pod if it has restarted before it counted as dead', () => {
     next.mesh.setAlive('b');
-        next.mesh.bootOf = () => 'restarted';
+    next.mesh.bootOf = () => 'restarted';
     next.pod.forwarded.add('b', { request: message(INVITE), flow: CALLER }, next.runtime.monotonicMs());
     ring();
     takeOver();
-        cancelled();
+    cancelled();
     expect(callee('INVITE')).toBeDefined();
   });
 

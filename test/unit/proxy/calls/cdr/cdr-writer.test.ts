@@ -96,7 +96,7 @@ describe('a pod that sees the end of a call', () => {
     expect(pod.cdrs).toHaveLength(1);
   });
 
-    test('leaves the CDR to an owner that has got it at the end of that minute', () => {
+  test('leaves the CDR to an owner that has got it at the end of that minute', () => {
     pod.mesh.hasLease = false;
     close();
     pod.clock.advance(59_000);
