@@ -26,7 +26,7 @@ import type { HangUps } from '../steering/hang-ups.ts';
 import type { OrderDesk, OrderRefusal } from '../steering/order-desk.ts';
 import { clientOf, refusalOf, type Client, type Protection } from './access.ts';
 import type { PagedFilter } from './call-reports.ts';
-import type { DrainRequests } from './drain-requests.ts';
+import type { DrainResponse } from './drain-requests.ts';
 
 const MAX_BODY_BYTES = 4096;
 /** Room for `MAX_HANG_UPS` keys. */
@@ -47,7 +47,7 @@ export interface AdminSource {
   bindings(query: URLSearchParams): Promise<BindingsReport | string>;
   readonly traces: Pick<TraceReports, 'events' | 'search'>;
   readonly desk: Pick<OrderDesk, 'take'>;
-  readonly drains: Pick<DrainRequests, 'answer'>;
+  drain(query: URLSearchParams, client: Client): Promise<DrainResponse>;
   metrics(): Promise<string>;
   /** Counts and logs a client that was refused, or disconnected because of a limit. */
   limitReached(reason: string, address: string): void;
@@ -76,23 +76,21 @@ export class AdminServer {
   readonly #server: Server;
   readonly #pages: ReadonlyMap<string, Page>;
   readonly #source: AdminSource;
-  readonly #log: Logger;
 
   constructor(source: AdminSource, log: Logger) {
     this.#source = source;
-    this.#log = log;
     this.#pages = pagesOf(source, log);
     const listener: RequestListener = (request, response) => {
       this.#serve(request, response).catch((error: unknown) => {
         // The client has closed the connection.
         if (request.socket.destroyed) return;
-        this.#log.error('HTTP request failed', {
+        log.error('HTTP request failed', {
           code: 'ADMIN_PAGE',
           // Not the query: it may have the token.
           path: request.url?.split('?')[0],
           error: String(error),
         });
-        if (!response.headersSent) send(response, text(500, 'internal error'), false);
+        if (!response.headersSent) send(response, text(500, 'internal error'));
       });
     };
     this.#server = openHttpServer(listener, {
@@ -115,12 +113,12 @@ export class AdminServer {
     const page = this.#pages.get(url?.pathname ?? '');
     const isHead = request.method === 'HEAD';
     if (page === undefined || url === null) {
-      send(response, text(404, `unknown page; the pages are ${[...this.#pages.keys()].join(' ')}`), isHead);
+      send(response, text(404, `unknown page; the pages are ${[...this.#pages.keys()].join(' ')}`));
     } else if (request.method !== page.method && !(isHead && page.method === 'GET')) {
       response.setHeader('Allow', page.method === 'GET' ? 'GET, HEAD' : page.method);
-      send(response, text(405, `${page.method} only`), isHead);
+      send(response, text(405, `${page.method} only`));
     } else {
-      send(response, await this.#answer(page, request, url), isHead);
+      send(response, await this.#answer(page, request, url));
     }
   }
 
@@ -168,7 +166,7 @@ function pagesOf(source: AdminSource, log: Logger): ReadonlyMap<string, Page> {
       {
         method: 'GET',
         changes: true,
-        answer: async (query, _body, client) => text(...(await source.drains.answer(query, client))),
+        answer: async (query, _body, client) => text(...(await source.drain(query, client))),
       },
     ],
   ]);
@@ -243,12 +241,12 @@ function text(status: number, body: string): Answer {
   return { status, type: TEXT_TYPE, body: `${body}\n` };
 }
 
-function send(response: ServerResponse, { status, type, body }: Answer, isHead: boolean): void {
+function send(response: ServerResponse, { status, type, body }: Answer): void {
   response.writeHead(status, {
     'Content-Type': type,
     'Content-Length': Buffer.byteLength(body),
     'Cache-Control': 'no-store',
     'X-Content-Type-Options': 'nosniff',
   });
-  response.end(isHead ? undefined : body);
+  response.end(response.req.method === 'HEAD' ? undefined : body);
 }

@@ -9,37 +9,24 @@ import type {
   DialogsReport,
   HangUpCandidates,
   LegReport,
+  PodStatus,
 } from '../../schema/reports/pod-report.ts';
 import { uriOf, userAtHost } from '../../sip/index.ts';
-import type { TokenKeys } from '../base/keys.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { Sites } from '../base/sites.ts';
 import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import { audioOf } from '../calls/cdr/cdr.ts';
 import { ageSeconds, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import { hangUpKey } from '../steering/hang-ups.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 
 const ACK_OVERDUE_MS = 2_000;
 
-/** Dependencies of `reportDialogs`. */
-export interface ListedCalls {
-  readonly calls: CallTable;
-  readonly mesh: MeshView;
-  readonly absent: AbsentEndpoints;
-  readonly sites: Sites;
-  readonly runtime: Runtime;
-}
-
 /** With `untilMs`, in ms since 1970, a list has the last calls that have begun by then instead of the oldest ones. */
 export type PagedFilter = DialogFilter & { untilMs?: number };
 
 /** Lists dialogs of this pod, oldest first. */
-export function reportDialogs(listed: ListedCalls, filter: PagedFilter, nowMs: number): DialogsReport {
+export function reportDialogs(listed: SteeringLayer, filter: PagedFilter, nowMs: number): DialogsReport {
   const calls = selected(listed, filter, nowMs);
   const dialogs = calls.slice(0, filter.limit).map((call) => reportDialog(listed, call, nowMs));
   return { pod: listed.mesh.pod, total: calls.length, dialogs };
@@ -61,7 +48,7 @@ export function reportCandidates(pod: SteeringLayer, filter: PagedFilter, nowMs:
   return { pod: mesh.pod, total: calls.length, dialogs, unlisted };
 }
 
-function selected({ calls, mesh, runtime }: ListedCalls, filter: PagedFilter, nowMs: number): Call[] {
+function selected({ calls, mesh, runtime }: SteeringLayer, filter: PagedFilter, nowMs: number): Call[] {
   const found = [...calls.values()].filter(
     ({ record }) =>
       record.state !== 'ended' && !record.subscription && matches(record, filter, mesh.pod, nowMs),
@@ -74,7 +61,7 @@ function selected({ calls, mesh, runtime }: ListedCalls, filter: PagedFilter, no
 }
 
 function reportDialog(
-  { absent, mesh, runtime, sites }: ListedCalls,
+  { absent, mesh, runtime, sites }: SteeringLayer,
   call: Call,
 
   nowMs: number,
@@ -126,16 +113,12 @@ function reportLeg(call: Call, leg: LegIndex, absent: AbsentEndpoints, nowMs: nu
   };
 }
 
-/** The numbers of calls on a pod. */
-export interface CallCounts {
-  /** Dialogs of the shards that this pod owns. */
-  dialogs: { early: number; confirmed: number };
+/** The numbers of calls on a pod. `dialogs` and `legs` are those of the shards that it owns. */
+export interface CallCounts extends Pick<PodStatus, 'dialogs' | 'legs'> {
   /** Dialogs of each shard that this pod owns. Empty shards have a 0, unlike those that were added after the count. */
   byShard: Readonly<Record<string, number>>;
-  /** Legs of these dialogs, by whether their endpoint sends to this pod. */
-  legs: { home: number; away: number };
   /** Dialogs of shards that another pod owns. */
-  relayed: { early: number; confirmed: number };
+  readonly relayed: PodStatus['dialogs'];
   /** Subscriptions in these shards. */
   subscriptions: number;
   /** Calls that are not answered yet, whoever owns the shard. */
@@ -144,61 +127,32 @@ export interface CallCounts {
   tokensInUse: string[];
 }
 
-/** Dependencies of `CallCounter`. */
-export interface CountedCalls {
-  readonly calls: CallTable;
-  readonly mesh: MeshView;
-  readonly tokens: TokenKeys;
-}
-
-/** Counts the calls of a pod, and caches the result. */
-export class CallCounter {
-  readonly #counted: CountedCalls;
-  readonly #monotonicMs: Runtime['monotonicMs'];
-  #last: CallCounts | undefined;
-  #countedMs = -Infinity;
-
-  constructor(counted: CountedCalls, monotonicMs: Runtime['monotonicMs']) {
-    this.#counted = counted;
-    this.#monotonicMs = monotonicMs;
-  }
-
-  /** The numbers, at most `maxAgeMs` old. */
-  count(maxAgeMs: number): CallCounts {
-    const nowMs = this.#monotonicMs();
-    if (this.#last && nowMs - this.#countedMs < maxAgeMs) return this.#last;
-    this.#countedMs = nowMs;
-    this.#last = this.#countAll();
-    return this.#last;
-  }
-
-  #countAll(): CallCounts {
-    const { calls, mesh, tokens } = this.#counted;
-    const byShard = Object.fromEntries(mesh.ownedShards().map((shard) => [shard, 0]));
-    const counts: CallCounts = {
-      dialogs: { early: 0, confirmed: 0 },
-      byShard,
-      legs: { home: 0, away: 0 },
-      relayed: { early: 0, confirmed: 0 },
-      subscriptions: 0,
-      ringing: 0,
-      tokensInUse: tokens.inUse(calls.values()),
-    };
-    for (const { phase, record } of calls.values()) {
-      if (phase.name === 'ringing') counts.ringing++;
-      if (record.state === 'ended') continue;
-      if (record.subscription) {
-        if (mesh.owns(record.shard)) counts.subscriptions++;
-        continue;
-      }
-      if (!mesh.owns(record.shard)) {
-        counts.relayed[record.state]++;
-        continue;
-      }
-      counts.dialogs[record.state]++;
-      byShard[record.shard] = (byShard[record.shard] ?? 0) + 1;
-      for (const leg of [0, 1] as const) counts.legs[isHome(record, leg, mesh.pod) ? 'home' : 'away']++;
+/** Counts the calls of a pod. */
+export function countCalls({ calls, mesh, tokens }: SteeringLayer): CallCounts {
+  const byShard = Object.fromEntries(mesh.ownedShards().map((shard) => [shard, 0]));
+  const counts = {
+    dialogs: { early: 0, confirmed: 0 },
+    byShard,
+    legs: { home: 0, away: 0 },
+    relayed: { early: 0, confirmed: 0 },
+    subscriptions: 0,
+    ringing: 0,
+    tokensInUse: tokens.inUse(calls.values()),
+  };
+  for (const { phase, record } of calls.values()) {
+    if (phase.name === 'ringing') counts.ringing++;
+    if (record.state === 'ended') continue;
+    if (record.subscription) {
+      if (mesh.owns(record.shard)) counts.subscriptions++;
+      continue;
     }
-    return counts;
+    if (!mesh.owns(record.shard)) {
+      counts.relayed[record.state]++;
+      continue;
+    }
+    counts.dialogs[record.state]++;
+    byShard[record.shard] = (byShard[record.shard] ?? 0) + 1;
+    for (const leg of [0, 1] as const) counts.legs[isHome(record, leg, mesh.pod) ? 'home' : 'away']++;
   }
+  return counts;
 }

@@ -7,7 +7,7 @@ import type { PodNetwork } from '../transport/pod-network.ts';
 import { AdminServer, type AdminSource } from './admin-server.ts';
 import { reportBindings } from './binding-reports.ts';
 import { reportCandidates } from './call-reports.ts';
-import { DrainRequests } from './drain-requests.ts';
+import { answerDrain } from './drain-requests.ts';
 import { reportEndedCalls } from './ended-call-reports.ts';
 import { PodReports } from './pod-reports.ts';
 import { Readiness } from './readiness.ts';
@@ -31,7 +31,7 @@ export function newAdminLayer(
   below: SteeringLayer,
   { network, node, numbers: { tables }, voterFile }: ReportedProcess,
 ): AdminLayer {
-  const { config, desk, drainWaits, limitReports, live, recentCdrs, registrations, runtime, traces } = below;
+  const { config, desk, limitReports, live, recentCdrs, registrations, runtime, traces } = below;
   const parts = { ...below, ...network, node, tables, voterFile };
   const readiness = new Readiness(config.role, parts);
   const reports = new PodReports(runtime, { ...parts, readiness });
@@ -45,7 +45,7 @@ export function newAdminLayer(
     bindings: (query) => reportBindings(config.pod, registrations.all, query, runtime.wallMs()),
     traces,
     desk,
-    drains: new DrainRequests({ ...below, waits: drainWaits }),
+    drain: (query, client) => answerDrain(below, query, client),
     metrics: () => runtime.metrics.text(),
     limitReached: limitReports.add.bind(limitReports),
   };

@@ -1,4 +1,5 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
+import { sumOf } from '../../common/sum.ts';
 import type { ListsReport, MemberReport, MeshReport, ShardReport } from '../../mesh/protocol/index.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { httpAddresses } from './http-addresses.ts';
@@ -16,7 +17,7 @@ import type { Sites } from '../base/sites.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
-import { CallCounter, reportDialogs, type CallCounts, type PagedFilter } from './call-reports.ts';
+import { countCalls, reportDialogs, type CallCounts, type PagedFilter } from './call-reports.ts';
 import type { Readiness } from './readiness.ts';
 
 /** The delay of the event loop is kept for this long, since more than one server may scrape the pod. */
@@ -36,14 +37,13 @@ export class PodReports {
   configFile: ConfigFileStatus | undefined;
   readonly #runtime: Runtime;
   readonly #pod: ReportedPod;
-  readonly #counter: CallCounter;
+  #counted: { counts: CallCounts; atMs: number } | undefined;
   /** The event loop delay in the previous interval. */
   #formerLag: { seconds: readonly number[]; endedAtMs: number } = { seconds: [], endedAtMs: -Infinity };
 
   constructor(runtime: Runtime, pod: ReportedPod) {
     this.#runtime = runtime;
     this.#pod = pod;
-    this.#counter = new CallCounter(pod, runtime.monotonicMs);
     runtime.metrics.onScrape(this.#sample.bind(this));
   }
 
@@ -53,7 +53,10 @@ export class PodReports {
 
   /** The numbers of calls, at most `maxAgeMs` old. */
   counts(maxAgeMs: number): CallCounts {
-    return this.#counter.count(maxAgeMs);
+    const atMs = this.#runtime.monotonicMs();
+    if (!this.#counted || atMs - this.#counted.atMs >= maxAgeMs)
+      this.#counted = { counts: countCalls(this.#pod), atMs };
+    return this.#counted.counts;
   }
 
   /** The numbers of calls in it are at most `maxAgeMs` old. */
@@ -123,7 +126,7 @@ export class PodReports {
       metrics.dialogs.set({ state, role: 'relay' }, relayed[state]);
     }
     metrics.subscriptions.set(subscriptions);
-    metrics.dialogCopies.set(copiesIn(node.report()));
+    metrics.dialogCopies.set(sumOf(node.report().shards, copiesOf));
     metrics.transactions.set(transactions.count);
     metrics.timers.set(wheel.size);
     metrics.heldMessages.set(held.size);
@@ -178,10 +181,10 @@ function shardStatus(report: ShardReport, sites: Sites): ShardStatus {
     standbysInSync,
     ...(sites.exist && role === 'owner' && { remoteCopiesInSync: report.remoteCopiesInSync }),
     ...(sites.exist && { home: sites.homeOf(shard) }),
-    copies: role === 'owner' ? 0 : report.records,
+    copies: copiesOf(report),
   };
 }
 
-function copiesIn({ shards }: MeshReport): number {
-  return shards.reduce((sum, shard) => sum + (shard.role === 'owner' ? 0 : shard.records), 0);
+function copiesOf({ records, role }: ShardReport): number {
+  return role === 'owner' ? 0 : records;
 }

@@ -3,19 +3,14 @@ import type { ListsReport, MeshReport, ShardReport } from '../../mesh/protocol/i
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { CANNOT_VOTE, SITE_DRAINED } from '../../schema/reports/pod-report.ts';
 import type { Sites } from '../base/sites.ts';
-import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../numbers/number-tables.ts';
-import type { AddressAssignment } from '../transport/listeners.ts';
-import type { Transports } from '../transport/transports.ts';
+import type { SteeringLayer } from '../steering/layer.ts';
+import type { PodNetwork } from '../transport/pod-network.ts';
 
 /** What must be complete before a pod is ready. */
-export interface ReadinessParts {
-  readonly assignment: AddressAssignment;
-  readonly sites: Sites;
-  readonly tables: Pick<NumberTables, 'missing'>;
-  readonly transports: Transports;
-  readonly unwritable: UnwritablePods;
-  readonly voterFile: Pick<CheckedStore, 'hasWritten' | 'trouble'>;
+export interface ReadinessParts extends SteeringLayer, PodNetwork {
+  readonly tables: NumberTables;
+  readonly voterFile: CheckedStore;
 }
 
 /** What decides, besides the mesh, whether a pod is ready. */

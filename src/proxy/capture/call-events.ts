@@ -9,9 +9,8 @@ import type {
 import type { Call } from '../calls/call.ts';
 import { audioOf } from '../calls/cdr/cdr.ts';
 import { relayOf } from '../calls/dialog-filter.ts';
-import type { Listeners } from '../transport/listeners.ts';
-import type { SearchedParts } from './call-search.ts';
 import { endsOf } from './captured-event.ts';
+import type { TracedPod } from './captured-events.ts';
 import {
   DECISION_HEAD,
   readDecision,
@@ -34,34 +33,24 @@ const MAX_ENTRIES: Readonly<Record<Traffic, number>> = {
 /** And how many bytes, of all kinds together. */
 const MAX_CALL_BYTES = 262_144;
 
-/** What `CallEvents` reads. */
-export interface CallEventParts extends SearchedParts {
-  readonly listeners: Listeners;
-}
-
-/** The time of a query by the steady clock, and what turns that into one of the system clock. */
-export interface QueryTime {
-  readonly nowMs: number;
-  readonly offsetMs: number;
-}
-
 /** Collects the messages and decisions of some Call-IDs for one report. */
 export class CallEvents {
-  readonly #parts: CallEventParts;
+  readonly #parts: TracedPod;
   readonly #fetch: TraceFetch;
-  readonly #time: QueryTime;
+  /** The time of the query by the steady clock, and what turns that into one of the system clock. */
+  readonly #time: { nowMs: number; offsetMs: number };
   readonly #found: TraceEventsReport['events'] = [];
   readonly #bytes = new Map<number, number>();
   readonly #shortened = new Set<number>();
 
-  constructor(parts: CallEventParts, fetch: TraceFetch, time: QueryTime) {
+  constructor(parts: TracedPod, fetch: TraceFetch) {
     this.#parts = parts;
     this.#fetch = fetch;
-    this.#time = time;
+    this.#time = { nowMs: parts.runtime.wallMs(), offsetMs: parts.runtime.clock.offsetMs() };
   }
 
   /** Works in short steps. */
-  *run(): Generator<undefined, Pick<TraceEventsReport, 'events' | 'live' | 'shortened'>> {
+  *run(): Generator<undefined, TraceEventsReport> {
     // The table comes first: a call that ends meanwhile must not be missing in both.
     const live: TracedDecision[] = [];
     for (const call of this.#parts.calls.values()) {
@@ -70,14 +59,15 @@ export class CallEvents {
     }
     for (const traffic of ALL_TRAFFIC) yield* this.#collect(traffic);
     const events = this.#found.sort((one, other) => one.number - other.number);
-    return { events, live, shortened: [...this.#shortened] };
+    const nowMs = this.#time.nowMs + this.#time.offsetMs;
+    return { pod: this.#parts.mesh.pod, nowMs, events, live, shortened: [...this.#shortened] };
   }
 
   *#collect(traffic: Traffic): Generator<undefined> {
     const { keys } = this.#fetch;
     const open = new Set(keys);
     const counts = new Map<number, number>();
-    for (const block of this.#parts.buffer.blocksOf(traffic)) {
+    for (const block of this.#parts.recent.buffer.blocksOf(traffic)) {
       for (const entry of block.entries((key) => open.has(key))) {
         const key = open.has(entry.key) ? entry.key : entry.otherKey;
         const count = (counts.get(key) ?? 0) + 1;

@@ -4,27 +4,20 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { TraceMatch } from '../../schema/reports/trace-report.ts';
 import { H, parseMessage, SipMessage } from '../../sip/index.ts';
 import { dialledIn, type CallFacts } from '../base/call-selector.ts';
-import type { CallTable } from '../calls/call-table.ts';
 import { factsOf } from '../calls/dialog-filter.ts';
 import type { Dialings } from '../routes/dialings.ts';
+import type { TracedPod } from './captured-events.ts';
 import { DECISION_HEAD, readDecision, readMessageHead } from './entry-format.ts';
 import type { Entry } from './event-block.ts';
-import { ALL_TRAFFIC, type EventBuffer, type Traffic } from './event-buffer.ts';
+import { ALL_TRAFFIC, type Traffic } from './event-buffer.ts';
 import type { TraceSearch } from './trace-query.ts';
 
 /** Methods that belong to an earlier request. Their responses do not say how a call went. */
 const FOLLOWING: ReadonlySet<string> = new Set(['ACK', 'BYE', 'CANCEL', 'PRACK']);
 
-/** What a search reads. */
-export interface SearchedParts {
-  readonly buffer: EventBuffer;
-  readonly calls: CallTable;
-  readonly dialings: Dialings;
-}
-
 /** One search for calls and other requests: in their first messages, in the outlines of calls, and in the call table. */
 export class CallSearch {
-  readonly #parts: SearchedParts;
+  readonly #parts: TracedPod;
   readonly #search: TraceSearch;
   /** What turns a time of the steady clock into one of the system clock. */
   readonly #offsetMs: number;
@@ -35,7 +28,7 @@ export class CallSearch {
   /** Nothing older than this can be among the matches, by the system clock. */
   #sinceMs: number;
 
-  constructor(parts: SearchedParts, search: TraceSearch, offsetMs: number) {
+  constructor(parts: TracedPod, search: TraceSearch, offsetMs: number) {
     this.#parts = parts;
     this.#search = search;
     this.#offsetMs = offsetMs;
@@ -67,7 +60,7 @@ export class CallSearch {
     isWanted: (key: number) => boolean,
     visit: (entry: Entry) => void,
   ): Generator<undefined> {
-    for (const block of this.#parts.buffer.blocksOf(traffic)) {
+    for (const block of this.#parts.recent.buffer.blocksOf(traffic)) {
       for (const entry of block.entries(isWanted)) {
         if (entry.atMs + this.#offsetMs < this.#sinceMs) return;
         visit(entry);
@@ -90,7 +83,7 @@ export class CallSearch {
       return false;
     const { method, selector } = this.#search;
     const hasMethod = method === undefined ? request.method !== 'OPTIONS' : request.method === method;
-    return hasMethod && selector.selects(factsOfRequest(request, entry, this.#parts.dialings));
+    return hasMethod && selector.selects(factsOfRequest(request, entry, this.#parts.routes.dialings));
   }
 
   #selectsCall(facts: CallFacts | undefined): boolean {

@@ -4,10 +4,9 @@ import type { DialogRecord } from '../../dialog/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../base/decisions.ts';
-import { reportFailure, type Runtime } from '../base/runtime.ts';
-import type { CallTable } from '../calls/call-table.ts';
+import { reportFailure } from '../base/runtime.ts';
+import type { CallsLayer } from '../calls/layer.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { Listeners } from '../transport/listeners.ts';
 import type { MessageTap } from '../transport/wire.ts';
 import { endsOf, type CapturedEvent, type Direction } from './captured-event.ts';
 import type { RecentEvents } from './recent-events.ts';
@@ -18,10 +17,8 @@ const MAX_MASKS = 1_024;
 /** A longer Call-ID is not remembered there. */
 const MAX_MASKED_LENGTH = 256;
 
-/** Dependencies of `CapturedEvents`. */
-export interface CapturedEventParts {
-  readonly calls: CallTable;
-  readonly listeners: Listeners;
+/** The layers below, with the messages and decisions that the pod remembers. */
+export interface TracedPod extends CallsLayer {
   readonly recent: RecentEvents;
 }
 
@@ -30,16 +27,14 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   /** `capture.maskInput` */
   masksInput = false;
   readonly rates: TargetRates;
-  readonly #runtime: Runtime;
-  readonly #parts: CapturedEventParts;
+  readonly #parts: TracedPod;
   /** The caller's Call-ID, by the one that hides it. */
   readonly #masks = new BoundedMap<string, string>({ count: MAX_MASKS });
   #listeners: readonly ((event: CapturedEvent) => void)[] = [];
 
-  constructor(runtime: Runtime, parts: CapturedEventParts) {
-    this.#runtime = runtime;
+  constructor(parts: TracedPod) {
     this.#parts = parts;
-    this.rates = new TargetRates(runtime.monotonicMs);
+    this.rates = new TargetRates(parts.runtime.monotonicMs);
   }
 
   /** Shows all events to a listener, until the returned function is called. An error of a listener is counted, and affects no call. */
@@ -84,21 +79,9 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   }
 
   #showMessage(direction: Direction, text: string, flow: Flow): void {
-    const { listener, local, remote, target, transport } = endsOf(flow, this.#parts.listeners);
+    const ends = endsOf(flow, this.#parts.listeners);
     const correlationId = this.#correlationOf(callIdIn(text));
-    const atMs = this.#nowMs();
-    this.#show({
-      kind: 'message',
-      atMs,
-      direction,
-      listener,
-      transport,
-      target,
-      local,
-      remote,
-      correlationId,
-      text,
-    });
+    this.#show({ kind: 'message', atMs: this.#nowMs(), direction, correlationId, text, ...ends });
   }
 
   #showDecision(correlationId: string, code: DecisionCode, text: string): void {
@@ -110,13 +93,13 @@ export class CapturedEvents implements MessageTap, DecisionTap {
       try {
         listener(event);
       } catch (error) {
-        reportFailure(this.#runtime, 'UNCAUGHT', error);
+        reportFailure(this.#parts.runtime, 'UNCAUGHT', error);
       }
     }
   }
 
   #nowMs(): number {
-    return this.#runtime.wallMs() + this.#runtime.clock.offsetMs();
+    return this.#parts.runtime.wallMs() + this.#parts.runtime.clock.offsetMs();
   }
 
   #correlationOf(callId: string): string {

@@ -1,14 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { PeerAddress } from '../../dialog/record.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
-import type { HepSettings } from '../../schema/config/capture-settings.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { HepSettings } from '../../schema/config/capture-settings.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { Cdr } from '../../schema/reports/cdr.ts';
 import { cseqMethodIn } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { CapturedEvent } from './captured-event.ts';
+import type { CapturedEvent, CapturedMessage } from './captured-event.ts';
 import type { CapturedEvents } from './captured-events.ts';
-import { cdrContent, decisionContent, messageContent } from './hep-content.ts';
+import { PAYLOAD, type HepContent } from './hep/hep-encoder.ts';
 import { HepSender } from './hep/hep-sender.ts';
+
+/** Collectors drop a log without a correlation id. */
+const NO_CALL_ID = 'unknown';
 
 /** Probes would outnumber the calls of most clusters. */
 const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
@@ -53,10 +58,13 @@ export class HepExport {
     await running?.sender.close();
   }
 
-  /** Takes a CDR as its line of JSON. */
+  /** Takes a CDR as its line of JSON. It becomes a log, because Homer takes the type for CDRs for a report of media quality. */
   sendCdr(line: string): void {
-    const { clock, wallMs } = this.#runtime;
-    this.#running?.sender.send(cdrContent(line, wallMs() + clock.offsetMs(), this.#parts.config.mesh.bind));
+    if (!this.#running) return;
+    const payload = Buffer.from(line).toString('latin1');
+    const { callId } = JSON.parse(payload) as Cdr;
+    const atMs = this.#runtime.wallMs() + this.#runtime.clock.offsetMs();
+    this.#running.sender.send(logContent(payload, callId, atMs, this.#parts.config.mesh.bind));
   }
 
   #start(settings: HepSettings): void {
@@ -72,10 +80,32 @@ export class HepExport {
 
   #send(sender: HepSender, excluded: ReadonlySet<string>, event: CapturedEvent): void {
     if (event.kind === 'decision') {
-      sender.send(decisionContent(event, this.#parts.config.mesh.bind));
+      const { atMs, code, correlationId, text } = event;
+      sender.send(logContent(`${code}: ${text}`, correlationId, atMs, this.#parts.config.mesh.bind));
       return;
     }
     const method = cseqMethodIn(event.text);
     if (!excluded.has(method)) sender.send(messageContent(event, method));
   }
+}
+
+/** A message as a packet between its real addresses. Collectors drop SIP without a Call-ID or CSeq, so that becomes a log. */
+function messageContent(message: CapturedMessage, method: string): HepContent {
+  const { atMs, correlationId, direction, local, remote, text, transport } = message;
+  const isReceived = direction === 'received';
+  return {
+    kind: correlationId === '' || method === '' ? PAYLOAD.log : PAYLOAD.sip,
+    atMs,
+    protocol: transport === 'UDP' ? 'UDP' : 'TCP',
+    source: isReceived ? remote : local,
+    destination: isReceived ? local : remote,
+    correlationId: correlationId || NO_CALL_ID,
+    payload: text,
+  };
+}
+
+/** A log from the pod to itself. */
+function logContent(payload: string, callId: string, atMs: number, pod: PeerAddress): HepContent {
+  const correlationId = callId || NO_CALL_ID;
+  return { kind: PAYLOAD.log, atMs, protocol: 'UDP', source: pod, destination: pod, correlationId, payload };
 }

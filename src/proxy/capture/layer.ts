@@ -1,6 +1,5 @@
 import type { CallsLayer } from '../calls/layer.ts';
 import { CapturedEvents } from './captured-events.ts';
-import { EventBuffer } from './event-buffer.ts';
 import { RecentEvents } from './recent-events.ts';
 import { TraceReports } from './trace-reports.ts';
 
@@ -16,10 +15,10 @@ export interface CaptureLayer extends CallsLayer {
 }
 
 export function newCaptureLayer(below: CallsLayer): CaptureLayer {
-  const { calls, listeners, live, memory, mesh, runtime, wire } = below;
-  const buffer = new EventBuffer();
-  const recent = new RecentEvents({ buffer, calls }, runtime.wallMs);
-  const events = new CapturedEvents(runtime, { calls, listeners, recent });
+  const { calls, live, memory, runtime, wire } = below;
+  const recent = new RecentEvents(calls, runtime.wallMs);
+  const pod = { ...below, recent };
+  const events = new CapturedEvents(pod);
   const share = memory.shares.recent;
   live.follow(['capture'], ({ capture }) => {
     const bytes = capture?.recent ?? Math.min(DEFAULT_BYTES, DEFAULT_PART * share);
@@ -28,13 +27,5 @@ export function newCaptureLayer(below: CallsLayer): CaptureLayer {
   });
   wire.tap(events);
   runtime.decisions.tap = events;
-  const traces = new TraceReports(runtime, {
-    buffer,
-    calls,
-    dialings: below.routes.dialings,
-    listeners,
-    pod: mesh.pod,
-    recent,
-  });
-  return { ...below, events, traces };
+  return { ...below, events, traces: new TraceReports(pod) };
 }

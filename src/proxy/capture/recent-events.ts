@@ -11,7 +11,7 @@ import { AcceptedIds } from './accepted-ids.ts';
 import type { Direction } from './captured-event.ts';
 import { DECISION_HEAD, decisionText, messageHead, OUTLINE_HEAD, withOutline } from './entry-format.ts';
 import type { Entry } from './event-block.ts';
-import type { EventBuffer, Traffic } from './event-buffer.ts';
+import { EventBuffer, type Traffic } from './event-buffer.ts';
 
 const OPTIONS_CSEQ = /\ncseq[ \t]*:[ \t]*\d+[ \t]+OPTIONS/i;
 /** Decisions by which a pod accepts a request. */
@@ -29,15 +29,10 @@ interface Message {
   callId: string | undefined;
 }
 
-/** Dependencies of `RecentEvents`. */
-export interface RecentEventParts {
-  readonly buffer: EventBuffer;
-  readonly calls: CallTable;
-}
-
 /** Copies messages and decisions into the buffer, each to its kind of traffic. A message is searched only if neither the parser nor the event before it tells its Call-ID. */
 export class RecentEvents implements MessageTap, DecisionTap {
-  readonly #parts: RecentEventParts;
+  readonly buffer = new EventBuffer();
+  readonly #calls: CallTable;
   readonly #wallMs: () => number;
   readonly #accepted = new AcceptedIds();
   /** The last message that has arrived. It waits for the next event, since a decision about it may change its kind. */
@@ -47,16 +42,16 @@ export class RecentEvents implements MessageTap, DecisionTap {
   /** The Call-ID of the last event, its key, and its header line unless that event was noise. */
   #last = { callId: '', key: fnv1a(''), line: '' };
 
-  constructor(parts: RecentEventParts, wallMs: () => number) {
-    this.#parts = parts;
+  constructor(calls: CallTable, wallMs: () => number) {
+    this.#calls = calls;
     this.#wallMs = wallMs;
   }
 
   /** Changes the size of the buffer; with 0, nothing is kept. */
   resize(bytes: number): void {
     this.flush();
-    this.#parts.buffer.resize(bytes);
-    this.#isOff = this.#parts.buffer.bytes === 0;
+    this.buffer.resize(bytes);
+    this.#isOff = this.buffer.bytes === 0;
   }
 
   /** Stores the message that waits. Unless its Call-ID was accepted, it is of the kind `otherwise`. */
@@ -99,12 +94,12 @@ export class RecentEvents implements MessageTap, DecisionTap {
     const otherwise = isNoise ? 'noise' : 'refused';
     this.flush(otherwise);
     const traffic = method === 'OPTIONS' ? 'noise' : (this.#accepted.count(key) ?? otherwise);
-    this.#parts.buffer.add(traffic, this.#decision(callId, maskedId, code, text));
+    this.buffer.add(traffic, this.#decision(callId, maskedId, code, text));
   }
 
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void {
     if (this.#isOff) return;
-    const { buffer } = this.#parts;
+    const { buffer } = this;
     const { legs, subscription } = record;
     const [caller, callee] = [firstCallerOf(record), legs[1]];
     const traffic = subscription ? 'requests' : 'calls';
@@ -126,7 +121,7 @@ export class RecentEvents implements MessageTap, DecisionTap {
   /** The messages tell all of a call that an endpoint has ended, if this pod has them from the first on. */
   #needsOutline({ createdMs, formerPods, hangUp }: DialogRecord, code: DecisionCode): boolean {
     if (code !== 'ended') return code === 'takeover';
-    return !hangUp || formerPods.length > 0 || createdMs <= this.#parts.buffer.callsLostMs;
+    return !hangUp || formerPods.length > 0 || createdMs <= this.buffer.callsLostMs;
   }
 
   #keyOf(callId: string): number {
@@ -144,11 +139,11 @@ export class RecentEvents implements MessageTap, DecisionTap {
       ? 'noise'
       : (this.#accepted.count(key) ?? this.#trafficOfUnknown(key, callId, otherwise));
     const head = messageHead(direction, flow);
-    this.#parts.buffer.add(traffic, { number: this.#entries++, atMs, key, otherKey: key, head, text });
+    this.buffer.add(traffic, { number: this.#entries++, atMs, key, otherKey: key, head, text });
   }
 
   #trafficOfUnknown(key: number, callId: string, otherwise: Traffic): Traffic {
-    const record = this.#parts.calls.withCallId(callId)?.record;
+    const record = this.#calls.withCallId(callId)?.record;
     if (record) this.#accepted.add(key, record.subscription ? 'requests' : 'calls');
     else if (otherwise === 'requests') this.#accepted.add(key, otherwise);
     return this.#accepted.count(key) ?? otherwise;

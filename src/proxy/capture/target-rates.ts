@@ -1,4 +1,5 @@
 import { groupBy } from '../../common/group-by.ts';
+import { sumOf } from '../../common/sum.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import type { DialogRecord } from '../../dialog/record.ts';
 import type { TargetTraffic } from '../../schema/reports/pod-report.ts';
@@ -24,8 +25,8 @@ export class TargetRates {
     const all = [...this.#seconds.values()].flatMap((counts) => [...counts]);
     return [...groupBy(all, ([target]) => target)].map(([target, own]) => ({
       target,
-      callsPerSecond: own.reduce((sum, [, { calls }]) => sum + calls, 0) / WINDOW_SECONDS,
-      failuresPerSecond: own.reduce((sum, [, { failures }]) => sum + failures, 0) / WINDOW_SECONDS,
+      callsPerSecond: sumOf(own, ([, { calls }]) => calls) / WINDOW_SECONDS,
+      failuresPerSecond: sumOf(own, ([, { failures }]) => failures) / WINDOW_SECONDS,
     }));
   }
 

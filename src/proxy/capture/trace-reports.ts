@@ -1,9 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { TraceEventsReport, TraceSearchReport } from '../../schema/reports/trace-report.ts';
-import type { Runtime } from '../base/runtime.ts';
-import { CallEvents, type CallEventParts } from './call-events.ts';
+import { CallEvents } from './call-events.ts';
 import { CallSearch } from './call-search.ts';
-import type { RecentEvents } from './recent-events.ts';
+import type { TracedPod } from './captured-events.ts';
 import { readTraceFetch, readTraceSearch } from './trace-query.ts';
 
 /** How long a query runs before the pod handles messages again, in ms. */
@@ -20,37 +19,29 @@ export interface QueryRefusal {
 
 const BUSY: QueryRefusal = { status: 429, problem: 'too many traces are running; try again' };
 
-/** Dependencies of `TraceReports`. */
-export interface TraceReportParts extends CallEventParts {
-  readonly pod: string;
-  readonly recent: RecentEvents;
-}
-
 /** Answers the queries of `rehome trace`, one after the other and in slices of time. */
 export class TraceReports {
-  readonly #runtime: Runtime;
-  readonly #parts: TraceReportParts;
+  readonly #parts: TracedPod;
   readonly #startedMs: number;
   #queries = 0;
   /** Settles when the last query so far is done. */
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(runtime: Runtime, parts: TraceReportParts) {
-    this.#runtime = runtime;
+  constructor(parts: TracedPod) {
     this.#parts = parts;
-    this.#startedMs = runtime.wallMs();
+    this.#startedMs = parts.runtime.wallMs();
   }
 
   /** GET /debug/trace */
   async search(query: URLSearchParams): Promise<TraceSearchReport | QueryRefusal> {
-    const { buffer, pod } = this.#parts;
-    const offsetMs = this.#runtime.clock.offsetMs();
-    const search = readTraceSearch(query, Math.round(this.#runtime.wallMs() + offsetMs));
+    const { mesh, recent, runtime } = this.#parts;
+    const offsetMs = runtime.clock.offsetMs();
+    const search = readTraceSearch(query, Math.round(runtime.wallMs() + offsetMs));
     if (typeof search === 'string') return { status: 400, problem: search };
     if (this.#queries >= MAX_QUERIES) return BUSY;
     const matches = await this.#run(new CallSearch(this.#parts, search, offsetMs).run());
-    const keptSinceMs = Math.max(this.#startedMs, buffer.callsLostMs) + offsetMs;
-    return { pod, bufferBytes: buffer.bytes, keptSinceMs, matches };
+    const keptSinceMs = Math.max(this.#startedMs, recent.buffer.callsLostMs) + offsetMs;
+    return { pod: mesh.pod, bufferBytes: recent.buffer.bytes, keptSinceMs, matches };
   }
 
   /** GET /debug/trace/events */
@@ -58,9 +49,7 @@ export class TraceReports {
     const fetch = readTraceFetch(query);
     if (typeof fetch === 'string') return { status: 400, problem: fetch };
     if (this.#queries >= MAX_QUERIES) return BUSY;
-    const time = { nowMs: this.#runtime.wallMs(), offsetMs: this.#runtime.clock.offsetMs() };
-    const found = await this.#run(new CallEvents(this.#parts, fetch, time).run());
-    return { pod: this.#parts.pod, nowMs: time.nowMs + time.offsetMs, ...found };
+    return this.#run(new CallEvents(this.#parts, fetch).run());
   }
 
   async #run<T>(steps: Generator<undefined, T>): Promise<T> {
@@ -76,7 +65,7 @@ export class TraceReports {
 
   /** A timer between the slices would make the search of a large buffer take longer than its client waits. */
   async #inSlices<T>(steps: Generator<undefined, T>): Promise<T> {
-    const { monotonicMs } = this.#runtime;
+    const { monotonicMs } = this.#parts.runtime;
     this.#parts.recent.flush();
     for (;;) {
       await setImmediate();

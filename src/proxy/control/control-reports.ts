@@ -1,15 +1,15 @@
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { without } from '../../common/without.ts';
-import type { MeshReport } from '../../mesh/protocol/index.ts';
+import type { MeshNode } from '../../mesh/node/mesh-node.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
 import { UNDERSTOOD_FIELDS } from '../../schema/reports/understanding.ts';
-import type { PodReports } from '../admin/pod-reports.ts';
+import type { AdminLayer } from '../admin/layer.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
-import type { TargetTls } from '../transport/target-tls.ts';
-import type { Transports } from '../transport/transports.ts';
+import type { PodNetwork } from '../transport/pod-network.ts';
 import type { DesiredState } from './desired-state.ts';
+import type { OperatorTables } from './operator-tables.ts';
 
 /** How old the numbers of calls in a report may be, in ms. */
 const COUNTS_MAX_AGE_MS = 1_000;
@@ -17,70 +17,59 @@ const COUNTS_MAX_AGE_MS = 1_000;
 const COALESCE_MS = 20;
 
 /** The parts of a pod that its reports read. */
-export interface ControlReportParts extends SteeringLayer {
+export interface ControlReportParts extends SteeringLayer, PodNetwork, AdminLayer {
   readonly desired: DesiredState;
   readonly keys: PodKeys;
-  readonly node: { report(): MeshReport };
-  readonly reports: PodReports;
-  readonly tables: { readonly wanted: readonly string[] };
-  readonly targetTls: TargetTls;
-  readonly transports: Transports;
+  readonly node: MeshNode;
+  readonly tables: OperatorTables;
 }
 
-/** Writes the reports that an operator reads. */
-export class ControlReports {
-  readonly #parts: ControlReportParts;
+/** All that makes a new version of the report: everything but numbers that change with each call. */
+export function fingerprintOf(parts: ControlReportParts): string {
+  // The numbers are left out, so cached ones will do.
+  const { status, takeovers, ...report } = controlReport(parts, '', Infinity);
+  const shards = status.shards.map((shard) => ({ ...shard, copies: 0 }));
+  const done = takeovers.map(({ shard, epoch, durationMs }) => [shard, epoch, durationMs !== undefined]);
+  const counts = { dialogs: 0, legs: 0, transactions: 0, timers: 0, heldMessages: 0 };
+  return JSON.stringify([
+    { ...status, ...counts, shards },
+    without(report, 'dialogs', 'relaying', 'ringing', 'understands'),
+    done,
+  ]);
+}
 
-  constructor(parts: ControlReportParts) {
-    this.#parts = parts;
-  }
-
-  report(version: string): ControlReport {
-    return this.#write(version, COUNTS_MAX_AGE_MS);
-  }
-
-  /** All that makes a new version of the report: everything but numbers that change with each call. */
-  fingerprint(): string {
-    // The numbers are left out, so cached ones will do.
-    const { status, takeovers, ...report } = this.#write('', Infinity);
-    const shards = status.shards.map((shard) => ({ ...shard, copies: 0 }));
-    const done = takeovers.map(({ shard, epoch, durationMs }) => [shard, epoch, durationMs !== undefined]);
-    const counts = { dialogs: 0, legs: 0, transactions: 0, timers: 0, heldMessages: 0 };
-    return JSON.stringify([
-      { ...status, ...counts, shards },
-      without(report, 'dialogs', 'relaying', 'ringing', 'understands'),
-      done,
-    ]);
-  }
-
-  #write(version: string, countsMaxAgeMs: number): ControlReport {
-    const { credentials, desired, handovers, history, keys, node, reports, requestedMoves } = this.#parts;
-    const { tables, targetTls, transports } = this.#parts;
-    const certificateProblems = [transports, targetTls].flatMap((each) => each.missingCertificates);
-    const { voterId, settled, granted } = node.report();
-    const { byShard, relayed, ringing, tokensInUse } = reports.counts(countsMaxAgeMs);
-    return defined({
-      version,
-      term: desired.term,
-      revision: desired.revision,
-      understands: UNDERSTOOD_FIELDS,
-      voterId,
-      ...(!settled && { settling: true }),
-      status: reports.status(countsMaxAgeMs),
-      granted: Object.fromEntries(granted),
-      dialogs: byShard,
-      ringing,
-      relaying: relayed.early + relayed.confirmed,
-      takeovers: history.reports(),
-      refusedHandOvers: handovers.refused,
-      keys: { mesh: keys.mesh.ids, tokens: keys.tokens.ids, tokensInUse },
-      callMove: requestedMoves.report(countsMaxAgeMs !== Infinity),
-      wantedTables: unlessEmpty(tables.wanted),
-      missingCredentials: credentials.missing,
-      missingCertificates: unlessEmpty(certificateProblems.map(({ directory }) => directory)),
-      certificateProblems: unlessEmpty(certificateProblems),
-    });
-  }
+/** The report that an operator reads. */
+export function controlReport(
+  parts: ControlReportParts,
+  version: string,
+  countsMaxAgeMs = COUNTS_MAX_AGE_MS,
+): ControlReport {
+  const { credentials, desired, handovers, history, keys, node, reports, requestedMoves } = parts;
+  const { tables, targetTls, transports } = parts;
+  const certificateProblems = [transports, targetTls].flatMap((each) => each.missingCertificates);
+  const { voterId, settled, granted } = node.report();
+  const { byShard, relayed, ringing, tokensInUse } = reports.counts(countsMaxAgeMs);
+  return defined({
+    version,
+    term: desired.term,
+    revision: desired.revision,
+    understands: UNDERSTOOD_FIELDS,
+    voterId,
+    ...(!settled && { settling: true }),
+    status: reports.status(countsMaxAgeMs),
+    granted: Object.fromEntries(granted),
+    dialogs: byShard,
+    ringing,
+    relaying: relayed.early + relayed.confirmed,
+    takeovers: history.reports(),
+    refusedHandOvers: handovers.refused,
+    keys: { mesh: keys.mesh.ids, tokens: keys.tokens.ids, tokensInUse },
+    callMove: requestedMoves.report(countsMaxAgeMs !== Infinity),
+    wantedTables: unlessEmpty(tables.wanted),
+    missingCredentials: credentials.missing,
+    missingCertificates: unlessEmpty(certificateProblems.map(({ directory }) => directory)),
+    certificateProblems: unlessEmpty(certificateProblems),
+  });
 }
 
 /** Numbers the versions of a report, and lets clients wait for the next one. */

@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { TLSSocket, TlsOptions } from 'node:tls';
-import type { MeshReport } from '../../mesh/protocol/index.ts';
+import { serverSettings } from '../../mesh/node/tls-settings.ts';
 import { MountPaths } from '../../runtime/mount-paths.ts';
 import { TimeSlices } from '../../runtime/time-slices.ts';
 import {
@@ -8,38 +7,24 @@ import {
   readControlStateAhead,
   type ControlReport,
 } from '../../schema/reports/control.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import type { PodKeys } from '../base/keys.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { PlannedMove } from '../takeover/handovers.ts';
-import type { ControlReports } from './control-reports.ts';
-import { type ReportFeed } from './control-reports.ts';
-import { ControlServer, Refused } from './control-server.ts';
-import type { DesiredState, StateApplier } from './desired-state.ts';
-import type { OperatorTables } from './operator-tables.ts';
+import { controlReport, fingerprintOf, type ControlReportParts, type ReportFeed } from './control-reports.ts';
+import { ControlServer, Refused, type ControlActions } from './control-server.ts';
+import type { StateApplier } from './desired-state.ts';
 import type { SavedState } from './saved-state.ts';
 
 /** How often the report is compared, besides after known changes, in ms. */
 const REFRESH_INTERVAL_MS = 1_000;
 
 /** Dependencies of `Control`. */
-export interface ControlParts {
+export interface ControlParts extends ControlReportParts {
   readonly applier: StateApplier;
-  readonly config: Pick<ProxyConfig, 'pod'>;
-  readonly desired: DesiredState;
   readonly feed: ReportFeed;
-  readonly keys: PodKeys;
-  readonly limitReports: LimitReports;
-  readonly node: { report(): MeshReport };
-  readonly reports: ControlReports;
   readonly saved: SavedState;
-  readonly tables: OperatorTables;
 }
 
 /** The control API of a pod: takes the desired state from an operator, and reports the observed one. */
 export class Control {
-  readonly #runtime: Runtime;
   readonly #parts: ControlParts;
   readonly #paths = new MountPaths(process.env);
   readonly #server: ControlServer;
@@ -47,24 +32,24 @@ export class Control {
   readonly #slices: TimeSlices;
   #isStopped = false;
 
-  constructor(runtime: Runtime, parts: ControlParts, tls: TlsOptions) {
-    this.#runtime = runtime;
+  constructor(parts: ControlParts) {
+    const { runtime } = parts;
     this.#parts = parts;
     this.#slices = new TimeSlices(runtime.wheel, runtime.monotonicMs);
-    const actions = {
+    const actions: ControlActions = {
       put: this.#put.bind(this),
       report: this.#report.bind(this),
       tables: parts.tables,
-      isOperator: (connection: TLSSocket, authorization: string) =>
+      isOperator: (connection, authorization) =>
         parts.keys.control.accept(authorization, connection, parts.config.pod),
-      stranger: (reason: string, address: string) => {
+      stranger: (reason, address) => {
         parts.limitReports.refuse('control_stranger', address, new Error(reason));
       },
-      displaced: (address: string) => {
+      displaced: (address) => {
         parts.limitReports.add('control_connection_limit', address);
       },
     };
-    this.#server = new ControlServer(tls, actions, runtime.log);
+    this.#server = new ControlServer(serverSettings(parts.keys.mesh), actions, runtime.log);
   }
 
   /** The moves that the operator has planned for shards of this pod. */
@@ -79,7 +64,7 @@ export class Control {
 
   /** Listens. Rejects if the address is taken. */
   async start(bind: { readonly address: string; readonly port: number }): Promise<void> {
-    this.#parts.feed.follow(() => this.#parts.reports.fingerprint());
+    this.#parts.feed.follow(() => fingerprintOf(this.#parts));
     await this.#server.start(bind);
     this.#refresh();
   }
@@ -92,7 +77,7 @@ export class Control {
 
   #refresh(): void {
     if (this.#isStopped) return;
-    this.#runtime.wheel.set(REFRESH_INTERVAL_MS, () => {
+    this.#parts.runtime.wheel.set(REFRESH_INTERVAL_MS, () => {
       this.#refresh();
     });
     this.#parts.feed.refresh();
@@ -134,7 +119,7 @@ export class Control {
   }
 
   #currentReport(): ControlReport {
-    return this.#paths.toContainer(this.#parts.reports.report(this.#parts.feed.version));
+    return this.#paths.toContainer(controlReport(this.#parts, this.#parts.feed.version));
   }
 }
 

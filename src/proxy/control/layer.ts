@@ -1,12 +1,11 @@
 import type { MeshNode } from '../../mesh/node/mesh-node.ts';
-import { serverSettings } from '../../mesh/node/tls-settings.ts';
 import type { AdminLayer } from '../admin/layer.ts';
 import type { PodKeys } from '../base/keys.ts';
 import type { NumbersLayer } from '../numbers/layer.ts';
 import type { SteeringLayer } from '../steering/layer.ts';
 import type { PodNetwork } from '../transport/pod-network.ts';
 import { Control } from './control.ts';
-import { type ReportFeed, ControlReports } from './control-reports.ts';
+import type { ReportFeed } from './control-reports.ts';
 import { DesiredState, StateApplier } from './desired-state.ts';
 import { OperatorTables } from './operator-tables.ts';
 import type { SavedState } from './saved-state.ts';
@@ -31,7 +30,6 @@ export function newControlLayer(
   if (!config.control) return undefined;
   const tables = new OperatorTables(numbers.tables);
   const parts = { ...below, ...network, ...admin, desired: new DesiredState(), keys, node, tables };
-  const reports = new ControlReports(parts);
   const applier = new StateApplier(parts, runtime.log);
-  return new Control(runtime, { ...parts, applier, feed, reports, saved }, serverSettings(keys.mesh));
+  return new Control({ ...parts, applier, feed, saved });
 }

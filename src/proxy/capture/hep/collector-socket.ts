@@ -9,11 +9,11 @@ const STALL_MS = 10_000;
 /** What a socket to the collector reports. */
 export interface SocketEvents {
   /** The socket can take packets, at first or again. */
-  ready(): void;
+  readonly ready: () => void;
   /** The kernel has taken this many packets, or refused them. */
-  written(packets: number, error: Error | null | undefined): void;
+  readonly written: (packets: number, error: Error | null | undefined) => void;
   /** The socket is of no more use. This may be reported more than once. */
-  failed(error: Error): void;
+  readonly failed: (error: Error) => void;
 }
 
 /** One socket to one address of the collector. */
@@ -50,9 +50,7 @@ function datagramSocket(address: string, port: number, events: SocketEvents): Co
     if (error) events.failed(error);
     else events.ready();
   };
-  socket.on('error', (error) => {
-    events.failed(error);
-  });
+  socket.on('error', events.failed);
   socket.once('connect', () => {
     isConnected = true;
     events.ready();
@@ -84,9 +82,7 @@ function streamSocket(
   socket.on('timeout', () => {
     if (!isOpen || socket.writableLength > 0) events.failed(new Error('the collector does not respond'));
   });
-  socket.on('error', (error) => {
-    events.failed(error);
-  });
+  socket.on('error', events.failed);
   socket.on('end', () => {
     events.failed(new Error('the collector has closed the connection'));
   });

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
-import { CallCounter, reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
+import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
+import { PodReports } from '../../../../src/proxy/admin/pod-reports.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';
 import type { DialogsReport } from '../../../../src/schema/reports/pod-report.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
@@ -150,12 +151,11 @@ describe('the list of dialogs', () => {
 test('the numbers of calls have an entry for each own shard, and are counted again when they are too old', () => {
   pod.mesh.own('empty');
   add('one');
-  const counted = { calls: pod.pod.calls, mesh: pod.mesh.view, tokens: pod.tokens };
-  const counter = new CallCounter(counted, pod.runtime.monotonicMs);
-  expect(counter.count(1000).byShard).toEqual({ [SHARD]: 1, empty: 0 });
+  const reports = new PodReports(pod.runtime, pod.pod);
+  expect(reports.counts(1000).byShard).toEqual({ [SHARD]: 1, empty: 0 });
   pod.mesh.own('late');
   pod.clock.advance(999);
-  expect(counter.count(1000).byShard).not.toHaveProperty('late');
+  expect(reports.counts(1000).byShard).not.toHaveProperty('late');
   pod.clock.advance(1);
-  expect(counter.count(1000).byShard).toEqual({ [SHARD]: 1, empty: 0, late: 0 });
+  expect(reports.counts(1000).byShard).toEqual({ [SHARD]: 1, empty: 0, late: 0 });
 });

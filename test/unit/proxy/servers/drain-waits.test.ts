@@ -1,7 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
-import { DrainRequests } from '../../../../src/proxy/admin/drain-requests.ts';
+import { answerDrain } from '../../../../src/proxy/admin/drain-requests.ts';
 import type { DrainAnswer } from '../../../../src/proxy/cluster/server-messages.ts';
 import { MAX_DRAIN_WAITS } from '../../../../src/proxy/servers/drain-waits.ts';
 import { SHARD } from '../fakes.ts';
@@ -21,11 +21,10 @@ class AskedFarm extends ServerFarm {
   answerOfB: Partial<DrainAnswer> | undefined = {};
 
   ask(query: string, remoteAddress: string = ONE, { hasAccess = false } = {}): Asked {
-    const parts = { ...this.pod, waits: this.pod.drainWaits };
     const socket = Object.defineProperty(new Socket(), 'remoteAddress', { value: remoteAddress });
     const asked: Asked = { socket };
     const client = { hasAccess, request: { socket } as IncomingMessage };
-    void new DrainRequests(parts).answer(new URLSearchParams(query), client).then(([status]) => {
+    void answerDrain(this.pod, new URLSearchParams(query), client).then(([status]) => {
       asked.status = status;
     });
     return asked;
