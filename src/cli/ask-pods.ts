@@ -1,5 +1,6 @@
-import { isPlainObject } from '../common/plain-object.ts';
+import { isPlainObject, jsonIn } from '../common/plain-object.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
+import type { PodDetails } from '../schema/reports/pod-report.ts';
 import { HTTP_PORT } from '../schema/resources/pod-ports.ts';
 import { readOfAnyRelease, upgradedReport } from '../compat/reports.ts';
 import { KubeError } from '../kube/api.ts';
@@ -69,9 +70,16 @@ export async function askPods<T>(pods: readonly PodSource[], page: string): Prom
   return { reports, failures: [...failures], silent };
 }
 
+/** Asks all pods for their status. */
+export function askStatus(pods: readonly PodSource[]): Promise<Answers<PodDetails>> {
+  return askPods(pods, '/debug/status');
+}
+
 /** Asks one pod for a page. */
 export async function askPod<T>({ member, read }: PodSource, page: string): Promise<T> {
-  const report = upgradedReport(parsed(await read(page)));
+  const answer = jsonIn(await read(page));
+  if (answer === undefined) throw new Error('the answer is not JSON');
+  const report = upgradedReport(answer);
   if (member === undefined || (isPlainObject(report) && report['pod'] === member)) return report as T;
   throw new Error('something else answers there; add the address of this pod to --url');
 }
@@ -120,14 +128,6 @@ export function peerAt(member: string, address: string | undefined, via: DirectP
 /** A pod of any release whose pages need this token. */
 export function sourceOf(name: string, token: string | null, read: PodSource['read']): PodSource {
   return { name, read: (path) => readOfAnyRelease(read, withToken(path, token)) };
-}
-
-function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    throw new Error('the answer is not JSON');
-  }
 }
 
 /** Why a pod did not answer. */

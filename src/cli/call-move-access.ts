@@ -1,3 +1,4 @@
+import { sumOf } from '../common/sum.ts';
 import { SIP_CLUSTERS } from '../kube/kinds.ts';
 import { annotationPatch } from '../kube/patches.ts';
 import { UsageError } from '../runtime/usage-error.ts';
@@ -5,7 +6,7 @@ import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { parseCallMove, parseOrderedCallMove, type CallMove } from '../schema/reports/call-move.ts';
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import type { CallMoveStatus } from '../schema/resources/sip-cluster.ts';
-import { askPods, type DirectPod, type PodSource } from './ask-pods.ts';
+import { askStatus, type DirectPod, type PodSource } from './ask-pods.ts';
 import { bareName } from './bare-name.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
@@ -26,7 +27,7 @@ export interface LastCallMove {
   readonly progress: CallMoveProgress | undefined;
   pods(): Promise<readonly PodSource[]>;
   /** Without a move, the one that is under way is cancelled. */
-  request(move: CallMove | undefined): Promise<void>;
+  request(move: CallMove | undefined): Promise<unknown>;
 }
 
 /** Returns what reads the last move of calls: from the pods at the `--url`s of a command line, or else from its SipCluster. */
@@ -45,7 +46,8 @@ export async function callMoveReader(
 
 async function readFromSipCluster(session: Session, name: string): Promise<LastCallMove> {
   const { api, namespace } = session;
-  const cluster = await api.get(SIP_CLUSTERS, { namespace, name });
+  const ref = { namespace, name };
+  const cluster = await api.get(SIP_CLUSTERS, ref);
   const parsed = parseCallMove(cluster.metadata.annotations?.[key] ?? '');
   const progress = cluster.status?.callMove;
   const isUnderWay = parsed.ok && (progress?.id !== parsed.value.id || progress.finishedAt === undefined);
@@ -54,30 +56,20 @@ async function readFromSipCluster(session: Session, name: string): Promise<LastC
     underWay: isUnderWay ? parsed.value : undefined,
     progress,
     pods: () => proxiesIn(session, namespace, name),
-    request: async (move) => {
-      await api.patch(
-        SIP_CLUSTERS,
-        { namespace, name },
-        annotationPatch(cluster, key, move && JSON.stringify(move)),
-      );
-    },
+    request: (move) =>
+      api.patch(SIP_CLUSTERS, ref, annotationPatch(cluster, key, move && JSON.stringify(move))),
   };
 }
 
 async function readFromPods(pods: readonly DirectPod[], context: ConsoleContext): Promise<LastCallMove> {
-  const { reports, failures } = await askPods<PodDetails>(pods, '/debug/status');
+  const { reports, failures } = await askStatus(pods);
   if (reports[0] === undefined) throw new OrderError(failures.join('\n'));
   return {
     subject: `cluster ${reports[0].cluster}`,
     ...moveIn(reports),
     pods: () => Promise.resolve(pods),
-    request: async (move) => {
-      await giveOrder(
-        pods,
-        { kind: 'moveCalls', name: '', ...(move && { value: JSON.stringify(move) }) },
-        context,
-      );
-    },
+    request: (move) =>
+      giveOrder(pods, { kind: 'moveCalls', name: '', ...(move && { value: JSON.stringify(move) }) }, context),
   };
 }
 
@@ -88,8 +80,6 @@ function moveIn(pods: readonly PodDetails[]): Pick<LastCallMove, 'underWay' | 'p
   if (!parsed.ok) return { underWay: undefined, progress: undefined };
   const { ended, startedAtMs, ...move } = parsed.value;
   const reports = pods.flatMap(({ callMove }) => (callMove?.id === move.id ? [callMove] : []));
-  const sum = (field: 'waiting' | 'moved' | 'failed'): number =>
-    reports.reduce((total, report) => total + report[field], 0);
   const [reason = ''] = reports.flatMap(({ problem }) => problem ?? []);
   const phase = ended ?? (move.paused === true ? 'Paused' : 'Moving');
   return {
@@ -100,9 +90,9 @@ function moveIn(pods: readonly PodDetails[]): Pick<LastCallMove, 'underWay' | 'p
       phase: reason === '' ? phase : 'Rejected',
       reason,
       startedAt: new Date(startedAtMs).toISOString(),
-      waiting: sum('waiting'),
-      moved: sum('moved'),
-      failed: sum('failed'),
+      waiting: sumOf(reports, ({ waiting }) => waiting),
+      moved: sumOf(reports, ({ moved }) => moved),
+      failed: sumOf(reports, ({ failed }) => failed),
       failures: reports.flatMap(({ failures }) => failures),
     },
   };

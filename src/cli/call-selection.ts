@@ -16,26 +16,17 @@ export const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   'call-id': { value: 'ID', help: 'only the call with this Call-ID' },
 };
 
-/** Filters of GET /debug/dialogs, by the name of their option. */
-const FILTERS = {
-  shard: 'shard',
-  from: 'from',
-  to: 'to',
-  party: 'party',
-  source: 'source',
-  endpoint: 'endpoint',
-  listener: 'listener',
-  relay: 'relay',
-  'min-age': 'minAge',
-  'call-id': 'callId',
-} as const;
+/** Those of these options that a command line has, as a query for the pods. `--call-id` becomes `callId`. */
+export function queryIn(line: CommandLine, options: readonly string[]): URLSearchParams {
+  const filterOf = (option: string): string =>
+    option.replace(/-(.)/, (_, next: string) => next.toUpperCase());
+  const given = options.filter((option) => line.has(option));
+  return new URLSearchParams(given.map((option): [string, string] => [filterOf(option), line.text(option)]));
+}
 
-/** The calls that the options of a command line select, as a query of GET /debug/dialogs. */
-export function selectedCalls(line: CommandLine): URLSearchParams {
-  const query = new URLSearchParams();
-  for (const [option, filter] of Object.entries(FILTERS))
-    if (line.has(option)) query.set(filter, line.text(option));
-  return query;
+/** The calls that a command line selects, also by the `further` options of its command. */
+export function selectedCalls(line: CommandLine, ...further: string[]): URLSearchParams {
+  return queryIn(line, [...Object.keys(SELECTION_OPTIONS), ...further]);
 }
 
 /** The value of `--count` or `--rate`. Throws UsageError. */

@@ -67,7 +67,7 @@ export function hint(name: string, names: readonly string[], prefix = ''): strin
 }
 
 function parse(options: Options, argv: readonly string[]): { tokens: Token[]; positionals: string[] } {
-  const { tokens, positionals } = parseArgs({
+  return parseArgs({
     args: [...argv],
     // Strict parsing would report errors in the words of Node.
     strict: false,
@@ -80,7 +80,6 @@ function parse(options: Options, argv: readonly string[]): { tokens: Token[]; po
       ]),
     ),
   });
-  return { tokens, positionals };
 }
 
 /** The value that an option was given; '' for a flag. */

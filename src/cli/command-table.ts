@@ -57,7 +57,7 @@ const LIST_OUTPUT: OptionSpec = {
   short: 'o',
   value: 'FORMAT',
   choices: ['wide', 'json'],
-  help: 'wide: more details, and nothing cut off; json: the reports of the pods as they are',
+  help: 'wide: more details, and nothing truncated; json: the reports of the pods as they are',
 };
 
 const ONLY_LOCAL = 'Works with "rehome local" only.';

@@ -27,11 +27,7 @@ function detailsOf(cdr: Cdr): string[] {
     { relay: cdr.mediaRelay, packets, MOS: cdr.mos },
     { 'callee said': cdr.calleeStatusLine, Reason: cdr.reason },
   ];
-  return lines.map((facts) =>
-    Object.entries(facts)
-      .flatMap(([name, value]) => (value ? `${name} ${value}` : []))
-      .join('  '),
-  );
+  return lines.map((facts) => namedFacts(facts).join('  '));
 }
 
 /** The last revision of each CDR, by its start. Two pods may have written the CDR of one call. */
@@ -56,26 +52,23 @@ export function talkOf({ answer, durationMs, endGuessed }: Cdr): string {
 
 /** A table of ended calls that fits a terminal. */
 export function endedCallsText(reports: readonly CdrsReport[]): string {
-  return textOf(reports, (calls) =>
-    withNotes(
-      tableOf(calls, COLUMNS, TERMINAL_COLUMNS),
-      calls.map((cdr) => (reasonIn(cdr) ? [`^ ${reasonIn(cdr)}`] : [])),
-    ),
-  );
+  const calls = newestCdrs(reports);
+  const notes = calls.map((cdr) => (reasonIn(cdr) ? [`^ ${reasonIn(cdr)}`] : []));
+  return withNotes(tableOf(calls, COLUMNS, TERMINAL_COLUMNS), notes) + countsText(reports);
 }
 
 /** The same with addresses and media. */
 export function wideEndedCallsText(reports: readonly CdrsReport[]): string {
-  return textOf(reports, (calls) => withNotes(tableOf(calls, COLUMNS), calls.map(detailsOf)));
+  const calls = newestCdrs(reports);
+  return withNotes(tableOf(calls, COLUMNS), calls.map(detailsOf)) + countsText(reports);
 }
 
-function textOf(reports: readonly CdrsReport[], listOf: (calls: Cdr[]) => string): string {
-  const calls = newestCdrs(reports);
-  const counts = reports.map(({ cdrs, keptSince, pod, total }) => {
-    const count = countText({ pod, total, shown: cdrs.length, end: 'last' }, 'ended call');
-    return `${count}; complete since ${localTimeText(new Date(keptSince), new Date())}\n`;
+function countsText(reports: readonly CdrsReport[]): string {
+  const lines = reports.map((report) => {
+    const count = countText(report, 'ended call', report.cdrs.length, 'last');
+    return `${count}; complete since ${localTimeText(new Date(report.keptSince), new Date())}\n`;
   });
-  return `${listOf(calls)}${counts.join('')}`;
+  return lines.join('');
 }
 
 /** Who or what has ended a call, in a few words. */
@@ -88,4 +81,9 @@ export function endOf({ cause, endedBy, rule }: Cdr): string {
 export function userOf(address: string): string {
   const uri = /<([^<>]*)>[^<>]*$/.exec(address)?.[1] ?? address;
   return uri.replace(/^\w+:/, '').replace(/[@;].*/s, '');
+}
+
+/** Each fact that has a value, after its name. */
+export function namedFacts(facts: Readonly<Record<string, string | number>>): string[] {
+  return Object.entries(facts).flatMap(([name, value]) => (value ? `${name} ${value}` : []));
 }

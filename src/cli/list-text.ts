@@ -1,19 +1,12 @@
 import { HOUR_SECONDS, MINUTE_SECONDS } from '../common/time-units.ts';
 import { printable } from '../common/printable.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
-
-/** How many entries a pod has, and which of them its answer lists. */
-export interface ListCount {
-  readonly pod: string;
-  readonly total: number;
-  readonly shown: number;
-  readonly end: 'first' | 'last';
-}
+import type { PodList } from '../schema/reports/pod-report.ts';
 
 /** Such as `edge-0: 300 calls, the first 100 shown`. */
-export function countText({ end, pod, shown, total }: ListCount, noun: string): string {
+export function countText({ pod, total }: PodList, noun: string, shown: number, end = 'first'): string {
   const part = shown < total ? `, the ${end} ${shown} shown (see --limit)` : '';
-  return `${printable(podNameOf(pod))}: ${total} ${noun}${total === 1 ? '' : 's'}${part}`;
+  return `${printable(podNameOf(pod))}: ${plural(total, noun)}${part}`;
 }
 
 /** Such as `45s`, `3m05s` or `2h10m`. */
@@ -33,4 +26,9 @@ export function localTimeText(time: Date, now: Date): string {
 
 function twoDigits(value: number): string {
   return String(value).padStart(2, '0');
+}
+
+/** Such as `1 call` or `2 calls`. */
+export function plural(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

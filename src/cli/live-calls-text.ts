@@ -72,7 +72,7 @@ export function liveCalls(reports: readonly DialogsReport[]): DialogReport[] {
 function countsText(reports: readonly DialogsReport[]): string {
   const lines = reports.map(({ dialogs, pod, total }) => {
     const isOutdated = dialogs.some(({ target }) => target === undefined);
-    const count = countText({ pod, total, shown: dialogs.length, end: 'first' }, 'call');
+    const count = countText({ pod, total }, 'call', dialogs.length);
     return `${count}${isOutdated ? '; this pod is of an earlier release, which reports no targets' : ''}\n`;
   });
   return lines.join('');

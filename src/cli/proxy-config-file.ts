@@ -10,6 +10,7 @@ import { isPlainObject } from '../common/plain-object.ts';
 import { loadDocuments, loadText } from '../runtime/load-config.ts';
 import { PROCESS_MEMORY } from '../runtime/memory-shares.ts';
 import type { YamlDocument } from '../runtime/yaml-documents.ts';
+import { plural } from './list-text.ts';
 import { problemLine } from './problem-line.ts';
 import { checkRoutingMemory } from './routing-memory.ts';
 
@@ -20,6 +21,8 @@ export interface ConfigRoom {
   readonly memoryBytes: number;
   readonly heapBytes: number;
 }
+
+const KEY_SECTIONS = ['mesh', 'tokens', 'control'] as const;
 
 /** The heap has half of the memory, and the program needs a part of it. */
 const MAX_ROUTING_PERCENT = 35;
@@ -51,12 +54,18 @@ function readDocument(written: unknown, environment: Environment, folder: string
   const { document, problems: unknown } = expandEnvironment(written, podEnvironment(environment));
   findKeyFiles(document, folder);
   const parsed = parseProxyConfig(document);
-  const mesh = readKeyFile(document, 'mesh') ?? { ok: true, value: undefined };
-  const tokens = readKeyFile(document, 'tokens') ?? { ok: true, value: undefined };
-  const control = readKeyFile(document, 'control') ?? { ok: true, value: undefined };
-  if (parsed.ok && mesh.ok && tokens.ok && control.ok && unknown.length === 0)
-    return { ok: true, value: withKeys(parsed.value, mesh.value, tokens.value, control.value) };
-  const others = [parsed, mesh, tokens, control].flatMap((each) => (each.ok ? [] : each.problems));
+  const keyFiles = KEY_SECTIONS.map((section) => readKeyFile(document, section));
+  const others = [parsed, ...keyFiles].flatMap((each) => (each?.ok === false ? each.problems : []));
+  if (parsed.ok && others.length + unknown.length === 0) {
+    const [mesh, tokens, control] = keyFiles.map((each) => each?.ok === true && { keys: each.value });
+    const config = parsed.value;
+    const sections = {
+      mesh: { ...config.mesh, ...mesh },
+      tokens: { ...config.tokens, ...tokens },
+      ...(config.control && { control: { ...config.control, ...control } }),
+    };
+    return { ok: true, value: { ...config, ...sections } };
+  }
   // Further problems of a string with an unknown variable follow from that one.
   const unknownPaths = new Set(unknown.map(({ path }) => path));
   const elsewhere = others.filter(({ path }) => !unknownPaths.has(path));
@@ -76,15 +85,13 @@ export function problemLines(file: string, problems: readonly Problem[]): string
 /** The same as a report. */
 export function problemsText(file: string, problems: readonly Problem[]): string {
   const lines = problemLines(file, problems).map((line) => `  ${line}`);
-  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
-  return `${file}: ${count}\n${lines.join('\n')}\n`;
+  return `${file}: ${plural(problems.length, 'problem')}\n${lines.join('\n')}\n`;
 }
 
 /** The last line of a check of a file that a pod starts with. */
 export function verdictLine(file: string, { mistakes = [] }: ProxyConfig): string {
   if (mistakes.length === 0) return `${file}: no problems\n`;
-  const count = mistakes.length === 1 ? '1 mistake' : `${mistakes.length} mistakes`;
-  return `${file}: a pod starts with it, but it has ${count}\n`;
+  return `${file}: a pod starts with it, but it has ${plural(mistakes.length, 'mistake')}\n`;
 }
 
 /** The only document of a config file. */
@@ -128,23 +135,9 @@ function documentOf(file: string): YamlDocument | undefined {
   }
 }
 
-function withKeys(
-  config: ProxyConfig,
-  mesh?: readonly MeshKey[],
-  tokens?: readonly MeshKey[],
-  control?: readonly MeshKey[],
-): ProxyConfig {
-  return {
-    ...config,
-    mesh: { ...config.mesh, ...(mesh && { keys: mesh }) },
-    tokens: { ...config.tokens, ...(tokens && { keys: tokens }) },
-    ...(config.control && control && { control: { ...config.control, keys: control } }),
-  };
-}
-
 /** A relative key file that is not in the working directory may be beside the config, like a number table. */
 function findKeyFiles(document: unknown, folder: string): void {
-  for (const section of ['mesh', 'tokens', 'control'] as const) {
+  for (const section of KEY_SECTIONS) {
     const path = keyFileOf(document, section);
     if (path !== undefined && !existsSync(path) && existsSync(resolve(folder, path)))
       (document as Record<KeySection, { keyFile: string }>)[section].keyFile = resolve(folder, path);

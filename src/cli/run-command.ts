@@ -1,9 +1,13 @@
 import { upgradedArguments } from '../compat/commands.ts';
+import { KubeError } from '../kube/api.ts';
+import { KubeconfigError } from '../kube/credentials/kubeconfig.ts';
+import { ManifestError } from '../kube/manifest.ts';
 import { UsageError } from '../runtime/usage-error.ts';
 import { CommandLine } from './command-line.ts';
 import { COMMANDS, type CommandName } from './command-table.ts';
-import { failureLine } from './failure-line.ts';
+import { OrderError } from './give-order.ts';
 import { commandHelp } from './help-text.ts';
+import { MissingRoleError } from './missing-role.ts';
 import { EXIT_FAILED, EXIT_USAGE, type ConsoleOutput } from './output.ts';
 
 /** Does what a command line asks for; resolves to the exit code. */
@@ -28,4 +32,16 @@ export async function runCommand(
     );
     return isUsage ? EXIT_USAGE : EXIT_FAILED;
   }
+}
+
+/** Describes a failure of the cluster or of a file in one line, worded as in kubectl where possible. Rethrows any other error. */
+function failureLine(error: unknown): string {
+  if (error instanceof KubeError)
+    return error.reason === 'Unreachable'
+      ? `error: the API server does not answer: ${error.message}`
+      : `Error from server (${error.reason}): ${error.message}`;
+  if (error instanceof ManifestError || error instanceof KubeconfigError || error instanceof MissingRoleError)
+    return `error: ${error.message}`;
+  if (error instanceof OrderError) return error.message.replace(/^/gm, 'error: ');
+  throw error;
 }

@@ -19,7 +19,8 @@ export function table(
     all.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0),
   );
   const widths = narrowed(needed, maxWidth - GAP.length * (header.length - 1));
-  const lines = all.map((row) => row.map((cell, column) => fitted(cell, widths[column] ?? 0)).join(GAP));
+  const fitted = (cell: string, width = 0): string => cut(cell, width).padEnd(width);
+  const lines = all.map((row) => row.map((cell, column) => fitted(cell, widths[column])).join(GAP));
   return lines.map((each) => `${each.trimEnd()}\n`).join('');
 }
 
@@ -52,6 +53,7 @@ function narrowed(needed: readonly number[], room: number): number[] {
   return widths;
 }
 
-function fitted(cell: string, width: number): string {
-  return cell.length <= width ? cell.padEnd(width) : `${cell.slice(0, width - 1)}…`;
+/** A text that loses its end if it is longer than `length`. */
+export function cut(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 }

@@ -1,4 +1,5 @@
 import { groupBy } from '../common/group-by.ts';
+import { sumOf } from '../common/sum.ts';
 import { podNameOf } from '../schema/base/member-id.ts';
 import type { PodDetails, TargetReport } from '../schema/reports/pod-report.ts';
 
@@ -22,12 +23,8 @@ export interface TargetSummary extends RelaySummary {
 }
 
 /** What one pod says about an address. */
-interface Opinion {
+interface Opinion extends RelaySummary {
   readonly pod: string;
-  readonly target: string;
-  readonly address: string;
-  readonly state: string;
-  readonly isWell: boolean;
 }
 
 const OUT_OF_REACH = 'out of reach';
@@ -35,47 +32,40 @@ const OUT_OF_REACH = 'out of reach';
 /** The addresses of the targets of one cluster's pods. */
 export function targetSummaries(pods: readonly PodDetails[]): TargetSummary[] {
   const opinions = pods.flatMap(({ pod, targets = [] }) =>
-    targets.map((report) => {
-      const { calls, health, paused, target } = report;
-      return {
-        pod,
-        target,
-        address: shownAddress(report),
-        calls,
-        state: stateOf(report),
-        isWell: health !== 'down' && !paused && report.state !== 'unready',
-      };
-    }),
+    targets.map((report) => ({
+      pod,
+      target: report.target,
+      address: shownAddress(report),
+      calls: report.calls,
+      health: stateOf(report),
+      isWell: report.health !== 'down' && !report.paused && report.state !== 'unready',
+    })),
   );
-  const counts = new Map<string, number>();
-  // Each pod counts the calls of all.
-  for (const each of opinions) counts.set(keyOf(each), Math.max(each.calls, counts.get(keyOf(each)) ?? 0));
-  return summaries(opinions).map((summary) => {
+  return grouped(opinions, keyOf).map((group) => {
+    const summary = summaryOf(group);
     const own = pods.flatMap(({ pod, targetRegistrations = [] }) =>
       targetRegistrations.filter(({ target }) => target === summary.target).map((each) => ({ ...each, pod })),
     );
     const texts = own.map(({ pod, registered, why }) =>
       registered ? `registered by ${podNameOf(pod)}` : `not registered${why && `: ${why}`}`,
     );
-    const isWell = summary.isWell && own.every(({ registered }) => registered);
     return {
       ...summary,
-      calls: counts.get(keyOf(summary)) ?? 0,
+      // Each pod counts the calls of all.
+      calls: Math.max(...group.map(({ calls }) => calls)),
       traffic: trafficText(pods, summary.target),
       registration: [...new Set(texts)].join(', '),
-      isWell,
+      isWell: summary.isWell && own.every(({ registered }) => registered),
     };
   });
 }
 
 function trafficText(pods: readonly PodDetails[], name: string): string {
   const own = pods.flatMap(({ traffic = [] }) => traffic.filter(({ target }) => target === name));
-  const failures = own.reduce((sum, { failuresPerSecond }) => sum + failuresPerSecond, 0);
+  const failures = sumOf(own, ({ failuresPerSecond }) => failuresPerSecond);
+  const attempts = sumOf(own, ({ callsPerSecond }) => callsPerSecond);
   // A call also fails if its target has no address to try.
-  const calls = Math.max(
-    failures,
-    own.reduce((sum, { callsPerSecond }) => sum + callsPerSecond, 0),
-  );
+  const calls = Math.max(failures, attempts);
   return calls === 0
     ? ''
     : `${calls.toFixed(calls < 1 ? 2 : 1)} calls/s, ${Math.round((100 * failures) / calls)} % failed`;
@@ -83,17 +73,16 @@ function trafficText(pods: readonly PodDetails[], name: string): string {
 
 /** The media relays of one cluster's pods. */
 export function relaySummaries(pods: readonly PodDetails[]): RelaySummary[] {
-  return summaries(
-    pods.flatMap(({ mediaRelays = [], pod }) =>
-      mediaRelays.map(({ target, up, ...relay }) => ({
-        pod,
-        target,
-        address: shownAddress(relay),
-        state: up ? 'up' : 'down',
-        isWell: up,
-      })),
-    ),
+  const opinions = pods.flatMap(({ mediaRelays = [], pod }) =>
+    mediaRelays.map(({ target, up, ...relay }) => ({
+      pod,
+      target,
+      address: shownAddress(relay),
+      health: up ? 'up' : 'down',
+      isWell: up,
+    })),
   );
+  return grouped(opinions, keyOf).map(summaryOf);
 }
 
 /** What fails between a pod and its targets. A registration that fails because of TLS is listed once. */
@@ -133,30 +122,25 @@ function stateOf({ drains, health, paused, state, unreachable, why }: TargetRepo
   return health === 'up' ? 'up' : 'not probed';
 }
 
-function keyOf({ address, target }: Pick<Opinion, 'address' | 'target'>): string {
+function keyOf({ address, target }: Opinion): string {
   return `${target} ${address}`;
 }
 
-function summaries(opinions: readonly Opinion[]): RelaySummary[] {
-  return grouped(opinions, keyOf).map((group) => {
-    const [{ address, target }] = group;
-    // Pods that cannot reach an address know nothing about its health.
-    const informed = group.filter(({ state }) => state !== OUT_OF_REACH);
-    const byState = grouped(informed, (each) => each.state);
-    const health =
-      byState.length <= 1 ? (informed[0]?.state ?? OUT_OF_REACH) : byState.map(withPods).join('; ');
-    return { target, address, health, isWell: group.every(({ isWell }) => isWell) };
-  });
+function summaryOf(group: readonly [Opinion, ...Opinion[]]): RelaySummary {
+  const [{ address, target }] = group;
+  // Pods that cannot reach an address know nothing about its health.
+  const informed = group.filter(({ health }) => health !== OUT_OF_REACH);
+  const byState = grouped(informed, (each) => each.health);
+  const health =
+    byState.length <= 1 ? (informed[0]?.health ?? OUT_OF_REACH) : byState.map(withPods).join('; ');
+  return { target, address, health, isWell: group.every(({ isWell }) => isWell) };
 }
 
 function withPods(alike: readonly [Opinion, ...Opinion[]]): string {
-  return `${alike[0].state} for ${alike.map(({ pod }) => podNameOf(pod)).join(', ')}`;
+  return `${alike[0].health} for ${alike.map(({ pod }) => podNameOf(pod)).join(', ')}`;
 }
 
-function grouped(
-  opinions: readonly Opinion[],
-  groupOf: (opinion: Opinion) => string,
-): [Opinion, ...Opinion[]][] {
+function grouped<Item>(items: readonly Item[], groupOf: (item: Item) => string): [Item, ...Item[]][] {
   // No group is empty.
-  return [...groupBy(opinions, groupOf).values()] as [Opinion, ...Opinion[]][];
+  return [...groupBy(items, groupOf).values()] as [Item, ...Item[]][];
 }

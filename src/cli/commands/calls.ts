@@ -1,5 +1,6 @@
 import { printable } from '../../common/printable.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
+import type { PodList } from '../../schema/reports/pod-report.ts';
 import { selectedCalls } from '../call-selection.ts';
 import { endedCallsCsv, liveCallsCsv } from '../calls-csv.ts';
 import type { CommandLine } from '../command-line.ts';
@@ -12,49 +13,36 @@ import { sinceMs } from '../since.ts';
 
 const LIVE_OPTIONS = ['state', 'away', 'min-age'];
 
-/** What prints the reports, by the value of `-o`. */
-type Formats<Report> = Record<string, (reports: readonly Report[]) => string>;
+/** A page of calls, and what prints its reports, by the value of `-o`. */
+interface CallPage<Report> {
+  readonly path: string;
+  readonly formats: Record<string, (reports: readonly Report[]) => string>;
+}
+
+const LIVE = { path: '/debug/dialogs', formats: { '': callsText, wide: wideCallsText, csv: liveCallsCsv } };
+const ENDED = {
+  path: '/debug/cdrs',
+  formats: { '': endedCallsText, wide: wideEndedCallsText, csv: endedCallsCsv },
+};
 
 /** `rehome calls` */
 export function runCalls(line: CommandLine, context: ConsoleContext): Promise<number> {
-  return ['ended', 'since', 'until'].some((option) => line.has(option))
-    ? showEnded(line, context)
-    : showLive(line, context);
-}
-
-function showLive(line: CommandLine, context: ConsoleContext): Promise<number> {
-  const query = selectedCalls(line);
-  for (const option of ['state', 'limit']) if (line.has(option)) query.set(option, line.text(option));
-  if (line.has('away')) query.set('away', 'true');
-  return show(
-    line,
-    context,
-    { path: '/debug/dialogs', query },
-    { '': callsText, wide: wideCallsText, csv: liveCallsCsv },
-  );
-}
-
-function showEnded(line: CommandLine, context: ConsoleContext): Promise<number> {
+  const isEnded = ['ended', 'since', 'until'].some((option) => line.has(option));
   const live = LIVE_OPTIONS.find((option) => line.has(option));
-  if (live !== undefined) throw new UsageError(`--${live} selects live calls, not ended ones`);
-  const query = selectedCalls(line);
-  if (line.has('limit')) query.set('limit', line.text('limit'));
-  if (line.has('since')) query.set('since', String(sinceMs(line.text('since'), Date.now())));
-  if (line.has('until')) query.set('until', String(sinceMs(line.text('until'), Date.now(), 'until')));
-  return show(
-    line,
-    context,
-    { path: '/debug/cdrs', query },
-    { '': endedCallsText, wide: wideEndedCallsText, csv: endedCallsCsv },
-  );
+  if (isEnded && live !== undefined) throw new UsageError(`--${live} selects live calls, not ended ones`);
+  const query = selectedCalls(line, 'state', 'limit');
+  if (line.has('away')) query.set('away', 'true');
+  for (const option of ['since', 'until'])
+    if (line.has(option)) query.set(option, String(sinceMs(line.text(option), Date.now(), option)));
+  return isEnded ? show(line, context, query, ENDED) : show(line, context, query, LIVE);
 }
 
 /** A file has no line that says what is left out, so it gets as many calls as pods list, and a warning beyond that. */
-function show<Report extends { pod: string; total: number }>(
+function show<Report extends PodList>(
   line: CommandLine,
   context: ConsoleContext,
-  { path, query }: { path: string; query: URLSearchParams },
-  formats: Formats<Report>,
+  query: URLSearchParams,
+  { formats, path }: CallPage<Report>,
 ): Promise<number> {
   const format = line.text('output');
   if (format === 'csv' && !query.has('limit')) query.set('limit', String(MAX_LISTED));

@@ -8,8 +8,9 @@ import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { OrderError } from '../give-order.ts';
 import { hangUpAccess, type HangUpAccess } from '../hang-up-access.ts';
+import { plural } from '../list-text.ts';
 import { callsText } from '../live-calls-text.ts';
-import { askForAction, checkCountries } from '../movable-calls.ts';
+import { askForAction, checkCountries, onlyCalls } from '../movable-calls.ts';
 import { EXIT_FAILED } from '../output.ts';
 
 const ROUND_MS = 500;
@@ -71,11 +72,7 @@ class HangUpRun {
     checkCountries(this.#query, reports);
     // Keys are hashes, so their order is random.
     const keys = new Set([...look.keys].sort().slice(0, count));
-    const chosen = reports.map(({ dialogs, pod }) => ({
-      pod,
-      dialogs: dialogs.filter(({ key }) => keys.has(key)),
-    }));
-    stdout.write(callsText(chosen.map((report) => ({ ...report, total: report.dialogs.length }))));
+    stdout.write(callsText(onlyCalls(reports, ({ key }) => keys.has(key))));
     for (const failure of failures) stderr.write(`${failure}\n`);
     const isWhole = isComplete && reports.every(({ dialogs, total }) => dialogs.length === total);
     if (!isWhole) stderr.write('warning: not all calls could be listed, and those that are missing go on\n');
@@ -97,9 +94,7 @@ class HangUpRun {
       left = staying;
     }
     await this.#access.request([]);
-    stdout.write(
-      `Ended ${keys.length - left.length} of ${keys.length} ${keys.length === 1 ? 'call' : 'calls'}.\n`,
-    );
+    stdout.write(`Ended ${keys.length - left.length} of ${plural(keys.length, 'call')}.\n`);
     if (left.length > 0)
       throw new OrderError(
         refusals.join('\n') ||

@@ -1,3 +1,4 @@
+import { sumOf } from '../../common/sum.ts';
 import { parseCallMove, type MoveDestination } from '../../schema/reports/call-move.ts';
 import { isPodName } from '../../schema/base/member-id.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
@@ -6,9 +7,10 @@ import { callMoveReader, type CallMoveProgress, type LastCallMove } from '../cal
 import { numberIn, selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
+import { OrderError } from '../give-order.ts';
+import { plural } from '../list-text.ts';
 import { wideCallsText } from '../live-calls-text.ts';
 import { movableCalls } from '../movable-calls.ts';
-import { EXIT_FAILED } from '../output.ts';
 import { WATCH_EVERY_MS } from '../show-reports.ts';
 import { table } from '../table.ts';
 
@@ -33,7 +35,7 @@ export async function runMoveCalls(line: CommandLine, context: ConsoleContext): 
   if (action !== 'pause' && action !== 'resume' && action !== 'cancel')
     return start(line, context, last, destinationIn(line, action));
   const move = last.underWay;
-  if (move === undefined) return fail(context, 'no move of calls is under way');
+  if (move === undefined) throw new OrderError('no move of calls is under way');
   await last.request(action === 'cancel' ? undefined : { ...move, paused: action === 'pause' });
   context.stdout.write(`${last.subject}: ${action} requested\n`);
   return 0;
@@ -54,7 +56,7 @@ async function start(
     context.stdout.write(wideCallsText(calls));
     return 0;
   }
-  if (last.underWay) return fail(context, 'another move is under way; "--cancel" ends it');
+  if (last.underWay) throw new OrderError('another move is under way; "--cancel" ends it');
   const move = {
     id: new Date().toISOString(),
     ...destination,
@@ -64,10 +66,8 @@ async function start(
   const parsed = parseCallMove(JSON.stringify(move));
   if (!parsed.ok) throw new UsageError(parsed.problems.map(({ message }) => `"${to}" ${message}`).join('; '));
   await last.request(parsed.value);
-  const total = calls.reduce((sum, each) => sum + each.total, 0);
-  context.stdout.write(
-    `${last.subject}: move of ${total} ${total === 1 ? 'call' : 'calls'} to ${to} requested\n`,
-  );
+  const total = sumOf(calls, (each) => each.total);
+  context.stdout.write(`${last.subject}: move of ${plural(total, 'call')} to ${to} requested\n`);
   return 0;
 }
 
@@ -78,11 +78,6 @@ function destinationIn(line: CommandLine, option: keyof typeof DESTINATIONS): Mo
     throw new UsageError(`--${option} must be ${DESTINATIONS[option]}`);
   if (option === 'to-site') return { to, site: true };
   return option === 'to-server' ? { to, server: true } : { to };
-}
-
-function fail({ stderr }: ConsoleContext, problem: string): number {
-  stderr.write(`error: ${problem}\n`);
-  return EXIT_FAILED;
 }
 
 /** Shows the progress once or, with --watch, until the move has ended. */

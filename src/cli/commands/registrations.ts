@@ -1,5 +1,6 @@
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { BindingReport, BindingsReport } from '../../schema/reports/pod-report.ts';
+import { queryIn } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { countText, durationText } from '../list-text.ts';
@@ -11,11 +12,9 @@ const HEADER = ['ACCOUNT', 'ADDRESS', 'TRANSPORT', 'LISTENER', 'POD', 'EXPIRES I
 
 /** `rehome registrations` */
 export function runRegistrations(line: CommandLine, context: ConsoleContext): Promise<number> {
-  const query = new URLSearchParams();
-  for (const option of FILTERS) if (line.has(option)) query.set(option, line.text(option));
   const tableOf = line.text('output') === 'wide' ? wideTable : narrowTable;
   return showReports<BindingsReport>(line, context, {
-    page: pageWith('/debug/registrations', query),
+    page: pageWith('/debug/registrations', queryIn(line, FILTERS)),
     text: (reports) => `${tableOf(byAccount(reports))}${reports.map(countLine).join('')}`,
   });
 }
@@ -40,5 +39,5 @@ function rowOf({ account, address, expiresSeconds, listener, pod, transport }: B
 }
 
 function countLine({ bindings, pod, total }: BindingsReport): string {
-  return `${countText({ pod, total, shown: bindings.length, end: 'first' }, 'registration')}\n`;
+  return `${countText({ pod, total }, 'registration', bindings.length)}\n`;
 }

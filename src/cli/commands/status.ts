@@ -1,5 +1,6 @@
 import { groupBy } from '../../common/group-by.ts';
 import { printable } from '../../common/printable.ts';
+import { sumOf } from '../../common/sum.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import { parseSiteCordon, type Order } from '../../schema/reports/orders.ts';
 import type { PodDetails, PodStatus, ShardStatus } from '../../schema/reports/pod-report.ts';
@@ -9,11 +10,13 @@ import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { nameOfSource } from '../find-pods.ts';
 import { newestShards } from '../newest-shards.ts';
-import { numberTablesText } from '../number-tables-text.ts';
 import { showReports } from '../show-reports.ts';
 import { siteSummaries } from '../site-summaries.ts';
 import { table, tableOf, TERMINAL_COLUMNS } from '../table.ts';
 import { relaySummaries, targetProblems, targetSummaries } from '../target-summaries.ts';
+import { siteStateText } from '../ui/answers.ts';
+
+const SHORT_DIGEST = 8;
 
 const SHARDS_LEGEND = 'A shard is a share of the calls. If its pod fails, a pod with a copy takes it over.\n';
 
@@ -52,14 +55,13 @@ function statusText(pods: readonly PodDetails[], silent: ReadonlyMap<PodSource, 
 }
 
 function headline(pods: readonly PodDetails[], missing: readonly MissingPod[]): string {
-  const sum = (of: (pod: PodDetails) => number): number => pods.reduce((total, pod) => total + of(pod), 0);
   const without = missing.filter(({ role }) => role === 'proxy').map(({ pod }) => pod);
   const unknown = missing.filter(({ state }) => state === 'unknown').length;
-  const away = sum(({ legs }) => legs.away);
+  const away = sumOf(pods, ({ legs }) => legs.away);
   return [
-    `Calls: ${sum(({ dialogs }) => dialogs.confirmed)} answered, ${sum(({ dialogs }) => dialogs.early)} ringing`,
+    `Calls: ${sumOf(pods, ({ dialogs }) => dialogs.confirmed)} answered, ${sumOf(pods, ({ dialogs }) => dialogs.early)} ringing`,
     without.length > 0 ? printable(`, not counting ${without.join(', ')}`) : '',
-    `. Pods: ${sum(({ ready }) => Number(ready))} of ${pods.length + missing.length} ready`,
+    `. Pods: ${sumOf(pods, ({ ready }) => Number(ready))} of ${pods.length + missing.length} ready`,
     unknown > 0 ? `, ${unknown} unknown.\n` : '.\n',
     away > 0
       ? `Endpoints that may still send to their former pod: ${away} ("rehome calls --away" lists them).\n`
@@ -89,7 +91,7 @@ function siteTables(pods: readonly PodDetails[], prefix: string): string[] {
   const sites = siteSummaries(pods);
   const overview = tableOf(sites, {
     SITE: ({ name }) => prefix + name,
-    STATE: ({ state }) => state,
+    STATE: ({ state }) => siteStateText(state),
     'PODS UP': (site) => site.pods,
     'VOTERS UP': ({ voters }) => voters,
     SHARDS: ({ shards }) => shards,
@@ -191,4 +193,21 @@ function shardRow({ shard, role, epoch, acting, ...status }: ShardStatus): strin
     status.standbysInSync.includes(pod) ? podNameOf(pod) : `(${podNameOf(pod)})`,
   );
   return [shard, owner, String(epoch), acting ? 'yes' : 'no', standbys.join(', ')];
+}
+
+/** The number tables in force, with one row for the pods that have the same content, and below them why newer ones are refused. */
+function numberTablesText(pods: readonly PodStatus[]): string {
+  const rows = new Map<string, { cells: string[]; pods: string[] }>();
+  const problems = new Set<string>();
+  for (const { numberTables = [], pod } of pods)
+    for (const { digest, numbers, problem, source, warning } of numberTables) {
+      const cells = [source, String(numbers), digest.slice(0, SHORT_DIGEST) || 'none'];
+      const row = rows.get(cells.join()) ?? { cells, pods: [] };
+      rows.set(cells.join(), row);
+      row.pods.push(podNameOf(pod));
+      if (warning !== undefined) problems.add(`Warning: ${printable(warning)}\n`);
+      if (problem !== undefined) problems.add(`Refused: ${printable(problem)}\n`);
+    }
+  const cells = [...rows.values()].map((row) => [...row.cells, row.pods.join(', ')]);
+  return table(['NUMBER TABLE', 'ROWS', 'CONTENT', 'PODS'], cells) + [...problems].join('');
 }

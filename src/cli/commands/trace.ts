@@ -65,9 +65,7 @@ async function follow(
 }
 
 function queryOf(line: CommandLine, nowMs: number): URLSearchParams {
-  const query = selectedCalls(line);
-  for (const option of ['status', 'method', 'limit'])
-    if (line.has(option)) query.set(option, line.text(option));
+  const query = selectedCalls(line, 'status', 'method', 'limit');
   if (line.has('follow')) query.set('since', String(nowMs));
   for (const option of ['since', 'until'])
     if (line.has(option)) query.set(option, String(sinceMs(line.text(option), nowMs, option)));

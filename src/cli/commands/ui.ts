@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MAX_PORT } from '../../common/host-port.ts';
@@ -10,7 +11,6 @@ import type { ConsoleContext } from '../console-context.ts';
 import { podFinder } from '../find-pods.ts';
 import { MissingRoleError } from '../missing-role.ts';
 import { EXIT_FAILED } from '../output.ts';
-import { openBrowser } from '../ui/open-browser.ts';
 import { uiResources } from '../ui/resources.ts';
 import { UiServer } from '../ui/ui-server.ts';
 
@@ -55,4 +55,18 @@ function portIn(line: CommandLine): number {
   if (!/^\d+$/.test(port) || Number(port) > MAX_PORT)
     throw new UsageError(`--port must be a number from 0 to ${MAX_PORT}, not ${port}`);
   return Number(port);
+}
+
+/** Opens a URL with $BROWSER, or else in the browser of the desktop. Calls `failed` if that does not work. */
+function openBrowser(url: string, failed: (why: string) => void): void {
+  const program = process.env['BROWSER'] ?? (process.platform === 'darwin' ? 'open' : 'xdg-open');
+  // Detached, so that Ctrl-C does not end the browser.
+  const child = spawn(program, [url], { stdio: 'ignore', detached: true });
+  child.once('error', ({ message }) => {
+    failed(message);
+  });
+  child.once('exit', (code) => {
+    if (code !== 0) failed(`${program} has failed`);
+  });
+  child.unref();
 }

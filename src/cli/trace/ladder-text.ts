@@ -1,5 +1,6 @@
 import { printable } from '../../common/printable.ts';
 import type { Ladder, LadderColumn, LadderMessage, LadderRow } from '../../schema/reports/ladder.ts';
+import { cut } from '../table.ts';
 
 /** Width of the terminal that ladders with up to five columns fit. */
 const WIDTH = 120;
@@ -113,8 +114,4 @@ function messageLines({ text }: LadderMessage): string[] {
 function timesText(sinceStartMs: number, sinceLastMs: number): string {
   const sinceLast = sinceLastMs < 1 ? '' : `+${(sinceLastMs / 1000).toFixed(3)}`;
   return `${(sinceStartMs / 1000).toFixed(3).padStart(8)} ${sinceLast}`;
-}
-
-function cut(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 }

@@ -73,3 +73,8 @@ export interface CallList {
 }
 
 export const ROWS_PER_PAGE = 25;
+
+/** The state of a site as people read it. */
+export function siteStateText(state: SiteSummary['state']): string {
+  return state === 'cut off' ? 'isolated' : state;
+}

@@ -323,11 +323,15 @@ export interface DialogReport extends Partial<CallAudio> {
   legs: [LegReport, LegReport];
 }
 
+/** A list of one pod. */
+export interface PodList {
+  readonly pod: string;
+  /** Number of all selected entries; the list may have fewer. */
+  readonly total: number;
+}
+
 /** Body of GET /debug/dialogs. */
-export interface DialogsReport {
-  pod: string;
-  /** Number of all dialogs; `dialogs` may have fewer. */
-  total: number;
+export interface DialogsReport extends PodList {
   dialogs: DialogReport[];
 }
 
@@ -339,11 +343,8 @@ export interface HangUpCandidates extends DialogsReport {
   unlisted: string[];
 }
 
-/** Body of GET /debug/cdrs. */
-export interface CdrsReport {
-  pod: string;
-  /** Number of all selected CDRs; `cdrs` may have only the last ones. */
-  total: number;
+/** Body of GET /debug/cdrs: the last of the selected CDRs. */
+export interface CdrsReport extends PodList {
   /** The pod still has all CDRs that it has written since this time (RFC 3339). */
   keptSince: string;
   cdrs: Cdr[];
@@ -366,10 +367,7 @@ export interface BindingReport {
   expiresSeconds: number;
 }
 
-/** Body of GET /debug/registrations. */
-export interface BindingsReport {
-  pod: string;
-  /** Number of all selected bindings in the shards of this pod; `bindings` may have fewer. */
-  total: number;
+/** Body of GET /debug/registrations: the bindings in the shards of this pod. */
+export interface BindingsReport extends PodList {
   bindings: BindingReport[];
 }

@@ -76,10 +76,11 @@ test('a site that nobody hears has no answer, and its shards are listed where th
   ]);
 });
 
-test('a site whose pods answer but hear no majority is cut off', () => {
+test('a site whose pods answer but hear no majority is shown as isolated', async () => {
   const majority = report('ams-0', { owners: FAILED_OVER, silent: ['fra'], epoch: 2 });
   const sites = siteSummaries([report('fra-0', { silent: ['ams', 'par'] }), majority]);
   expect(sites.map(({ state }) => state)).toEqual(['up', 'cut off', 'up']);
+  expect(await status(report('fra-0', { silent: ['ams', 'par'] }), majority)).toMatch(/^fra +isolated /m);
 });
 
 test('no site is called cut off while none has a majority', () => {

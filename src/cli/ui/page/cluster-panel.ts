@@ -1,5 +1,5 @@
 import { h, type ComponentChild } from 'preact';
-import type { ClusterView, ServerView } from '../answers.ts';
+import { siteStateText, type ClusterView, type ServerView } from '../answers.ts';
 import type { History } from './history.ts';
 import { PodsView } from './pods-view.ts';
 import { counted, timeOfDay } from './wording.ts';
@@ -48,7 +48,7 @@ function siteItem(site: SiteView): ComponentChild {
   return h(
     'li',
     { class: 'site', 'aria-label': `site ${name}` },
-    h('header', null, h('b', null, name), h('span', { class: `badge ${tone}` }, state)),
+    h('header', null, h('b', null, name), h('span', { class: `badge ${tone}` }, siteStateText(state))),
     h(
       'dl',
       null,

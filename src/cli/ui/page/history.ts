@@ -1,4 +1,4 @@
-import type { ClusterView, PodView } from '../answers.ts';
+import { siteStateText, type ClusterView, type PodView } from '../answers.ts';
 import { counted } from './wording.ts';
 
 /** Number of looks that the curve of a pod shows. */
@@ -43,7 +43,7 @@ function siteChanges(before: ClusterView, now: ClusterView): string[] {
   const states = new Map(before.sites.map(({ name, state }) => [name, state]));
   return now.sites
     .filter(({ name, state }) => states.get(name) !== state)
-    .map(({ name, state }) => `site ${name}: ${state}`);
+    .map(({ name, state }) => `site ${name}: ${siteStateText(state)}`);
 }
 
 function podChanges(before: ClusterView, now: ClusterView): string[] {
