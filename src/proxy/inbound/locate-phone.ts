@@ -45,6 +45,8 @@ const MAX_NAMES = 1_000;
 const MAX_CONTACTS = 50;
 /** How long a request for one flow of a phone over UDP waits for another pod to reach it, in ms. */
 const PROBE_WAIT_MS = 1_000;
+/** How long a REGISTER waits for a takeover that is due, in ms. None comes while a majority hears the owner. */
+const TAKEOVER_WAIT_MS = 3_000;
 
 /** Decides where registrations, and requests for registered phones, are handled. Changes nothing. */
 export class PhoneLocator {
@@ -70,7 +72,7 @@ export class PhoneLocator {
     const contacts = registeredContacts(request);
     if (!areAcceptable(contacts, MAX_NAMES - request.callId.length - account.length)) return BAD_CONTACT;
     if (lacksOutboundHop(request, contacts)) return NO_OUTBOUND;
-    const shard = this.#shardOf(account, route.group);
+    const shard = this.#shardOf(request, account, route.group);
     if (shard === undefined) return UNAVAILABLE;
     if (!mesh.isReady(shard)) return this.#pods.atOwner(request, flow, shard);
     const known = contacts
@@ -83,15 +85,16 @@ export class PhoneLocator {
     return { kind: 'standalone', addressee: { kind: 'route', route }, register };
   }
 
-  /** In the minority of a lasting network partition, no pod can take over a shard beyond it, so another one stands in (protocol §11). */
-  #shardOf(account: string, group: string): string | undefined {
-    const { mesh, shards, ways } = this.#parts;
+  /** If no pod takes over a shard beyond a lasting network partition, a local one stands in (protocol §11). */
+  #shardOf(request: SipMessage, account: string, group: string): string | undefined {
+    const { held, mesh, shards, ways } = this.#parts;
     const hash = fnv1a(account.toLowerCase());
     const all = shards.inGroup(group).sort();
     const usual = all[hash % all.length];
-    if (usual === undefined || !ways.isGone(ways.placeOf(usual)) || mesh.hearsMajority()) return usual;
-    const reachable = all.filter((shard) => !ways.isCutOff(ways.placeOf(shard)));
-    return reachable[hash % reachable.length] ?? usual;
+    if (usual === undefined || !ways.isGone(ways.placeOf(usual))) return usual;
+    if (mesh.hearsMajority() && held.waitedMs(request, this.#monotonicMs()) < TAKEOVER_WAIT_MS) return usual;
+    const local = all.filter((shard) => ways.isAt(ways.placeOf(shard)));
+    return local[hash % local.length] ?? usual;
   }
 
   /** A phone whose token has lost its key needs another one, which the registrar has to know. */
