@@ -101,7 +101,7 @@ export class CallTable {
       decisions.aboutCall(
         call.record,
         'takeover',
-        'leaves the endpoints alone: a pod that is cut off may still carry the call',
+        'leaves the endpoints alone: a pod beyond a network partition may still carry the call',
       );
   }
 

@@ -19,6 +19,8 @@ const RESPONSE_LIMIT_MS = 2_000;
 /** How soon a call is looked at again that waits for a silent site, in ms. */
 const SITE_RETRY_MS = 1_000;
 
+type LossCause = 'lost' | 'site_lost';
+
 /** The copy of a ringing call, and the process at which it rings. */
 interface Inherited {
   readonly call: RingingCall;
@@ -34,8 +36,8 @@ export class RingingTakeover implements RecordKind {
   readonly keyPrefix: string = RINGING_KEY_PREFIX;
   readonly #runtime: Runtime;
   readonly #parts: Features;
-  /** Keys of the copies whose calls may go on here. */
-  readonly #waiting = new Set<string>();
+  /** The copies whose calls may go on here, by key. */
+  readonly #waiting = new Map<string, Inherited>();
 
   constructor(runtime: Runtime, parts: Features) {
     this.#runtime = runtime;
@@ -47,8 +49,12 @@ export class RingingTakeover implements RecordKind {
     return this.#parts.ringing.read(key);
   }
 
+  /** The next owner ignores the copies that come with a handover. */
   paused(shard: string): void {
     this.#parts.ringing.withdraw(shard);
+    for (const inherited of this.#waiting.values())
+      if (inherited.call.record.shard === shard && inherited.awaited && !this.#hasGoneOn(inherited))
+        this.#giveUp(inherited);
   }
 
   lost(shard: string): void {
@@ -66,8 +72,9 @@ export class RingingTakeover implements RecordKind {
       mesh.end(shard, key);
       return;
     }
-    this.#waiting.add(key);
-    this.#wait({ call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) });
+    const inherited = { call, key, pod, boot: isDead ? deadOwner.boot : mesh.bootOf(pod) };
+    this.#waiting.set(key, inherited);
+    this.#wait(inherited);
   }
 
   /**
@@ -110,24 +117,38 @@ export class RingingTakeover implements RecordKind {
   }
 
   #takeTurn(inherited: Inherited): Turn {
-    const { calls, mesh } = this.#parts;
-    const { boot, call, pod } = inherited;
-    const { id, shard } = call.record;
-    const isBack = mesh.isAlive(pod) && mesh.bootOf(pod) === boot;
-    // The record of the answered call may have arrived just before the end of this copy.
-    if (isBack || calls.get(id) || !mesh.owns(shard)) {
+    const { mesh } = this.#parts;
+    const { call, key } = inherited;
+    const { shard } = call.record;
+    if (this.#waiting.get(key) !== inherited) return 'needless';
+    if (this.#hasGoneOn(inherited) || !mesh.owns(shard)) {
       this.#forget(inherited);
     } else if (!mesh.mayAct(shard)) {
       this.#runtime.wheel.set(RETRY_MS, this.#wait.bind(this, inherited));
     } else if (this.#awaitsSite(inherited)) {
       this.#runtime.wheel.set(SITE_RETRY_MS, this.#wait.bind(this, inherited));
+    } else if (inherited.awaited) {
+      this.#giveUp(inherited);
     } else {
       this.#forget(inherited);
-      if (inherited.awaited === undefined) this.#goOn(call);
-      else this.#lose(call.record, 'site_lost');
+      this.#goOn(call);
       return 'sent';
     }
     return 'needless';
+  }
+
+  /** The record of the answered call may have arrived just before the end of its ringing copy. */
+  #hasGoneOn({ boot, call, pod }: Inherited): boolean {
+    const { calls, mesh } = this.#parts;
+    return (mesh.isAlive(pod) && mesh.bootOf(pod) === boot) || calls.get(call.record.id) !== undefined;
+  }
+
+  /** The caller gets 503 only once another process has answered for its pod. Until then, the call may still ring there. */
+  #giveUp(inherited: Inherited): void {
+    const { call, pod } = inherited;
+    this.#forget(inherited);
+    if (this.#parts.mesh.isAlive(pod)) this.#refuse(call, 'site_lost');
+    else this.#lose(call.record, 'site_lost');
   }
 
   /** A site that is only cut off goes on with a call of which no other one reaches an endpoint (protocol §11). */
@@ -224,11 +245,11 @@ export class RingingTakeover implements RecordKind {
   }
 
   /** The caller may try elsewhere. */
-  #refuse(call: RingingCall): void {
+  #refuse(call: RingingCall, cause: LossCause = 'lost'): void {
     const invite = parseMessage(call.invite);
     if (invite instanceof SipMessage)
       this.#parts.responder.respondInTransaction(invite, this.#callerOf(call), 503);
-    this.#lose(call.record, 'lost');
+    this.#lose(call.record, cause);
   }
 
   #callerOf({ caller, record }: RingingCall): Flow {
@@ -236,7 +257,7 @@ export class RingingTakeover implements RecordKind {
     return site === '' ? caller : this.#parts.gateways.route({ ...caller, site });
   }
 
-  #lose(record: DialogRecord, cause: 'lost' | 'site_lost'): void {
+  #lose(record: DialogRecord, cause: LossCause): void {
     const { log, metrics } = this.#runtime;
     metrics.callsLost.inc({ reason: 'ringing' });
     log.warn('ringing call lost with its pod', { callId: record.legs[0].callId, shard: record.shard });
