@@ -3,6 +3,7 @@ import {
   ACK,
   CDR,
   CUTS,
+  DEATHS,
   HALF_CALL,
   LOST_CALL,
   momentOf,
@@ -40,6 +41,16 @@ export const SETUP_FAULTS = {
     rules: [OUTCOME, ...CDR],
     windows: refusedAtTakeover,
     rate: 2,
+  },
+  'a call that rang at the PBX of a dead site cannot be cancelled, and gets a late 503': {
+    rules: [OUTCOME, 'a CDR has the true cause'],
+    windows: rangAtDeadSite,
+    rate: 1,
+  },
+  'a pod dies with a cancelled INVITE whose 2xx was lost': {
+    rules: [ACK],
+    windows: diedWhileCancelling,
+    rate: 1,
   },
   'the refusal of an INVITE was lost': { rules: ['a call has one CDR'], windows: wasRefusalLost, rate: 5 },
 } satisfies Record<string, Explanation>;
@@ -108,4 +119,25 @@ function timedOutAtTakeover(facts: Facts): Window[] {
   const { entry, text } = facts.violation;
   if (entry.message.status !== 408 || !text.startsWith('has its start') || !facts.run.timeouts) return [];
   return facts.deathsDuringSetUp().map(({ pod }) => momentOf(entry, pod));
+}
+
+/** The next owner waits for the site, which may only be partitioned. */
+function rangAtDeadSite(facts: Facts): Window[] {
+  const { cdrs, outcome } = facts.history;
+  if (outcome?.message.status !== 503 || cdrs.length !== 1 || cdrs[0].cause !== 'site_lost') return [];
+  return facts
+    .deathsDuringSetUp()
+    .filter(({ kind, pod }) => kind === 'siteDeath' && facts.isBoundTo(facts.siteOf(pod)))
+    .map(({ pod }) => facts.wholeCall(pod));
+}
+
+/** The copy has ended with the caller's final response. The callee ends its dialog after 32 s. */
+function diedWhileCancelling(facts: Facts): Window[] {
+  const { entry } = facts.violation;
+  const { answer, outcome, tap } = facts.history;
+  if (answer || !outcome || !facts.lost.some(({ message }) => message.text === entry.message.text)) return [];
+  const arrivalMs = tap.find(({ message }) => message.text === entry.message.text)?.atMs ?? Infinity;
+  return facts
+    .faultsAt(podOf(entry), DEATHS, outcome.atMs, Math.min(arrivalMs, entry.atMs + 4_000))
+    .map(({ pod }) => momentOf(entry, pod));
 }
