@@ -14,7 +14,7 @@ interface Correlated {
 export type CapturedMessage = Readonly<TracedMessage> & Correlated;
 /** A decision of this pod. */
 export type CapturedDecision = Readonly<Pick<TracedDecision, 'atMs' | 'code' | 'kind' | 'text'>> & Correlated;
-/** What a listener of `CapturedEvents` gets. */
+/** What the listener of `CapturedEvents` gets. */
 export type CapturedEvent = CapturedMessage | CapturedDecision;
 
 /** Both ends of a flow. That of the pod is its advertised address, since a socket may be bound to all addresses. */

@@ -26,29 +26,22 @@ export interface TracedPod extends CallsLayer {
 export class CapturedEvents implements MessageTap, DecisionTap {
   /** `capture.maskInput` */
   masksInput = false;
+  /** Sees all events. An error of it is counted, and affects no call. */
+  listener: ((event: CapturedEvent) => void) | undefined;
   readonly rates: TargetRates;
   readonly #parts: TracedPod;
   /** The caller's Call-ID, by the one that hides it. */
   readonly #masks = new BoundedMap<string, string>({ count: MAX_MASKS });
-  #listeners: readonly ((event: CapturedEvent) => void)[] = [];
 
   constructor(parts: TracedPod) {
     this.#parts = parts;
     this.rates = new TargetRates(parts.runtime.monotonicMs);
   }
 
-  /** Shows all events to a listener, until the returned function is called. An error of a listener is counted, and affects no call. */
-  listen(listener: (event: CapturedEvent) => void): () => void {
-    this.#listeners = [...this.#listeners, listener];
-    return () => {
-      this.#listeners = this.#listeners.filter((each) => each !== listener);
-    };
-  }
-
   received(message: string, flow: Flow): void {
     const text = this.masksInput ? maskInput(message) : message;
     this.#parts.recent.received(text, flow);
-    if (this.#listeners.length > 0) this.#showMessage('received', text, flow);
+    if (this.listener) this.#showMessage('received', text, flow);
   }
 
   parsed(message: DecidedRequest): void {
@@ -58,12 +51,12 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   sent(message: string, flow: Flow): void {
     const text = this.masksInput ? maskInput(message) : message;
     this.#parts.recent.sent(text, flow);
-    if (this.#listeners.length > 0) this.#showMessage('sent', text, flow);
+    if (this.listener) this.#showMessage('sent', text, flow);
   }
 
   aboutRequest(request: DecidedRequest, code: DecisionCode, text: string): void {
     this.#parts.recent.aboutRequest(request, code, text);
-    if (this.#listeners.length === 0) return;
+    if (!this.listener) return;
     if (request.maskedId !== undefined) this.#remember(request.maskedId, request.callId);
     this.#showDecision(this.#correlationOf(request.callId), code, text);
   }
@@ -72,7 +65,7 @@ export class CapturedEvents implements MessageTap, DecisionTap {
     this.#parts.recent.aboutCall(record, code, text);
     if (code === 'target') this.rates.tried(record);
     else if (code === 'ended') this.rates.ended(record);
-    if (this.#listeners.length === 0) return;
+    if (!this.listener) return;
     const [caller, callee] = [firstCallerOf(record), record.legs[1]];
     if (callee.callId !== caller.callId) this.#remember(callee.callId, caller.callId);
     this.#showDecision(caller.callId, code, text);
@@ -89,12 +82,10 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   }
 
   #show(event: CapturedEvent): void {
-    for (const listener of this.#listeners) {
-      try {
-        listener(event);
-      } catch (error) {
-        reportFailure(this.#parts.runtime, 'UNCAUGHT', error);
-      }
+    try {
+      this.listener?.(event);
+    } catch (error) {
+      reportFailure(this.#parts.runtime, 'UNCAUGHT', error);
     }
   }
 

@@ -3,14 +3,13 @@ import type { PeerAddress } from '../../dialog/record.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { HepSettings } from '../../schema/config/capture-settings.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { cseqMethodIn } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CapturedEvent, CapturedMessage } from './captured-event.ts';
-import type { CapturedEvents } from './captured-events.ts';
 import { PAYLOAD, type HepContent } from './hep/hep-encoder.ts';
 import { HepSender } from './hep/hep-sender.ts';
+import type { CaptureLayer } from './layer.ts';
 
 /** Collectors drop a log without a correlation id. */
 const NO_CALL_ID = 'unknown';
@@ -18,26 +17,13 @@ const NO_CALL_ID = 'unknown';
 /** Probes would outnumber the calls of most clusters. */
 const EXCLUDED_BY_DEFAULT = ['OPTIONS'];
 
-/** Dependencies of `HepExport`. */
-export interface HepExportParts {
-  readonly config: Pick<ProxyConfig, 'mesh' | 'pod' | 'podUid'>;
-  readonly events: Pick<CapturedEvents, 'listen'>;
-}
-
-/** The export to one collector. */
-interface Running {
-  readonly settings: HepSettings;
-  readonly sender: HepSender;
-  readonly stopListening: () => void;
-}
-
 /** Sends the messages, decisions and CDRs of a pod to the HEP collector, while the settings name one. */
 export class HepExport {
   readonly #runtime: Runtime;
-  readonly #parts: HepExportParts;
-  #running: Running | undefined;
+  readonly #parts: Pick<CaptureLayer, 'config' | 'events'>;
+  #running: { settings: HepSettings; sender: HepSender } | undefined;
 
-  constructor(runtime: Runtime, parts: HepExportParts) {
+  constructor(runtime: Runtime, parts: Pick<CaptureLayer, 'config' | 'events'>) {
     this.#runtime = runtime;
     this.#parts = parts;
   }
@@ -54,7 +40,7 @@ export class HepExport {
   async stop(): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
-    running?.stopListening();
+    this.#parts.events.listener = undefined;
     await running?.sender.close();
   }
 
@@ -73,8 +59,8 @@ export class HepExport {
     const name = config.podUid === undefined ? config.pod : podNameOf(config.pod);
     const sender = new HepSender(this.#runtime, settings, { name, maxBytes: MEMORY_SHARES.hep });
     const excluded = new Set(excludeMethods.map((method) => method.toUpperCase()));
-    const stopListening = events.listen(this.#send.bind(this, sender, excluded));
-    this.#running = { settings, sender, stopListening };
+    events.listener = this.#send.bind(this, sender, excluded);
+    this.#running = { settings, sender };
     this.#runtime.log.info('HEP turned on', { collector: address });
   }
 

@@ -49,7 +49,7 @@ test.each([
   const [plain, masked] = [false, true].map((maskInput) => {
     const pod = new TestPod(proxyConfig({ capture: { maskInput } }));
     const texts: string[] = [];
-    pod.pod.events.listen((event) => texts.push(event.text));
+    pod.pod.events.listener = (event) => texts.push(event.text);
     pod.pod.events.received(text, {
       listener: 'public',
       transport: 'UDP',
