@@ -1,9 +1,8 @@
 import { isKubectlCommand, runKubectl } from './compat/kubectl.ts';
 import { hint, type CommandLine } from './cli/command-line.ts';
-import { COMMANDS, type CommandName } from './cli/command-table.ts';
-import type { ConsoleContext } from './cli/console-context.ts';
+import { COMMANDS, isCommand, type CommandName } from './cli/command-table.ts';
+import { EXIT_FAILED, EXIT_USAGE, type ConsoleContext } from './cli/console-context.ts';
 import { overview } from './cli/help-text.ts';
-import { EXIT_FAILED, EXIT_USAGE } from './cli/output.ts';
 import { runCommand, type Command } from './cli/run-command.ts';
 import { failureText } from './runtime/failure-text.ts';
 import { fileState } from './runtime/followed-file.ts';
@@ -124,10 +123,6 @@ async function main([first = '', ...rest]: readonly string[]): Promise<number> {
   if (isKubectlCommand(first)) return runKubectl(first, rest, process.stderr, await localKubeconfig());
   const problem = `no such command: ${first}${hint(first, Object.keys(COMMANDS))}`;
   return print(`rehome: ${problem}; see "rehome --help"\n`, process.stderr, EXIT_USAGE);
-}
-
-function isCommand(name: string): name is CommandName {
-  return Object.hasOwn(COMMANDS, name);
 }
 
 function print(text: string, stream: NodeJS.WriteStream = process.stdout, code = 0): number {

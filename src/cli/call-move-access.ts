@@ -7,8 +7,7 @@ import { parseCallMove, parseOrderedCallMove, type CallMove } from '../schema/re
 import type { PodDetails } from '../schema/reports/pod-report.ts';
 import type { CallMoveStatus } from '../schema/resources/sip-cluster.ts';
 import { askStatus, type DirectPod, type PodSource } from './ask-pods.ts';
-import { bareName } from './bare-name.ts';
-import type { CommandLine } from './command-line.ts';
+import { bareName, type CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
 import { directPods, proxiesIn, withPeers } from './find-pods.ts';
 import { giveOrder, OrderError } from './give-order.ts';

@@ -106,3 +106,8 @@ function checkOperands(wanted: readonly string[], given: readonly string[]): voi
   const extra = wanted.at(-1)?.includes('...') === true ? undefined : given[wanted.length];
   if (extra !== undefined) throw new UsageError(`unexpected argument: ${extra}`);
 }
+
+/** The name in `KIND/NAME`, which users of kubectl write. */
+export function bareName(word: string): string {
+  return word.slice(word.indexOf('/') + 1);
+}

@@ -385,3 +385,7 @@ const SPECS = {
 } satisfies Record<string, CommandSpec>;
 
 export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = SPECS;
+
+export function isCommand(name: string): name is CommandName {
+  return Object.hasOwn(COMMANDS, name);
+}

@@ -1,5 +1,5 @@
 import { UsageError } from '../runtime/usage-error.ts';
-import type { ConsoleOutput } from './output.ts';
+import type { ConsoleOutput } from './console-context.ts';
 
 const BASH = `_rehome() {
   local word

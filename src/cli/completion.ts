@@ -1,9 +1,8 @@
 import { DIALOG_SHARDS, PODS, SIP_CLUSTERS } from '../kube/kinds.ts';
 import type { ResourceKind } from '../kube/api.ts';
-import type { CommandSpec, OptionSpec } from './command-spec.ts';
+import type { OptionSpec } from './command-spec.ts';
 import { HELP_OPTION } from './command-line.ts';
-
-type Commands = Readonly<Record<string, CommandSpec>>;
+import { COMMANDS, isCommand } from './command-table.ts';
 
 /** Words that may stand at the end of a command line, with a description each. */
 export interface Completion {
@@ -25,27 +24,22 @@ const OBJECTS: Readonly<Record<string, ResourceKind>> = {
 const SHELLS = ['bash', 'zsh', 'fish'];
 
 /** Completes the last of the words after `rehome`. */
-export async function complete(
-  commands: Commands,
-  given: readonly string[],
-  listNames: ListNames,
-): Promise<Completion> {
+export async function complete(given: readonly string[], listNames: ListNames): Promise<Completion> {
   const [name = '', ...words] = given[0] === 'help' && given.length === 2 ? given.slice(1) : given;
   const current = given.at(-1) ?? '';
-  const found = await candidates(commands, name, words, listNames);
+  const found = await candidates(name, words, listNames);
   return { ...found, words: found.words.filter(([word]) => word.startsWith(current)) };
 }
 
 function candidates(
-  commands: Commands,
   name: string,
   words: readonly string[],
   listNames: ListNames,
 ): Promise<Completion> | Completion {
   if (words.length === 0)
-    return listed(Object.entries(commands).map(([each, { summary }]) => [each, summary]));
-  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined) return listed([]);
+    return listed(Object.entries(COMMANDS).map(([each, { summary }]) => [each, summary]));
+  if (!isCommand(name)) return listed([]);
+  const command = COMMANDS[name];
   const options = Object.entries({ ...command.options, help: HELP_OPTION });
   const before = optionNamed(options, words.at(-2) ?? '');
   if (before?.value !== undefined) return valuesOf(before);

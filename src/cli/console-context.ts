@@ -1,6 +1,5 @@
 import type { KubeApi, ObjectRef } from '../kube/api.ts';
 import type { CommandLine } from './command-line.ts';
-import type { ConsoleOutput } from './output.ts';
 
 /** The cluster that a command speaks to. */
 export interface Session {
@@ -22,3 +21,14 @@ export interface ConsoleContext extends ConsoleOutput {
   /** Aborted by Ctrl-C. */
   readonly interrupted: AbortSignal;
 }
+
+/** Where a command writes. */
+export interface ConsoleOutput {
+  readonly stdout: { write(text: string | Uint8Array): unknown; readonly isTTY?: boolean };
+  readonly stderr: { write(text: string): unknown };
+}
+
+/** Exit code when a command failed. */
+export const EXIT_FAILED = 1;
+/** Exit code when the command line is wrong. */
+export const EXIT_USAGE = 2;

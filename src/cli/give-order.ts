@@ -1,7 +1,7 @@
 import { printable } from '../common/printable.ts';
 import { ORDERS_PAGE, type OrderReceipt, type OrderRequest } from '../schema/reports/orders.ts';
 import { PageError, reasonOf, type DirectPod } from './ask-pods.ts';
-import type { ConsoleOutput } from './output.ts';
+import type { ConsoleOutput } from './console-context.ts';
 
 const BAD_REQUEST = 400;
 const NOT_FOUND = 404;

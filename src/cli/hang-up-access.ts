@@ -5,8 +5,7 @@ import { UsageError } from '../runtime/usage-error.ts';
 import { HANG_UP_PAGE } from '../schema/reports/orders.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import { askPods, type DirectPod, type PodSource } from './ask-pods.ts';
-import { bareName } from './bare-name.ts';
-import type { CommandLine } from './command-line.ts';
+import { bareName, type CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
 import { directPods, proxiesIn, withPeers } from './find-pods.ts';
 import { OrderError } from './give-order.ts';
@@ -44,11 +43,12 @@ async function tellPods(pods: readonly DirectPod[], keys: readonly string[]): Pr
 }
 
 async function annotate({ api, namespace }: Session, name: string, keys: readonly string[]): Promise<void> {
+  const ref = { namespace, name };
   try {
-    const cluster = await api.get(SIP_CLUSTERS, { namespace, name });
+    const cluster = await api.get(SIP_CLUSTERS, ref);
     await api.patch(
       SIP_CLUSTERS,
-      { namespace, name },
+      ref,
       annotationPatch(cluster, ANNOTATIONS.hangUp.key, keys.join() || undefined),
     );
   } catch (error) {

@@ -8,7 +8,7 @@ import type { MoveDestination } from '../schema/reports/call-move.ts';
 import type { DialogReport, DialogsReport, PodDetails } from '../schema/reports/pod-report.ts';
 import { askPods, askStatus, type Answers, type PodSource } from './ask-pods.ts';
 import { hint } from './command-line.ts';
-import type { ConsoleOutput } from './output.ts';
+import type { ConsoleOutput } from './console-context.ts';
 
 /** Maximum number of calls that a pod lists. */
 export const MAX_LISTED = 10_000;

@@ -1,6 +1,5 @@
 import { findAccess } from '../kube/credentials/find-access.ts';
 import { RestClient } from '../kube/rest-client.ts';
-import { COMMANDS } from './command-table.ts';
 import { complete, completionText, type ListNames } from './completion.ts';
 
 /** Time limit for the answers of the cluster, in ms: the user is waiting for the completion. */
@@ -8,7 +7,7 @@ const ANSWER_WITHIN_MS = 2_000;
 
 /** `rehome __complete`: prints candidates for the last word; resolves to the exit code. */
 export async function printCompletion(words: readonly string[]): Promise<number> {
-  process.stdout.write(completionText(await complete(COMMANDS, words, listNames)));
+  process.stdout.write(completionText(await complete(words, listNames)));
   return 0;
 }
 

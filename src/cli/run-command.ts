@@ -8,7 +8,7 @@ import { COMMANDS, type CommandName } from './command-table.ts';
 import { OrderError } from './give-order.ts';
 import { commandHelp } from './help-text.ts';
 import { MissingRoleError } from './missing-role.ts';
-import { EXIT_FAILED, EXIT_USAGE, type ConsoleOutput } from './output.ts';
+import { EXIT_FAILED, EXIT_USAGE, type ConsoleOutput } from './console-context.ts';
 
 /** Does what a command line asks for; resolves to the exit code. */
 export type Command = (line: CommandLine) => Promise<number> | number;

@@ -1,8 +1,7 @@
 import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from './command-line.ts';
-import type { ConsoleContext } from './console-context.ts';
+import { EXIT_FAILED, type ConsoleContext } from './console-context.ts';
 import { podFinder } from './find-pods.ts';
-import { EXIT_FAILED } from './output.ts';
 import { printableJson } from '../common/printable.ts';
 
 /** How often a command that watches looks again. */

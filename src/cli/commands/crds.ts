@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import { dialogShardDefinition, sipClusterDefinition } from '../../schema/resources/crd.ts';
-import type { ConsoleOutput } from '../output.ts';
+import type { ConsoleOutput } from '../console-context.ts';
 
 /** `rehome crds` */
 export function runCrds({ stdout }: ConsoleOutput): number {

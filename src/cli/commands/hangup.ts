@@ -5,13 +5,12 @@ import type { HangUpCandidates } from '../../schema/reports/pod-report.ts';
 import type { Answers } from '../ask-pods.ts';
 import { numberIn, selectedCalls } from '../call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
-import type { ConsoleContext } from '../console-context.ts';
+import { EXIT_FAILED, type ConsoleContext } from '../console-context.ts';
 import { OrderError } from '../give-order.ts';
 import { hangUpAccess, type HangUpAccess } from '../hang-up-access.ts';
 import { plural } from '../list-text.ts';
 import { callsText } from '../live-calls-text.ts';
 import { askForAction, checkCountries, onlyCalls } from '../movable-calls.ts';
-import { EXIT_FAILED } from '../output.ts';
 
 const ROUND_MS = 500;
 /** How long the command waits for a failover, and then for the next call to end, in rounds. */

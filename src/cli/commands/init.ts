@@ -10,7 +10,7 @@ import { parseProxyConfig } from '../../schema/config/proxy-config.ts';
 import { longTargetAddress, type TargetAddress } from '../../schema/routing/target-address.ts';
 import type { CommandLine } from '../command-line.ts';
 import { configsOf, STEPS, UNIT, type Setup } from '../init-files.ts';
-import type { ConsoleOutput } from '../output.ts';
+import type { ConsoleOutput } from '../console-context.ts';
 
 /** `rehome init` */
 export function runInit(line: CommandLine, { stdout }: ConsoleOutput): number {

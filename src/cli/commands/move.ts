@@ -1,9 +1,8 @@
 import { annotationPatch } from '../../kube/patches.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { DIALOG_SHARDS, PODS } from '../../kube/kinds.ts';
-import type { CommandLine } from '../command-line.ts';
+import { bareName, type CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
-import { bareName } from '../bare-name.ts';
 import { directPods } from '../find-pods.ts';
 import { giveOrder } from '../give-order.ts';
 

@@ -13,7 +13,7 @@ import type { Observed, ObservedShard } from '../../reconcile/views/observed.ts'
 import { plan } from '../../reconcile/plan.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { CommandLine } from '../command-line.ts';
-import type { ConsoleContext } from '../console-context.ts';
+import { EXIT_USAGE, type ConsoleContext, type ConsoleOutput } from '../console-context.ts';
 import {
   clustersInFile,
   clustersInForce,
@@ -22,7 +22,6 @@ import {
   type RecordedState,
 } from '../observe-files.ts';
 import type { OfflineTables } from '../offline-tables.ts';
-import { EXIT_USAGE, type ConsoleOutput } from '../output.ts';
 import { changeText } from '../plan/change-report.ts';
 import { clusterChange, type ClusterChange } from '../plan/cluster-change.ts';
 import { tablesOfCluster, type TableSources } from '../plan/cluster-tables.ts';
@@ -34,11 +33,8 @@ import { showMessage } from './plan-message.ts';
 /** What is said about a SipCluster: the operator's steps if its pods are known, and the change if a spec is in force. */
 type Result = Pick<ClusterPlan, 'cluster' | 'problems'> & Partial<ClusterPlan & ClusterChange>;
 
-/** The SipClusters of the files, and all objects of these. */
-interface Planned {
-  readonly desired: readonly (Observed & Pick<OfflineTables, 'routes'>)[];
-  readonly written: readonly WrittenObject[];
-}
+/** A SipCluster of the files, with the number tables in its routes. */
+type Desired = Observed & Pick<OfflineTables, 'routes'>;
 
 /** `rehome plan` at a time in milliseconds since 1970. Rejects with ManifestError, and for `--live` with KubeError. */
 export async function runPlan(line: CommandLine, context: ConsoleContext, nowMs: number): Promise<number> {
@@ -65,14 +61,18 @@ export async function runPlan(line: CommandLine, context: ConsoleContext, nowMs:
   if (desired.length === 0)
     throw new ManifestError(`${files.join(', ')}: there is no SipCluster${onlyKinds(written)}`);
   for (const warning of planWarnings(written, desired)) stderr.write(`warning: ${printable(warning)}\n`);
-  for (const { cluster } of desired) for (const remark of remarksOn(cluster)) stderr.write(`${remark}\n`);
-  const planned = { desired, written };
-  return line.has('message')
-    ? showMessages(line, planned, context)
-    : showPlans(line, planned, context, nowMs);
+  for (const remark of desired.flatMap(({ cluster }) => remarksOn(cluster))) stderr.write(`${remark}\n`);
+  const problems = desired.flatMap(({ cluster, shards }) => [
+    ...problemLines('SipCluster', cluster, written),
+    ...(line.has('message') ? [] : shards).flatMap((shard) => problemLines('DialogShard', shard, written)),
+  ]);
+  if (line.has('message')) showMessages(line, desired, context);
+  else context.stdout.write(plansText(line, desired, nowMs));
+  for (const problem of problems) stderr.write(problem);
+  return problems.length > 0 ? EXIT_USAGE : 0;
 }
 
-function remarksOn({ metadata: { name }, spec }: Planned['desired'][number]['cluster']): string[] {
+function remarksOn({ metadata: { name }, spec }: Desired['cluster']): string[] {
   if (!spec) return [];
   const warnings = spec.sites ? unplacedAddresses(spec.targets, spec.sites.reachable) : [];
   return [
@@ -81,50 +81,22 @@ function remarksOn({ metadata: { name }, spec }: Planned['desired'][number]['clu
   ];
 }
 
-/** Returns the exit code. */
-function showMessages(
-  line: CommandLine,
-  { desired, written }: Planned,
-  { stdout, stderr }: ConsoleOutput,
-): number {
-  for (const { cluster, routes } of desired)
-    if (cluster.spec && cluster.problems.length === 0)
-      stdout.write(
-        showMessage(line, `SipCluster ${cluster.metadata.name}`, {
-          ...cluster.spec,
-          routes,
-          site: cluster.spec.sites?.self,
-        }),
-      );
-  return reportProblems(
-    desired.flatMap(({ cluster }) => problemLines('SipCluster', cluster, written)),
-    stderr,
-  );
+function showMessages(line: CommandLine, desired: readonly Desired[], { stdout }: ConsoleOutput): void {
+  for (const { cluster, routes } of desired) {
+    if (!cluster.spec || cluster.problems.length > 0) continue;
+    const routing = { ...cluster.spec, routes, site: cluster.spec.sites?.self };
+    stdout.write(showMessage(line, `SipCluster ${cluster.metadata.name}`, routing));
+  }
 }
 
-/** Returns the exit code. */
-function showPlans(
-  line: CommandLine,
-  { desired, written }: Planned,
-  { stdout, stderr }: ConsoleOutput,
-  nowMs: number,
-): number {
-  const isJson = line.text('output') === 'json';
-  const problems = desired.flatMap(({ cluster, shards }) => [
-    ...problemLines('SipCluster', cluster, written),
-    ...shards.flatMap((shard) => problemLines('DialogShard', shard, written)),
-  ]);
+function plansText(line: CommandLine, desired: readonly Desired[], nowMs: number): string {
   // Without the pods and their reports, the steps would be those for a new cluster.
   const hasSteps = !line.has('from') && !line.has('live');
-  const plans = desired.map((observed) => ({
-    ...planOf(observed, nowMs, hasSteps),
-    ...clusterChange(observed.cluster),
-  }));
-  stdout.write(
-    isJson ? `${JSON.stringify(plans, undefined, 2)}\n` : plans.map((each) => text(each, nowMs)).join('\n'),
-  );
-  if (!isJson && problems.length === 0) stdout.write(`${line.texts('filename').join(', ')}: no problems\n`);
-  return reportProblems(problems, stderr);
+  const plans = desired.map((observed) => planOf(observed, nowMs, hasSteps));
+  if (line.text('output') === 'json') return `${JSON.stringify(plans, undefined, 2)}\n`;
+  const isValid = plans.every(({ problems }) => problems.length === 0);
+  const verdict = isValid ? `${line.texts('filename').join(', ')}: no problems\n` : '';
+  return plans.map((each) => text(each, nowMs)).join('\n') + verdict;
 }
 
 /** Adds the problems of the number tables to those of the spec, and the routes with their tables. */
@@ -132,7 +104,7 @@ async function withTables(
   observed: Observed,
   sources: TableSources,
   stderr: ConsoleOutput['stderr'],
-): Promise<Observed & Pick<OfflineTables, 'routes'>> {
+): Promise<Desired> {
   const { cluster } = observed;
   const { problems, routes, warnings } = await tablesOfCluster(cluster, sources);
   for (const warning of warnings) stderr.write(`warning: ${warning}\n`);
@@ -175,12 +147,6 @@ function problemLines(
   );
 }
 
-/** Returns the exit code. */
-function reportProblems(lines: readonly string[], stderr: ConsoleOutput['stderr']): number {
-  for (const each of lines) stderr.write(each);
-  return lines.length > 0 ? EXIT_USAGE : 0;
-}
-
 function planOf(observed: Observed, nowMs: number, hasSteps: boolean): Result {
   const { metadata, problems } = observed.cluster;
   const shards = observed.shards.flatMap((shard) =>
@@ -190,6 +156,7 @@ function planOf(observed: Observed, nowMs: number, hasSteps: boolean): Result {
     cluster: metadata.name,
     problems: [...problems, ...shards],
     ...(hasSteps && plan(observed, nowMs)),
+    ...clusterChange(observed.cluster),
   };
 }
 

@@ -7,10 +7,9 @@ import { untilShutdownSignal } from '../../runtime/shutdown-signal.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
-import type { ConsoleContext } from '../console-context.ts';
+import { EXIT_FAILED, type ConsoleContext } from '../console-context.ts';
 import { podFinder } from '../find-pods.ts';
 import { MissingRoleError } from '../missing-role.ts';
-import { EXIT_FAILED } from '../output.ts';
 import { uiResources } from '../ui/resources.ts';
 import { UiServer } from '../ui/ui-server.ts';
 

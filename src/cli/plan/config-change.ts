@@ -8,7 +8,7 @@ import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { CommandLine } from '../command-line.ts';
 import { showMessage } from '../commands/plan-message.ts';
 import { tablesOfConfig } from '../offline-tables.ts';
-import { EXIT_USAGE, type ConsoleOutput } from '../output.ts';
+import { EXIT_USAGE, type ConsoleOutput } from '../console-context.ts';
 import { problemsText, readProxyConfig, verdictLine } from '../proxy-config-file.ts';
 import { changeText, liveConsequences, type ChangeReport } from './change-report.ts';
 import { fieldChanges } from './field-changes.ts';

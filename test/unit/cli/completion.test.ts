@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { COMMANDS } from '../../../src/cli/command-table.ts';
 import { complete, completionText } from '../../../src/cli/completion.ts';
 
 async function words(...given: string[]): Promise<string[]> {
-  const found = await complete(COMMANDS, given, (kind) => Promise.resolve([`${kind.plural}-0`, 'other']));
+  const found = await complete(given, (kind) => Promise.resolve([`${kind.plural}-0`, 'other']));
   return found.words.map(([word]) => word);
 }
 
@@ -34,6 +33,6 @@ test.each([
 
 test('completionText follows the protocol of kubectl plugins, and asks for file names where a file is expected', async () => {
   const none = (): Promise<string[]> => Promise.resolve([]);
-  expect(completionText(await complete(COMMANDS, ['proxy', '--config', 'ex'], none))).toBe(':0\n');
-  expect(completionText(await complete(COMMANDS, ['local', '--po'], none))).toMatch(/^--port\t\S.*\n:4\n$/);
+  expect(completionText(await complete(['proxy', '--config', 'ex'], none))).toBe(':0\n');
+  expect(completionText(await complete(['local', '--po'], none))).toMatch(/^--port\t\S.*\n:4\n$/);
 });

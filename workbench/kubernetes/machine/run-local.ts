@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { EXIT_FAILED } from '../../../src/cli/output.ts';
+import { EXIT_FAILED } from '../../../src/cli/console-context.ts';
 import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import type { CommandLine } from '../../../src/cli/command-line.ts';
 import { KubeError } from '../../../src/kube/api.ts';

@@ -1,5 +1,4 @@
-import { bareName } from '../../../src/cli/bare-name.ts';
-import type { CommandLine } from '../../../src/cli/command-line.ts';
+import { bareName, type CommandLine } from '../../../src/cli/command-line.ts';
 import type { ConsoleContext } from '../../../src/cli/console-context.ts';
 import { KubeError, type KubeApi } from '../../../src/kube/api.ts';
 import { PODS } from '../../../src/kube/kinds.ts';
