@@ -4,8 +4,9 @@ import { DocumentPosition } from '../schema/base/document-position.ts';
 import { sourceOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
 import type { Problem } from '../schema/base/problem.ts';
 import { checkFamilies } from '../schema/config/proxy-config-checks.ts';
+import type { DraftRouting } from '../schema/routing/routing-draft.ts';
 import { plainTextCauses } from '../schema/routing/secured-target.ts';
-import { checkTransports, type Transported } from '../schema/routing/transport-checks.ts';
+import { checkTransports } from '../schema/routing/transport-checks.ts';
 import type { NumberTable } from './number-table.ts';
 import { quoted, TableProblems } from './table-problems.ts';
 
@@ -13,8 +14,12 @@ import { quoted, TableProblems } from './table-problems.ts';
 const MAX_SUGGESTED = 256;
 
 /** A config or a spec whose routes may have tables. */
-export interface TableRouting extends Omit<Transported, 'routes'> {
-  readonly routes: readonly { readonly numbers?: NumbersConfig; readonly via?: string }[];
+export interface TableRouting extends DraftRouting {
+  readonly routes: readonly {
+    readonly from?: string;
+    readonly numbers?: NumbersConfig;
+    readonly via?: string;
+  }[];
 }
 
 /** The tables that routes name, by `sourceOf`. */

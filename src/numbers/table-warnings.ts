@@ -1,13 +1,7 @@
-import { sourceOf, type NumbersConfig } from '../schema/routing/number-settings.ts';
+import { sourceOf } from '../schema/routing/number-settings.ts';
 import type { NumberTable, Oddity } from './number-table.ts';
+import type { TableRouting } from './table-check.ts';
 import { TableProblems } from './table-problems.ts';
-
-/** A config or a spec. */
-interface Routing {
-  readonly listeners?:
-    readonly ({ readonly name?: string | undefined; readonly dialing?: unknown } | undefined)[] | undefined;
-  readonly routes: readonly { readonly from?: string; readonly numbers?: NumbersConfig }[];
-}
 
 /** How a route reads its table. */
 interface Use {
@@ -48,7 +42,7 @@ export function oddityOf(pattern: string): Oddity['kind'] | undefined {
 export function tableWarnings(
   source: string,
   { oddities }: NumberTable,
-  { listeners, routes }: Routing,
+  { listeners, routes }: TableRouting,
 ): TableProblems {
   const uses = routes
     .filter(({ numbers }) => numbers && sourceOf(numbers) === source)

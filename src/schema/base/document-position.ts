@@ -19,16 +19,19 @@ export class DocumentPosition {
     this.ignoresUnknownKeys = ignoresUnknownKeys;
   }
 
+  /** The position of a field, or of one further inside, such as `roster.members`. */
   key(name: string): DocumentPosition {
-    return new DocumentPosition(
-      this.path === '' ? name : `${this.path}.${name}`,
-      this.problems,
-      this.ignoresUnknownKeys,
-    );
+    const path = this.path === '' ? name : `${this.path}.${name}`;
+    return new DocumentPosition(path, this.problems, this.ignoresUnknownKeys);
   }
 
   index(position: number): DocumentPosition {
     return new DocumentPosition(`${this.path}[${position}]`, this.problems, this.ignoresUnknownKeys);
+  }
+
+  /** The entries of the list at this position that could be read, each with its own position. */
+  *each<Item>(items: readonly (Item | undefined)[] = []): Generator<[Item, DocumentPosition]> {
+    for (const [index, item] of items.entries()) if (item !== undefined) yield [item, this.index(index)];
   }
 
   /** Whether this value or one inside it has a problem that is not tolerated. */
@@ -52,6 +55,16 @@ export class DocumentPosition {
 
   problem(code: ProblemCode, message: string): void {
     if (!this.#isFull) this.problems.push({ path: this.path, code, message });
+  }
+
+  /** Reports that this setting contradicts another one. */
+  conflict(message: string): void {
+    this.problem('CONFIG_CONFLICT', message);
+  }
+
+  /** Reports that this setting is needed. */
+  missing(why: string): void {
+    this.problem('CONFIG_REQUIRED', `is missing: ${why}`);
   }
 
   /**

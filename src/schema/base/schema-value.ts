@@ -137,6 +137,11 @@ export const secret: Schema<string> = value({ type: 'string', minLength: MIN_SEC
   return new Invalid('CONFIG_VALUE', `must have at least ${MIN_SECRET_LENGTH} characters`);
 });
 
+/** The name of one SIP header. */
+export const headerName: Schema<string> = withoutRule(
+  matching('the name of a header, such as X-Tenant', "^[A-Za-z0-9.!%_+`'~-]+$", 128),
+);
+
 /** The name of a SIP header, or its beginning and an asterisk. */
 export const headerPattern: Schema<string> = matching(
   'the name of a header, or its beginning and * as in X-*',

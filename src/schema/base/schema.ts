@@ -190,7 +190,7 @@ function readField(field: Field, given: unknown, at: DocumentPosition): unknown 
   // An empty YAML value is null: the setting was left out.
   const written = given ?? field.default;
   if (written === undefined) {
-    if (field.optional !== true) at.problem('CONFIG_REQUIRED', `is missing: ${field.doc}`);
+    if (field.optional !== true) at.missing(field.doc);
     return undefined;
   }
   return field.schema.read(written, at);
@@ -291,6 +291,19 @@ export function list<T>(
       return sane.length < minItems ? undefined : sane;
     },
     write: (items) => items.flatMap((each) => (each === undefined ? [] : [item.write(each)])),
+  };
+}
+
+/** A single value, or a list. Both are written as they are. */
+export function oneOrList<One, Item>(
+  one: Schema<One>,
+  many: Schema<readonly Item[]>,
+): Schema<One | readonly Item[]> {
+  return {
+    json: { oneOf: [one.json, many.json] },
+    read: (given, at) => (Array.isArray(given) ? many : one).read(given, at),
+    sanitise: (given) => (Array.isArray(given) ? many : one).sanitise(given),
+    write: (given) => given,
   };
 }
 

@@ -2,8 +2,7 @@ import type { DocumentPosition } from '../base/document-position.ts';
 import { memorySize } from '../base/memory-size.ts';
 import { object, type Draft, type ValueOf } from '../base/schema.ts';
 import { line, matching, objectName, withoutRule } from '../base/schema-value.ts';
-import { checkAuthority } from '../routing/service-checks.ts';
-import { serviceFiles, serviceSecrets, serviceUrl } from '../routing/service-settings.ts';
+import { checkAuthority, serviceFiles, serviceSecrets, serviceUrl } from '../routing/service-settings.ts';
 
 const SQL_NAME = '[a-z_][a-z0-9_]{0,62}';
 const CDR_DOC =
@@ -82,7 +81,6 @@ export function checkCdr(
   at: DocumentPosition,
 ): void {
   if (given?.http) checkAuthority(given.http, at.key('http'));
-  if (given?.http && given.postgres)
-    at.key('http').problem('CONFIG_CONFLICT', 'cannot be combined with postgres');
+  if (given?.http && given.postgres) at.key('http').conflict('cannot be combined with postgres');
   if (given?.buffer === 0) at.key('buffer').problem('CONFIG_VALUE', 'must be at least 1Mi');
 }

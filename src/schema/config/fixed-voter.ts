@@ -21,22 +21,16 @@ export function followsLists(config: Process): boolean {
 /** The roster of a fixed voter must be the one that operators derive from `spec.sites`. */
 export function checkFixedVoter(document: Draft<ProxyDocument>, root: DocumentPosition): void {
   const members = document.roster?.members ?? [];
-  const all = root.key('roster').key('members');
+  const all = root.key('roster.members');
   if (members.length > MAX_SITES) all.problem('CONFIG_VALUE', `must have at most ${MAX_SITES} voters`);
   for (const [index, member] of members.entries()) checkName(member, all.index(index));
   if (Array.isArray(document.shards) && document.shards.length > 0)
-    root
-      .key('shards')
-      .problem('CONFIG_CONFLICT', 'must be left out: a voter learns the shards from the sites');
+    root.key('shards').conflict('must be left out: a voter learns the shards from the sites');
 }
 
 function checkName({ pod, site }: Draft<MemberConfig> = {}, at: DocumentPosition): void {
-  if (at.hasProblem() || at.key('site').hasProblem() || at.key('pod').hasProblem()) return;
-  if (site === undefined)
-    at.key('site').problem(
-      'CONFIG_REQUIRED',
-      'is missing: a roster of witnesses only has the voters of sites',
-    );
+  if (at.hasProblem()) return;
+  if (site === undefined) at.key('site').missing('a roster of witnesses only has the voters of sites');
   else if (pod !== voterOf(site))
     at.key('pod').problem(
       'CONFIG_VALUE',

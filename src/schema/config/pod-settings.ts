@@ -1,12 +1,10 @@
 import { without } from '../../common/without.ts';
 import { cdr } from './cdr-settings.ts';
-import { dialing } from '../routing/dialing-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { list, object, type ValueOf } from '../base/schema.ts';
 import { name } from '../base/schema-value.ts';
-import { endpoints, origins, proxyProtocol, sharedSettings, sources, trusted } from './shared-settings.ts';
+import { liveListenerFields, sharedSettings } from './shared-settings.ts';
 import { siteFields } from './site-settings.ts';
-import { listenerTls } from './tls-settings.ts';
 
 /** What a SipCluster sets in the config of its pods, apart from sockets and from what the desired state has in fields of its own. */
 export const podSettings = object({
@@ -23,13 +21,7 @@ export const podSettings = object({
     schema: list(
       object({
         name: { schema: name, doc: 'Name of the listener.' },
-        sources,
-        trusted,
-        dialing,
-        endpoints,
-        origins,
-        proxyProtocol,
-        tls: listenerTls,
+        ...liveListenerFields,
       }),
       { keys: ['name'] },
     ),

@@ -5,16 +5,16 @@ import { ipFamily, isWildcard, parseAdvertised } from '../base/address.ts';
 import { calledTargets } from '../routing/called-targets.ts';
 import { checkReference, checkRehoming, checkRouting, checkUnique } from '../routing/checks.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
+import type { DraftRouting, DraftTarget } from '../routing/routing-draft.ts';
 import { checkCdr } from './cdr-settings.ts';
 import { checkFixedVoter, isFixedVoter } from './fixed-voter.ts';
 import { checkNumbers } from '../routing/number-settings.ts';
-import type { ListenerDocument, MemberConfig, ProxyDocument, TargetConfig } from './proxy-config-schema.ts';
+import type { ListenerDocument, MemberConfig, ProxyDocument } from './proxy-config-schema.ts';
 import { checkRequestUriPatterns } from '../routing/request-uri-checks.ts';
 import type { Draft } from '../base/schema.ts';
 import { numberedShards } from '../base/shard-names.ts';
 import { checkRelays } from '../routing/relay-checks.ts';
 import { checkTargetSites } from '../routing/target-sites.ts';
-import { checkStaticSites } from './site-checks.ts';
 import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from '../routing/transport-checks.ts';
 
 type DraftDocument = Draft<ProxyDocument>;
@@ -43,6 +43,34 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   checkSitesOfTargets(document, root.key('targets'));
 }
 
+/** Checks what a config without an operator says about sites, zones and nodes against its roster. */
+function checkStaticSites(document: DraftDocument, root: DocumentPosition): void {
+  const members = document.roster?.members;
+  const list = root.key('roster.members');
+  if (members === undefined || list.hasProblem()) return;
+  checkOwnLocation(document, root);
+  const located = members.find((member) => member?.site !== undefined);
+  if (located === undefined) {
+    for (const key of ['site', 'sites'] as const)
+      if (document[key] !== undefined) root.key(key).conflict('needs a site for each of roster.members');
+    return;
+  }
+  for (const [{ site }, at] of list.each(members))
+    if (site === undefined) at.key('site').missing(`${located.pod} has a site, so all members need one`);
+  if (list.hasProblem()) return;
+  const sites = new Set(members.map((member) => (member?.role === 'proxy' ? member.site : undefined)));
+  checkReference(document.sites?.drainTo, sites, 'proxy in the site', root.key('sites.drainTo'));
+}
+
+function checkOwnLocation(document: DraftDocument, root: DocumentPosition): void {
+  const self = document.roster?.members?.find((member) => member?.pod === document.pod);
+  for (const key of ['site', 'zone', 'node'] as const) {
+    const [given = '', listed] = [document[key], self?.[key]];
+    if (given !== '' && listed !== undefined && given !== listed)
+      root.key(key).conflict(`is ${given}, but ${document.pod} has the ${key} ${listed} in the roster`);
+  }
+}
+
 /** A managed pod knows only its own site; the operator checks its targets. */
 function checkSitesOfTargets({ managed, roster, targets }: DraftDocument, at: DocumentPosition): void {
   if (managed === true || roster?.members === undefined) return;
@@ -50,34 +78,34 @@ function checkSitesOfTargets({ managed, roster, targets }: DraftDocument, at: Do
   checkTargetSites(targets, { sites, remedy: 'give each member of the roster a site, or remove this' }, at);
 }
 
-function checkRoster({ managed, ...document }: DraftDocument, root: DocumentPosition): void {
-  const members = document.roster?.members;
-  if (members === undefined) return;
-  checkUnique(members.map(meshAddress), root.key('roster').key('members'), 'mesh');
-  // The operator issues its own rosters, which change by one voter at a time (protocol §7).
-  if (managed !== true) checkStaticRoster(document, members, root);
-}
-
-function checkStaticRoster(
-  { pod, role, roster }: DraftDocument,
-  members: readonly (Draft<MemberConfig> | undefined)[],
-  root: DocumentPosition,
-): void {
+function checkRoster({ managed, roster, ...self }: DraftDocument, root: DocumentPosition): void {
+  if (roster?.members === undefined) return;
+  const { members, number } = roster;
   const at = root.key('roster');
-  if (roster?.number === 0)
-    at.key('number').problem('CONFIG_VALUE', 'must be at least 1 without an operator');
+  checkUnique(members.map(meshAddress), at.key('members'), 'mesh');
+  // The operator issues its own rosters, which change by one voter at a time (protocol §7).
+  if (managed === true) return;
+  if (number === 0) at.key('number').problem('CONFIG_VALUE', 'must be at least 1 without an operator');
   if (members.length === 0) at.key('members').problem('CONFIG_VALUE', 'must have at least 1 entries');
   else if (members.length % 2 === 0)
     at.key('members').problem(
       'CONFIG_ROSTER_EVEN',
       `has an even number of voters, ${members.length}: add a pod, or a member with role: witness`,
     );
+  checkOwnEntry(self, members, root);
+}
+
+function checkOwnEntry(
+  { pod, role }: DraftDocument,
+  members: Draft<MemberConfig[]>,
+  root: DocumentPosition,
+): void {
   if (pod === undefined) return;
   const pods = new Set(members.map((member) => member?.pod));
   const self = members.find((member) => member?.pod === pod);
   if (self === undefined) checkReference(pod, pods, 'roster member', root.key('pod'));
   else if (role !== undefined && self.role !== undefined && self.role !== role)
-    root.key('role').problem('CONFIG_CONFLICT', `is ${role}, but ${pod} is a ${self.role} in the roster`);
+    root.key('role').conflict(`is ${role}, but ${pod} is a ${self.role} in the roster`);
 }
 
 function meshAddress(member: Draft<MemberConfig> | undefined): string | undefined {
@@ -88,21 +116,20 @@ function meshAddress(member: Draft<MemberConfig> | undefined): string | undefine
 /** The operator must be able to reach a managed pod. */
 function checkManaged({ managed, mesh, control }: DraftDocument, root: DocumentPosition): void {
   if (managed !== true) return;
-  const bind = root.key('mesh').key('bind');
+  const bind = root.key('mesh.bind');
   if (mesh !== undefined && mesh.bind === undefined && !bind.hasProblem())
-    bind.problem('CONFIG_REQUIRED', 'is missing: the roster has no address for it yet');
+    bind.missing('the roster has no address for it yet');
   if (control === undefined && !root.key('control').hasProblem())
-    root.key('control').problem('CONFIG_REQUIRED', 'is missing: the operator needs it to control the pod');
+    root.key('control').missing('the operator needs it to control the pod');
 }
 
 function checkFromOperator({ managed, listeners }: DraftDocument, list: DocumentPosition): void {
-  for (const [index, listener] of (listeners ?? []).entries()) {
-    const { fromOperator, address } = listener?.advertise ?? {};
-    if (fromOperator !== true) continue;
-    const at = list.index(index).key('advertise').key('fromOperator');
-    if (managed !== true) at.problem('CONFIG_CONFLICT', 'needs an operator: set managed');
-    else if (address !== undefined)
-      at.problem('CONFIG_CONFLICT', 'cannot be combined with address: remove one of them');
+  for (const [{ advertise }, listener] of list.each(listeners)) {
+    if (advertise?.fromOperator !== true) continue;
+    const at = listener.key('advertise.fromOperator');
+    if (managed !== true) at.conflict('needs an operator: set managed');
+    else if (advertise.address !== undefined)
+      at.conflict('cannot be combined with address: remove one of them');
   }
 }
 
@@ -129,22 +156,19 @@ function checkPlacement(document: DraftDocument, root: DocumentPosition): void {
     members && new Set(members.map((each) => (each?.role === 'witness' ? undefined : each?.pod)));
   for (const [shard, pod] of Object.entries(document.placement ?? {})) {
     const at = root.key('placement').key(shard);
-    if (shards !== undefined) checkReference(shard, shards, 'shard', at);
-    if (proxies !== undefined) checkReference(pod, proxies, 'roster member that carries calls', at);
+    checkReference(shard, shards, 'shard', at);
+    checkReference(pod, proxies, 'roster member that carries calls', at);
   }
 }
 
 function checkGroups(document: DraftDocument, root: DocumentPosition): void {
   const shards = shardsOf(document);
   const groups = document.shardGroups ?? {};
-  if (shards !== undefined)
-    for (const shard of Object.keys(groups))
-      checkReference(shard, shards, 'shard', root.key('shardGroups').key(shard));
+  for (const shard of Object.keys(groups))
+    checkReference(shard, shards, 'shard', root.key('shardGroups').key(shard));
   const names = new Set(Object.values(groups));
-  for (const [index, route] of (document.routes ?? []).entries()) {
-    const at = root.key('routes').index(index).key('shardGroup');
-    checkReference(route?.shardGroup, names, 'group in shardGroups', at);
-  }
+  for (const [{ shardGroup }, at] of root.key('routes').each(document.routes))
+    checkReference(shardGroup, names, 'group in shardGroups', at.key('shardGroup'));
 }
 
 function checkMesh({ mesh, failover }: DraftDocument, root: DocumentPosition): void {
@@ -152,35 +176,32 @@ function checkMesh({ mesh, failover }: DraftDocument, root: DocumentPosition): v
   const at = root.key('mesh');
   const isGiven = mesh.keys !== undefined || mesh.keyFile !== undefined;
   if (!isGiven && !at.key('keys').hasProblem() && !at.key('keyFile').hasProblem())
-    at.key('keys').problem('CONFIG_REQUIRED', 'is missing: set keys or keyFile');
+    at.key('keys').missing('set keys or keyFile');
   checkKeys(mesh, at);
   const lease = mesh.isolationAfterMs;
   const suspect = failover?.suspectAfterMs;
   if (lease === undefined || suspect === undefined || lease <= MAX_LEASE_SHARE * suspect) return;
-  at.key('isolationAfter').problem(
-    'CONFIG_CONFLICT',
+  at.key('isolationAfter').conflict(
     `must be at most ${MAX_LEASE_SHARE} x failover.suspectAfter, which is ${MAX_LEASE_SHARE * suspect}ms`,
   );
 }
 
 function checkKeys({ keys, keyFile }: Draft<ProxyDocument['tokens']> = {}, at: DocumentPosition): void {
   if (keys !== undefined && keyFile !== undefined)
-    at.key('keyFile').problem('CONFIG_CONFLICT', 'cannot be combined with keys: remove one of them');
+    at.key('keyFile').conflict('cannot be combined with keys: remove one of them');
 }
 
 function checkListeners({ role, listeners }: DraftDocument, root: DocumentPosition): void {
   if (listeners === undefined) return;
   const all = root.key('listeners');
-  if (role === 'witness' && listeners.length > 0)
-    all.problem('CONFIG_CONFLICT', 'must be empty: a witness carries no calls');
+  if (role === 'witness' && listeners.length > 0) all.conflict('must be empty: a witness carries no calls');
   const sockets = new Set<string>();
-  for (const [index, listener] of listeners.entries()) {
-    if (listener === undefined) continue;
-    checkUnique(listener.transports ?? [], all.index(index).key('transports'));
-    checkSockets(listener, sockets, all.index(index).key('port'));
-    checkTls(listener, all.index(index));
-    checkProxyProtocol(listener, all.index(index));
-    checkAdvertised(listener, all.index(index).key('advertise').key('address'));
+  for (const [listener, at] of all.each(listeners)) {
+    checkUnique(listener.transports ?? [], at.key('transports'));
+    checkSockets(listener, sockets, at.key('port'));
+    checkTls(listener, at);
+    checkProxyProtocol(listener, at);
+    checkAdvertised(listener, at.key('advertise.address'));
   }
 }
 
@@ -200,8 +221,7 @@ function checkSockets(
 function checkAdvertised({ bind, advertise }: Draft<ListenerDocument>, at: DocumentPosition): void {
   if (bind === undefined || !isWildcard(bind)) return;
   const address = advertise?.address;
-  if (address === undefined)
-    at.problem('CONFIG_REQUIRED', `is missing: endpoints cannot send to ${bind}, the bound address`);
+  if (address === undefined) at.missing(`endpoints cannot send to ${bind}, the bound address`);
   else if (isWildcard(parseAdvertised(address)?.address ?? ''))
     at.problem('CONFIG_VALUE', `endpoints cannot send to ${address}`);
 }
@@ -210,19 +230,15 @@ function checkOffset(
   { portOffset = 0, listeners, mesh, control, http }: DraftDocument,
   at: DocumentPosition,
 ): void {
-  const ports = [mesh?.bind?.port, control?.bind?.port, http?.bind?.port, ...(listeners ?? []).map(portOf)];
-  const highest = ports.reduce<number>((most, each = 0) => Math.max(most, each), 0);
+  const sockets = [mesh?.bind, control?.bind, http?.bind, ...(listeners ?? [])];
+  const highest = sockets.reduce((most, each) => Math.max(most, each?.port ?? 0), 0);
   if (portOffset > 0 && highest + portOffset > MAX_PORT)
-    at.problem('CONFIG_CONFLICT', `moves port ${highest} to ${highest + portOffset}, above ${MAX_PORT}`);
-}
-
-function portOf(listener: Draft<ListenerDocument> | undefined): number | undefined {
-  return listener?.port;
+    at.conflict(`moves port ${highest} to ${highest + portOffset}, above ${MAX_PORT}`);
 }
 
 /** Reports routes whose listener has another IP family than their targets. */
 export function checkFamilies(
-  { managed, listeners, routes, targets }: DraftDocument,
+  { managed, listeners, routes, targets }: DraftRouting & Pick<DraftDocument, 'managed'>,
   root: DocumentPosition,
 ): void {
   // The author of a SipCluster cannot know the IP family of the pods, and one useless route must not stop them.
@@ -230,18 +246,17 @@ export function checkFamilies(
   const listenersByName = byName(listeners);
   const families = new Map([...byName(targets)].map(([name, target]) => [name, familiesOf(target)]));
   const calledBy = calledTargets(targets);
-  for (const [index, route = {}] of (routes ?? []).entries()) {
+  for (const [route, at] of root.key('routes').each(routes)) {
     const family = ipFamily(listenersByName.get(route.via)?.bind ?? '');
     for (const name of calledBy(route)) {
       if (reaches(family, families.get(name))) continue;
-      const message = `sends by IPv${family}, but target ${name} has no such address`;
-      root.key('routes').index(index).key('via').problem('CONFIG_CONFLICT', message);
+      at.key('via').conflict(`sends by IPv${family}, but target ${name} has no such address`);
     }
   }
 }
 
 /** The IP families of the addresses of a target; 0 for a name. */
-function familiesOf({ addresses = [] }: Draft<TargetConfig>): Set<number> {
+function familiesOf({ addresses = [] }: DraftTarget): Set<number> {
   return new Set(addresses.map((each) => ipFamily(each?.address ?? '')));
 }
 

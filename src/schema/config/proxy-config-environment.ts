@@ -4,6 +4,9 @@ import { didYouMean } from '../base/did-you-mean.ts';
 import { DocumentPosition } from '../base/document-position.ts';
 import type { Problem } from '../base/problem.ts';
 
+type Environment = Readonly<Record<string, string>>;
+type ChangeText = (text: string, at: DocumentPosition) => string;
+
 const NAMES = ['POD_NAME', 'POD_UID', 'POD_IP', 'HOST_IP', 'NODE_NAME', 'ZONE', 'PORT_OFFSET'];
 
 /** Prefix of the variables with the addresses that listeners advertise. */
@@ -15,9 +18,7 @@ export function advertisedName(listener: string): string {
 }
 
 /** The variables that a config file may refer to as `$(NAME)`: only those that the manifest of a pod sets, since others may be secrets. */
-export function podEnvironment(
-  environment: Readonly<Record<string, string | undefined>>,
-): Record<string, string> {
+export function podEnvironment(environment: Partial<Environment>): Record<string, string> {
   const used: Record<string, string> = {};
   for (const [name, value] of Object.entries(environment))
     if (value !== undefined && isAllowed(name)) used[name] = value;
@@ -30,43 +31,30 @@ const REFERENCE = /\$?\$\(([A-Za-z_][A-Za-z0-9_]*)\)/g;
 /** Replaces every `$(NAME)` in the strings of a document; unknown names stay and are problems. */
 export function expandEnvironment(
   document: unknown,
-  environment: Readonly<Record<string, string>>,
+  environment: Environment,
 ): { document: unknown; problems: Problem[] } {
-  const at = new DocumentPosition();
-  return { document: expand(document, environment, at), problems: at.problems };
+  const root = new DocumentPosition();
+  const expanded = mapStrings(document, root, (text, at) => expandText(text, environment, at));
+  return { document: expanded, problems: root.problems };
 }
 
 /** The same document, written so that `expandEnvironment` changes none of its strings. */
 export function literal<T>(document: T): T {
-  return literalOf(document) as T;
+  return mapStrings(document, new DocumentPosition(), (text) => text.replace(REFERENCE, '$$$&')) as T;
 }
 
-function literalOf(given: unknown): unknown {
-  if (typeof given === 'string') return given.replace(REFERENCE, '$$$&');
-  if (Array.isArray(given)) return given.map(literalOf);
-  if (!isPlainObject(given)) return given;
-  return Object.fromEntries(Object.entries(given).map(([key, each]) => [key, literalOf(each)]));
-}
-
-function expand(
-  given: unknown,
-  environment: Readonly<Record<string, string>>,
-  at: DocumentPosition,
-): unknown {
-  if (typeof given === 'string') return expandText(given, environment, at);
+/** A copy of a document in which `change` has replaced each string. */
+function mapStrings(given: unknown, at: DocumentPosition, change: ChangeText): unknown {
+  if (typeof given === 'string') return change(given, at);
   if (Array.isArray(given))
-    return given.map((each: unknown, position) => expand(each, environment, at.index(position)));
+    return given.map((each, position) => mapStrings(each, at.index(position), change));
   if (!isPlainObject(given)) return given;
   return Object.fromEntries(
-    Object.entries(given).map(([key, each]) => [key, expand(each, environment, at.key(key))]),
+    Object.entries(given).map(([key, each]) => [key, mapStrings(each, at.key(key), change)]),
   );
 }
 
-function expandText(
-  text: string,
-  environment: Readonly<Record<string, string>>,
-  at: DocumentPosition,
-): string {
+function expandText(text: string, environment: Environment, at: DocumentPosition): string {
   return text.replace(REFERENCE, (reference, name: string, offset: number) => {
     if (reference.startsWith('$$')) return reference.slice(1);
     const value = Object.hasOwn(environment, name) ? environment[name] : undefined;
@@ -80,7 +68,7 @@ function expandText(
   });
 }
 
-function whyUnknown(name: string, environment: Readonly<Record<string, string>>): string {
+function whyUnknown(name: string, environment: Environment): string {
   const near = didYouMean(name, Object.keys(environment));
   if (near !== undefined) return `is not in the environment; did you mean $(${near})?`;
   return isAllowed(name)

@@ -4,12 +4,11 @@ import { SIP_PORT } from '../../common/transport.ts';
 import { parseAdvertised } from '../base/address.ts';
 import { duration } from '../base/duration-schema.ts';
 import { cdr } from './cdr-settings.ts';
-import { dialing } from '../routing/dialing-settings.ts';
 import { failoverFields, replicationFields } from './failover-settings.ts';
 import { BINDS_SOCKET, KNOWN_TO_ENDPOINTS, TIMES_LEASES } from '../base/restart-reasons.ts';
 import { route } from '../routing/route-settings.ts';
-import { Invalid, list, object, record, value } from '../base/schema.ts';
-import type { Draft, Schema, ValueOf } from '../base/schema.ts';
+import { Invalid, list, object, oneOrList, record, value } from '../base/schema.ts';
+import type { Schema, ValueOf } from '../base/schema.ts';
 import {
   anyLine,
   choice,
@@ -25,19 +24,16 @@ import {
 } from '../base/schema-value.ts';
 import {
   endpoints,
+  liveListenerFields,
   sharedSettings,
-  origins,
-  proxyProtocol,
-  sources,
   targetCredentials,
   targetFields,
   transports,
-  trusted,
 } from './shared-settings.ts';
 import { withoutScheme } from '../base/sip-address.ts';
 import { siteFields, siteName } from './site-settings.ts';
 import { longTargetAddress, targetAddressDoc } from '../routing/target-address.ts';
-import { listenerTls, targetTls } from './tls-settings.ts';
+import { targetTls } from './tls-settings.ts';
 
 const MAX_SHARDS = 1024;
 const MAX_PORT_OFFSET = 60_000;
@@ -85,16 +81,7 @@ const portOffset: Schema<number> = value(
   },
 );
 
-const shardCount = integer(1, MAX_SHARDS);
-const shardNames = list(name);
-
-const shards: Schema<number | readonly string[]> = {
-  json: { oneOf: [shardCount.json, shardNames.json] },
-  read: (given, at): Draft<number | readonly string[]> | undefined =>
-    (Array.isArray(given) ? shardNames : shardCount).read(given, at),
-  sanitise: (given) => (Array.isArray(given) ? shardNames : shardCount).sanitise(given),
-  write: (given) => given,
-};
+const shards = oneOrList(integer(1, MAX_SHARDS), list(name));
 
 const advertisedAddress: Schema<string> = text({
   expected: 'host or host:port',
@@ -118,13 +105,7 @@ const listener = object({
   bind: { schema: ipAddress, doc: 'Address to bind, IPv4 or IPv6.', restart: BINDS_SOCKET },
   port: { schema: port, doc: 'Port to bind.', restart: BINDS_SOCKET, default: SIP_PORT },
   transports,
-  sources,
-  trusted,
-  dialing,
-  endpoints,
-  origins,
-  proxyProtocol,
-  tls: listenerTls,
+  ...liveListenerFields,
   advertise: {
     schema: object({
       address: {

@@ -30,6 +30,7 @@ import {
 } from '../base/schema-value.ts';
 import { serverSettings } from '../routing/server-settings.ts';
 import { targetContact } from '../routing/target-contact.ts';
+import { listenerTls } from './tls-settings.ts';
 
 // The settings that a SipCluster passes on to its pods: both schemas take them from here.
 
@@ -101,6 +102,17 @@ export const trusted = {
   schema: flag,
   doc: 'Whether the endpoints of the listener are trusted (RFC 3325). If not, the headers in `topologyHiding.untrustedHeaders` are removed from their messages, and they are not shown an identity whose Privacy header withholds it.',
   default: true,
+} as const;
+
+/** The fields of a listener that running pods follow. */
+export const liveListenerFields = {
+  sources,
+  trusted,
+  dialing,
+  endpoints,
+  origins,
+  proxyProtocol,
+  tls: listenerTls,
 } as const;
 
 /** Settings that the config of a pod has under the same names as its SipCluster. */

@@ -1,7 +1,5 @@
-import type { DocumentPosition } from '../base/document-position.ts';
-import type { ValueOf } from '../base/schema.ts';
-import { choice, integer } from '../base/schema-value.ts';
-import { headerName } from './service-settings.ts';
+import { choice, headerName, integer } from '../base/schema-value.ts';
+import type { Draft, ObjectOf } from '../base/schema.ts';
 
 /** Settings of a target that choose the address of a new call. */
 export const balanceSettings = {
@@ -24,38 +22,4 @@ export const balanceSettings = {
 } as const;
 
 /** How a target chooses its addresses. */
-export type BalanceSettings = {
-  readonly [Name in keyof typeof balanceSettings]?:
-    ValueOf<(typeof balanceSettings)[Name]['schema']> | undefined;
-};
-
-/** What the checks read of a target. */
-export interface BalancedTarget extends BalanceSettings {
-  readonly addresses?: readonly ({ readonly weight?: number | undefined } | undefined)[] | undefined;
-  readonly mediaRelays?: unknown;
-}
-
-/** Reports settings for balancing that would have no effect. */
-export function checkBalance(target: BalancedTarget, at: DocumentPosition): void {
-  if (['balance', 'hashBy', 'hashHeader'].some((field) => at.key(field).hasProblem())) return;
-  const { addresses = [], balance = 'Ordered', hashBy, hashHeader, maxCallsPerAddress } = target;
-  const hasWeights = addresses.some((address) => address?.weight !== undefined);
-  const conflict = (field: string, message: string, holds: boolean): void => {
-    if (holds) at.key(field).problem('CONFIG_CONFLICT', message);
-  };
-  if (target.mediaRelays === undefined) {
-    conflict(
-      'addresses',
-      'has weights, which need balance: CallId, LeastCalls or Hash',
-      hasWeights && balance === 'Ordered',
-    );
-  } else {
-    conflict('balance', `cannot be ${balance} for media relays`, ['LeastCalls', 'Hash'].includes(balance));
-    conflict('maxCallsPerAddress', 'is not for media relays', maxCallsPerAddress !== undefined);
-    conflict('addresses', 'cannot have weights for media relays', hasWeights);
-  }
-  conflict('hashBy', 'needs balance: Hash', hashBy !== undefined && balance !== 'Hash');
-  conflict('hashHeader', 'needs hashBy: Header', hashHeader !== undefined && hashBy !== 'Header');
-  if (hashBy === 'Header' && hashHeader === undefined)
-    at.key('hashHeader').problem('CONFIG_REQUIRED', 'is missing: hashBy: Header needs the name of a header');
-}
+export type BalanceSettings = Draft<ObjectOf<typeof balanceSettings>>;

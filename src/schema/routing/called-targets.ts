@@ -1,44 +1,20 @@
 import { byName } from '../../common/by-name.ts';
-import type { NumbersConfig } from './number-settings.ts';
-import type { Draft } from '../base/schema.ts';
-
-type Names = readonly (string | undefined)[];
-
-/** What is known of a target that may redirect requests. */
-export interface Redirecting {
-  readonly name?: string | undefined;
-  readonly redirects?: { readonly to?: Names | undefined } | undefined;
-}
-
-interface Leading {
-  readonly to?: string | undefined;
-  readonly numbers?: Draft<NumbersConfig> | undefined;
-  readonly overflow?: Names | undefined;
-  readonly via?: string | undefined;
-  readonly hook?: { readonly targets?: Names | undefined } | undefined;
-  readonly ask?: { readonly target?: string | undefined; readonly targets?: Names | undefined } | undefined;
-}
-
-/** What is known of routes and their targets. */
-export interface Routing {
-  readonly routes?: readonly (Leading | undefined)[] | undefined;
-  readonly targets?: readonly (Redirecting | undefined)[] | undefined;
-}
+import type { DraftRoute, DraftRouting } from './routing-draft.ts';
 
 /** The targets that a route names, for its services, and in its number table if it has that yet. */
-export function ownTargets({ ask, hook, numbers, overflow = [], to }: Leading): string[] {
+export function ownTargets({ ask, hook, numbers, overflow = [], to }: DraftRoute): string[] {
   const inTable = numbers?.table?.targets?.map((target) => target?.name) ?? [];
   const ofServices = [...(hook?.targets ?? []), ask?.target, ...(ask?.targets ?? [])];
   return [to, ...inTable, ...overflow, ...ofServices].filter((name) => name !== undefined);
 }
 
 /** Names of the listeners through which number tables lead. A document does not show to which targets. */
-export function tableListeners({ routes = [] }: Routing): ReadonlySet<string> {
+export function tableListeners({ routes = [] }: DraftRouting): ReadonlySet<string> {
   return new Set(routes.flatMap((route) => (route?.numbers && route.via) ?? []));
 }
 
 /** Returns a function that names the targets that may get the requests of a route: its own, and those to which they may redirect. */
-export function calledTargets(targets: Routing['targets']): (route: Leading) => ReadonlySet<string> {
+export function calledTargets(targets: DraftRouting['targets']): (route: DraftRoute) => ReadonlySet<string> {
   const known = byName(targets);
   return (route) => {
     const names = new Set(ownTargets(route));
@@ -53,7 +29,7 @@ export function calledTargets(targets: Routing['targets']): (route: Leading) => 
 export function listenersByTarget({
   routes = [],
   targets,
-}: Routing): ReadonlyMap<string | undefined, ReadonlySet<string>> {
+}: DraftRouting): ReadonlyMap<string | undefined, ReadonlySet<string>> {
   const calledBy = calledTargets(targets);
   const listeners = new Map<string, Set<string>>();
   for (const route of routes) {

@@ -1,21 +1,10 @@
-import { checkBalance, type BalancedTarget } from './balance-settings.ts';
 import { didYouMean } from '../base/did-you-mean.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
 import type { Draft } from '../base/schema.ts';
-import { checkHeaderName, checkRewrites } from './rewrite-checks.ts';
-import type { RewriteConfig } from './rewrite-settings.ts';
+import { checkHeaderName, checkRewrite } from './rewrite-checks.ts';
 import { checkOutcomes } from './route-outcome-checks.ts';
-import type { RouteConfig } from './route-settings.ts';
-import { checkServices } from './service-checks.ts';
-
-type Named = { readonly name?: string | undefined; readonly dialing?: unknown } | undefined;
-interface Target extends BalancedTarget {
-  readonly dialing?: unknown;
-  readonly name?: string | undefined;
-  readonly redirects?: Draft<{ to: readonly string[]; copyHeaders: readonly string[] }> | undefined;
-  readonly register?: { readonly via?: string | undefined } | undefined;
-  readonly rewrite?: Draft<RewriteConfig> | undefined;
-}
+import type { DraftRoute, DraftRouting, DraftTarget } from './routing-draft.ts';
+import { checkAuthority } from './service-settings.ts';
 
 /** The message for a route whose `overflow` would get calls as well as registrations. */
 export const OVERFLOW_METHODS =
@@ -24,50 +13,66 @@ export const OVERFLOW_METHODS =
 /** Only the first problems of a document suggest a name, since that compares it with all others. */
 const MAX_SUGGESTIONS = 20;
 
-/** A document with routes, and the listeners and targets that they refer to. */
-export interface Routed {
-  readonly listeners?: readonly Named[] | undefined;
-  readonly targets?: readonly (Target | undefined)[] | undefined;
-  readonly routes?: readonly (Draft<RouteConfig> | undefined)[] | undefined;
-}
-
 /** Reports routes and targets that refer to a missing listener or target, and rewriting rules that cannot work. */
-export function checkRouting({ listeners, routes, targets }: Routed, document: DocumentPosition): void {
+export function checkRouting({ listeners, routes, targets }: DraftRouting, document: DocumentPosition): void {
+  const allRoutes = [...document.key('routes').each(routes)];
+  const allTargets = [...document.key('targets').each(targets)];
   checkOutcomes(routes, document);
   const hasDialing = [listeners, targets].flat().some((each) => each?.dialing !== undefined);
-  checkRewrites(routes, document.key('routes'), hasDialing);
-  checkRewrites(targets, document.key('targets'), hasDialing);
-  for (const [index, target] of (targets ?? []).entries())
-    checkBalance(target ?? {}, document.key('targets').index(index));
+  for (const [{ rewrite }, at] of [...allRoutes, ...allTargets])
+    checkRewrite(rewrite, at.key('rewrite'), hasDialing);
+  for (const [target, at] of allTargets) checkBalance(target, at);
   const listenerNames = listeners && namesOf(listeners);
   const targetNames = targets && targetNamesOf(targets);
-  for (const [index, route] of (routes ?? []).entries()) {
-    const at = document.key('routes').index(index);
+  for (const [route, at] of allRoutes) {
     checkMethodsOf(route, at);
-    if (listenerNames) checkListenersOf(route, listenerNames, at);
+    checkReference(route.from, listenerNames, 'listener', at.key('from'));
+    checkReference(route.via, listenerNames, 'listener', at.key('via'));
     if (targetNames) checkTargetsOf(route, targetNames, at);
   }
-  if (listenerNames) checkRegistering(targets, listenerNames, document.key('targets'));
-  if (targetNames) checkRedirects(targets, targetNames, document.key('targets'));
+  for (const [{ register }, at] of allTargets)
+    checkReference(register?.via, listenerNames, 'listener', at.key('register.via'));
+  if (targetNames)
+    for (const [target, at] of allTargets) checkRedirects(target, targetNames, at.key('redirects'));
+}
+
+/** Reports settings for balancing that would have no effect. */
+function checkBalance(target: DraftTarget, at: DocumentPosition): void {
+  if (['balance', 'hashBy', 'hashHeader'].some((field) => at.key(field).hasProblem())) return;
+  const { addresses = [], balance = 'Ordered', hashBy, hashHeader, maxCallsPerAddress } = target;
+  const hasWeights = addresses.some((address) => address?.weight !== undefined);
+  const conflict = (field: string, message: string, holds: boolean): void => {
+    if (holds) at.key(field).conflict(message);
+  };
+  if (target.mediaRelays === undefined) {
+    conflict(
+      'addresses',
+      'has weights, which need balance: CallId, LeastCalls or Hash',
+      hasWeights && balance === 'Ordered',
+    );
+  } else {
+    conflict('balance', `cannot be ${balance} for media relays`, ['LeastCalls', 'Hash'].includes(balance));
+    conflict('maxCallsPerAddress', 'is not for media relays', maxCallsPerAddress !== undefined);
+    conflict('addresses', 'cannot have weights for media relays', hasWeights);
+  }
+  conflict('hashBy', 'needs balance: Hash', hashBy !== undefined && balance !== 'Hash');
+  conflict('hashHeader', 'needs hashBy: Header', hashHeader !== undefined && hashBy !== 'Header');
+  if (hashBy === 'Header' && hashHeader === undefined)
+    at.key('hashHeader').missing('hashBy: Header needs the name of a header');
 }
 
 /** Reports a `body` for requests that have none, or one of their own. */
 export function checkRehoming(
-  { body = 'Outbound', method = 'Reinvite' }: { body?: string | undefined; method?: string | undefined } = {},
+  { body = 'Outbound', method = 'Reinvite' }: Draft<{ body: string; method: string }> = {},
   at: DocumentPosition,
 ): void {
   if (body !== 'Outbound' && method !== 'Reinvite' && method !== 'Auto')
-    at.key('body').problem(
-      'CONFIG_CONFLICT',
-      `${body} needs method Reinvite or Auto, but method is ${method}`,
-    );
+    at.key('body').conflict(`${body} needs method Reinvite or Auto, but method is ${method}`);
 }
 
-function checkMethodsOf(route: Draft<RouteConfig> | undefined, at: DocumentPosition): void {
-  const { match, overflow = [] } = route ?? {};
+function checkMethodsOf({ match, overflow = [] }: DraftRoute, at: DocumentPosition): void {
   const hasBoth = ['INVITE', 'REGISTER'].every((method) => match?.methods?.some((each) => each === method));
-  if (overflow.length > 0 && hasBoth)
-    at.key('match').key('methods').problem('CONFIG_CONFLICT', OVERFLOW_METHODS);
+  if (overflow.length > 0 && hasBoth) at.key('match.methods').conflict(OVERFLOW_METHODS);
 }
 
 type Names = ReadonlySet<string | undefined>;
@@ -77,38 +82,26 @@ interface TargetNames {
   relays: Names;
 }
 
-function targetNamesOf(targets: readonly (Target | undefined)[]): TargetNames {
-  const isRelays = (target: Target | undefined): boolean => target?.mediaRelays !== undefined;
+function targetNamesOf(targets: readonly (DraftTarget | undefined)[]): TargetNames {
+  const isRelays = (target: DraftTarget | undefined): boolean => target?.mediaRelays !== undefined;
   return {
     ofCalls: namesOf(targets.filter((target) => !isRelays(target))),
     relays: namesOf(targets.filter(isRelays)),
   };
 }
 
-function checkListenersOf(
-  route: Draft<RouteConfig> | undefined,
-  listeners: Names,
-  at: DocumentPosition,
-): void {
-  checkReference(route?.from, listeners, 'listener', at.key('from'));
-  checkReference(route?.via, listeners, 'listener', at.key('via'));
-}
-
-function checkTargetsOf(
-  route: Draft<RouteConfig> | undefined,
-  names: TargetNames,
-  at: DocumentPosition,
-): void {
-  const { ofCalls, relays } = names;
-  checkCalled(route?.to, names, at.key('to'));
-  for (const [index, name] of (route?.overflow ?? []).entries())
-    checkCalled(name, names, at.key('overflow').index(index));
-  checkServices(route ?? {}, at, (name, where) => {
-    checkCalled(name, names, where);
-  });
-  if (route?.media !== undefined && ofCalls.has(route.media))
-    at.key('media').problem('CONFIG_REFERENCE', `target ${route.media} has no mediaRelays`);
-  else checkReference(route?.media, relays, 'target with mediaRelays', at.key('media'));
+function checkTargetsOf(route: DraftRoute, names: TargetNames, at: DocumentPosition): void {
+  const { ask = {}, hook = {}, media, overflow, to } = route;
+  checkCalled(to, names, at.key('to'));
+  for (const [name, entry] of at.key('overflow').each(overflow)) checkCalled(name, names, entry);
+  for (const [name, entry] of at.key('hook.targets').each(hook.targets)) checkCalled(name, names, entry);
+  checkAuthority(hook, at.key('hook'));
+  checkCalled(ask.target, names, at.key('ask.target'));
+  for (const [name, entry] of at.key('ask.targets').each(ask.targets)) checkCalled(name, names, entry);
+  for (const [name, entry] of at.key('ask.copyHeaders').each(ask.copyHeaders)) checkHeaderName(name, entry);
+  if (media !== undefined && names.ofCalls.has(media))
+    at.key('media').problem('CONFIG_REFERENCE', `target ${media} has no mediaRelays`);
+  else checkReference(media, names.relays, 'target with mediaRelays', at.key('media'));
 }
 
 /** Reports a name that is not that of a target that takes requests. */
@@ -118,35 +111,27 @@ function checkCalled(name: string | undefined, { ofCalls, relays }: TargetNames,
   else checkReference(name, ofCalls, 'target', at);
 }
 
-function checkRedirects(targets: Routed['targets'], names: TargetNames, list: DocumentPosition): void {
-  for (const [index, { mediaRelays, redirects } = {}] of (targets ?? []).entries()) {
-    const at = list.index(index).key('redirects');
-    if (redirects && mediaRelays !== undefined) at.problem('CONFIG_CONFLICT', 'is not for media relays');
-    const { copyHeaders = [], to = [] } = redirects ?? {};
-    for (const [position, name] of copyHeaders.entries())
-      checkHeaderName(name, at.key('copyHeaders').index(position));
-    for (const [position, name] of to.entries()) checkCalled(name, names, at.key('to').index(position));
-  }
-}
-
-function checkRegistering(targets: Routed['targets'], listeners: Names, at: DocumentPosition): void {
-  for (const [index, target] of (targets ?? []).entries())
-    checkReference(target?.register?.via, listeners, 'listener', at.index(index).key('register').key('via'));
+function checkRedirects(target: DraftTarget, names: TargetNames, at: DocumentPosition): void {
+  const { mediaRelays, redirects } = target;
+  if (redirects && mediaRelays) at.conflict('is not for media relays');
+  for (const [name, entry] of at.key('copyHeaders').each(redirects?.copyHeaders))
+    checkHeaderName(name, entry);
+  for (const [name, entry] of at.key('to').each(redirects?.to)) checkCalled(name, names, entry);
 }
 
 /** The names in a list; undefined for entries that could not be read. */
-export function namesOf(named: readonly Named[]): Names {
+export function namesOf(named: Draft<readonly { name: string }[]>): Names {
   return new Set(named.map((each) => each?.name));
 }
 
-/** Reports a name that is not among the defined ones; `what` says what it should name. */
+/** Reports a name that is not among the defined ones, if those could be read; `what` says what it should name. */
 export function checkReference(
   name: string | undefined,
-  defined: Names,
+  defined: Names | undefined,
   what: string,
   at: DocumentPosition,
 ): void {
-  if (name === undefined || defined.has(name)) return;
+  if (name === undefined || defined === undefined || defined.has(name)) return;
   const candidates =
     at.problems.length < MAX_SUGGESTIONS ? [...defined].filter((each) => each !== undefined) : [];
   const near = didYouMean(name, candidates);
@@ -161,11 +146,9 @@ export function checkUnique(
   key?: string,
 ): void {
   const seen = new Set<string | undefined>();
-  for (const [index, value] of values.entries()) {
-    const isRepeated = seen.has(value);
+  for (const [value, entry] of list.each(values)) {
+    const at = key === undefined ? entry : entry.key(key);
+    if (seen.has(value)) at.problem('CONFIG_DUPLICATE', `${value} is listed twice`);
     seen.add(value);
-    if (value === undefined || !isRepeated) continue;
-    const at = key === undefined ? list.index(index) : list.index(index).key(key);
-    at.problem('CONFIG_DUPLICATE', `${value} is listed twice`);
   }
 }

@@ -6,8 +6,16 @@ import { rewrite } from './rewrite-settings.ts';
 import { checkRejection } from './route-outcome-checks.ts';
 import { rejection } from './route-settings.ts';
 import { list, MAX_ENTRIES, object, record, type ValueOf } from '../base/schema.ts';
-import { anyText, choice, integer, listenerName, matching, port, targetName } from '../base/schema-value.ts';
-import { headerName } from './service-settings.ts';
+import {
+  anyText,
+  choice,
+  headerName,
+  integer,
+  listenerName,
+  matching,
+  port,
+  targetName,
+} from '../base/schema-value.ts';
 
 /** It changes only if a field is removed or gets another meaning. */
 export const HOOK_VERSION = 1;
@@ -97,16 +105,13 @@ export function parseHookAnswer(document: unknown): Parsed<HookAnswer> {
   const draft = hookAnswerSchema.read(document, at);
   // Without problems the draft is complete.
   if (at.problems.length === 0) checkAnswer(draft as HookAnswer, at);
-  return at.problems.length > 0
-    ? { ok: false, problems: at.problems }
-    : { ok: true, value: draft as HookAnswer };
+  return at.result(draft);
 }
 
 function checkAnswer(answer: HookAnswer, at: DocumentPosition): void {
   checkRejection(answer.reject, at.key('reject'));
   for (const key of ['targets', 'rewrite', 'hashKey'] as const)
-    if (answer.reject && answer[key] !== undefined)
-      at.key(key).problem('CONFIG_CONFLICT', 'cannot be combined with reject');
+    if (answer.reject && answer[key] !== undefined) at.key(key).conflict('cannot be combined with reject');
   for (const name of Object.keys(answer.headers ?? {}))
     checkHeaderName(headerName.read(name, at.key('headers')), at.key('headers'));
   if (answer.rewrite) checkAnswerRewrite(answer.rewrite, at.key('rewrite'));

@@ -4,14 +4,12 @@ import {
   MAX_ENTRIES,
   MAX_TABLE_ENTRIES,
   object,
+  oneOrList,
   record,
   type Schema,
   type ValueOf,
 } from '../base/schema.ts';
 import { choice, line, network, numberLike, withoutRule } from '../base/schema-value.ts';
-
-/** One pattern, or several. */
-type Patterns = string | readonly string[];
 
 const MAX_HEADERS = 16;
 
@@ -19,12 +17,7 @@ const pattern = withoutRule(line);
 const patternList = list(pattern, { minItems: 1, maxItems: MAX_TABLE_ENTRIES });
 const EITHER: JsonSchema = { oneOf: [patternList.json, pattern.json] };
 
-const patterns: Schema<Patterns> = {
-  json: EITHER,
-  read: (given, at) => (Array.isArray(given) ? patternList : pattern).read(given, at),
-  sanitise: (given) => (Array.isArray(given) ? patternList : pattern).sanitise(given),
-  write: (given) => given,
-};
+const patterns = { ...oneOrList(pattern, patternList), json: EITHER };
 
 /** It is a text in the CRD, on which typed clients rely. */
 const onePattern: Schema<string> = {
@@ -88,7 +81,7 @@ export type RouteMatch = ValueOf<typeof match>;
 
 /** A setting with one pattern, several or none, as a list. */
 export function patternsIn<Entry = string>(
-  given: string | readonly Entry[] | undefined,
+  given: string | readonly Entry[] = [],
 ): readonly (Entry | string)[] {
-  return typeof given === 'string' ? [given] : (given ?? []);
+  return typeof given === 'string' ? [given] : given;
 }

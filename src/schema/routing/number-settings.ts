@@ -3,7 +3,7 @@ import { list, object } from '../base/schema.ts';
 import type { Draft, Schema, ValueOf } from '../base/schema.ts';
 import { anyText, flag, line, objectName, withoutRule } from '../base/schema-value.ts';
 import { count } from '../status/status-schema.ts';
-import { userField, type UserField } from './rewrite-settings.ts';
+import { userField } from './rewrite-settings.ts';
 
 /** Each holds 1 MiB. */
 const MAX_CONFIG_MAPS = 16;
@@ -36,16 +36,12 @@ export interface NumberLookup {
 }
 
 /** Where the number table of a route comes from. */
-export interface NumbersConfig {
-  file?: string;
-  configMaps?: readonly string[];
-  international?: boolean;
-  lookUp?: UserField;
+export interface NumbersConfig extends Readonly<ValueOf<typeof numbersSchema>> {
   /** The table itself, which no document has. A pod adds it to the routes in force. */
-  table?: NumberLookup;
+  readonly table?: NumberLookup;
 }
 
-const numbersSchema: Schema<NumbersConfig> = object({
+const numbersSchema = object({
   file: {
     schema: line,
     doc: 'In a config file: path of the CSV file, relative to the config file. It has at most 32 MiB.',
@@ -70,7 +66,7 @@ const numbersSchema: Schema<NumbersConfig> = object({
 
 /** Field `numbers` of a route. */
 export const numbers = {
-  schema: numbersSchema,
+  schema: numbersSchema as Schema<NumbersConfig>,
   doc: 'A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.',
   optional: true,
 } as const;
@@ -117,9 +113,8 @@ export function checkNumbers(
   for (const [index, route] of (routes ?? []).entries()) {
     if (route?.numbers === undefined) continue;
     const at = document.key('routes').index(index).key('numbers');
-    if (route.numbers[other] !== undefined)
-      at.key(other).problem('CONFIG_CONFLICT', `is only for a ${place}: use ${setting}`);
-    else if (route.numbers[setting] === undefined && !at.hasProblem() && !at.key(setting).hasProblem())
+    if (route.numbers[other] !== undefined) at.key(other).conflict(`is only for a ${place}: use ${setting}`);
+    else if (route.numbers[setting] === undefined && !at.hasProblem())
       at.key(setting).problem('CONFIG_REQUIRED', 'is missing');
   }
 }

@@ -1,11 +1,9 @@
-import { isPlainObject } from '../../common/plain-object.ts';
+import { fieldIn } from '../../common/plain-object.ts';
 import { isSecure, type Transport } from '../../common/transport.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
-import { Invalid, type Draft } from '../base/schema.ts';
+import { Invalid } from '../base/schema.ts';
 import { parseSipAddress } from '../base/sip-address.ts';
-import type { TargetAddress } from './target-address.ts';
-
-type Targets = Draft<readonly { addresses: readonly TargetAddress[]; tls?: object }[]>;
+import type { DraftRouting } from './routing-draft.ts';
 
 /**
  * Reports a `register.address` that asks for another transport than the addresses of its target have, as `sips:` may. Only `document`,
@@ -13,13 +11,13 @@ type Targets = Draft<readonly { addresses: readonly TargetAddress[]; tls?: objec
  */
 export function checkRecordTransports(
   document: unknown,
-  targets: Targets | undefined,
+  targets: DraftRouting['targets'],
   root: DocumentPosition,
 ): void {
-  const written = below(document, 'targets');
+  const written = fieldIn(document, 'targets');
   if (!Array.isArray(written)) return;
   for (const [index, { addresses = [], tls } = {}] of (targets ?? []).entries()) {
-    const asked = transportOf(below(below(written[index], 'register'), 'address'));
+    const asked = transportOf(fieldIn(fieldIn(written[index], 'register'), 'address'));
     // A target with `tls` has a check of its own against plain text.
     if (asked === undefined || (isSecure(asked) && tls !== undefined)) continue;
     // The endpoints of a Service are reached in plain text.
@@ -29,15 +27,11 @@ export function checkRecordTransports(
         : addresses.every((each) => (each?.transport ?? asked) === asked);
     if (isMet) continue;
     const message = `asks for ${asked}, but the addresses of the target choose the transport: add ;transport=${asked.toLowerCase()} to each of them, or write only user@domain here`;
-    root.key('targets').index(index).key('register').key('address').problem('CONFIG_CONFLICT', message);
+    root.key('targets').index(index).key('register.address').conflict(message);
   }
 }
 
 function transportOf(given: unknown): Transport | undefined {
   const address = typeof given === 'string' ? parseSipAddress(given) : undefined;
   return address instanceof Invalid ? undefined : address?.transport;
-}
-
-function below(given: unknown, key: string): unknown {
-  return isPlainObject(given) ? given[key] : undefined;
 }

@@ -6,10 +6,8 @@ import {
   type RequestUriPattern,
 } from '../../common/request-uri-pattern.ts';
 import { patternsIn, type RouteMatch } from './match-settings.ts';
-import type { RouteConfig } from './route-settings.ts';
 import type { Draft } from '../base/schema.ts';
-
-type Routes = readonly (Draft<RouteConfig> | undefined)[] | undefined;
+import type { DraftRouting } from './routing-draft.ts';
 
 /** The settings that take several patterns for a URI. */
 const LISTS = ['requestUris', 'from', 'to', 'assertedIdentity'] as const;
@@ -113,15 +111,15 @@ const MISTAKES: readonly Mistake[] = [
 ];
 
 /** Reports the patterns for URIs and headers that cannot match what they are meant to. */
-export function checkRequestUriPatterns(routes: Routes, document: DocumentPosition): void {
-  for (const [index, { match = {} } = {}] of (routes ?? []).entries()) {
-    const at = document.key('routes').index(index).key('match');
+export function checkRequestUriPatterns(routes: DraftRouting['routes'], document: DocumentPosition): void {
+  for (const [{ match = {} }, route] of document.key('routes').each(routes)) {
+    const at = route.key('match');
     const mistake = mistakeIn(match.requestUri);
     if (mistake !== undefined) at.key('requestUri').tolerate('CONFIG_VALUE', mistake);
     for (const setting of LISTS) {
       const given = match[setting];
-      for (const [position, text] of patternsIn(given).entries())
-        checkPattern(text, typeof given === 'string' ? at.key(setting) : at.key(setting).index(position));
+      if (typeof given === 'string') checkPattern(given, at.key(setting));
+      else for (const [text, entry] of at.key(setting).each(given)) checkPattern(text, entry);
     }
     checkHeaders(match.headers ?? {}, at.key('headers'));
   }

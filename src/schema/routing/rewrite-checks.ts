@@ -1,7 +1,8 @@
 import { PrefixIndex } from '../../common/prefix-index.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
-import type { AddressRewriteConfig, RewriteConfig } from './rewrite-settings.ts';
+import type { AddressRewriteConfig } from './rewrite-settings.ts';
 import type { Draft } from '../base/schema.ts';
+import type { DraftRoute } from './routing-draft.ts';
 
 const ADDRESSES = [
   'requestUri',
@@ -42,42 +43,27 @@ const OWN_HEADERS: ReadonlyMap<string, string> = new Map([
   ].map((name): [string, string] => [name, 'remove it']),
 ]);
 
-type Rewriting = { readonly rewrite?: Draft<RewriteConfig> | undefined } | undefined;
-
-/** Reports rewriting rules of routes or targets that cannot work. */
-export function checkRewrites(
-  rewriting: readonly Rewriting[] | undefined,
-  all: DocumentPosition,
-  hasDialing: boolean,
-): void {
-  for (const [index, { rewrite } = {}] of (rewriting ?? []).entries()) {
-    const at = all.index(index).key('rewrite');
-    checkRewrite(rewrite, at);
-    for (const address of ADDRESSES)
-      if (!hasDialing && rewrite?.[address]?.format !== undefined)
-        at.key(address)
-          .key('format')
-          .problem(
-            'CONFIG_CONFLICT',
-            'needs to know the country: set dialing on the listener or target that the calls come from',
-          );
-  }
-}
+const NEEDS_DIALING =
+  'needs to know the country: set dialing on the listener or target that the calls come from';
 
 /** Reports the rules of one `rewrite` that cannot work. */
-export function checkRewrite(rewrite: Draft<RewriteConfig> | undefined, at: DocumentPosition): void {
+export function checkRewrite(rewrite: DraftRoute['rewrite'], at: DocumentPosition, mayFormat = true): void {
+  if (rewrite === undefined) return;
   for (const address of ADDRESSES) {
-    checkAddress(rewrite?.[address], at.key(address));
-    checkParameters(rewrite?.[address]?.setParameters, at.key(address).key('setParameters'));
+    checkAddress(rewrite[address], at.key(address));
+    checkParameters(rewrite[address]?.setParameters, at.key(address).key('setParameters'));
   }
-  for (const [position, header] of (rewrite?.setHeaders ?? []).entries())
-    checkHeaderName(header?.name, at.key('setHeaders').index(position).key('name'));
+  for (const [{ name }, header] of at.key('setHeaders').each(rewrite.setHeaders))
+    checkHeaderName(name, header.key('name'));
+  for (const address of ADDRESSES)
+    if (!mayFormat && rewrite[address]?.format !== undefined)
+      at.key(address).key('format').conflict(NEEDS_DIALING);
 }
 
 /** Reports the name of a header that only the pod may write. */
 export function checkHeaderName(name = '', at: DocumentPosition): void {
   const advice = OWN_HEADERS.get(name.toLowerCase());
-  if (advice !== undefined) at.problem('CONFIG_CONFLICT', `${name} is written by the pod: ${advice}`);
+  if (advice !== undefined) at.conflict(`${name} is written by the pod: ${advice}`);
   if (/^x-rehome-/i.test(name))
     at.tolerate(
       'CONFIG_CONFLICT',
@@ -90,7 +76,7 @@ function checkParameters(parameters: readonly (string | undefined)[] = [], list:
   for (const [position, name] of names.entries()) {
     if (name === undefined) continue;
     const at = list.index(position);
-    if (name === 'rh') at.problem('CONFIG_CONFLICT', 'rh is written by the pod: remove it');
+    if (name === 'rh') at.conflict('rh is written by the pod: remove it');
     else if (names.indexOf(name) < position) at.problem('CONFIG_DUPLICATE', `${name} is listed twice`);
   }
 }
@@ -99,15 +85,13 @@ function checkAddress(address: Draft<AddressRewriteConfig> | undefined, at: Docu
   const { copyFrom, format, prefixes = [], user } = address ?? {};
   for (const [key, value] of Object.entries({ copyFrom, format, prefixes: prefixes[0] }))
     if (user !== undefined && value !== undefined)
-      at.key(key).problem('CONFIG_CONFLICT', 'has no effect, because user replaces the number');
+      at.key(key).conflict('has no effect, because user replaces the number');
   const index = new PrefixIndex(prefixes);
   for (const [position, prefix] of prefixes.entries()) {
     const { length, strip } = prefix ?? {};
     if (strip === undefined) continue;
     const earlier = index.firstOf(strip, length);
     if (earlier < position)
-      at.key('prefixes')
-        .index(position)
-        .problem('CONFIG_CONFLICT', `never applies: entry ${earlier} matches the same numbers`);
+      at.key('prefixes').index(position).conflict(`never applies: entry ${earlier} matches the same numbers`);
   }
 }

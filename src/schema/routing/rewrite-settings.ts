@@ -1,6 +1,7 @@
 import { list, MAX_TABLE_ENTRIES, object, type ValueOf } from '../base/schema.ts';
 import {
   choice,
+  headerName,
   headerPattern,
   host,
   integer,
@@ -119,12 +120,7 @@ export const rewrite = {
     setHeaders: {
       schema: list(
         object({
-          name: {
-            schema: withoutRule(
-              matching('the name of a header, such as X-Tenant', "^[A-Za-z0-9.!%_+`'~-]+$", 128),
-            ),
-            doc: 'Name of the header.',
-          },
+          name: { schema: headerName, doc: 'Name of the header.' },
           value: { schema: numberLike(line), doc: 'Its value.' },
         }),
         { maxItems: MAX_HEADERS, keys: ['name'] },

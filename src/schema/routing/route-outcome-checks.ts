@@ -1,6 +1,7 @@
 import type { DocumentPosition } from '../base/document-position.ts';
 import type { RouteConfig } from './route-settings.ts';
 import type { Draft } from '../base/schema.ts';
+import type { DraftRouting } from './routing-draft.ts';
 
 type Setting = keyof RouteConfig;
 
@@ -23,12 +24,8 @@ const FOR_TARGETS: readonly Setting[] = [
 const CHALLENGES: readonly (number | undefined)[] = [401, 407];
 
 /** Reports routes that do not say what becomes of their requests, or say it twice. */
-export function checkOutcomes(
-  routes: Draft<readonly RouteConfig[]> | undefined,
-  document: DocumentPosition,
-): void {
-  for (const [index, route] of (routes ?? []).entries())
-    if (route) checkOutcome(route, document.key('routes').index(index));
+export function checkOutcomes(routes: DraftRouting['routes'], document: DocumentPosition): void {
+  for (const [route, at] of document.key('routes').each(routes)) checkOutcome(route, at);
 }
 
 function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
@@ -38,12 +35,12 @@ function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
     has('hook') || has('ask')
       ? 'a route with hook or ask needs to or numbers, for the calls whose answer names no target'
       : `a route needs one of ${OUTCOMES.join(', ')}`;
-  if (outcome === undefined) at.key('to').problem('CONFIG_REQUIRED', `is missing: ${need}`);
+  if (outcome === undefined) at.key('to').missing(need);
   const isAnswered = outcome !== undefined && ANSWERS.includes(outcome);
   for (const other of isAnswered ? [...others, ...FOR_TARGETS.filter(has)] : others)
-    at.key(other).problem('CONFIG_CONFLICT', `cannot be combined with ${outcome}: remove one of them`);
+    at.key(other).conflict(`cannot be combined with ${outcome}: remove one of them`);
   if (!ANSWERS.some(has) && !has('via'))
-    at.key('via').problem('CONFIG_REQUIRED', 'is missing: Name of the listener that sends the request.');
+    at.key('via').missing('Name of the listener that sends the request.');
   checkRejection(route.reject, at.key('reject'));
 }
 

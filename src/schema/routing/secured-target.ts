@@ -1,7 +1,8 @@
 import { defaultPort, isSecure } from '../../common/transport.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
+import type { DraftRouting, DraftTarget } from './routing-draft.ts';
 import type { TargetAddress } from './target-address.ts';
-import { isChosenByDns, sendersIn, type Target, type Transported } from './transport-checks.ts';
+import { isChosenByDns, sendersIn } from './transport-checks.ts';
 
 /** A target with `tls` is reached only by TLS, also where DNS would choose the transport. Other targets stay as they are. */
 export function securedTarget<Given extends { addresses: readonly TargetAddress[]; tls?: object }>(
@@ -16,22 +17,20 @@ function securedAddress(address: TargetAddress): TargetAddress {
 }
 
 /** Reports targets with `tls` that would get requests in plain text. */
-export function checkSecuredTargets(document: Transported, root: DocumentPosition): void {
+export function checkSecuredTargets(document: DraftRouting, root: DocumentPosition): void {
   const causesOf = plainTextCauses(document);
-  for (const [index, target = {}] of (document.targets ?? []).entries()) {
-    const at = root.key('targets').index(index).key('tls');
+  for (const [target, at] of root.key('targets').each(document.targets))
     for (const cause of causesOf(target))
-      at.tolerate('CONFIG_CONFLICT', `has no effect, because ${cause}`, target.name);
-  }
+      at.key('tls').tolerate('CONFIG_CONFLICT', `has no effect, because ${cause}`, target.name);
 }
 
 /** Returns a function that says why a target of the document gets requests in plain text in spite of its `tls`, each with the remedy. */
-export function plainTextCauses(document: Transported): (target: Target) => string[] {
+export function plainTextCauses(document: DraftRouting): (target: DraftTarget) => string[] {
   const sendersTo = sendersIn(document);
   return (target) => causesFor(target, sendersTo(target).length > 0);
 }
 
-function causesFor(target: Target, getsRequests: boolean): string[] {
+function causesFor(target: DraftTarget, getsRequests: boolean): string[] {
   if (target.tls === undefined) return [];
   if (target.mediaRelays !== undefined) return ['media relays are reached in plain text: remove tls'];
   // A trunk that only calls in has `tls` for the connections back to its Contact.

@@ -1,7 +1,8 @@
 import { SECOND_MS } from '../../common/time-units.ts';
+import type { DocumentPosition } from '../base/document-position.ts';
 import { duration } from '../base/duration-schema.ts';
-import { Invalid, list, MAX_ENTRIES, object, type Schema, type ValueOf } from '../base/schema.ts';
-import { choice, line, matching, objectName, targetName, text, withoutRule } from '../base/schema-value.ts';
+import { Invalid, list, MAX_ENTRIES, object, type Draft, type Schema, type ValueOf } from '../base/schema.ts';
+import { choice, headerName, line, objectName, targetName, text, withoutRule } from '../base/schema-value.ts';
 
 /** Defaults of `hook.timeout` and `ask.timeout`, in ms. A redirect server over UDP gets its INVITE three times by then. */
 export const HOOK_TIMEOUT_MS = 500;
@@ -26,11 +27,6 @@ export const serviceUrl: Schema<string> = withoutRule(
     parse: (given) => (URL_EXPRESSION.test(given) && URL.canParse(given) ? given : NO_URL),
     json: { pattern: URL_PATTERN, maxLength: 1024 },
   }),
-);
-
-/** The name of one SIP header. */
-export const headerName: Schema<string> = withoutRule(
-  matching('the name of a header, such as X-Tenant', "^[A-Za-z0-9.!%_+`'~-]+$", 128),
 );
 
 const timeout = duration(10, MAX_SERVICE_TIMEOUT_MS);
@@ -128,7 +124,6 @@ export const ask = {
 
 export type HookSettings = ValueOf<typeof podHook>;
 export type ClusterHookSettings = ValueOf<typeof clusterHookSchema>;
-export type AskSettings = ValueOf<(typeof ask)['schema']>;
 
 /** The host of a valid URL as it is written there, with its port if it has one. */
 export function hostOf(hookUrl: string): string {
@@ -138,4 +133,14 @@ export function hostOf(hookUrl: string): string {
 /** The URL of a hook as logs, traces and plans show it: without its query, which may have a secret. */
 export function shownUrl(hookUrl: string): string {
   return hookUrl.replace(/\?.*/, '');
+}
+
+/** Reports a CA for an HTTP service without TLS. */
+export function checkAuthority(
+  service: Draft<HookSettings & ClusterHookSettings>,
+  at: DocumentPosition,
+): void {
+  for (const key of ['caFile', 'caSecretName'] as const)
+    if (service[key] !== undefined && service.url?.startsWith('http:') === true)
+      at.key(key).conflict('has no effect, because url does not begin with https');
 }

@@ -1,7 +1,6 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { defaultPort, isWebSocket, TRANSPORTS, type Transport } from '../../common/transport.ts';
 import { ipFamily, parsePeer, PEER } from '../base/address.ts';
-import { DocumentPosition } from '../base/document-position.ts';
 import { Invalid, type Schema } from '../base/schema.ts';
 import { text } from '../base/schema-value.ts';
 import { AFTER_ADDRESS, BEFORE_ADDRESS, parseSipAddress } from '../base/sip-address.ts';
@@ -80,19 +79,13 @@ function parseTarget(given: string): TargetAddress | Invalid | undefined {
   if (address === undefined || address instanceof Invalid || site === undefined) return address;
   if (others.length > 0)
     return new Invalid('CONFIG_VALUE', 'has two sites: list the address once for each of them');
-  if (isSiteName(site)) return { ...address, site };
+  if (siteName.sanitise(site) !== undefined) return { ...address, site };
   const message = `has the site ${JSON.stringify(site)}, but it must be a short name in lower case, such as fra`;
   return new Invalid('CONFIG_VALUE', message);
 }
 
 function valuesOf(parameter: RegExp, given: string): string[] {
   return [...given.matchAll(parameter)].map(([, value = '']) => value.trim());
-}
-
-function isSiteName(given: string): boolean {
-  const at = new DocumentPosition();
-  siteName.read(given, at);
-  return at.problems.length === 0;
 }
 
 function parseWeighted(given: string): TargetAddress | Invalid | undefined {

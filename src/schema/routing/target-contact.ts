@@ -1,10 +1,11 @@
 import { hostPortKey } from '../../common/host-port.ts';
 import { isWildcard, parseHostPort } from '../base/address.ts';
-import { listenersByTarget, tableListeners, type Redirecting, type Routing } from './called-targets.ts';
+import { listenersByTarget, tableListeners } from './called-targets.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
-import type { Schema } from '../base/schema.ts';
+import type { Draft, Schema } from '../base/schema.ts';
 import { text } from '../base/schema-value.ts';
 import { withoutScheme } from '../base/sip-address.ts';
+import type { DraftRouting } from './routing-draft.ts';
 
 /** The `contact` that stands for the Service of a SipCluster. */
 export const OWN_SERVICE = 'Service';
@@ -44,20 +45,15 @@ function parseContact(given: string): string | undefined {
 }
 
 /** The parts of a SipCluster that decide which port of its Service a target uses. */
-interface ServedSpec extends Routing {
-  readonly service?:
-    | { readonly enabled?: boolean | undefined; readonly listeners?: readonly unknown[] | undefined }
-    | undefined;
-  readonly targets?:
-    readonly ((Redirecting & { readonly contact?: string | undefined }) | undefined)[] | undefined;
+interface ServedSpec extends DraftRouting {
+  readonly service?: Draft<{ enabled: boolean; listeners: readonly string[] }> | undefined;
 }
 
 /** Reports targets whose `contact` is the cluster's Service, if that has no port for them. */
 export function checkServiceContacts(spec: ServedSpec, targets: DocumentPosition): void {
-  for (const [index, { contact, name } = {}] of (spec.targets ?? []).entries()) {
+  for (const [{ contact, name }, at] of targets.each(spec.targets)) {
     const problem = contact === OWN_SERVICE ? whyNotServed(name, spec) : undefined;
-    if (problem !== undefined)
-      targets.index(index).key('contact').problem('CONFIG_CONFLICT', `is ${OWN_SERVICE}, but ${problem}`);
+    if (problem !== undefined) at.key('contact').conflict(`is ${OWN_SERVICE}, but ${problem}`);
   }
 }
 

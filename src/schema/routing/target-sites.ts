@@ -27,15 +27,13 @@ export function checkTargetSites(
   { remedy, sites }: { readonly sites: ReadonlySet<string | undefined>; readonly remedy: string },
   list: DocumentPosition,
 ): void {
-  for (const [index, { addresses = [], scope } = {}] of (targets ?? []).entries()) {
-    const target = list.index(index);
+  for (const [{ addresses, scope }, target] of list.each(targets)) {
     if (scope === 'Site' && sites.size === 0)
-      target.key('scope').problem('CONFIG_CONFLICT', `is Site, but the cluster has no sites: ${remedy}`);
-    for (const [position, { site } = {}] of addresses.entries()) {
-      const at = target.key('addresses').index(position);
+      target.key('scope').conflict(`is Site, but the cluster has no sites: ${remedy}`);
+    for (const [{ site }, at] of target.key('addresses').each(addresses)) {
       if (sites.size > 0) checkReference(site, sites, 'site', at);
       else if (site !== undefined)
-        at.problem('CONFIG_CONFLICT', `has the site ${site}, but the cluster has no sites: ${remedy}`);
+        at.conflict(`has the site ${site}, but the cluster has no sites: ${remedy}`);
     }
   }
 }

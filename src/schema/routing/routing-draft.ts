@@ -1,0 +1,41 @@
+import type { Transport } from '../../common/transport.ts';
+import type { Draft } from '../base/schema.ts';
+import type { BalanceSettings } from './balance-settings.ts';
+import type { RewriteConfig } from './rewrite-settings.ts';
+import type { RouteConfig } from './route-settings.ts';
+import type { TargetAddress } from './target-address.ts';
+
+// What the checks read of a config file or a SipCluster.
+
+export type DraftListener = Draft<{
+  name: string;
+  bind: string;
+  dialing: object;
+  endpoints: { media: string };
+  proxyProtocol: object;
+  tls: object;
+  transports: readonly Transport[];
+}>;
+
+interface Target extends BalanceSettings {
+  name: string;
+  addresses: readonly TargetAddress[];
+  contact: string;
+  dialing: object;
+  mediaRelays: { engine: string; flags: readonly string[] };
+  redirects: { to: readonly string[]; copyHeaders: readonly string[] };
+  register: { via: string };
+  rewrite: RewriteConfig;
+  service: object;
+  tls: object;
+}
+
+export type DraftTarget = Draft<Target>;
+export type DraftRoute = Draft<RouteConfig>;
+
+/** Routes, and the listeners and targets that they refer to. */
+export interface DraftRouting {
+  readonly listeners?: readonly (DraftListener | undefined)[] | undefined;
+  readonly routes?: readonly (DraftRoute | undefined)[] | undefined;
+  readonly targets?: readonly (DraftTarget | undefined)[] | undefined;
+}
