@@ -1,9 +1,8 @@
 import { TokenBucket } from '../../common/token-bucket.ts';
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
+import type { BalancingLayer } from '../balancing/layer.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { type MeterReason, CallMeter, BURST_MS } from '../routes/call-meter.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { SipConnections } from '../transport/sockets.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from './limited-calls.ts';
 
@@ -19,29 +18,19 @@ const LASTING: ReadonlySet<string> = new Set(['INVITE', 'SUBSCRIBE', 'REFER']);
 type LimitReason = MeterReason | 'overload';
 
 /** Dependencies of `CallLimits`. */
-export interface CallLimitsParts {
-  readonly config: Pick<ProxyConfig, 'limits'>;
+export interface CallLimitsParts extends BalancingLayer {
   readonly limitedCalls: LimitedCalls;
   readonly sources: CallSources;
-  readonly connections: SipConnections;
 }
 
 /** Decides whether sources, routes, targets and the pod itself have room for another call. */
 export class CallLimits {
-  readonly #config: CallLimitsParts['config'];
-  readonly #named: CallSources;
-  readonly #nowMs: () => number;
-  readonly #limited: LimitedCalls;
-  readonly #connections: SipConnections;
+  readonly #parts: CallLimitsParts;
   readonly #sources = new SourceTable<CallMeter>();
   readonly #overload = new TokenBucket(CONGESTED_CALLS_PER_SECOND, 0, BURST_MS);
 
-  constructor({ config, limitedCalls, sources, connections }: CallLimitsParts, nowMs: () => number) {
-    this.#config = config;
-    this.#named = sources;
-    this.#limited = limitedCalls;
-    this.#connections = connections;
-    this.#nowMs = nowMs;
+  constructor(parts: CallLimitsParts) {
+    this.#parts = parts;
   }
 
   /**
@@ -49,7 +38,7 @@ export class CallLimits {
    * limit that it would exceed.
    */
   enter(method: string, flow: Flow, ofRoute: readonly CallMeter[]): (() => void) | LimitReason {
-    const nowMs = this.#nowMs();
+    const nowMs = this.#parts.monotonicMs();
     const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? ofRoute : [])];
     const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs));
     if (full) return full.reason;
@@ -66,24 +55,26 @@ export class CallLimits {
    */
   enterFurther(method: string, ofRoute: readonly CallMeter[]): boolean {
     if (!this.hasRoomFurther(method, ofRoute)) return false;
-    for (const meter of ofTarget(method, ofRoute)) meter.spend(this.#nowMs());
+    for (const meter of ofTarget(method, ofRoute)) meter.spend(this.#parts.monotonicMs());
     return true;
   }
 
   /** Whether {@link enterFurther} would succeed now. */
   hasRoomFurther(method: string, ofRoute: readonly CallMeter[]): boolean {
-    return ofTarget(method, ofRoute).every((meter) => this.#hasRoom(meter, method, this.#nowMs()));
+    return ofTarget(method, ofRoute).every((meter) =>
+      this.#hasRoom(meter, method, this.#parts.monotonicMs()),
+    );
   }
 
   /** Whether a request that has entered these meters still has room: other calls may have begun while it waited. */
   stillHasRoom(method: string, ofRoute: readonly CallMeter[]): boolean {
     if (!LIMITED.has(method) || !LASTING.has(method)) return true;
-    return !ofRoute.some((meter) => meter.isFull(this.#limited.countOf(meter.key ?? '')));
+    return !ofRoute.some((meter) => meter.isFull(this.#parts.limitedCalls.countOf(meter.key ?? '')));
   }
 
   /** Whether the pod takes another call. A congested pod counts it towards its rate. */
   #passesOverloadLimit(nowMs: number): boolean {
-    if (!this.#connections.isCongested()) return true;
+    if (!this.#parts.connections.isCongested()) return true;
     if (!this.#overload.has(nowMs)) return false;
     this.#overload.take(nowMs);
     return true;
@@ -92,13 +83,14 @@ export class CallLimits {
   /** The calls of routes and targets count on all pods. */
   #hasRoom(meter: CallMeter, method: string, nowMs: number): boolean {
     if (!LASTING.has(method)) return meter.hasRoom(nowMs, 0);
-    return meter.hasRoom(nowMs, meter.key === undefined ? undefined : this.#limited.countOf(meter.key));
+    const calls = meter.key === undefined ? undefined : this.#parts.limitedCalls.countOf(meter.key);
+    return meter.hasRoom(nowMs, calls);
   }
 
   /** Sources that the config names have no limit. */
   #ofSource(flow: Flow, nowMs: number): CallMeter[] {
-    if (this.#named.isNamed(flow)) return [];
-    const { callsPerSecondPerSource: callsPerSecond, callsPerSource: maxCalls } = this.#config.limits;
+    if (this.#parts.sources.isNamed(flow)) return [];
+    const { callsPerSecondPerSource: callsPerSecond, callsPerSource: maxCalls } = this.#parts.config.limits;
     const limit = { callsPerSecond, maxCalls };
     const meter = this.#sources.use(flow.address, () => new CallMeter('source_call_limit', limit));
     meter.adjust(limit, nowMs);

@@ -8,29 +8,22 @@ import type { CallSources } from './call-sources.ts';
 /** How long a source may exceed the rate, in ms: phones that share an address may all start at once. */
 const BURST_MS = 5_000;
 
-/** Dependencies of `FloodGuard`. */
-export interface FloodGuardParts extends BalancingLayer {
-  readonly sources: CallSources;
-}
-
 /** Bans sources that flood the pod with requests outside calls, and scanners. Existing calls of a banned source go on. */
 export class FloodGuard {
-  readonly #parts: FloodGuardParts;
+  readonly #parts: BalancingLayer;
+  readonly #sources: CallSources;
   #scanners: readonly string[] = [];
-  readonly #nowMs: () => number;
   readonly #rates = new SourceTable<TokenBucket>();
   /** When each ban ends. */
   readonly #bans = new SourceTable<number>();
 
-  constructor(parts: FloodGuardParts, nowMs: () => number) {
+  constructor(parts: BalancingLayer, sources: CallSources) {
     this.#parts = parts;
-    this.#nowMs = nowMs;
-    this.setScanners(parts.config.bans.userAgents);
-  }
-
-  /** Sources that are banned stay so. */
-  setScanners(userAgents: readonly string[]): void {
-    this.#scanners = userAgents.map((name) => name.toLowerCase());
+    this.#sources = sources;
+    // Sources that are banned stay so.
+    parts.live.follow(['bans'], ({ bans }) => {
+      this.#scanners = bans.userAgents.map((name) => name.toLowerCase());
+    });
   }
 
   /** Whether a message is dropped before it is parsed. */
@@ -45,14 +38,14 @@ export class FloodGuard {
     if (this.#isBanned(flow)) return false;
     const cause = this.#causeOf(flow, userAgent.toLowerCase());
     if (cause === undefined || this.#isExempt(flow)) return true;
-    this.#bans.set(flow.address, this.#nowMs() + this.#parts.config.bans.durationMs);
+    this.#bans.set(flow.address, this.#parts.monotonicMs() + this.#parts.config.bans.durationMs);
     this.#parts.limitReports.ban(cause, flow);
     return false;
   }
 
   #causeOf({ address }: Flow, userAgent: string): 'flood' | 'scanner' | undefined {
     if (this.#scanners.some((name) => userAgent.includes(name))) return 'scanner';
-    const nowMs = this.#nowMs();
+    const nowMs = this.#parts.monotonicMs();
     const { requestsPerSecond } = this.#parts.config.bans;
     const rate = this.#rates.use(address, () => new TokenBucket(requestsPerSecond, nowMs, BURST_MS));
     rate.adjust(requestsPerSecond, nowMs, BURST_MS);
@@ -66,13 +59,12 @@ export class FloodGuard {
     const { address } = flow;
     const untilMs = this.#bans.find(address);
     if (untilMs === undefined) return false;
-    if (untilMs > this.#nowMs()) return !this.#isExempt(flow);
+    if (untilMs > this.#parts.monotonicMs()) return !this.#isExempt(flow);
     this.#bans.delete(address);
     return false;
   }
 
   #isExempt(flow: Flow): boolean {
-    const { addresses, sources } = this.#parts;
-    return sources.isNamed(flow) || addresses.has(flow.address, flow.port);
+    return this.#sources.isNamed(flow) || this.#parts.addresses.has(flow.address, flow.port);
   }
 }

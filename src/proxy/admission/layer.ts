@@ -20,32 +20,16 @@ export interface AdmissionLayer extends BalancingLayer {
 }
 
 export function newAdmissionLayer(below: BalancingLayer): AdmissionLayer {
-  const { calls, config, inbox, live, memory, monotonicMs, named, runtime, targetHosts, transactions } =
-    below;
+  const { calls, config, live, memory, named, targetHosts, transactions } = below;
   const sources = new CallSources(named, targetHosts);
-  const limitedCalls = new LimitedCalls(runtime, below);
-  const parts = { ...below, limitedCalls, sources };
-  live.follow(['routes', 'targets'], (routing) => {
-    limitedCalls.replace(routing);
-  });
-  inbox.on('limitedCalls', (from, { counts }) => {
-    limitedCalls.learn(from, counts);
-  });
-  const floodGuard = new FloodGuard(parts, monotonicMs);
-  live.onChange(['bans'], ({ bans }) => {
-    floodGuard.setScanners(bans.userAgents);
-  });
-  const trustBoundary = new TrustBoundary();
-  live.follow(['listeners', 'topologyHiding'], (changed) => {
-    trustBoundary.replace(changed);
-  });
+  const parts = { ...below, limitedCalls: new LimitedCalls(below), sources };
   return {
     ...parts,
-    callLimits: new CallLimits(parts, monotonicMs),
-    floodGuard,
+    callLimits: new CallLimits(parts),
+    floodGuard: new FloodGuard(below, sources),
     room: new CallRoom(config, calls, memory),
-    subscriptionLimits: new CallLimits(parts, monotonicMs),
+    subscriptionLimits: new CallLimits(parts),
     transactionLimits: new TransactionLimits(config, transactions, memory),
-    trustBoundary,
+    trustBoundary: new TrustBoundary(live),
   };
 }

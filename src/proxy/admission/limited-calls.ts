@@ -1,7 +1,6 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { BalancingLayer } from '../balancing/layer.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { CallCount } from '../cluster/pod-message.ts';
 import { routeKey } from '../routes/route-key.ts';
 
@@ -16,21 +15,22 @@ const TTL_MS = 3_000;
 export class LimitedCalls {
   readonly #parts: BalancingLayer;
   readonly #announcements: RepeatedTask;
-  readonly #nowMs: () => number;
   readonly #others = new Map<string, { counts: readonly CallCount[]; untilMs: number }>();
   #limited: readonly string[] = [];
   #lastSent = '';
   #unchanged = 0;
 
-  constructor({ monotonicMs, wheel }: Runtime, parts: BalancingLayer) {
+  constructor(parts: BalancingLayer) {
     this.#parts = parts;
-    this.#nowMs = monotonicMs;
-    this.#announcements = new RepeatedTask(wheel, ANNOUNCE_MS, () => this.#announce());
+    this.#announcements = new RepeatedTask(parts.runtime.wheel, ANNOUNCE_MS, () => this.#announce());
     parts.calls.onAdded(this.#changed.bind(this));
+    parts.live.follow(['routes', 'targets'], this.#replace.bind(this));
+    parts.inbox.on('limitedCalls', (pod, { counts }) => {
+      if (parts.ways.isNear(pod)) this.#others.set(pod, { counts, untilMs: parts.monotonicMs() + TTL_MS });
+    });
   }
 
-  /** Replaces the routes and targets. */
-  replace({ routes, targets }: Pick<ProxyConfig, 'routes' | 'targets'>): void {
+  #replace({ routes, targets }: Pick<ProxyConfig, 'routes' | 'targets'>): void {
     const isLimited = ({ maxCalls }: { maxCalls?: number | undefined }): boolean => maxCalls !== undefined;
     this.#limited = [
       ...routes.filter(isLimited).map(routeKey),
@@ -44,16 +44,10 @@ export class LimitedCalls {
     if (this.#limited.length > 0) this.#announcements.wake();
   }
 
-  /** Stores the counts that another pod has sent. */
-  learn(pod: string, counts: readonly CallCount[]): void {
-    if (!this.#parts.ways.isNear(pod)) return;
-    this.#others.set(pod, { counts, untilMs: this.#nowMs() + TTL_MS });
-  }
-
   /** The calls of a route or target on all live pods near this one. */
   countOf(key: string): number {
     let count = this.#parts.calls.countOf(key);
-    const nowMs = this.#nowMs();
+    const nowMs = this.#parts.monotonicMs();
     for (const [pod, { counts, untilMs }] of this.#others) {
       // The calls of a dead pod count with their next owners.
       if (untilMs <= nowMs) this.#others.delete(pod);

@@ -1,16 +1,16 @@
-import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { HeaderFilter, type SipMessage } from '../../sip/index.ts';
-
-type TrustConfig = Pick<ProxyConfig, 'listeners' | 'topologyHiding'>;
+import type { LiveConfig } from '../base/live-config.ts';
 
 /** Removes what endpoints outside the trust domain must not assert (RFC 3325 §5), before anything else reads it. */
 export class TrustBoundary {
   #untrusted: ReadonlySet<string> = new Set();
   #filter = new HeaderFilter([]);
 
-  replace({ listeners, topologyHiding }: TrustConfig): void {
-    this.#untrusted = new Set(listeners.filter(({ trusted }) => !trusted).map(({ name }) => name));
-    this.#filter = new HeaderFilter(topologyHiding.untrustedHeaders);
+  constructor(live: LiveConfig) {
+    live.follow(['listeners', 'topologyHiding'], ({ listeners, topologyHiding }) => {
+      this.#untrusted = new Set(listeners.filter(({ trusted }) => !trusted).map(({ name }) => name));
+      this.#filter = new HeaderFilter(topologyHiding.untrustedHeaders);
+    });
   }
 
   /** The message as the pod may use it. */

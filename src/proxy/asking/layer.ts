@@ -12,7 +12,5 @@ export function newAskingLayer(
   below: AdmissionLayer,
   hooks: HookClient = new HttpHookClient(below.monotonicMs),
 ): AskingLayer {
-  const chooser = new ServiceChooser(below.runtime, { ...below, hooks });
-  below.live.onChange(['routes'], chooser.forgetIdle.bind(chooser));
-  return { ...below, chooser };
+  return { ...below, chooser: new ServiceChooser(below, hooks) };
 }

@@ -17,9 +17,9 @@ import {
   type SipMessage,
   type SipUri,
 } from '../../sip/index.ts';
-import type { Destinations } from '../routes/destinations.ts';
+import type { RoutesLayer } from '../routes/layer.ts';
 import { redirectContacts, redirectedLines, redirectedValues } from '../routes/redirect-contacts.ts';
-import type { Route, RouteTable } from '../routes/routes.ts';
+import type { Route } from '../routes/routes.ts';
 import type { TargetChoice } from '../routes/target-chooser.ts';
 import { amended, refusal, type Amendment } from './amended-route.ts';
 import { failure, type ServiceReply } from './service-gate.ts';
@@ -41,11 +41,8 @@ export interface AskedCall {
   readonly invite: SipMessage;
 }
 
-/** Dependencies of `readRedirectAnswer`. */
-export interface RedirectAnswerParts {
-  readonly destinations: Destinations;
-  readonly routes: RouteTable;
-}
+/** A preview has these without a pod. */
+type Parts = Pick<RoutesLayer, 'destinations' | 'routes'>;
 
 /** The rules that remove what only the redirect server may say of a call. */
 export function verstatRules({ origin }: Route): Rewrite {
@@ -59,11 +56,7 @@ export function verstatRules({ origin }: Route): Rewrite {
 }
 
 /** What the final response of a redirect server means for a call. */
-export function readRedirectAnswer(
-  response: SipMessage,
-  call: AskedCall,
-  parts: RedirectAnswerParts,
-): ServiceReply {
+export function readRedirectAnswer(response: SipMessage, call: AskedCall, parts: Parts): ServiceReply {
   const { route } = call;
   const { status } = response;
   const note = `ask got ${String(status)}`;
@@ -79,7 +72,7 @@ export function readRedirectAnswer(
 }
 
 /** The route leads to each Contact at one of `ask.targets` in turn. Without any, it keeps its targets, and takes what the best one says. */
-function followRedirect(response: SipMessage, call: AskedCall, parts: RedirectAnswerParts): TargetChoice {
+function followRedirect(response: SipMessage, call: AskedCall, parts: Parts): TargetChoice {
   const contacts = redirectContacts(response, MAX_ASKED_CONTACTS);
   const choiceBy = (contact = ''): TargetChoice =>
     amended(parts.routes, call.route, amendmentBy(response, contact, call));
@@ -155,7 +148,7 @@ function assertedLines(asserted: readonly string[], invite: SipMessage): HeaderL
 function atContact(
   uri: SipUri,
   { invite, route: from }: AskedCall,
-  { destinations, routes }: RedirectAnswerParts,
+  { destinations, routes }: Parts,
 ): Route | undefined {
   const origin = { ...from.origin, label: from.chosenBy };
   const allowed = (origin.config.ask?.targets ?? []).flatMap(

@@ -51,10 +51,10 @@ export class RedirectQuestion {
   #current: OutgoingInvite | undefined;
   #silence: SilenceTimer | undefined;
 
-  constructor(runtime: Runtime, parts: AdmissionLayer, start: QuestionStart) {
+  constructor(parts: AdmissionLayer, start: QuestionStart) {
     const { route } = start;
     const service = parts.routes.withTargets(route, [route.origin.config.ask?.target ?? '']);
-    this.#runtime = runtime;
+    this.#runtime = parts.runtime;
     this.#parts = parts;
     this.#start = start;
     this.#invite = withoutBody(start.invite);

@@ -1,13 +1,7 @@
 import type { Rewrite } from '../../dialog/rewrite.ts';
-import {
-  ASK_TIMEOUT_MS,
-  HOOK_TIMEOUT_MS,
-  shownUrl,
-  type HookSettings,
-} from '../../schema/config/proxy-config.ts';
+import { ASK_TIMEOUT_MS, HOOK_TIMEOUT_MS, shownUrl } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { AdmissionLayer } from '../admission/layer.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { Route, RouteTable } from '../routes/routes.ts';
 import type { StopChoice, TargetChoice, TargetChooser } from '../routes/target-chooser.ts';
 import type { Flow } from '../transport/flow.ts';
@@ -22,21 +16,20 @@ import { ServiceGate, type Question, type ServiceReply } from './service-gate.ts
 type Kind = 'hook' | 'ask';
 type Use = (choice: TargetChoice) => void;
 
-/** Dependencies of `ServiceChooser`. */
-export interface ServiceChooserParts extends AdmissionLayer {
-  readonly hooks: HookClient;
-}
-
 /** Asks the hook of a route, and then its redirect server, which thus signs the numbers that the hook has chosen. */
 export class ServiceChooser implements TargetChooser {
-  readonly #runtime: Runtime;
-  readonly #parts: ServiceChooserParts;
+  readonly #parts: AdmissionLayer;
+  readonly #hooks: HookClient;
   /** By the URL of a hook, or the name of a target. */
   readonly #gates = new Map<string, ServiceGate>();
 
-  constructor(runtime: Runtime, parts: ServiceChooserParts) {
-    this.#runtime = runtime;
+  constructor(parts: AdmissionLayer, hooks: HookClient) {
     this.#parts = parts;
+    this.#hooks = hooks;
+    // The routes may no longer name the idle services.
+    parts.live.onChange(['routes'], () => {
+      for (const [name, gate] of this.#gates) if (gate.isIdle) this.#gates.delete(name);
+    });
   }
 
   /** A request whose targets the config has lost during the wait is routed once more, and its services are asked about the new target. */
@@ -61,20 +54,20 @@ export class ServiceChooser implements TargetChooser {
     };
   }
 
-  /** Drops what is known about idle services, since the routes may no longer name them. */
-  forgetIdle(): void {
-    for (const [name, gate] of this.#gates) if (gate.isIdle) this.#gates.delete(name);
-  }
-
   #askServices(route: Route, request: SipMessage, flow: Flow, use: Use): StopChoice | undefined {
     const { hook } = route.origin.config;
     if (!hook) return this.#askRedirectServer(route, request, use);
     let stopAsking: StopChoice | undefined;
-    const question = this.#hookQuestion(hook, route, JSON.stringify(hookRequest(route, request, flow)));
+    const { routes, runtime } = this.#parts;
+    const json = JSON.stringify(hookRequest(route, request, flow));
+    const question: Question = (settle) =>
+      this.#hooks.post(hook, json, (body) => {
+        settle(typeof body === 'string' ? readHookAnswer(body, route, routes) : body);
+      });
     const name = shownUrl(hook.url);
-    this.#runtime.decisions.aboutRequest(request, 'held', `holds the ${request.method} for the hook ${name}`);
+    runtime.decisions.aboutRequest(request, 'held', `holds the ${request.method} for the hook ${name}`);
     const stop = this.#gateOf('hook', name).ask(question, hook.timeoutMs ?? HOOK_TIMEOUT_MS, (reply) => {
-      const choice = withFallback(reply, 'hook', route, this.#parts.routes);
+      const choice = withFallback(reply, 'hook', route, routes);
       if (choice.kind === 'route') stopAsking = this.#askRedirectServer(choice.route, request, use);
       else use(choice);
     });
@@ -82,14 +75,6 @@ export class ServiceChooser implements TargetChooser {
       stop?.();
       stopAsking?.();
     };
-  }
-
-  #hookQuestion(hook: HookSettings, route: Route, json: string): Question {
-    const { hooks, routes } = this.#parts;
-    return (settle) =>
-      hooks.post(hook, json, (body) => {
-        settle(typeof body === 'string' ? readHookAnswer(body, route, routes) : body);
-      });
   }
 
   #askRedirectServer(route: Route, invite: SipMessage, use: Use): StopChoice | undefined {
@@ -100,7 +85,7 @@ export class ServiceChooser implements TargetChooser {
     }
     const { target, timeoutMs = ASK_TIMEOUT_MS } = ask;
     const question: Question = (settle) => {
-      const asked = new RedirectQuestion(this.#runtime, this.#parts, { route, invite, timeoutMs, settle });
+      const asked = new RedirectQuestion(this.#parts, { route, invite, timeoutMs, settle });
       asked.start();
       return asked.stop.bind(asked);
     };
@@ -110,7 +95,7 @@ export class ServiceChooser implements TargetChooser {
   }
 
   #gateOf(kind: Kind, name: string): ServiceGate {
-    const gate = this.#gates.get(name) ?? new ServiceGate(this.#runtime, kind, name);
+    const gate = this.#gates.get(name) ?? new ServiceGate(this.#parts.runtime, kind, name);
     this.#gates.set(name, gate);
     return gate;
   }

@@ -5,7 +5,7 @@ import type { CallsLayer } from '../calls/layer.ts';
 import { BALANCE_LEVEL } from '../cluster/pod-message.ts';
 import type { KeyPlace, TurnAnswer, TurnQuestion } from '../cluster/server-messages.ts';
 import { isShared } from '../routes/balance-key.ts';
-import type { KeyNews } from './key-news.ts';
+import { KeyNews } from './key-news.ts';
 import type { ServerNews } from './server-news.ts';
 
 /** How long a pod waits for the answers of the others, in ms. */
@@ -39,12 +39,6 @@ interface Turn {
   readonly timer: SilenceTimer;
 }
 
-/** Dependencies of `BalanceTurns`. */
-export interface BalanceTurnParts extends CallsLayer {
-  readonly keyNews: KeyNews;
-  readonly news: ServerNews;
-}
-
 /**
  * Lets one pod at a time choose servers, with the current counts of all (Ricart and Agrawala's mutual exclusion). A pod asks all
  * others. Each answers with its counts and with the servers that have the keys in question, but only after its own turn if that has
@@ -52,7 +46,9 @@ export interface BalanceTurnParts extends CallsLayer {
  */
 export class BalanceTurns {
   readonly #runtime: Runtime;
-  readonly #parts: BalanceTurnParts;
+  readonly #parts: CallsLayer;
+  readonly #news: ServerNews;
+  readonly #keyNews: KeyNews;
   readonly #waiting: TurnUser[] = [];
   #turn: Turn | undefined;
   /** The highest number of a turn that this pod knows. */
@@ -60,9 +56,13 @@ export class BalanceTurns {
   /** The first and the last of the turns in a row in which shards were missing. */
   #doubt: { sinceMs: number; lastMs: number } | undefined;
 
-  constructor(runtime: Runtime, parts: BalanceTurnParts) {
+  constructor(runtime: Runtime, parts: CallsLayer, news: ServerNews) {
     this.#runtime = runtime;
     this.#parts = parts;
+    this.#news = news;
+    this.#keyNews = new KeyNews(runtime, parts);
+    parts.inbox.on('turnQuestion', this.#asked.bind(this));
+    parts.inbox.on('turnAnswer', this.#answered.bind(this));
   }
 
   /** Calls `choose` in the next turn of this pod: at once if there is no other pod. */
@@ -71,7 +71,7 @@ export class BalanceTurns {
     this.#begin();
   }
 
-  asked(from: string, question: TurnQuestion): void {
+  #asked(from: string, question: TurnQuestion): void {
     const own = this.#turn;
     this.#number = Math.max(this.#number, question.turn);
     const isFirst =
@@ -80,7 +80,7 @@ export class BalanceTurns {
     else this.#answer(from, question);
   }
 
-  answered(from: string, { places, shards, turn: number }: TurnAnswer): void {
+  #answered(from: string, { places, shards, turn: number }: TurnAnswer): void {
     const turn = this.#turn;
     if (turn?.number !== number || !turn.awaited.delete(from)) return;
     turn.places.push(...places);
@@ -89,15 +89,15 @@ export class BalanceTurns {
   }
 
   #answer(pod: string, { keys, turn }: TurnQuestion): void {
-    const { keyPlaces, mesh, news, peers } = this.#parts;
-    news.tell(pod);
+    const { keyPlaces, mesh, peers } = this.#parts;
+    this.#news.tell(pod);
     const places = keys.flatMap((key) => keyPlaces.own(key));
     peers.send(pod, { kind: 'turnAnswer', turn, places, shards: [...mesh.ownedShards()] });
   }
 
   #begin(): void {
     if (this.#turn || this.#waiting.length === 0) return;
-    const { keyNews, mesh, peers, ways } = this.#parts;
+    const { mesh, peers, ways } = this.#parts;
     const users = this.#waiting.splice(0, MAX_CALLS);
     const number = ++this.#number;
     const keys = [...new Set(users.map(({ key }) => key))];
@@ -109,7 +109,7 @@ export class BalanceTurns {
       number,
       users,
       awaited: new Set(asked),
-      places: keys.flatMap((key) => keyNews.placesOf(key)),
+      places: keys.flatMap((key) => this.#keyNews.placesOf(key)),
       shards: new Set(),
       deferred: new Map(),
       timer: new SilenceTimer(this.#runtime, ANSWER_MS, () => {
@@ -143,17 +143,12 @@ export class BalanceTurns {
     }
   }
 
-  #isAbroad(shard: string): boolean {
-    const { ways } = this.#parts;
-    return !ways.isAt(ways.placeOf(shard));
-  }
-
   /** Whether calls are missing from the answers, and may be there soon. */
   #isInDoubt(turn: Turn): boolean {
-    const { mesh, peers, shards } = this.#parts;
+    const { mesh, peers, shards, ways } = this.#parts;
     const isTold = (shard: string): boolean =>
       turn.shards.has(shard) ||
-      this.#isAbroad(shard) ||
+      !ways.isAt(ways.placeOf(shard)) ||
       (mesh.owns(shard)
         ? mesh.isReady(shard)
         : peers.isOutdated(mesh.ownerOf(shard)?.pod ?? '', BALANCE_LEVEL));

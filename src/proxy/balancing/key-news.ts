@@ -1,6 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CallsLayer } from '../calls/layer.ts';
+import type { PodMessage } from '../cluster/pod-message.ts';
 import type { KeyPlace } from '../cluster/server-messages.ts';
 import { isShared } from '../routes/balance-key.ts';
 
@@ -31,10 +32,11 @@ export class KeyNews {
     this.#repeats = new RepeatedTask(runtime.wheel, REPEAT_MS, () => this.#repeat());
     parts.keyPlaces.onChange(this.#note.bind(this));
     parts.mesh.onAlive(() => this.#repeat());
+    parts.inbox.on('keyPlaces', this.#learn.bind(this));
   }
 
   /** Takes what a pod says of these keys, in place of what it has said before. */
-  learn(pod: string, keys: readonly string[], all: readonly KeyPlace[]): void {
+  #learn(pod: string, { keys, places: all }: PodMessage & { kind: 'keyPlaces' }): void {
     const atMs = this.#runtime.monotonicMs();
     for (const key of keys) {
       const byPod = this.#heard.get(key) ?? new Map<string, { places: readonly KeyPlace[]; atMs: number }>();

@@ -45,6 +45,7 @@ export class ServerNews {
       this.#hasChanged = true;
       this.#rounds.wake();
     };
+    parts.inbox.on('servers', this.#learn.bind(this));
     parts.serverCalls.onChange(changed);
     parts.servers.onNews(changed);
     parts.mesh.onAlive(changed);
@@ -52,7 +53,7 @@ export class ServerNews {
   }
 
   /** Takes the notes of another pod. A server that has calls there is known here from now on, even if no target lists it. */
-  learn(pod: string, { notes, shards }: PodMessage & { kind: 'servers' }): void {
+  #learn(pod: string, { notes, shards }: PodMessage & { kind: 'servers' }): void {
     const { mesh, servers } = this.#parts;
     const known = new Map<Server, ServerNote>();
     for (const note of notes) {
@@ -113,7 +114,7 @@ export class ServerNews {
     const common = sites.exist
       ? [...this.#counted].filter(({ otherCalls, site }) => site === NO_SITE && otherCalls > 0)
       : [];
-    const noted = new Set([...serverCalls.busy, ...servers.unanswering, ...troubled, ...common]);
+    const noted = new Set([...serverCalls.busy, ...servers.probes.unanswering, ...troubled, ...common]);
     const notes = [...noted].map((server) => noteOf(server, servers));
     return { kind: 'servers', notes, shards: [...mesh.ownedShards()] };
   }
@@ -131,8 +132,8 @@ export class ServerNews {
     for (const server of new Set([...this.#counted, ...counted]))
       if (server.isAbroad) this.#takeState(server);
     this.#counted = counted;
-    for (const server of servers.unanswering) {
-      const isTelling = servers.isSilent(server) && !ways.isCutOff(server);
+    for (const server of servers.probes.unanswering) {
+      const isTelling = servers.probes.isSilent(server) && !ways.isCutOff(server);
       servers.setLost(server, isTelling && !this.#answersOthers(server));
     }
   }
@@ -181,7 +182,7 @@ export class ServerNews {
 }
 
 function noteOf(server: Server, servers: Servers): ServerNote {
-  const isUnanswered = servers.unanswering.has(server);
+  const isUnanswered = servers.probes.unanswering.has(server);
   const { hasAnswered, identity, ownCalls: calls, paths, site } = server;
   const { via = '', address: reached } = paths[0] ?? {};
   const { serverName = '', transport = 'UDP' } = reached ?? {};
@@ -193,7 +194,7 @@ function noteOf(server: Server, servers: Servers): ServerNote {
     serverName,
     calls,
     isUnanswered,
-    isAnswering: servers.isProbed(server) && !isUnanswered,
+    isAnswering: servers.probes.has(server) && !isUnanswered,
     hasAnswered,
     isLost: isAtHome && server.isLost,
     drainCause: isAtHome ? (server.drainCause ?? '') : '',

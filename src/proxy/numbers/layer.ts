@@ -1,10 +1,9 @@
 import { dirname, join, resolve } from 'node:path';
 import { tablesIn } from '../../numbers/table-check.ts';
-import { systemClock } from '../../runtime/clock.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
-import { reportFailure, type Runtime } from '../base/runtime.ts';
+import type { Runtime } from '../base/runtime.ts';
 import { NumberTables } from './number-tables.ts';
 import { SavedTables } from './saved-tables.ts';
 import { TableReaders } from './table-readers.ts';
@@ -35,14 +34,7 @@ export async function openNumbersLayer(basics: NumbersBasics): Promise<NumbersLa
   };
   const parts = { maxBytes: MEMORY_SHARES.numbers, onSources, saved, touchReport };
   const tables = new NumberTables(config, runtime, parts);
-  const readers = new TableReaders({
-    clock: systemClock,
-    directory: dirname(resolve(file.path)),
-    onFailure: (error) => {
-      reportFailure(runtime, 'UNCAUGHT', error);
-    },
-    tables,
-  });
+  const readers = new TableReaders(runtime, tables, dirname(resolve(file.path)));
   const sources = new Set(tablesIn(config).keys());
   for (const source of sources) tables.named(source)?.offer(await saved.read(source));
   const reading = config.managed ? undefined : readers.follow(sources);

@@ -84,9 +84,9 @@ export class NumberTables {
   }
 
   #update(): void {
-    const wanted = this.#wanted;
-    const sources = [...tablesIn(wanted).keys()];
-    this.#inForce = sources.length + this.#tables.size === 0 ? routingOf(wanted) : this.#settled(sources);
+    const { routes, targets } = this.#wanted;
+    const sources = [...tablesIn({ routes }).keys()];
+    this.#inForce = sources.length + this.#tables.size === 0 ? { routes, targets } : this.#settled(sources);
   }
 
   #settled(sources: readonly string[]): Routing {
@@ -120,8 +120,4 @@ export class NumberTables {
       numberTableRefused.set({ table }, problem === undefined ? 0 : 1);
     }
   }
-}
-
-function routingOf({ routes, targets }: Routing): Routing {
-  return { routes, targets };
 }

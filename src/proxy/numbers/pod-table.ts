@@ -1,3 +1,4 @@
+import { defined } from '../../common/defined.ts';
 import type { ReadTable } from '../../numbers/read-table.ts';
 import { checkTable, type TableRouting } from '../../numbers/table-check.ts';
 import type { TableVersion } from '../../numbers/table-version.ts';
@@ -7,13 +8,15 @@ import type { Runtime } from '../base/runtime.ts';
 
 const MIB = 2 ** 20;
 
+type Content = ReadTable | TableVersion;
+
 /** One number table of a pod: the content in force, and a newer one that is not. */
 export class PodTable {
   readonly #source: string;
   readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
-  #inForce: ReadTable | TableVersion | undefined;
+  #inForce: Content | undefined;
   /** A refused content is kept, because the next config may have the targets that it lacks. */
-  #offered: ReadTable | TableVersion | undefined;
+  #offered: Content | undefined;
   /** What is left of a refused content that was too large to keep. With `askAtBytes` of room, the operator is to send it again. */
   #dropped: { digest: string; problem: string; askAtBytes: number } | undefined;
   #problem: string | undefined;
@@ -44,14 +47,14 @@ export class PodTable {
 
   get status(): TableStatus {
     const { digest = '', table } = this.#inForce ?? {};
-    const problem = this.#problem;
-    return {
+    const numbers = table?.size ?? 0;
+    return defined<TableStatus>({
       source: this.#source,
-      numbers: table?.size ?? 0,
+      numbers,
       digest,
-      ...(problem !== undefined && { problem }),
-      ...(this.#warning !== undefined && { warning: this.#warning }),
-    };
+      problem: this.#problem,
+      warning: this.#warning,
+    });
   }
 
   /** Whether the pod has this content, in force or not. */
@@ -60,7 +63,7 @@ export class PodTable {
   }
 
   /** Takes the newest content. One without `problems` was accepted before, by the operator or an earlier process. */
-  offer(content: ReadTable | TableVersion | undefined): void {
+  offer(content: Content | undefined): void {
     this.#offered = content;
     this.#dropped = undefined;
   }
@@ -106,11 +109,7 @@ export class PodTable {
     this.#checked = undefined;
   }
 
-  #whyRefused(
-    offered: ReadTable | TableVersion,
-    routing: TableRouting,
-    roomBytes: number,
-  ): string | undefined {
+  #whyRefused(offered: Content, routing: TableRouting, roomBytes: number): string | undefined {
     const problem = this.#check(offered, routing);
     const { length } = offered.table.bytes;
     if (problem !== undefined || length <= roomBytes) return problem;
@@ -118,7 +117,7 @@ export class PodTable {
     return `${this.#source} needs ${needed} MiB, but ${left} MiB are left for number tables: give the pod more memory`;
   }
 
-  #check(content: ReadTable | TableVersion | undefined, routing: TableRouting): string | undefined {
+  #check(content: Content | undefined, routing: TableRouting): string | undefined {
     if (content === undefined || !('problems' in content)) return undefined;
     const inputs = [content, routing.routes, routing.targets];
     if (this.#checked?.inputs.every((each, index) => each === inputs[index]) !== true)

@@ -5,7 +5,8 @@ import type { Runtime } from '../base/runtime.ts';
 import type { PhonesLayer } from '../phones/layer.ts';
 import type { ClientHandle } from '../transactions/handles.ts';
 import type { TargetServer } from '../transport/dns/target-hosts.ts';
-import { writeProbe, type CallTraits } from './probe-request.ts';
+import { writeProbe } from './probe-request.ts';
+import type { ServerPath } from './server.ts';
 
 /** First probes are spread over this time, in ms, so that not all pods send them at once. */
 const FIRST_PROBE_WITHIN_MS = 1_000;
@@ -23,12 +24,9 @@ export interface ProbeUser {
 }
 
 /** An address to probe, and the listener that does. */
-export interface ProbedAddress {
-  target: string;
-  via: string;
-  address: TargetServer;
-  probe: TargetProbe;
-  calls: CallTraits;
+export interface ProbedAddress extends ServerPath {
+  readonly target: string;
+  readonly probe: TargetProbe;
 }
 
 /** Probes one address with OPTIONS (RFC 3261 §11), one request at a time. */
@@ -82,7 +80,7 @@ export class AddressProber {
   }
 
   stop(): void {
-    if (this.#timer) this.#runtime.wheel.clear(this.#timer);
+    this.#runtime.wheel.clear(this.#timer);
     this.#open = undefined;
     if (this.#request) this.#parts.transactions.giveUp(this.#request);
   }
@@ -149,7 +147,7 @@ export class AddressProber {
 
   #wait(delayMs: number, then: () => void): void {
     const { wheel } = this.#runtime;
-    if (this.#timer) wheel.clear(this.#timer);
+    wheel.clear(this.#timer);
     this.#timer = wheel.set(delayMs, then);
   }
 }

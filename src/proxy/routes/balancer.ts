@@ -1,3 +1,4 @@
+import { sortedBy } from '../../common/order.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { Ways } from '../cluster/ways.ts';
@@ -82,18 +83,9 @@ export class Balancer {
       if (!address || server.isLost || !server.isReached || !mayJoin(address)) return [];
       // A key that is only remembered must not bring a call to a server that others avoid.
       if (calls === 0 && (server.state !== 'up' || !this.#hasRoom(call, address))) return [];
-      return {
-        address,
-        calls,
-        name: server.name,
-        trouble: calls === 0 ? Infinity : this.#troubleOf(call, server),
-      };
+      return { address, rank: [calls === 0 ? Infinity : this.#troubleOf(call, server), -calls, server.name] };
     });
-    holders.sort(
-      (one, other) =>
-        one.trouble - other.trouble || other.calls - one.calls || (one.name < other.name ? -1 : 1),
-    );
-    return holders[0]?.address;
+    return sortedBy(holders, ({ rank }) => rank)[0]?.address;
   }
 
   #troubleOf({ former }: BalancedCall, server: Server): number {
@@ -116,28 +108,14 @@ export class Balancer {
   /** Half a call is added so that few calls are shared fairly, too (the method of Sainte-Laguë). Equals keep their order. */
   #byLoad({ target }: BalancedCall, inOrder: readonly RoutedServer[]): RoutedServer[] {
     const { paused, servers, ways } = this.#parts;
-    return inOrder
-      .map((server) => {
-        const { weight = 1 } = server;
-        // A server that has just died soon has the fewest calls.
-        const isDoubtful = paused.has(server) || (servers.get(target, server)?.silences ?? 0) > 0;
-        const trouble = servers.isDown(target, server) ? 2 : Number(isDoubtful);
-        const load = (this.callsAt(target, server) + 0.5) / Math.max(weight, 1);
-        return {
-          server,
-          trouble,
-          isReserve: Number(weight === 0),
-          distance: ways.distanceTo(server),
-          load,
-        };
-      })
-      .sort(
-        (one, other) =>
-          one.trouble - other.trouble ||
-          one.isReserve - other.isReserve ||
-          one.distance - other.distance ||
-          one.load - other.load,
-      )
-      .map(({ server }) => server);
+    return sortedBy(inOrder, (server) => {
+      const { weight = 1 } = server;
+      // A server that has just died soon has the fewest calls.
+      const isDoubtful = paused.has(server) || (servers.get(target, server)?.silences ?? 0) > 0;
+      const trouble = servers.isDown(target, server) ? 2 : Number(isDoubtful);
+      const load = (this.callsAt(target, server) + 0.5) / Math.max(weight, 1);
+      const isReserve = weight === 0;
+      return [trouble, isReserve, ways.distanceTo(server), load];
+    });
   }
 }

@@ -32,12 +32,11 @@ interface Asked {
   readonly challenge: DigestChallenge;
 }
 
-type CredentialSource = NonNullable<TargetConfig['credentials']>;
 /** A target that may challenge requests. */
 interface ChallengingTarget {
   name: string;
   hosts: ReadonlySet<string>;
-  credentials: CredentialSource;
+  credentials: NonNullable<TargetConfig['credentials']>;
 }
 
 /** A request that the pod has sent. */

@@ -1,3 +1,4 @@
+import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { CalleeStart } from '../../dialog/call-start.ts';
 import { rewritesTo } from '../../dialog/either-leg.ts';
@@ -191,20 +192,13 @@ export class Destinations {
     const next: Balancing['next'] = (tried) => {
       const isNew = ({ address, port }: PeerAddress): boolean =>
         !tried.some((each) => each.address === address && each.port === port);
-      const ranking = balancer.rank(
-        {
-          target,
-          via,
-          settings,
-          key,
-          mayJoin: (each) => isNew(each) && mayJoin(each) && mayCarry(each, request),
-        },
-        servers.filter((each) => isNew(each) && !targets.isClosed(target, each)),
+      const mayFollow: typeof mayJoin = (each) => isNew(each) && mayJoin(each) && mayCarry(each, request);
+      const open = servers.filter((each) => isNew(each) && !targets.isClosed(target, each));
+      const { reason, servers: ranked } = balancer.rank(
+        { target, via, settings, key, mayJoin: mayFollow },
+        open,
       );
-      const {
-        reason,
-        servers: [server],
-      } = ranking;
+      const [server] = ranked;
       if (!server) return { reason };
       const why = reasonText(reason, balancer.callsAt(target, server), route, request);
       return { hop: hopTo(server, route, uriAt(server)), why };
@@ -215,7 +209,7 @@ export class Destinations {
   /** A pause only changes the order, so that the 503 for one callee does not take the whole target away. */
   #pausedLast(target: string, servers: readonly RoutedServer[]): readonly RoutedServer[] {
     if (!servers.some((server) => this.#parts.paused.has(server))) return servers;
-    return servers.toSorted((one, other) => this.#rank(target, one) - this.#rank(target, other));
+    return sortedBy(servers, (server) => [this.#rank(target, server)]);
   }
 
   /** 0 for a server that is available, 1 for a paused one, 2 for one whose probes fail. */

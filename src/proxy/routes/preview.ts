@@ -7,7 +7,6 @@ import {
   sitedTargets,
   formatTarget,
   withSite,
-  type ListenerConfig,
   type RouteConfig,
   type TargetAddress,
   type TargetConfig,
@@ -20,6 +19,7 @@ import { withoutServers } from '../transport/dns/target-hosts.ts';
 import type { Flow } from '../transport/flow.ts';
 import { previewText } from './balance-reasons.ts';
 import { Destinations } from './destinations.ts';
+import type { Listening } from './dialings.ts';
 import { readingSteps, rewritingSteps } from './number-steps.ts';
 import type { RouteAnswer } from './route-answer.ts';
 import { RouteTable, type Route } from './routes.ts';
@@ -55,10 +55,9 @@ export interface PreviewedCall {
 }
 
 /** The routes and targets that requests follow. */
-export interface PreviewedRouting {
+export interface PreviewedRouting extends Listening {
   routes: readonly RouteConfig[];
   targets: readonly Omit<TargetConfig, 'credentials'>[];
-  listeners?: readonly Pick<ListenerConfig, 'dialing' | 'name' | 'trusted'>[];
   /** The site of the pod. */
   site?: string | undefined;
   sites?: { readonly reachable?: readonly string[] | undefined } | undefined;
@@ -179,25 +178,17 @@ function sent(invite: SipMessage, route: Route, destinations: Destinations): Pre
   const { chosenBy } = route;
   const part = unrewritablePart(invite, route.rewrites);
   if (part !== undefined) return `it is refused, because "rewrite" cannot be applied to its ${part}`;
-  let preview: Preview | undefined;
-  destinations.find({ kind: 'route', route }, invite, (destination) => {
-    const legs = { callerLeg: ENDPOINT, calleeLeg: destination.hops[0] ?? ENDPOINT };
-    const call = { ...legs, id: 'token', shard: '', epoch: 0, pod: '', nowMs: 0 };
-    const { requestUri } = destination.hops[0] ?? invite;
-    const record = startCall({ ...destination, ...call, invite, requestUri });
-    const { transport } = legs.calleeLeg;
-    const hop = {
-      transport,
-      sentBy: POD,
-      contact: POD,
-      branch: 'z9hG4bKpreview',
-      mayRepeat: destination.mayRepeat,
-    };
-    preview = { target: destination.target, chosenBy, sent: forwardInvite(record, invite, hop).text };
-    const addressBy = previewText(route, invite);
-    if (addressBy !== '') preview.addressBy = addressBy;
-  });
-  return preview ?? 'its target is not known yet';
+  const destination = destinations.atRoute(route, invite);
+  const legs = { callerLeg: ENDPOINT, calleeLeg: destination.hops[0] ?? ENDPOINT };
+  const call = { ...legs, id: 'token', shard: '', epoch: 0, pod: '', nowMs: 0 };
+  const { requestUri } = destination.hops[0] ?? invite;
+  const record = startCall({ ...destination, ...call, invite, requestUri });
+  const { transport } = legs.calleeLeg;
+  const { mayRepeat, target } = destination;
+  const hop = { transport, sentBy: POD, contact: POD, branch: 'z9hG4bKpreview', mayRepeat };
+  const preview = { target, chosenBy, sent: forwardInvite(record, invite, hop).text };
+  const addressBy = previewText(route, invite);
+  return addressBy === '' ? preview : { ...preview, addressBy };
 }
 
 /** The message without the headers that a listener removes if it does not trust its endpoints. */

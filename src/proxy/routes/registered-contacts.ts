@@ -1,15 +1,8 @@
 import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
 import { H, isSameDestination, parseUri, uriOf, uriPort, type SipMessage } from '../../sip/index.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import { listedWithUri } from '../phones/listed-contact.ts';
-import type { Listeners } from '../transport/listeners.ts';
-
-/** What tells the Contacts of this pod and of the others from those of strangers. */
-export interface KnownAddresses {
-  readonly addresses: ClusterAddresses;
-  readonly listeners: Listeners;
-}
 
 /** What the 2xx to a REGISTER of the pod lists. */
 export interface RegisteredContacts {
@@ -23,7 +16,7 @@ export interface RegisteredContacts {
 export function registeredContacts(
   response: SipMessage,
   contact: string,
-  { addresses, listeners }: KnownAddresses,
+  { addresses, listeners }: PhonesLayer,
   isInUse: (uri: string, pod: string) => boolean,
 ): RegisteredContacts {
   // A Contact with a token leads to a phone that has the same account.

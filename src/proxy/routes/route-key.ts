@@ -1,6 +1,6 @@
 import { fnv1a } from '../../common/fnv.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import { tableKey } from './table-outcome.ts';
+import type { NumbersConfig } from '../../schema/routing/number-settings.ts';
 
 /** Identifies a route on all pods by its conditions: of several routes with the same ones, only the first gets calls. */
 export function routeKey({
@@ -20,4 +20,10 @@ export function routeKey({
 /** An API server changes the order of a map. */
 function sorted(map: object): unknown[] {
   return Object.entries(map).sort(([one], [other]) => (one < other ? -1 : 1));
+}
+
+/** What a table adds to the key of its route, of which it is a condition. It stays the same when a ConfigMap is added. */
+function tableKey({ configMaps, file, lookUp }: NumbersConfig): string | undefined {
+  const name = file ?? configMaps?.[0];
+  return lookUp === undefined ? name : [name, lookUp].join();
 }

@@ -4,7 +4,7 @@ import type { BalanceSettings } from '../../schema/routing/balance-settings.ts';
 import type { TargetAddress } from '../../schema/config/proxy-config.ts';
 
 /** Whether a target orders its addresses by a hash, also where the calls of its servers decide first. */
-export function isHashed({ balance = 'Ordered' }: BalanceSettings): boolean {
+export function isHashed({ balance = 'Ordered' }: BalanceSettings = {}): boolean {
   return balance !== 'Ordered';
 }
 

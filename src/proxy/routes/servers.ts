@@ -1,3 +1,4 @@
+import { groupBy } from '../../common/group-by.ts';
 import { hostPortKey } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
@@ -25,18 +26,13 @@ export interface ListedServer extends PeerAddress {
 /** Is told when the state of a server, or the cause of its drain, has changed. */
 export type ServerListener = (server: Server, former: ServerState) => void;
 
-/** Dependencies of `Servers`. */
-export interface ServerParts extends PhonesLayer {
-  readonly sites: Sites;
-}
-
 /**
  * The servers of all targets, and their states. One that has left its target stays as long as it has calls. An address names one server
  * that this pod reaches, and one more for each site in which it does not.
  */
 export class Servers {
+  readonly probes: ServerProbes;
   readonly #runtime: Runtime;
-  readonly #probes: ServerProbes;
   readonly #sites: Sites;
   readonly #all = new Set<Server>();
   readonly #byKey = new Map<string, Server[]>();
@@ -49,10 +45,10 @@ export class Servers {
   #targets: ReadonlyMap<string, TargetConfig> = new Map();
   #cordoned: ReadonlySet<string> = new Set();
 
-  constructor(runtime: Runtime, parts: ServerParts) {
+  constructor(runtime: Runtime, parts: PhonesLayer) {
     this.#runtime = runtime;
     this.#sites = parts.sites;
-    this.#probes = new ServerProbes(runtime, parts, (server) => {
+    this.probes = new ServerProbes(runtime, parts, (server) => {
       this.#update(server);
       this.#tellNews();
     });
@@ -66,11 +62,6 @@ export class Servers {
   /** The servers that no target of this pod lists. */
   get unlisted(): ReadonlySet<Server> {
     return this.#unlisted;
-  }
-
-  /** The servers whose last probe has had no answer, or whose first one has had none yet. */
-  get unanswering(): ReadonlySet<Server> {
-    return this.#probes.unanswering;
   }
 
   values(): IterableIterator<Server> {
@@ -120,18 +111,18 @@ export class Servers {
     return this.#sites.reaches(site, server.address) ? server.isReached : server.site === site;
   }
 
-  hasTarget(name: string): boolean {
-    return this.#targets.has(name);
+  settingsOf(target: string): TargetConfig | undefined {
+    return this.#targets.get(target);
   }
 
-  isProbed(server: Server): boolean {
-    return this.#probes.has(server);
+  hasTarget(name: string): boolean {
+    return this.#targets.has(name);
   }
 
   /** Whether a server is lost, or its probes fail over the transport of `address`. */
   isDown(target: string, address: TargetServer): boolean {
     const server = this.#troubled.size === 0 ? undefined : this.get(target, address);
-    return server !== undefined && (server.isLost || this.#probes.isDown(server, address));
+    return server !== undefined && (server.isLost || this.probes.isDown(server, address));
   }
 
   onChange(listener: ServerListener): void {
@@ -148,7 +139,7 @@ export class Servers {
     const server = this.get(target, address, place) ?? this.#add(target, address, place?.site);
     if (server.paths.length > 0) return server;
     server.paths = [pathOfCall()];
-    this.#probes.follow(server);
+    this.probes.follow(server);
     this.#update(server);
     return server;
   }
@@ -156,12 +147,11 @@ export class Servers {
   /** Replaces the listed servers. Those that stay keep their state. */
   replace(targets: readonly TargetConfig[], listed: readonly ListedServer[]): void {
     this.#targets = new Map(targets.map((target) => [target.name, target]));
-    const entries = new Map<Server, ListedServer[]>();
     for (const server of this.#all) this.#place(server, server.site);
-    for (const each of listed) {
-      const server = this.get(each.target, each, each) ?? this.#add(each.target, each, each.site);
-      if (entries.get(server)?.push(each) === undefined) entries.set(server, [each]);
-    }
+    const entries = groupBy(
+      listed,
+      (each) => this.get(each.target, each, each) ?? this.#add(each.target, each, each.site),
+    );
     for (const server of this.#all) this.#list(server, entries.get(server) ?? []);
     this.#tellNews();
   }
@@ -186,12 +176,7 @@ export class Servers {
 
   /** A server has answered a call, so it is alive whatever became of its probes. */
   noteAlive(server: Server): void {
-    this.#probes.noteAlive(server);
-  }
-
-  /** Whether this pod's own probes say that a server is gone. */
-  isSilent(server: Server): boolean {
-    return this.#probes.isSilent(server);
+    this.probes.noteAlive(server);
   }
 
   setLost(server: Server, isLost: boolean): void {
@@ -206,7 +191,7 @@ export class Servers {
     this.#all.delete(server);
     this.#unlisted.delete(server);
     this.#troubled.delete(server);
-    this.#probes.stop(server);
+    this.probes.stop(server);
   }
 
   stop(): void {
@@ -250,7 +235,7 @@ export class Servers {
     server.settings = this.#targets.get(server.target) ?? server.settings;
     server.isEndpoint = isEndpoint;
     if (isOther) this.#relist(server, listing);
-    else this.#probes.follow(server);
+    else this.probes.follow(server);
     this.#update(server);
   }
 
@@ -261,8 +246,8 @@ export class Servers {
     server.listing = listing;
     if (listing === 'unlisted') this.#unlisted.add(server);
     else this.#unlisted.delete(server);
-    this.#probes.follow(server);
-    if (server.isEndpoint) this.#probes.probeSoon(server);
+    this.probes.follow(server);
+    if (server.isEndpoint) this.probes.probeSoon(server);
   }
 
   #update(server: Server): void {

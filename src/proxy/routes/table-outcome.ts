@@ -70,9 +70,3 @@ export function globalNumberFor(numbers: NumbersConfig, uri: SipUri): string | u
 function digitsIn(number: string): number {
   return dialledIn(number).replace(/^00|\D/g, '').length;
 }
-
-/** What a table adds to the key of its route, of which it is a condition. It stays the same when a ConfigMap is added. */
-export function tableKey({ configMaps, file, lookUp }: NumbersConfig): string | undefined {
-  const name = file ?? configMaps?.[0];
-  return lookUp === undefined ? name : [name, lookUp].join();
-}

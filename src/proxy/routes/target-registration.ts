@@ -16,7 +16,7 @@ import type { Flow } from '../transport/flow.ts';
 import type { Credentials } from './credentials.ts';
 import { LogIn } from './log-in.ts';
 import { contactOfPod, writeRegister } from './register-request.ts';
-import { registeredContacts, type KnownAddresses } from './registered-contacts.ts';
+import { registeredContacts } from './registered-contacts.ts';
 import { beginningWith } from './server-order.ts';
 import { serviceRouteIn } from './service-route.ts';
 
@@ -24,7 +24,7 @@ import { serviceRouteIn } from './service-route.ts';
 export type RegisteringTarget = TargetConfig & Required<Pick<TargetConfig, 'register'>>;
 
 /** Dependencies of `TargetRegistration`. */
-export interface RegistrationParts extends PhonesLayer, KnownAddresses {
+export interface RegistrationParts extends PhonesLayer {
   readonly credentials: Credentials;
 }
 
@@ -127,7 +127,7 @@ export class TargetRegistration {
   stop(): void {
     this.#isStopped = true;
     this.#parts.registered.leave(this.#target.name);
-    if (this.#timer) this.#runtime.wheel.clear(this.#timer);
+    this.#runtime.wheel.clear(this.#timer);
     if (this.#client) this.#parts.transactions.giveUp(this.#client);
     this.#runtime.metrics.targetRegistered.remove({ target: this.#target.name });
   }
@@ -321,7 +321,7 @@ export class TargetRegistration {
 
   #wait(delayMs: number, then: () => void): void {
     const { wheel } = this.#runtime;
-    if (this.#timer) wheel.clear(this.#timer);
+    wheel.clear(this.#timer);
     this.#timer = wheel.set(delayMs, then);
   }
 }

@@ -13,10 +13,11 @@ import {
 import { isSips, type SipMessage } from '../../sip/index.ts';
 import { nearestFirst } from '../../sites/distance.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { PhonesLayer } from '../phones/layer.ts';
 import type { ServerChoice, TargetServer } from '../transport/dns/target-hosts.ts';
 import { DRAIN_CAUSES, type Server } from './server.ts';
 import { beginningWith, byHash, isHashed } from './server-order.ts';
-import { Servers, type ListedServer, type ServerParts } from './servers.ts';
+import { Servers, type ListedServer } from './servers.ts';
 
 /** The probes follow changes in DNS at most this often, in ms. */
 const NAMES_PAUSE_MS = 250;
@@ -44,15 +45,11 @@ export interface RoutedServer extends TargetServer {
 export class Targets {
   readonly servers: Servers;
   readonly #runtime: Runtime;
-  readonly #parts: ServerParts;
-  /** Names of the targets that order their addresses by a hash. */
-  #balanced: ReadonlySet<string> = new Set();
-  /** The addresses of record that are registered, by target. */
-  #accounts: ReadonlyMap<string, string> = new Map();
+  readonly #parts: PhonesLayer;
   #routed: Routed | undefined;
   #names: 'quiet' | 'changed' | 'changed again' = 'quiet';
 
-  constructor(runtime: Runtime, parts: ServerParts) {
+  constructor(runtime: Runtime, parts: PhonesLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
     this.servers = new Servers(runtime, parts);
@@ -82,7 +79,8 @@ export class Targets {
     { callId, method, requestUri }: Pick<SipMessage, 'callId' | 'method' | 'requestUri'>,
   ): readonly RoutedServer[] {
     const key = hashKey ?? callId;
-    const balanced = hashKey !== undefined || this.#balanced.has(target) ? byHash(addresses, key) : addresses;
+    const isSpread = hashKey !== undefined || isHashed(this.servers.settingsOf(target));
+    const balanced = isSpread ? byHash(addresses, key) : addresses;
     const all = this.#serversAt(nearestFirst(balanced, this.#parts.sites.own), via, key, isSips(requestUri));
     // A phone that registers has an account of its own.
     const servers = method === 'REGISTER' ? all : this.#asRegistered(target, all);
@@ -113,7 +111,7 @@ export class Targets {
 
   /** Carriers take requests only at the server that has the registration, and along its Service-Route (RFC 3608 §6.1). */
   #asRegistered(target: string, servers: readonly TargetServer[]): readonly RoutedServer[] {
-    const account = this.#accounts.get(target);
+    const account = this.servers.settingsOf(target)?.register?.address;
     const registered = account === undefined ? undefined : this.#parts.registered.of({ target, account });
     if (!registered) return servers;
     return beginningWith(registered, servers).map((server) => ({
@@ -142,7 +140,7 @@ export class Targets {
     const { calls, drainCause, isReached, name, paths, site, state, target, whyDown } = server;
     const probed = whyDown === '' && !server.isLost ? 'up' : 'down';
     const isProbed =
-      this.servers.isProbed(server) && (server.settings?.probe !== undefined || server.hasAnswered);
+      this.servers.probes.has(server) && (server.settings?.probe !== undefined || server.hasAnswered);
     return {
       target,
       address: paths[0] ? formatTarget(paths[0].address) : name,
@@ -191,11 +189,6 @@ export class Targets {
   /** Replaces the targets. Addresses that stay keep their state. */
   replace(routed: Routed): void {
     this.#routed = routed;
-    const balanced = routed.targets.filter(isHashed);
-    this.#balanced = new Set(balanced.map(({ name }) => name));
-    this.#accounts = new Map(
-      routed.targets.flatMap(({ name, register }) => (register ? [[name, register.address]] : [])),
-    );
     this.servers.replace(routed.targets, this.#listedIn(routed));
   }
 

@@ -16,6 +16,9 @@ export class DrainQuestions {
   constructor(runtime: Runtime, parts: CallsLayer) {
     this.#runtime = runtime;
     this.#parts = parts;
+    parts.inbox.on('drainQuestion', (from, { question, selectors }) => {
+      parts.peers.send(from, { kind: 'drainAnswer', question, answer: this.answer(selectors, from) });
+    });
   }
 
   /** The servers begin to drain before their calls are counted, so that no call follows the answer. `asker`: the pod with the requests. */

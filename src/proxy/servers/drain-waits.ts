@@ -3,7 +3,7 @@ import type { Runtime } from '../base/runtime.ts';
 import type { CallsLayer } from '../calls/layer.ts';
 import type { DrainAnswer, ServerSelector } from '../cluster/server-messages.ts';
 import { DrainLog } from './drain-log.ts';
-import type { DrainQuestions } from './drain-questions.ts';
+import { DrainQuestions } from './drain-questions.ts';
 
 /** Time between two questions to all pods, in ms. */
 const ROUND_MS = 400;
@@ -37,16 +37,12 @@ interface Question {
   readonly answers: Map<string, DrainAnswer>;
 }
 
-/** Dependencies of `DrainWaits`. */
-export interface DrainWaitParts extends CallsLayer {
-  readonly questions: DrainQuestions;
-}
-
 /** Waits until servers have no calls. It asks all pods again and again, and so never relies on a count from before the wait. */
 export class DrainWaits {
   readonly log: DrainLog;
   readonly #runtime: Runtime;
-  readonly #parts: DrainWaitParts;
+  readonly #parts: CallsLayer;
+  readonly #questions: DrainQuestions;
   readonly #waits = new Set<Wait>();
   readonly #rounds: RepeatedTask;
   #question: Question = { number: 0, waits: [], answers: new Map() };
@@ -54,11 +50,15 @@ export class DrainWaits {
   #owners = '';
   #isStopped = false;
 
-  constructor(runtime: Runtime, parts: DrainWaitParts) {
+  constructor(runtime: Runtime, parts: CallsLayer) {
     this.log = new DrainLog(runtime);
     this.#runtime = runtime;
     this.#parts = parts;
     this.#rounds = new RepeatedTask(runtime.wheel, ROUND_MS, () => this.#round());
+    this.#questions = new DrainQuestions(runtime, parts);
+    parts.inbox.on('drainAnswer', (pod, { answer, question }) => {
+      if (question === this.#question.number) this.#question.answers.set(pod, answer);
+    });
   }
 
   /** Calls `done` once, unless the function that this returns is called before. */
@@ -78,10 +78,6 @@ export class DrainWaits {
     return () => this.#waits.delete(wait);
   }
 
-  answered(pod: string, question: number, answer: DrainAnswer): void {
-    if (question === this.#question.number) this.#question.answers.set(pod, answer);
-  }
-
   /** The pod is stopping: its clients have to ask another one. */
   stop(): void {
     this.#isStopped = true;
@@ -90,12 +86,13 @@ export class DrainWaits {
 
   /** Returns whether there are waits. */
   #round(): boolean {
-    const { mesh, peers, questions } = this.#parts;
+    const { mesh, peers } = this.#parts;
     this.#judge();
     const waits = [...this.#waits];
     const selectors = waits.map(({ selector }) => selector);
     const number = this.#question.number + 1;
-    this.#question = { number, waits, answers: new Map([[mesh.pod, questions.answer(selectors, mesh.pod)]]) };
+    const answers = new Map([[mesh.pod, this.#questions.answer(selectors, mesh.pod)]]);
+    this.#question = { number, waits, answers };
     if (waits.length > 0) peers.broadcastToCurrent({ kind: 'drainQuestion', question: number, selectors });
     return waits.length > 0;
   }

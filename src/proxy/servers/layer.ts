@@ -1,8 +1,8 @@
+import type { ProxyMetrics } from '../base/metrics.ts';
 import type { CallsLayer } from '../calls/layer.ts';
-import { DrainQuestions } from './drain-questions.ts';
+import type { Servers } from '../routes/servers.ts';
 import { DrainWaits } from './drain-waits.ts';
 import { RestartChecks } from './restart-checks.ts';
-import { sampleServers } from './server-metrics.ts';
 
 /** The drains and restarts of the servers behind the pods. */
 export interface ServersLayer extends CallsLayer {
@@ -10,18 +10,21 @@ export interface ServersLayer extends CallsLayer {
 }
 
 export function newServersLayer(below: CallsLayer): ServersLayer {
-  const { inbox, peers, runtime, servers } = below;
-  const questions = new DrainQuestions(runtime, below);
-  const drainWaits = new DrainWaits(runtime, { ...below, questions });
-  inbox.on('drainQuestion', (from, { question, selectors }) => {
-    peers.send(from, { kind: 'drainAnswer', question, answer: questions.answer(selectors, from) });
-  });
-  inbox.on('drainAnswer', (from, { answer, question }) => {
-    drainWaits.answered(from, question, answer);
-  });
+  const { runtime, servers } = below;
+  const drainWaits = new DrainWaits(runtime, below);
   runtime.metrics.onScrape(() => {
     sampleServers(runtime.metrics, servers);
   });
   new RestartChecks(runtime, below);
   return { ...below, drainWaits };
+}
+
+/** Sets the gauges of the servers that the pod knows now. A call counts on one pod only, so that sums over pods are right. */
+function sampleServers({ serverCalls, serverState }: ProxyMetrics, servers: Servers): void {
+  serverCalls.reset();
+  serverState.reset();
+  for (const { fullName: address, ownCalls, state, target } of servers.values()) {
+    serverCalls.set({ target, address }, ownCalls);
+    serverState.set({ target, address, state }, 1);
+  }
 }

@@ -1,3 +1,4 @@
+import { memoised } from '../../common/memoised.ts';
 import type { Leg, LegIndex } from '../../dialog/record.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { DEFAULT_PROBE } from '../../schema/config/proxy-config.ts';
@@ -26,7 +27,11 @@ interface Checks {
 export class RestartChecks {
   readonly #runtime: Runtime;
   readonly #parts: CallsLayer;
-  readonly #checks = new WeakMap<Server, Checks>();
+  readonly #checksOf = memoised((server: Server): Checks => ({
+    dueMs: 0,
+    rounds: 0,
+    method: new CheckMethod(this.#runtime, this.#parts.requests, server),
+  }));
   readonly #rounds: RepeatedTask;
   /** The legs that are being asked, or that their server has forgotten. */
   readonly #asked = new WeakSet<Leg>();
@@ -55,16 +60,6 @@ export class RestartChecks {
       checks.dueMs = nowMs + (server.settings?.probe ?? DEFAULT_PROBE).intervalSeconds * 1000;
     }
     return busy.length > 0;
-  }
-
-  #checksOf(server: Server): Checks {
-    const checks = this.#checks.get(server) ?? {
-      dueMs: 0,
-      rounds: 0,
-      method: new CheckMethod(this.#runtime, this.#parts.requests, server),
-    };
-    this.#checks.set(server, checks);
-    return checks;
   }
 
   /** Until the method is proven, the newest call is asked: the older ones may be from before a restart. */

@@ -1,4 +1,6 @@
-import { Invalid, list, MAX_ENTRIES, quoted, value, type Schema } from '../base/schema.ts';
+import { HOUR_MS } from '../../common/time-units.ts';
+import { duration } from '../base/duration-schema.ts';
+import { Invalid, list, MAX_ENTRIES, object, quoted, value, type Schema } from '../base/schema.ts';
 
 /** A status code, or a class of them such as `5xx`. */
 export type StatusPattern = number | string;
@@ -34,3 +36,19 @@ export function listsStatus(nextOn: readonly StatusPattern[], status: number): b
   if (nextOn.includes(status)) return true;
   return !FOR_SENDER.includes(status) && nextOn.includes(`${String(Math.floor(status / 100))}xx`);
 }
+
+const limit = duration(100, HOUR_MS);
+
+/** Field `timeouts` of a target. */
+export const timeouts = {
+  schema: object({
+    ringingMs: {
+      schema: limit,
+      doc: 'Time from the INVITE until a response other than 100 Trying.',
+      optional: true,
+    },
+    answerMs: { schema: limit, doc: 'Time from the INVITE until the final response.', optional: true },
+  }),
+  doc: 'How long a new call waits at each address. The pod then cancels it there, and tries the next address or target; after the last, the caller gets 408. Without them, an address that has responded has 190 s for each further response.',
+  optional: true,
+} as const;

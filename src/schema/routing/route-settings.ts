@@ -1,13 +1,12 @@
 import { callLimits } from '../config/limit-settings.ts';
 import { match } from './match-settings.ts';
-import { statusPatterns } from './next-on.ts';
+import { statusPatterns, timeouts } from './next-on.ts';
 import { numbers } from './number-settings.ts';
 import { rewrite } from './rewrite-settings.ts';
 import { list, MAX_ENTRIES, object } from '../base/schema.ts';
 import type { ValueOf } from '../base/schema.ts';
 import { integer, listenerName, matching, name, targetName, withoutRule } from '../base/schema-value.ts';
 import { ask, clusterHook, hook } from './service-settings.ts';
-import { timeouts } from './timeout-settings.ts';
 
 /** Each gets a `q` that is a tenth lower. */
 const MAX_CONTACTS = 10;

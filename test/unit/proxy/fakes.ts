@@ -16,7 +16,7 @@ import {
   type PodMessage,
   type RecordCopy,
 } from '../../../src/proxy/cluster/pod-message.ts';
-import { Servers, type ServerParts } from '../../../src/proxy/routes/servers.ts';
+import { Servers } from '../../../src/proxy/routes/servers.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { Lag } from '../../../src/runtime/lag.ts';
 import { newLogger } from '../../../src/runtime/logger.ts';
@@ -116,7 +116,7 @@ export function fakeRuntime(clock: Clock, lines: string[] = []): Runtime {
 
 /** A table of calls for a pod without targets. */
 export function newCallTable(runtime: Runtime): CallTable {
-  return new CallTable(runtime, new ServerCalls(new Servers(runtime, { sites: sitesOf() } as ServerParts)));
+  return new CallTable(runtime, new ServerCalls(new Servers(runtime, { sites: sitesOf() } as never)));
 }
 
 /** The sites of a pod with this config; by default, none. */
