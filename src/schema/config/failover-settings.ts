@@ -37,7 +37,7 @@ export const failoverFields = {
   },
   delayMs: {
     schema: duration(0, HOUR_MS),
-    doc: 'Time between the detection of a death and the claim to the shards of the dead pod. A pod that was stalled or cut off, and is heard again within this time, keeps them.',
+    doc: 'Time between the detection of a death and the claim to the shards of the dead pod. A pod that was stalled or unreachable, and is heard again within this time, keeps them.',
     default: '0s',
   },
   trustReset: {
