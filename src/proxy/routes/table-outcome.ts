@@ -35,7 +35,7 @@ export function tableOutcome<Route>(
 }
 
 /** The row for the number in a URI. With `dialing`, what was written counts only if no row but `*` has the number in E.164. */
-export function rowFor(
+function rowFor(
   numbers: NumbersConfig,
   uri: SipUri | undefined,
   dialing: Dialing | undefined,
