@@ -1,5 +1,5 @@
 import { afterQuoted } from './quoted-string.ts';
-import { skipWhitespace, trimEnd } from './whitespace.ts';
+import { indexOrEnd, skipWhitespace, trimEnd } from './whitespace.ts';
 
 /**
  * The elements of a comma list (RFC 3261 §7.3.1). Commas inside quotes or angle brackets do not separate; empty elements
@@ -29,11 +29,6 @@ export function splitList(value: string): string[] {
 /** The first element of a comma list, '' when there is none. */
 export function firstOfList(value: string): string {
   return value.includes(',') ? (splitList(value)[0] ?? '') : value;
-}
-
-function indexOrEnd(value: string, character: string, from: number): number {
-  const at = value.indexOf(character, from);
-  return at < 0 ? value.length : at;
 }
 
 function pushTrimmed(value: string, start: number, end: number, elements: string[]): void {

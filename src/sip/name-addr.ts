@@ -2,7 +2,7 @@ import { QUOTE } from './character-codes.ts';
 import { parseParameters } from './parameters.ts';
 import { afterQuoted, quote } from './quoted-string.ts';
 import { isAbsoluteUri, isSipScheme, parseUri, type SipUri } from './uri.ts';
-import { skipWhitespace } from './whitespace.ts';
+import { indexOrEnd, skipWhitespace } from './whitespace.ts';
 
 /** The address in a From, To, Contact, Route or Refer-To value (RFC 3261 §20.10). */
 export interface NameAddr {
@@ -89,8 +89,7 @@ const QUOTED_TWICE = /^""[^"<>,;]*""\s*$/;
 
 /** RFC 3261 §20: without brackets, semicolons start header parameters; commas and question marks are not allowed. */
 function parseAddrSpec(value: string): NameAddr | undefined {
-  const semicolon = value.indexOf(';');
-  const end = semicolon < 0 ? value.length : semicolon;
+  const end = indexOrEnd(value, ';', 0);
   const uri = value.slice(0, end).trim();
   if (uri.includes('?') || uri.includes(',') || parseParameters(value, end) === undefined) return undefined;
   return parseAddress(uri);

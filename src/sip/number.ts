@@ -5,11 +5,5 @@ import { decimal } from '../common/decimal.ts';
  * Parameters and comments after it are ignored; undefined when the value starts with no number below 2^31.
  */
 export function parseDeltaSeconds(value: string): number | undefined {
-  let end = 0;
-  while (isDigit(value.charCodeAt(end))) end++;
-  return decimal(value.slice(0, end));
-}
-
-function isDigit(code: number): boolean {
-  return code >= 48 && code <= 57;
+  return decimal(/^\d+/.exec(value)?.[0] ?? '');
 }

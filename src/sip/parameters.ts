@@ -1,6 +1,6 @@
 import { EQUALS, QUOTE, SEMICOLON } from './character-codes.ts';
 import { afterQuoted, unquote } from './quoted-string.ts';
-import { isWhitespace, skipWhitespace, trimEnd } from './whitespace.ts';
+import { indexOrEnd, isWhitespace, skipWhitespace, trimEnd } from './whitespace.ts';
 
 /** The bit in which the cases of an ASCII letter differ. */
 const LOWER_CASE = 0x20;
@@ -102,11 +102,6 @@ function headerParamsStart(value: string): number {
   const open = value.indexOf('<', from);
   if (open < 0 || open > semicolon) return semicolon;
   return indexOrEnd(value, ';', indexOrEnd(value, '>', open));
-}
-
-function indexOrEnd(text: string, character: string, from: number): number {
-  const at = text.indexOf(character, from);
-  return at < 0 ? text.length : at;
 }
 
 function findValue(text: string, from: number, name: string): string | undefined {

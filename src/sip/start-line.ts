@@ -1,3 +1,4 @@
+import { decimal } from '../common/decimal.ts';
 import { SPACE } from './character-codes.ts';
 import { methodIn } from './method.ts';
 
@@ -40,18 +41,8 @@ function parseStatusLine(text: string, end: number): StartLine | undefined {
   const statusEnd = versionEnd + 4;
   if (versionEnd < 0 || statusEnd > end || (statusEnd < end && text.charCodeAt(statusEnd) !== SPACE))
     return undefined;
-  const status = statusAt(text, versionEnd + 1);
+  const status = decimal(text.slice(versionEnd + 1, statusEnd)) ?? 0;
   if (status < 100 || status > 699) return undefined;
   const reason = text.slice(statusEnd + 1, end);
   return { method: '', requestUri: '', version: text.slice(0, versionEnd), status, reason };
-}
-
-function statusAt(text: string, at: number): number {
-  let status = 0;
-  for (let digit = at; digit < at + 3; digit++) {
-    const value = text.charCodeAt(digit) - 48;
-    if (value < 0 || value > 9) return 0;
-    status = status * 10 + value;
-  }
-  return status;
 }

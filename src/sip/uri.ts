@@ -3,6 +3,7 @@ import { bracketed, MAX_PORT, type HostPort } from '../common/host-port.ts';
 import { defaultPort } from '../common/transport.ts';
 import { COLON } from './character-codes.ts';
 import { parseHostPort } from './host.ts';
+import { indexOrEnd } from './whitespace.ts';
 
 /** A SIP, SIPS or tel URI (RFC 3261 §19.1, RFC 3966). */
 export class SipUri {
@@ -241,11 +242,6 @@ function parseTel(text: string): SipUri | undefined {
 }
 
 const NO_HOST: HostPort = { host: '', port: undefined };
-
-function indexOrEnd(text: string, character: string, from: number): number {
-  const at = text.indexOf(character, from);
-  return at < 0 ? text.length : at;
-}
 
 /** Whether each `%` is followed by two hexadecimal digits (RFC 3261 §25.1, escaped). */
 function isWellEscaped(text: string): boolean {

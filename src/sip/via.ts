@@ -3,6 +3,7 @@ import { MAX_PORT } from '../common/host-port.ts';
 import { parseHostPort } from './host.ts';
 import { parseParameters, withoutParam, withParam, type Parameters } from './parameters.ts';
 import { isToken } from './token.ts';
+import { indexOrEnd } from './whitespace.ts';
 
 /** One Via value (RFC 3261 §20.42). */
 export interface Via {
@@ -83,8 +84,7 @@ function parseUsualVia(value: string): Via | undefined {
 }
 
 function parseAnyVia(value: string): Via | undefined {
-  const semicolon = value.indexOf(';');
-  const paramsAt = semicolon < 0 ? value.length : semicolon;
+  const paramsAt = indexOrEnd(value, ';', 0);
   const params = parseParameters(value, paramsAt);
   const sent = parseSent(value.slice(0, paramsAt));
   return params && sent && new AnyVia(sent, params);

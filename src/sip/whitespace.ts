@@ -11,10 +11,7 @@ export function skipWhitespace(text: string, at: number, end: number): number {
 
 /** Position of the first space or tab; the length of the text when there is none. */
 export function indexOfWhitespace(text: string): number {
-  const space = text.indexOf(' ');
-  const tab = text.indexOf('\t');
-  if (space < 0 || tab < 0) return Math.max(space, tab) < 0 ? text.length : Math.max(space, tab);
-  return Math.min(space, tab);
+  return Math.min(indexOrEnd(text, ' ', 0), indexOrEnd(text, '\t', 0));
 }
 
 /** Position after the last character before `end` that is not white space, at least `start`. */
@@ -39,4 +36,10 @@ export function unfolded(value: string): string {
 /** The value with each line break, lone CR or lone LF as one space, so that it cannot add a header field. */
 export function onOneLine(value: string): string {
   return value.includes('\r') || value.includes('\n') ? value.replace(/[\r\n]+[ \t]*/g, ' ') : value;
+}
+
+/** Position of a delimiter from `from` on; the length of the text when there is none. */
+export function indexOrEnd(text: string, character: string, from: number): number {
+  const at = text.indexOf(character, from);
+  return at < 0 ? text.length : at;
 }

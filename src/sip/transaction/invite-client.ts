@@ -4,10 +4,12 @@ import { send, setTimer, type Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import {
   deliverMessage,
+  dropRequest,
   finish,
   finishIfZero,
   reportTimeout,
   reportTransportError,
+  sendRequest,
   startTimer,
   stopTimer,
   to,
@@ -48,13 +50,13 @@ export const INVITE_CLIENT: StateTable<InviteClient> = {
     A: to('calling', restartTimerA, sendRequest),
     B: to('terminated', stopTimer('A'), reportTimeout, finish),
     '1xx': to('proceeding', stopTimer('A'), stopTimer('B'), deliverMessage),
-    '2xx': to('accepted', stopTimer('A'), stopTimer('B'), accept, startTimer('M'), deliverMessage),
+    '2xx': to('accepted', stopTimer('A'), stopTimer('B'), dropRequest, startTimer('M'), deliverMessage),
     '3xx-6xx': to('completed', stopTimer('A'), stopTimer('B'), ...REJECT),
     transportError: to('terminated', stopTimer('A'), stopTimer('B'), reportTransportError, finish),
   },
   proceeding: {
     '1xx': to('proceeding', deliverMessage),
-    '2xx': to('accepted', accept, startTimer('M'), deliverMessage),
+    '2xx': to('accepted', dropRequest, startTimer('M'), deliverMessage),
     '3xx-6xx': to('completed', ...REJECT),
   },
   completed: {
@@ -71,17 +73,9 @@ export const INVITE_CLIENT: StateTable<InviteClient> = {
   terminated: {},
 };
 
-function sendRequest(tx: InviteClient, effects: Effect[]): void {
-  effects.push(send(tx.request));
-}
-
 function restartTimerA(tx: InviteClient, effects: Effect[]): void {
   tx.intervalMs *= 2;
   effects.push(setTimer('A', tx.intervalMs));
-}
-
-function accept(tx: InviteClient): void {
-  tx.request = '';
 }
 
 function prepareAck(tx: InviteClient, _effects: Effect[], input: Input): void {

@@ -1,9 +1,11 @@
-import { send, setTimer, type Effect } from './effect.ts';
+import { send, type Effect } from './effect.ts';
 import type { Input } from './input.ts';
 import {
+  backOffTimer,
   deliverMessage,
   finish,
   finishIfZero,
+  repeatResponse,
   reportTimeout,
   reportTransportError,
   startTimer,
@@ -11,7 +13,7 @@ import {
   to,
   type StateTable,
 } from './state-table.ts';
-import { backOff, type TransactionOptions } from './timers.ts';
+import type { TransactionOptions } from './timers.ts';
 
 /** The transaction of a received INVITE (RFC 3261 §17.2.1, RFC 6026 §7.1); its user sends the 100. */
 export interface InviteServer {
@@ -57,7 +59,7 @@ export const INVITE_SERVER: StateTable<InviteServer> = {
   completed: {
     request: to('completed', repeatResponse),
     ACK: to('confirmed', stopTimer('G'), stopTimer('H'), dropResponse, startTimer('I'), finishIfZero('I')),
-    G: to('completed', restartTimerG, repeatOnTimer),
+    G: to('completed', backOffTimer('G'), repeatOnTimer),
     H: to('terminated', stopTimer('G'), reportTimeout, finish),
     transportError: to('completed', reportTransportError),
   },
@@ -73,10 +75,6 @@ export const INVITE_SERVER: StateTable<InviteServer> = {
   },
   terminated: {},
 };
-
-function repeatResponse(tx: InviteServer, effects: Effect[]): void {
-  if (tx.response !== '') effects.push(send(tx.response));
-}
 
 function repeatOnTimer(tx: InviteServer, effects: Effect[]): void {
   if (tx.firings === undefined || FEW_REPEATS.includes(++tx.firings)) repeatResponse(tx, effects);
@@ -97,9 +95,4 @@ function dropResponse(tx: InviteServer): void {
 
 function sendResponse(_tx: InviteServer, effects: Effect[], input: Input): void {
   if (input.type === 'respond') effects.push(send(input.text));
-}
-
-function restartTimerG(tx: InviteServer, effects: Effect[]): void {
-  tx.intervalMs = backOff(tx.intervalMs, tx.options.timers);
-  effects.push(setTimer('G', tx.intervalMs));
 }

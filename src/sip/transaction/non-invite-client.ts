@@ -1,16 +1,19 @@
-import { send, setTimer, type Effect } from './effect.ts';
+import { setTimer, type Effect } from './effect.ts';
 import {
+  backOffTimer,
   deliverMessage,
+  dropRequest,
   finish,
   finishIfZero,
   reportTimeout,
   reportTransportError,
+  sendRequest,
   startTimer,
   stopTimer,
   to,
   type StateTable,
 } from './state-table.ts';
-import { backOff, type TransactionOptions } from './timers.ts';
+import type { TransactionOptions } from './timers.ts';
 
 /** The transaction of a request other than INVITE and ACK that is sent (RFC 3261 §17.1.2). */
 export interface NonInviteClient {
@@ -51,7 +54,7 @@ const FAIL = to<NonInviteClient>(
 export const NON_INVITE_CLIENT: StateTable<NonInviteClient> = {
   trying: {
     start: to('trying', startTimer('E'), startTimer('F'), sendRequest),
-    E: to('trying', backOffTimerE, sendRequest),
+    E: to('trying', backOffTimer('E'), sendRequest),
     F: TIME_OUT,
     '1xx': to('proceeding', deliverMessage),
     '2xx': COMPLETE,
@@ -71,19 +74,6 @@ export const NON_INVITE_CLIENT: StateTable<NonInviteClient> = {
   },
   terminated: {},
 };
-
-function sendRequest(tx: NonInviteClient, effects: Effect[]): void {
-  effects.push(send(tx.request));
-}
-
-function dropRequest(tx: NonInviteClient): void {
-  tx.request = '';
-}
-
-function backOffTimerE(tx: NonInviteClient, effects: Effect[]): void {
-  tx.intervalMs = backOff(tx.intervalMs, tx.options.timers);
-  effects.push(setTimer('E', tx.intervalMs));
-}
 
 /** RFC 3261 §17.1.2.2: after a provisional response the interval is T2. */
 function restartTimerE(tx: NonInviteClient, effects: Effect[]): void {

@@ -5,6 +5,7 @@ import type { Input } from './input.ts';
 import {
   finish,
   finishIfZero,
+  repeatResponse,
   reportTransportError,
   startTimer,
   to,
@@ -87,8 +88,4 @@ function sendProvisional(tx: NonInviteServer, effects: Effect[], input: Input, n
 function sendFinal(tx: NonInviteServer, effects: Effect[], input: Input): void {
   tx.response = input.type === 'respond' && input.status !== 408 ? input.text : '';
   repeatResponse(tx, effects);
-}
-
-function repeatResponse(tx: NonInviteServer, effects: Effect[]): void {
-  if (tx.response !== '') effects.push(send(tx.response));
 }

@@ -3,13 +3,14 @@ import {
   deliver,
   FINISHED,
   NOTHING,
+  send,
   setTimer,
   TIMEOUT,
   TRANSPORT_FAILED,
   type Effect,
 } from './effect.ts';
 import type { Input } from './input.ts';
-import { durationMs, type TimerName, type TransactionOptions } from './timers.ts';
+import { backOff, durationMs, type TimerName, type TransactionOptions } from './timers.ts';
 
 /** An input as the state tables name it: a timer by its letter, a response by its class. */
 type Event =
@@ -118,4 +119,24 @@ export function reportTransportError(_tx: unknown, effects: Effect[]): void {
 
 export function finish(_tx: unknown, effects: Effect[]): void {
   effects.push(FINISHED);
+}
+
+/** Starts a timer again with twice its interval, at most T2. */
+export function backOffTimer(timer: 'E' | 'G'): Action<Machine & { intervalMs: number }> {
+  return (tx, effects) => {
+    tx.intervalMs = backOff(tx.intervalMs, tx.options.timers);
+    effects.push(setTimer(timer, tx.intervalMs));
+  };
+}
+
+export function sendRequest(tx: { request: string }, effects: Effect[]): void {
+  effects.push(send(tx.request));
+}
+
+export function dropRequest(tx: { request: string }): void {
+  tx.request = '';
+}
+
+export function repeatResponse(tx: { response: string }, effects: Effect[]): void {
+  if (tx.response !== '') effects.push(send(tx.response));
 }
