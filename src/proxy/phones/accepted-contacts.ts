@@ -1,19 +1,9 @@
 import { isSameUri, uriOf } from '../../sip/index.ts';
-import type { LimitReports } from '../base/limit-reports.ts';
-import type { Reconnections } from '../cluster/reconnections.ts';
-import { isSamePhone, type Binding, type NewBinding } from './binding.ts';
-import { reconnectionsOf } from './changed-flows.ts';
+import { keyOf, type Reconnection } from '../cluster/reconnections.ts';
+import { flowOf, isSamePhone, type Binding, type NewBinding } from './binding.ts';
+import type { PhonesLayer } from './layer.ts';
 import { ALL_PHONES, isSameBinding } from './registered-contact.ts';
-import { displaced, type RegistrationRoom } from './registration-room.ts';
-import type { Registrations } from './registrations.ts';
-
-/** Dependencies of `applyAccepted`. */
-export interface AcceptedContactParts {
-  readonly limitReports: LimitReports;
-  readonly reconnections: Reconnections;
-  readonly registrationRoom: RegistrationRoom;
-  readonly registrations: Registrations;
-}
+import { displaced } from './registration-room.ts';
 
 /** What the 2xx of a registrar says about the Contacts of one REGISTER. */
 export interface AcceptedContacts {
@@ -26,7 +16,7 @@ export interface AcceptedContacts {
 }
 
 /** Stores and ends bindings as a registrar has, and tells all pods of changed flows. False if there is no room for one of them. */
-export function applyAccepted(parts: AcceptedContactParts, accepted: AcceptedContacts): boolean {
+export function applyAccepted(parts: PhonesLayer, accepted: AcceptedContacts): boolean {
   const { reconnections, registrations } = parts;
   const { account, added, listed, removed } = accepted;
   const before = registrations.ofAccount(account);
@@ -49,7 +39,7 @@ function removes(removal: NewBinding, known: Binding, listed: readonly string[])
 }
 
 /** Stores a binding in the place of those that it replaces; false if there is no room. */
-function store(parts: AcceptedContactParts, binding: NewBinding, accepted: AcceptedContacts): boolean {
+function store(parts: PhonesLayer, binding: NewBinding, accepted: AcceptedContacts): boolean {
   const { limitReports, registrationRoom, registrations } = parts;
   const { account, added, listed } = accepted;
   const known = registrations.find(binding.shard, account, binding);
@@ -64,4 +54,16 @@ function store(parts: AcceptedContactParts, binding: NewBinding, accepted: Accep
   for (const each of ended) if (each.id !== binding.id) registrations.end(each);
   registrations.save(binding);
   return true;
+}
+
+/** How a phone that a registrar has accepted has changed its connection. `before`: the bindings of its address of record until now. */
+function reconnectionsOf(phone: NewBinding, before: readonly Binding[]): Reconnection[] {
+  const to = flowOf(phone);
+  const former = before.filter((each) => isSamePhone(each, phone)).map(flowOf);
+  const changes = former
+    .filter((from) => keyOf(from) !== keyOf(to) || from.via !== to.via)
+    .filter((from) => (from.transport === 'UDP') === (to.transport === 'UDP'));
+  // A call may outlast the binding of its phone. Over UDP, it knows the phone by its address.
+  const isNew = to.transport === 'UDP' && former.length === 0;
+  return (isNew ? [to] : changes).map((from) => ({ aor: phone.aor, from, to }));
 }

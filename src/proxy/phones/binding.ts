@@ -19,6 +19,10 @@ import { instanceOf, isSameBinding, type PhoneName } from './registered-contact.
 
 /** A phone may be late by the time that a REGISTER takes when its first packets are lost, in ms. */
 export const GRACE_MS = 32_000;
+/** Memory of a binding on its owner, besides the strings that are counted: its objects, and its entries in the tables and the mesh. */
+const OWNED_BYTES = 1_300;
+/** Memory of a standby's copy, besides those strings. */
+const COPY_BYTES = 600;
 
 /** A phone that a registrar has accepted, and the way to it. */
 export interface Binding extends PhoneName {
@@ -148,4 +152,12 @@ export function flowOf({ flow, pod }: NewBinding): Flow {
 /** Whether a binding has this flow, whose `via` names its pod. */
 export function hasFlow(binding: Binding, flow: Flow): boolean {
   return binding.pod === flow.via && keyOf(flowOf(binding)) === keyOf(flow);
+}
+
+/** Estimated memory of a binding and its copies. A pod holds about as many copies for others as they hold for it. */
+export function bindingBytes(binding: NewBinding, copies: number): number {
+  const { accepted, account, aor, callId, contact, phone } = binding;
+  const names = account.length + aor.length + callId.length + contact.length + phone.length;
+  const text = names + (accepted ? accepted.proof.length + accepted.response.length : 0);
+  return OWNED_BYTES + text + copies * (COPY_BYTES + text);
 }

@@ -1,19 +1,16 @@
-import type { Runtime } from '../base/runtime.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
+import { orderForCall } from '../../common/rendezvous.ts';
 import { flowOf, type Binding } from './binding.ts';
-import type { PhonePings } from './phone-pings.ts';
-import type { Registrations } from './registrations.ts';
-import { sparePodOf } from './spare-pod.ts';
+import { pingPhone } from './phone-pings.ts';
+import type { BindingServices } from './registrations.ts';
 
 /** How long requests wait for a phone whose flow has ended, in ms. */
 export const PHONE_WAIT_MS = 10_000;
 /** Shortest time between two probes of one phone, in ms. */
 const PAUSE_MS = 4_000;
 
-/** Dependencies of `FlowProbes`. */
-export interface FlowProbeParts extends TransactionsLayer {
-  readonly pings: PhonePings;
-  readonly registrations: Registrations;
+/** The bindings, and the probes of their flows. */
+export interface FlowServices extends BindingServices {
+  readonly flowProbes: FlowProbes;
 }
 
 /**
@@ -21,25 +18,23 @@ export interface FlowProbeParts extends TransactionsLayer {
  * in neither. The first one that the phone answers has its flow from then on.
  */
 export class FlowProbes {
-  readonly #runtime: Runtime;
-  readonly #parts: FlowProbeParts;
+  readonly #parts: BindingServices;
   /** Ids of the bindings that were probed a moment ago. */
   readonly #probed = new Set<string>();
 
-  constructor(runtime: Runtime, parts: FlowProbeParts) {
-    this.#runtime = runtime;
+  constructor(parts: BindingServices) {
     this.#parts = parts;
   }
 
   /** Sends OPTIONS to a phone, unless it has just got them. */
   start(lost: Binding | undefined): void {
     if (lost?.flow.transport !== 'UDP' || this.#probed.has(lost.id)) return;
-    const { mesh, pings, ways } = this.#parts;
+    const { mesh, ways } = this.#parts;
     this.#probed.add(lost.id);
-    this.#runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
+    this.#parts.runtime.wheel.set(PAUSE_MS, () => this.#probed.delete(lost.id));
     const pods = [mesh.pod, sparePodOf(lost, this.#parts) ?? mesh.pod];
     for (const via of new Set(pods.filter((pod) => ways.isSameHost(lost.flow.address, lost.pod, pod))))
-      pings.ping(lost.contact, { ...lost.flow, via }, (isAnswered) => {
+      pingPhone(this.#parts, { contact: lost.contact, flow: { ...lost.flow, via } }, (isAnswered) => {
         if (isAnswered) this.#move(lost, via);
       });
   }
@@ -53,4 +48,18 @@ export class FlowProbes {
     registrations.save(moved);
     reconnections.announce({ aor: known.aor, from: flowOf(known), to: flowOf(moved) });
   }
+}
+
+/**
+ * The pod that takes over the flow of a phone over UDP if the one that has it dies; undefined if there is no other. Every pod finds the
+ * same one, before and after that death. It is near that pod if any is.
+ */
+export function sparePodOf(binding: Binding, { mesh, ways }: BindingServices): string | undefined {
+  const { id, pod } = binding;
+  const others = [mesh.pod, ...mesh.alivePods()].filter((each) => each !== pod);
+  const inOrder = orderForCall(others, id, (key) => ({ key, weight: 1 }));
+  return (
+    inOrder.find((each) => ways.isNear(each, pod)) ??
+    inOrder.find((each) => ways.isSameHost(binding.flow.address, pod, each))
+  );
 }

@@ -1,10 +1,8 @@
 import { isSameDestination } from '../../sip/index.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
 import type { Flow } from '../transport/flow.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
-import type { FlowProbes } from './flow-probes.ts';
+import type { FlowServices } from './flow-probes.ts';
 import { instanceOf } from './registered-contact.ts';
-import type { Registrations } from './registrations.ts';
 
 /** What a call knows of an endpoint that may be a registered phone. */
 export interface SoughtPhone {
@@ -13,17 +11,11 @@ export interface SoughtPhone {
   readonly flow: Flow;
 }
 
-/** Dependencies of `FlowSearch`. */
-export interface FlowSearchParts extends TransactionsLayer {
-  readonly flowProbes: FlowProbes;
-  readonly registrations: Registrations;
-}
-
 /** Finds a living flow to the phone of a call. The owner of its binding announces that flow to all pods, as it does after a REGISTER. */
 export class FlowSearch {
-  readonly #parts: FlowSearchParts;
+  readonly #parts: FlowServices;
 
-  constructor(parts: FlowSearchParts) {
+  constructor(parts: FlowServices) {
     this.#parts = parts;
   }
 

@@ -1,12 +1,8 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
 import { flowOf, hasFlow, type Binding } from './binding.ts';
-import type { FlowProbes } from './flow-probes.ts';
-import type { PhonePings } from './phone-pings.ts';
-import type { Registrations } from './registrations.ts';
-import { sparePodOf } from './spare-pod.ts';
+import { sparePodOf, type FlowServices } from './flow-probes.ts';
+import { openNat, pingPhone } from './phone-pings.ts';
 
 /** Without `registrations.keepAlive`, in ms. Many NATs forget a flow over UDP after 30 s. */
 const DEFAULT_INTERVAL_MS = 20_000;
@@ -20,13 +16,6 @@ const ADJUSTED_PER_STEP = 1_000;
 /** A phone counts as gone after this many keep-alives in a row without an answer. */
 const MAX_MISSES = 2;
 
-/** Dependencies of `NatKeepAlive`. */
-export interface NatKeepAliveParts extends TransactionsLayer {
-  readonly flowProbes: FlowProbes;
-  readonly pings: PhonePings;
-  readonly registrations: Registrations;
-}
-
 /** A phone behind NAT. */
 interface Watched {
   binding: Binding;
@@ -38,8 +27,7 @@ interface Watched {
 
 /** Keeps the NATs of this pod's phones over UDP open, for the pod with the flow and for a spare one, and notices phones that have gone. */
 export class NatKeepAlive {
-  readonly #runtime: Runtime;
-  readonly #parts: NatKeepAliveParts;
+  readonly #parts: FlowServices;
   #intervalMs: number;
   /** By the id of the binding. */
   readonly #watched = new Map<string, Watched>();
@@ -50,16 +38,16 @@ export class NatKeepAlive {
   /** The bindings that have not taken a new interval yet. */
   #outdated: Binding[] = [];
 
-  constructor(runtime: Runtime, parts: NatKeepAliveParts) {
-    this.#runtime = runtime;
+  constructor(parts: FlowServices) {
     this.#parts = parts;
     this.#intervalMs = parts.config.registrations.keepAliveMs ?? DEFAULT_INTERVAL_MS;
-    this.#steps = new RepeatedTask(runtime.wheel, 1_000 / STEPS_PER_SECOND, this.#step.bind(this));
+    this.#steps = new RepeatedTask(parts.wheel, 1_000 / STEPS_PER_SECOND, this.#step.bind(this));
     parts.registrations.onChange(this.#update.bind(this));
+    parts.live.onChange(['registrations'], this.#adjust.bind(this));
   }
 
   /** Takes a new interval from the config, also for the phones that are registered. */
-  adjust(): void {
+  #adjust(): void {
     const { config, registrations } = this.#parts;
     const { keepAliveMs = DEFAULT_INTERVAL_MS } = config.registrations;
     if (keepAliveMs === this.#intervalMs) return;
@@ -88,14 +76,14 @@ export class NatKeepAlive {
   }
 
   #forget(watched: Watched): void {
-    this.#runtime.wheel.clear(watched.timer);
+    this.#parts.wheel.clear(watched.timer);
     this.#setMisses(watched, 0);
     this.#due.delete(watched);
     this.#watched.delete(watched.binding.id);
   }
 
   #schedule(watched: Watched, delayMs: number): void {
-    watched.timer = this.#runtime.wheel.set(delayMs, this.#enqueue, watched);
+    watched.timer = this.#parts.wheel.set(delayMs, this.#enqueue, watched);
   }
 
   readonly #enqueue = (watched: Watched): void => {
@@ -122,20 +110,20 @@ export class NatKeepAlive {
     if (!watched) this.#update(id, this.#parts.registrations.get(id));
     else if (this.#intervalMs === 0) this.#forget(watched);
     else {
-      this.#runtime.wheel.clear(watched.timer);
+      this.#parts.wheel.clear(watched.timer);
       this.#due.delete(watched);
       this.#schedule(watched, Math.min(FIRST_MS, this.#intervalMs));
     }
   }
 
   #ping(watched: Watched): void {
-    const { flowProbes, mesh, pings } = this.#parts;
+    const { flowProbes, mesh } = this.#parts;
     const { binding } = watched;
     if (!mesh.isUp(binding.pod)) {
       flowProbes.start(binding);
       return;
     }
-    pings.ping(binding.contact, flowOf(binding), (isAnswered) => {
+    pingPhone(this.#parts, { contact: binding.contact, flow: flowOf(binding) }, (isAnswered) => {
       if (this.#watched.get(binding.id) !== watched) return;
       if (isAnswered) this.#answered(watched);
       else if (watched.hasAnswered) this.#missed(watched);
@@ -143,14 +131,15 @@ export class NatKeepAlive {
   }
 
   #answered(watched: Watched): void {
-    const { mesh, peers, pings } = this.#parts;
+    const { mesh, peers } = this.#parts;
     const { binding } = watched;
     watched.hasAnswered = true;
     this.#setMisses(watched, 0);
     const spare = sparePodOf(binding, this.#parts);
-    if (spare === mesh.pod) pings.openNat(binding.contact, flowOf(binding));
+    const phone = { contact: binding.contact, flow: flowOf(binding) };
+    if (spare === mesh.pod) openNat(this.#parts, phone);
     else if (spare !== undefined && !peers.isOutdated(spare))
-      peers.send(spare, { kind: 'openNat', contact: binding.contact, flow: flowOf(binding) });
+      peers.send(spare, { kind: 'openNat', ...phone });
   }
 
   #missed(watched: Watched): void {
@@ -164,6 +153,6 @@ export class NatKeepAlive {
     watched.misses = misses;
     if (misses >= MAX_MISSES) this.#gone.add(watched.binding.id);
     else this.#gone.delete(watched.binding.id);
-    this.#runtime.metrics.silentPhones.set(this.#gone.size);
+    this.#parts.runtime.metrics.silentPhones.set(this.#gone.size);
   }
 }

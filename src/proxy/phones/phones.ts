@@ -1,10 +1,8 @@
 import { parseToken, tokenOfUri, type ParsedToken } from '../../dialog/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { TransactionsLayer } from '../transactions/layer.ts';
 import { decodeBinding, type Binding } from './binding.ts';
 import type { NatKeepAlive } from './nat-keep-alive.ts';
-import type { Registrations } from './registrations.ts';
+import type { BindingServices } from './registrations.ts';
 
 /** Where the flow of a registered phone is, as one pod sees it. */
 export type PhoneLocation =
@@ -21,20 +19,17 @@ export type PhoneLocation =
   | { kind: 'unregistered' };
 
 /** Dependencies of `Phones`. */
-export interface PhoneParts extends TransactionsLayer {
+export interface PhoneParts extends BindingServices {
   readonly keepAlive: NatKeepAlive;
-  readonly registrations: Registrations;
 }
 
 /** Finds the flow over which a registered phone is reached: the pod that has it sends the requests (RFC 5626 §5.3). */
 export class Phones {
-  readonly #runtime: Runtime;
   readonly #parts: PhoneParts;
   /** Bindings that came with a request from the owner of their shard. */
   readonly #forwarded = new WeakMap<SipMessage, Binding>();
 
-  constructor(runtime: Runtime, parts: PhoneParts) {
-    this.#runtime = runtime;
+  constructor(parts: PhoneParts) {
     this.#parts = parts;
   }
 
@@ -58,7 +53,8 @@ export class Phones {
   #findAsOwner(id: string, shard: string): PhoneLocation {
     const { keepAlive, mesh, registrations } = this.#parts;
     const binding = registrations.reachedBy(id);
-    if (binding === undefined || binding.untilMs <= this.#runtime.wallMs()) return { kind: 'unregistered' };
+    if (binding === undefined || binding.untilMs <= this.#parts.runtime.wallMs())
+      return { kind: 'unregistered' };
     if (keepAlive.isGone(binding)) return { kind: 'gone', binding };
     if (binding.pod === mesh.pod) return { kind: this.#isOpen(binding) ? 'here' : 'lost', binding };
     if (!mesh.isAlive(binding.pod)) return { kind: 'lost', binding };

@@ -1,25 +1,15 @@
 import { hash } from 'node:crypto';
 import { H, MessageEdit, parseMessage, SipMessage, withoutParam } from '../../sip/index.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Flow } from '../transport/flow.ts';
 import { GRACE_MS, hasFlow, loginOf, type Binding } from './binding.ts';
 import { registeredContacts } from './registered-contact.ts';
-import type { Registrations } from './registrations.ts';
-
-/** Dependencies of `Refreshes`. */
-export interface RefreshParts {
-  readonly mesh: MeshView;
-  readonly registrations: Registrations;
-}
+import type { BindingServices } from './registrations.ts';
 
 /** Answers phones that refresh a registration which lasts longer at the registrar (`registrations.expires`). */
 export class Refreshes {
-  readonly #runtime: Runtime;
-  readonly #parts: RefreshParts;
+  readonly #parts: BindingServices;
 
-  constructor(runtime: Runtime, parts: RefreshParts) {
-    this.#runtime = runtime;
+  constructor(parts: BindingServices) {
     this.#parts = parts;
   }
 
@@ -34,7 +24,7 @@ export class Refreshes {
     if (request.has(H.Authorization) && loginOf(request) !== login) return false;
     const isSameFlow =
       flow.listener === by.listener && hasFlow(binding, { via: this.#parts.mesh.pod, ...by });
-    const nextMs = this.#runtime.wallMs() + accepted.seconds * 1000 + GRACE_MS;
+    const nextMs = this.#parts.runtime.wallMs() + accepted.seconds * 1000 + GRACE_MS;
     return isSameFlow && nextMs <= accepted.registrarUntilMs && proofOf(request) === accepted.proof;
   }
 
@@ -48,7 +38,7 @@ export class Refreshes {
     const { accepted } = binding;
     const known = parseMessage(accepted?.response ?? '');
     if (accepted === undefined || !(known instanceof SipMessage)) throw new Error('no response to repeat');
-    const untilMs = this.#runtime.wallMs() + accepted.seconds * 1000 + GRACE_MS;
+    const untilMs = this.#parts.runtime.wallMs() + accepted.seconds * 1000 + GRACE_MS;
     this.#parts.registrations.save({ ...binding, untilMs, accepted: { ...accepted, cseq: request.cseq } });
     const edit = new MessageEdit(known);
     edit.setAll(H.Via, request.all(H.Via));

@@ -1,8 +1,8 @@
-import type { MemoryAccount, MemoryBudget } from '../../runtime/memory-budget.ts';
+import type { MemoryAccount } from '../../runtime/memory-budget.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { Binding, NewBinding } from './binding.ts';
 import { isListed } from './listed-contact.ts';
-import type { Registrations } from './registrations.ts';
+import type { BindingServices, Registrations } from './registrations.ts';
 
 /** Maximum number of phones of one account. */
 const MAX_PHONES = 50;
@@ -20,7 +20,7 @@ export class RegistrationRoom {
   readonly #config: Pick<ProxyConfig, 'limits'>;
   readonly #memory: MemoryAccount;
 
-  constructor(config: Pick<ProxyConfig, 'limits'>, registrations: Registrations, memory: MemoryBudget) {
+  constructor({ config, memory, registrations }: BindingServices) {
     this.#registrations = registrations;
     this.#config = config;
     this.#memory = memory.open('registrations', () => registrations.bytes);

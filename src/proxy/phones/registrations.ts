@@ -1,13 +1,16 @@
+import { SetMap } from '../../common/set-map.ts';
 import type { ReplicatedRecord } from '../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
-import type { Runtime } from '../base/runtime.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { Peers } from '../cluster/peers.ts';
 import type { RecordKind } from '../cluster/record-kinds.ts';
 import type { TransactionsLayer } from '../transactions/layer.ts';
-import { decodeBinding, encodeBinding, withShiftedTimes, type Binding, type NewBinding } from './binding.ts';
-import { bindingBytes } from './binding-bytes.ts';
-import { BindingIndex } from './binding-index.ts';
+import {
+  bindingBytes,
+  decodeBinding,
+  encodeBinding,
+  withShiftedTimes,
+  type Binding,
+  type NewBinding,
+} from './binding.ts';
 import { isSameBinding, type PhoneName } from './registered-contact.ts';
 
 /** How the keys of these records start; no token does. */
@@ -17,36 +20,34 @@ const EXPIRY_MS = 5_000;
 /** More at once would delay calls. */
 const COPIES_PER_SWEEP = 2_000;
 
+/** The services of the lower layers, and the bindings. */
+export interface BindingServices extends TransactionsLayer {
+  readonly registrations: Registrations;
+}
+
 /** Told of each binding that is stored; `binding` is undefined if it has ended, or left with its shard. */
 type BindingListener = (id: string, binding: Binding | undefined) => void;
 
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations implements RecordKind {
   readonly keyPrefix: string = KEY_PREFIX;
-  /** How many standbys each shard has. */
-  copies: number;
-  readonly #runtime: Runtime;
+  readonly #parts: TransactionsLayer;
   readonly #expiry: RepeatedTask;
-  readonly #mesh: MeshView;
-  readonly #peers: Peers;
   readonly #byId = new Map<string, Binding>();
-  readonly #byAor = new BindingIndex();
-  readonly #byPath = new BindingIndex();
+  readonly #byAor = new SetMap<Binding>();
+  readonly #byPath = new SetMap<Binding>();
   readonly #listeners: BindingListener[] = [];
   /** Estimated memory of all bindings without their copies, and with one copy each. */
   #bytes = 0;
   #bytesWithCopy = 0;
 
-  constructor(runtime: Runtime, { mesh, peers, records }: TransactionsLayer, copies: number) {
-    this.copies = copies;
-    this.#runtime = runtime;
-    this.#mesh = mesh;
-    this.#peers = peers;
-    this.#expiry = new RepeatedTask(runtime.wheel, EXPIRY_MS, () => {
+  constructor(parts: TransactionsLayer) {
+    this.#parts = parts;
+    this.#expiry = new RepeatedTask(parts.wheel, EXPIRY_MS, () => {
       this.#sweep();
       return this.size > 0;
     });
-    records.register(this);
+    parts.records.register(this);
   }
 
   get size(): number {
@@ -55,7 +56,7 @@ export class Registrations implements RecordKind {
 
   /** Estimated memory of all bindings, with their copies. */
   get bytes(): number {
-    return this.#bytes + this.copies * (this.#bytesWithCopy - this.#bytes);
+    return this.#bytes + this.#parts.config.replication.factor * (this.#bytesWithCopy - this.#bytes);
   }
 
   get all(): Binding[] {
@@ -63,7 +64,7 @@ export class Registrations implements RecordKind {
   }
 
   bytesOf(binding: NewBinding): number {
-    return bindingBytes(binding, this.copies);
+    return bindingBytes(binding, this.#parts.config.replication.factor);
   }
 
   get(id: string): Binding | undefined {
@@ -72,7 +73,7 @@ export class Registrations implements RecordKind {
 
   /** The binding that a token leads to: its own, or else one that was registered with the same Path. */
   reachedBy(id: string): Binding | undefined {
-    return this.#byId.get(id) ?? this.#byPath.get(id)[0];
+    return this.#byId.get(id) ?? [...this.#byPath.get(id)][0];
   }
 
   /** The binding of one phone in a shard. */
@@ -95,16 +96,16 @@ export class Registrations implements RecordKind {
 
   /** All phones of the accounts that are this address of record in lower case. */
   ofAor(aor: string): Binding[] {
-    return this.#byAor.get(aor);
+    return [...this.#byAor.get(aor)];
   }
 
   /** Stores a binding instead of the one with its id, and replicates it. If the shard has moved meanwhile, its owner gets it. */
   save(binding: NewBinding): void {
     const version = (this.#byId.get(binding.id)?.version ?? 0) + 1;
-    const stored = { ...binding, version, clock: this.#runtime.clock.stamp };
+    const stored = { ...binding, version, clock: this.#parts.runtime.clock.stamp };
     const { shard } = binding;
-    const owner = this.#mesh.ownerOf(shard);
-    if (owner && owner.pod !== this.#mesh.pod) {
+    const owner = this.#parts.mesh.ownerOf(shard);
+    if (owner && owner.pod !== this.#parts.mesh.pod) {
       const record = {
         shard,
         id: bindingKey(binding),
@@ -112,11 +113,11 @@ export class Registrations implements RecordKind {
         version,
         bytes: encodeBinding(stored),
       };
-      this.#peers.send(owner.pod, { kind: 'adopt', record });
+      this.#parts.peers.send(owner.pod, { kind: 'adopt', record });
       return;
     }
     this.#add(stored);
-    this.#mesh.put(shard, bindingKey(binding), version, false);
+    this.#parts.mesh.put(shard, bindingKey(binding), version, false);
   }
 
   /** Stores a binding that a former owner has made, unless the phone has registered here since. */
@@ -128,7 +129,7 @@ export class Registrations implements RecordKind {
   /** The phone is not registered any more. */
   end(binding: Binding): void {
     this.#remove(binding);
-    this.#mesh.end(binding.shard, bindingKey(binding));
+    this.#parts.mesh.end(binding.shard, bindingKey(binding));
   }
 
   read(_shard: string, key: string): Uint8Array | undefined {
@@ -154,14 +155,14 @@ export class Registrations implements RecordKind {
   /** The binding of another pod, with the times of this one. */
   #decode(bytes: Uint8Array): Binding | undefined {
     const binding = decodeBinding(bytes);
-    const { clock, metrics } = this.#runtime;
+    const { clock, metrics } = this.#parts.runtime;
     if (binding === undefined) metrics.drops.inc({ reason: 'binding_record' });
     return binding && { ...withShiftedTimes(binding, clock.shiftFrom(binding.clock)), clock: clock.stamp };
   }
 
   /** Ends the bindings whose time is over. After a step of the system clock, the others are copied again with the new stamp. */
   #sweep(): void {
-    const { clock, wallMs } = this.#runtime;
+    const { clock, wallMs } = this.#parts.runtime;
     const nowMs = wallMs();
     let copies = 0;
     clock.follow();
@@ -198,7 +199,7 @@ export class Registrations implements RecordKind {
   }
 
   #changed(id: string, binding: Binding | undefined): void {
-    this.#runtime.metrics.registrations.set(this.size);
+    this.#parts.runtime.metrics.registrations.set(this.size);
     for (const listener of this.#listeners) listener(id, binding);
   }
 }

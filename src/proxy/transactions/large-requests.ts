@@ -1,7 +1,6 @@
 import { viaOver } from '../../dialog/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { ClientHandle } from './handles.ts';
@@ -14,23 +13,18 @@ const MAX_DATAGRAM_BYTES = 1_300;
 /** The answered INVITEs that are remembered for their ACKs. */
 const MAX_INVITES = 5_000;
 
-/** Dependencies of `LargeRequests`. */
-export interface LargeRequestParts extends ClusterLayer {
-  readonly send: Send;
-}
-
 /** Sends requests that a datagram would carry in fragments over TCP, where the peer has it (RFC 3261 §18.1.1). */
 export class LargeRequests {
-  readonly #runtime: Runtime;
-  readonly #parts: LargeRequestParts;
+  readonly #send: Send;
+  readonly #parts: ClusterLayer;
   readonly #trials: TcpTrials;
   /** The INVITEs that have got a 2xx over TCP. */
   readonly #accepted = new RecentIds(MAX_INVITES);
 
-  constructor(runtime: Runtime, parts: LargeRequestParts) {
-    this.#runtime = runtime;
+  constructor(parts: ClusterLayer, send: Send) {
+    this.#send = send;
     this.#parts = parts;
-    this.#trials = new TcpTrials(runtime, parts.connections);
+    this.#trials = new TcpTrials(parts.runtime, parts.connections);
   }
 
   /** What sends the request of a new transaction; undefined if it simply takes its flow. */
@@ -45,7 +39,7 @@ export class LargeRequests {
     return new LargeRequest(running, handle, {
       tcp,
       trials: this.#trials,
-      send: this.#parts.send,
+      send: this.#send,
       taken: this.#count.bind(this),
       answered: (response) => {
         if (acceptsInvite(response)) this.#accepted.add(inviteKey(response, flow));
@@ -57,7 +51,7 @@ export class LargeRequests {
   acknowledge(flow: Flow, ack: string): void {
     const send = (way: Flow): void => {
       this.#count(ack, way);
-      this.#parts.send(way, viaOver(ack, way.transport));
+      this.#send(way, viaOver(ack, way.transport));
     };
     const tcp = isLarge(ack) || this.#followsInvite(flow, ack) ? this.#tcpBeside(flow) : undefined;
     if (!tcp) {
@@ -86,7 +80,7 @@ export class LargeRequests {
   }
 
   #count(request: string, { transport }: Flow): void {
-    if (isLarge(request)) this.#runtime.metrics.largeRequests.inc({ transport });
+    if (isLarge(request)) this.#parts.runtime.metrics.largeRequests.inc({ transport });
   }
 }
 

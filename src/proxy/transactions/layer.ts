@@ -19,10 +19,10 @@ export interface TransactionsLayer extends ClusterLayer {
 
 export function newTransactionsLayer(below: ClusterLayer): TransactionsLayer {
   const { backlog, config, inbox, live, named, names, runtime, targetHosts } = below;
-  const send = newSend({ ...below, metrics: runtime.metrics });
+  const send = newSend(below);
   const acks = new EmittedAcks(send);
   const paused = new PausedServers(runtime, targetHosts);
-  const largeRequests = new LargeRequests(runtime, { ...below, send });
+  const largeRequests = new LargeRequests(below, send);
   const transactions = new Transactions(runtime, {
     confirmed: new ConfirmedSources(named, runtime.monotonicMs),
     largeRequests,

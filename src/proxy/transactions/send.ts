@@ -1,15 +1,9 @@
-import type { Runtime } from '../base/runtime.ts';
 import type { ClusterLayer } from '../cluster/layer.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import { fallbackOf, hasFallback } from './fallback.ts';
 
-/** Dependencies of `newSend`. */
-export interface SendParts extends ClusterLayer {
-  readonly metrics: Runtime['metrics'];
-}
-
 /** How the pod sends every SIP message: through the pod that has the socket of its flow, which as a rule is this one. */
-export function newSend(parts: SendParts): Send {
+export function newSend(parts: ClusterLayer): Send {
   const { gateways, wire } = parts;
   const send: Send = (flow, text, failed) => {
     const { via } = flow;
@@ -34,7 +28,12 @@ export function newSend(parts: SendParts): Send {
 }
 
 /** False if this pod has to send the message itself. A datagram need not wait for a pod that has stalled. */
-function sendThroughPod({ mesh, peers, stalled }: SendParts, via: string, flow: Flow, text: string): boolean {
+function sendThroughPod(
+  { mesh, peers, stalled }: ClusterLayer,
+  via: string,
+  flow: Flow,
+  text: string,
+): boolean {
   if (via === mesh.pod) return false;
   if (flow.transport !== 'UDP' || !stalled.has(via)) return peers.emit(via, flow, text);
   // That pod would handle its request again unless it sees the final response.
@@ -44,7 +43,7 @@ function sendThroughPod({ mesh, peers, stalled }: SendParts, via: string, flow: 
 
 /** The same address may be that of a stranger in this site, so no socket of this pod will do (protocol §11). False if sending has failed. */
 function sendThroughGateway(
-  { gateways, listeners, mesh, metrics, peers }: SendParts,
+  { gateways, listeners, mesh, peers, runtime }: ClusterLayer,
   flow: Flow,
   text: string,
 ): boolean {
@@ -53,7 +52,7 @@ function sendThroughGateway(
   const mayConnect = otherwise === undefined && flow.site !== undefined;
   const isAlive = mesh.isAlive(via);
   if (isAlive && peers.emit(via, flow, text, { written, mayConnect })) return true;
-  if (otherwise === undefined) metrics.drops.inc({ reason: 'other_site' });
+  if (otherwise === undefined) runtime.metrics.drops.inc({ reason: 'other_site' });
   // A datagram is repeated, and the stream to that pod may be back by then.
   return isAlive && transport === 'UDP' && otherwise === undefined;
 }

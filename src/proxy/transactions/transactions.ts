@@ -61,27 +61,19 @@ export class Transactions {
   readonly #overOtherPods = new Set<Running>();
   readonly #runtime: Runtime;
   readonly #timers: TransactionTimers;
-  readonly #largeRequests: LargeRequests;
   #options: SharedOptions;
-  readonly #confirmed: ConfirmedSources;
-  readonly #send: Send;
-  readonly #noteFailure: TransactionParts['noteFailure'];
-  readonly #nowMs: () => number;
+  readonly #parts: TransactionParts;
   #bytes = 0;
 
-  constructor(runtime: Runtime, { confirmed, largeRequests, noteFailure, send, timers }: TransactionParts) {
+  constructor(runtime: Runtime, parts: TransactionParts) {
     this.#runtime = runtime;
     this.#finishedServers = new FinishedTransactions(runtime);
     this.#finishedClients = new FinishedTransactions(runtime);
     this.#timers = new TransactionTimers(runtime, (running, timer) => {
       this.#apply(running, { type: 'timer', timer });
     });
-    this.#largeRequests = largeRequests;
-    this.#options = sharedOptions(timers);
-    this.#confirmed = confirmed;
-    this.#send = send;
-    this.#noteFailure = noteFailure;
-    this.#nowMs = runtime.monotonicMs;
+    this.#options = sharedOptions(parts.timers);
+    this.#parts = parts;
   }
 
   get timers(): TimerConfig {
@@ -121,9 +113,9 @@ export class Transactions {
   /** Gives a request to the transaction that {@link find} named. */
   receiveAgain(server: ServerEntry, request: SipMessage): void {
     const running = this.#runningOf(server);
-    if (request.method === 'ACK') this.#confirmed.noteAck(server.flow, request, server.tx.response);
+    if (request.method === 'ACK') this.#parts.confirmed.noteAck(server.flow, request, server.tx.response);
     if (running) this.#apply(running, { type: 'request', message: request });
-    else if (server.tx.response !== '') this.#send(server.flow, server.tx.response);
+    else if (server.tx.response !== '') this.#parts.send(server.flow, server.tx.response);
   }
 
   /** The INVITE that a CANCEL refers to (RFC 3261 §9.2). */
@@ -135,7 +127,8 @@ export class Transactions {
   openServer(request: SipMessage, flow: Flow, account?: TransactionAccount): ServerHandle | undefined {
     const key = serverKey(request);
     if (key === undefined) return undefined;
-    const mayBeForged = request.method === 'INVITE' && account === undefined && !this.#confirmed.has(flow);
+    const mayBeForged =
+      request.method === 'INVITE' && account === undefined && !this.#parts.confirmed.has(flow);
     const options = mayBeForged ? this.#options.fromStrangers : this.#optionsFor(flow);
     // A pod repeats what it has forwarded, whatever the transport of the sender.
     const ofNonInvite = flow.via === undefined ? options : this.#options.overDatagrams;
@@ -171,7 +164,7 @@ export class Transactions {
   respondAlong(key: string, flow: Flow, last: string): void {
     const running = this.#servers.get(key);
     if (running) running.newFlow = flow;
-    this.#send(flow, last);
+    this.#parts.send(flow, last);
   }
 
   /** Drops an INVITE that has got its 2xx and needs no other response, and what its CANCEL would have called. */
@@ -234,7 +227,7 @@ export class Transactions {
       if (acceptsInvite(response)) report(response, finished?.user);
       return finished !== undefined;
     }
-    this.#confirmed.noteAnswer(running.handle.flow);
+    this.#parts.confirmed.noteAnswer(running.handle.flow);
     running.transmitter?.receive(response);
     if (response.status >= 200) running.transmitter = undefined;
     this.#apply(running, { type: 'response', status: response.status, message: response });
@@ -259,7 +252,7 @@ export class Transactions {
   }
 
   #startClient(running: Running, handle: ClientHandle): void {
-    running.transmitter = this.#largeRequests.transmitterOf(running, handle);
+    running.transmitter = this.#parts.largeRequests.transmitterOf(running, handle);
     this.#apply(running, { type: 'start' });
   }
 
@@ -295,7 +288,7 @@ export class Transactions {
   }
 
   #apply(running: Running, input: Input): void {
-    const effects = step(running.handle.tx, input, this.#nowMs());
+    const effects = step(running.handle.tx, input, this.#runtime.monotonicMs());
     for (const effect of effects) this.#perform(running, effect);
     this.#measure(running);
   }
@@ -318,7 +311,7 @@ export class Transactions {
         this.#deliver(running, effect.message);
         return;
       case 'timeout':
-        this.#noteFailure(running.handle.flow);
+        this.#parts.noteFailure(running.handle.flow);
         running.user?.failed('timeout');
         return;
       case 'transportFailed':
@@ -326,7 +319,7 @@ export class Transactions {
         return;
       case 'setTimer':
         if (effect.timer === 'J' || effect.timer === 'K')
-          this.#finish(running, this.#nowMs() + effect.delayMs);
+          this.#finish(running, this.#runtime.monotonicMs() + effect.delayMs);
         else this.#timers.start(running, effect.timer, effect.delayMs);
         return;
       case 'clearTimer':
@@ -341,15 +334,15 @@ export class Transactions {
   #deliver(running: Running, response: SipMessage): void {
     const { handle, user } = running;
     if (handle.tx.state === 'completed') running.user = undefined;
-    if (response.status === UNAVAILABLE) this.#noteFailure(handle.flow, response);
+    if (response.status === UNAVAILABLE) this.#parts.noteFailure(handle.flow, response);
     report(response, user);
   }
 
   #transmit(running: Running, text: string): void {
     // A response that could not be sent changes nothing (RFC 6026 §8.8), so its failure is not reported.
     if (running.user === undefined) {
-      this.#send(running.handle.flow, text);
-      if (running.newFlow) this.#send(running.newFlow, text);
+      this.#parts.send(running.handle.flow, text);
+      if (running.newFlow) this.#parts.send(running.newFlow, text);
       if (running.handle.tx.kind === 'invite-server') this.#repeatToSentBy(running, text);
       return;
     }
@@ -357,7 +350,7 @@ export class Transactions {
       this.#notSent(running);
     };
     if (running.transmitter) running.transmitter.transmit(failed);
-    else this.#send(running.handle.flow, text, failed);
+    else this.#parts.send(running.handle.flow, text, failed);
   }
 
   /** Sends a repeated final response to the port of the Via, too. After a provisional response, nothing tells the pod that `rport` is stale. */
@@ -365,11 +358,11 @@ export class Transactions {
     const { flow, tx } = running.handle;
     const sentBy = running.isAnswered ? sentByFlow(response, flow) : undefined;
     running.isAnswered = tx.state !== 'proceeding';
-    if (sentBy) this.#send(sentBy, response);
+    if (sentBy) this.#parts.send(sentBy, response);
   }
 
   #notSent(running: Running): void {
-    this.#noteFailure(running.handle.flow);
+    this.#parts.noteFailure(running.handle.flow);
     if (!this.#repeatElsewhere(running)) this.#apply(running, { type: 'transportError' });
   }
 
