@@ -61,7 +61,7 @@ describe('docs/reference/errors.md', () => {
   test('lists all other reasons for drops', () => {
     const counted = inProxy(/(?:\bdrops\.inc\(\{|\bkind: '(?:drop|refuse)',)\s+reason: '([\w-]+)'[ ,]/g);
     const handedOn = inProxy(
-      /(?:events\.(?:broken|drop|limit|refused)|(?<!writer\.)giveUp|#refuse|limitReports\.(?:add|drop|refuse)|this\.drop)\('([\w-]+)'[,)]/g,
+      /(?:events\.(?:broken|drop|refused?)|(?<!writer\.)giveUp|#refuse|limitReports\.(?:add|drop|refuse)|this\.drop)\('([\w-]+)'[,)]/g,
     );
     const dropNotes = /DROPS.*=.*\[(.*)\]/.exec(readFile('src/mesh/node/mesh-log.ts'))?.[1] ?? '';
     const noted = [...dropNotes.matchAll(/'([^']*)'/g)].map(([, code = '']) => code.replace('-', '_'));

@@ -5,20 +5,7 @@ import type { StreamTransport } from '../../common/transport.ts';
 import { MemoryBudget, type MemoryAccount } from '../../runtime/memory-budget.ts';
 import { BufferLimit } from './buffer-limit.ts';
 import { connectionBytes } from './connection-bytes.ts';
-
-/** Bounds of the number and the memory of connections. */
-export interface RoomLimits {
-  /** Connections of one group. */
-  connections: number;
-  /** Connections of one group with one source. */
-  connectionsPerSource: number;
-  /** Memory of all connections; their share of the budget if left out. */
-  connectionBytes?: number | undefined;
-  /** Memory of all unfinished handshakes. */
-  handshakeBytes: number;
-  /** Memory of all unfinished messages and unread data. */
-  bufferedBytes: number;
-}
+import type { TcpLimits } from './tcp-limits.ts';
 
 /** The limit that a connection has reached. */
 type RoomReason =
@@ -58,7 +45,8 @@ export interface Slot {
  */
 export class ConnectionRoom {
   readonly buffers: BufferLimit;
-  readonly #limits: RoomLimits;
+  /** One object for all listeners, which read it at each use. */
+  readonly limits: TcpLimits;
   readonly #reached: (reason: RoomReason, address: string) => void;
   readonly #isTarget: (address: string) => boolean;
   readonly #memory: MemoryAccount;
@@ -69,11 +57,11 @@ export class ConnectionRoom {
 
   /** `reached` is called for each connection that is refused or closed. */
   constructor(
-    limits: RoomLimits,
+    limits: TcpLimits,
     reached: (reason: RoomReason, address: string) => void,
     { memory = new MemoryBudget(), isTarget = () => false }: RoomParts = {},
   ) {
-    this.#limits = limits;
+    this.limits = limits;
     this.#reached = reached;
     this.#isTarget = isTarget;
     this.#memory = memory.open(
@@ -118,7 +106,7 @@ export class ConnectionRoom {
     slot.transport = transport;
     if (slot.isFree || !this.#grow(slot)) return false;
     if (slot.isInUse) return true;
-    while (this.#handshakeBytes + bytes > this.#limits.handshakeBytes) {
+    while (this.#handshakeBytes + bytes > this.limits.handshakeBytes) {
       const oldest = this.#handshakes.next;
       if (oldest === undefined) break;
       this.#close(oldest, 'handshake_limit');
@@ -156,7 +144,7 @@ export class ConnectionRoom {
 
   /** The limit on numbers that leaves no room for another connection, even if one gives way. */
   #fullCountOf(group: ConnectionGroup, source: string): RoomReason | undefined {
-    const { connections, connectionsPerSource } = this.#limits;
+    const { connections, connectionsPerSource } = this.limits;
     if (group.bySource.countOf(source) >= connectionsPerSource) return 'tcp_source_limit';
     if (group.size < connections) return undefined;
     const { next, most } = group.unused;

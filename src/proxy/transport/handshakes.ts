@@ -1,12 +1,16 @@
 import type { Socket } from 'node:net';
+import type { WebSocket } from 'ws';
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { StreamTransport, Transport } from '../../common/transport.ts';
+import type { PeerAddress } from '../../dialog/record.ts';
 import { endsOf } from '../../runtime/connections.ts';
+import type { ListenerConfig } from '../../schema/config/proxy-config.ts';
 import { SourceTable } from '../base/source-table.ts';
 import { tlsHandshakeBytes, UPGRADE_BYTES } from './connection-bytes.ts';
-import type { ConnectionRoom } from './connection-room.ts';
-import type { Arrival, HandshakeEvents, ReadyStream, RefuseSocket } from './handshake-events.ts';
+import type { ConnectionRoom, Slot } from './connection-room.ts';
 import type { ListenerTls } from './listener-tls.ts';
+import type { RefuseSocket, TransportEvents } from './sockets.ts';
+import type { TargetTls } from './target-tls.ts';
 import { WebSocketUpgrades } from './web-socket-upgrades.ts';
 
 /** First bytes: of a TLS record with a handshake (RFC 8446 §5.1), and of GET. No SIP message begins with either. */
@@ -16,44 +20,54 @@ const LETTER_G = 0x47;
 /** How long a source may exceed the rate of handshakes, in ms: phones that share an address may all connect at once. */
 const BURST_MS = 5_000;
 
-/** Bounds of handshakes. */
-export interface HandshakeLimits {
-  /** How long an accepted connection may take to show its transport, and then for its handshakes, in ms. */
-  handshakeMs: number;
-  /** TLS handshakes of one source per second, on average. */
-  handshakesPerSecond: number;
+/** Where one listener is bound. */
+export interface BoundListener extends Pick<
+  ListenerConfig,
+  'bind' | 'name' | 'origins' | 'port' | 'proxyProtocol' | 'transports'
+> {
+  tls?: ListenerTls | undefined;
+  targetTls?: TargetTls | undefined;
 }
 
-/** What a listener accepts. */
-export interface HandshakeBinding {
-  readonly transports: readonly Transport[];
-  readonly tls?: ListenerTls | undefined;
-  /** The pages of browsers that may open WebSockets; undefined for any. */
-  readonly origins?: readonly string[] | undefined;
+/** A socket that can carry SIP messages. */
+export interface ReadyStream {
+  readonly transport: StreamTransport;
+  readonly socket: Socket;
+  /** What it carries, if that is a WebSocket. */
+  readonly webSocket?: WebSocket;
 }
+
+/** An accepted connection. */
+export interface Arrival {
+  /** Its far end, or behind a load balancer the one that the balancer has named. */
+  readonly client: PeerAddress;
+  readonly slot: Slot;
+}
+
+type Ready = (stream: ReadyStream, arrival: Arrival) => void;
 
 /** Finds out which transport each accepted connection of a listener uses, and prepares it for SIP messages. */
 export class Handshakes {
   readonly #transports: readonly Transport[];
   readonly #tls: ListenerTls | undefined;
   readonly #upgrades: WebSocketUpgrades;
-  readonly #limits: HandshakeLimits;
+  readonly #ready: Ready;
   readonly #rates = new SourceTable<TokenBucket>();
-  readonly #events: HandshakeEvents;
+  readonly #events: TransportEvents;
   readonly #room: ConnectionRoom;
   /** The connections that are not ready yet, by their ends. */
   readonly #pending = new Map<string, Arrival & { deadline: NodeJS.Timeout }>();
 
   constructor(
-    { origins, transports, tls }: HandshakeBinding,
-    limits: HandshakeLimits,
+    { origins, transports, tls }: BoundListener,
     room: ConnectionRoom,
-    events: HandshakeEvents,
+    events: TransportEvents,
+    ready: Ready,
   ) {
     this.#room = room;
     this.#transports = transports.filter((each) => each !== 'UDP');
     this.#tls = tls;
-    this.#limits = limits;
+    this.#ready = ready;
     this.#events = events;
     this.#upgrades = new WebSocketUpgrades(origins, {
       open: (socket, webSocket) => {
@@ -72,19 +86,15 @@ export class Handshakes {
     });
   }
 
-  stop(): void {
-    this.#tls?.stop();
-  }
-
   /** Replaces the pages of browsers that may open WebSockets. */
-  allowOrigins(origins: HandshakeBinding['origins']): void {
+  allowOrigins(origins: BoundListener['origins']): void {
     this.#upgrades.origins = origins;
   }
 
   accept(socket: Socket, arrival: Arrival): void {
     // A phone may open its connection long before it sends anything.
     if (this.#transports.length === 1 && this.#transports[0] === 'TCP') {
-      this.#events.ready({ transport: 'TCP', socket }, arrival);
+      this.#ready({ transport: 'TCP', socket }, arrival);
       return;
     }
     this.#limitTime(socket, arrival);
@@ -96,7 +106,7 @@ export class Handshakes {
     const key = endsOf(socket);
     const deadline = setTimeout(() => {
       this.#refuse('handshake_timeout', socket);
-    }, this.#limits.handshakeMs);
+    }, this.#room.limits.handshakeMs);
     this.#pending.set(key, { client, deadline, slot });
     socket.once('close', () => {
       clearTimeout(deadline);
@@ -134,7 +144,7 @@ export class Handshakes {
     const nowMs = performance.now();
     const rate = this.#rates.use(
       this.#sourceOf(socket),
-      () => new TokenBucket(this.#limits.handshakesPerSecond, nowMs, BURST_MS),
+      () => new TokenBucket(this.#room.limits.handshakesPerSecond, nowMs, BURST_MS),
     );
     if (rate.has(nowMs)) {
       rate.take(nowMs);
@@ -164,7 +174,7 @@ export class Handshakes {
     clearTimeout(pending.deadline);
     this.#pending.delete(key);
     this.#room.endHandshake(pending.slot);
-    this.#events.ready(stream, pending);
+    this.#ready(stream, pending);
   }
 
   #refuse(reason: string, socket: Socket, error?: Error): void {
@@ -173,7 +183,7 @@ export class Handshakes {
   }
 
   readonly #report: RefuseSocket = (reason, socket, error) => {
-    this.#events.refused(reason, this.#sourceOf(socket), error);
+    this.#events.refuse(reason, this.#sourceOf(socket), error);
   };
 
   #sourceOf(socket: Socket): string {

@@ -1,5 +1,6 @@
 import { byName } from '../../common/by-name.ts';
 import { plainAddress } from '../../common/ip-address.ts';
+import { SetMap } from '../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { ownTargets, type RouteConfig, type TargetConfig } from '../../schema/config/proxy-config.ts';
@@ -18,9 +19,9 @@ export class KnownTargets {
   readonly #hosts: TargetHosts;
   #byName: ReadonlyMap<string | undefined, TargetConfig> = new Map();
   /** By each host in their addresses, in the order of the config. */
-  readonly #byHost = new Map<string, Set<TargetConfig>>();
+  #byHost = new SetMap<TargetConfig>();
   /** The listeners that send to each target. */
-  readonly #senders = new Map<string, Set<string>>();
+  #senders = new SetMap<string>();
   #contacts: ReadonlySet<string> = new Set();
 
   constructor(hosts: TargetHosts, routing: Routing = { targets: [] }) {
@@ -32,19 +33,15 @@ export class KnownTargets {
     const targets = all.filter(({ mediaRelays }) => mediaRelays === undefined);
     this.#byName = byName(targets);
     this.#contacts = new Set(targets.flatMap(({ contact }) => contact ?? []));
-    this.#byHost.clear();
-    this.#senders.clear();
+    this.#byHost = new SetMap();
+    this.#senders = new SetMap();
     for (const target of targets) {
       const reached = target.addresses.filter((each) => this.#hosts.reaches(each));
-      for (const host of new Set(reached.map(({ address }) => plainAddress(address))))
-        this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<TargetConfig>()).add(target));
-      if (target.register) this.#addSender(target.name, target.register.via);
+      for (const { address } of reached) this.#byHost.add(plainAddress(address), target);
+      if (target.register) this.#senders.add(target.name, target.register.via);
     }
-    for (const route of routes) for (const name of ownTargets(route)) this.#addSender(name, route.via ?? '');
-  }
-
-  #addSender(target: string, listener: string): void {
-    this.#senders.set(target, (this.#senders.get(target) ?? new Set<string>()).add(listener));
+    for (const route of routes)
+      for (const name of ownTargets(route)) this.#senders.add(name, route.via ?? '');
   }
 
   /** Whether a target gets this `host:port` as a Contact that outlives pods (design §7). */
@@ -58,7 +55,8 @@ export class KnownTargets {
    */
   contactOf(target: string, listener: string): string {
     const contact = this.named(target)?.contact ?? '';
-    return this.#senders.get(target)?.has(listener) === false ? '' : contact;
+    const senders = this.#senders.get(target);
+    return senders.size === 0 || senders.has(listener) ? contact : '';
   }
 
   named(name: string | undefined): TargetConfig | undefined {
@@ -67,16 +65,14 @@ export class KnownTargets {
 
   /** The targets that have this IP address, a name that resolves to it, or a draining server there. */
   at(address: string): TargetConfig[] {
-    const listing = this.#hosts
-      .hostsAt(address)
-      .flatMap((host) => [...(this.#byHost.get(plainAddress(host)) ?? [])]);
+    const listing = this.#hosts.hostsAt(address).flatMap((host) => [...this.#byHost.get(plainAddress(host))]);
     const others = this.#hosts.serversOn(address).flatMap(({ target }) => this.named(target) ?? []);
     return [...new Set([...listing, ...others])];
   }
 
   /** The hosts in the addresses of a target that stand for this IP address. */
   hostsOf(target: TargetConfig, address: string): string[] {
-    return this.#hosts.hostsAt(address).filter((host) => this.#byHost.get(plainAddress(host))?.has(target));
+    return this.#hosts.hostsAt(address).filter((host) => this.#byHost.get(plainAddress(host)).has(target));
   }
 
   /** Whether a server is among the addresses of a target. Where DNS chooses the port, any counts. */
@@ -99,7 +95,7 @@ export class KnownTargets {
     const server = { address: flow.address, port: portOf(request, flow.transport) };
     return bestOf(there, [
       ({ register }) => register?.address.startsWith(`${request.target?.user ?? ''}@`) === true,
-      ({ name }) => this.#senders.get(name)?.has(flow.listener) === true,
+      ({ name }) => this.#senders.get(name).has(flow.listener),
       (target) => usesTransport(target, flow.transport),
       (target) => this.lists(target, flow),
       (target) => this.lists(target, server),

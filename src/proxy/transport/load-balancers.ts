@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import type { PeerAddress } from '../../dialog/record.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
-import type { HandshakeEvents } from './handshake-events.ts';
 import { MessageDeadline } from './message-deadline.ts';
 import { beginsProxyHeader, parseProxyHeader } from './proxy-header.ts';
+import type { TransportEvents } from './sockets.ts';
 
 /** Connections of one listener whose header has not arrived. Their clients are not known yet, so no other limit counts them. */
 const MAX_WAITING = 1_000;
@@ -12,12 +12,12 @@ const MAX_WAITING = 1_000;
 export class LoadBalancers {
   readonly #networks: NetworkList;
   readonly #headerMs: number;
-  readonly #events: Pick<HandshakeEvents, 'refused'>;
+  readonly #events: TransportEvents;
   /** With the address of the balancer; the oldest come first. */
   readonly #waiting = new Map<Socket, string>();
 
   /** `headerMs`: how long a header may take to arrive. */
-  constructor(networks: readonly string[], headerMs: number, events: Pick<HandshakeEvents, 'refused'>) {
+  constructor(networks: readonly string[], headerMs: number, events: TransportEvents) {
     this.#networks = new NetworkList(networks);
     this.#headerMs = headerMs;
     this.#events = events;
@@ -76,7 +76,7 @@ export class LoadBalancers {
 
   #refuse(socket: Socket, address: string, error: Error): void {
     this.#waiting.delete(socket);
-    this.#events.refused('proxy_header', address, error);
+    this.#events.refuse('proxy_header', address, error);
     socket.destroy();
   }
 }

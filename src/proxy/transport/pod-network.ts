@@ -5,12 +5,12 @@ import { LimitReports } from '../base/limit-reports.ts';
 import type { LiveConfig } from '../base/live-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
+import type { BoundListener } from './handshakes.ts';
 import { ListenerTls } from './listener-tls.ts';
 import type { AddressAssignment } from './listeners.ts';
 import type { TargetTls } from './target-tls.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from './tcp-limits.ts';
-import type { TransportEvents } from './tcp-listener.ts';
-import { Transports, type BoundListener } from './transports.ts';
+import { Transports } from './transports.ts';
 
 /** The real sockets of a pod, with what else decides whether they can be used. */
 export interface PodNetwork {
@@ -37,16 +37,8 @@ export function newTransports(
     tls: new ListenerTls(tls, runtime),
     targetTls,
   }));
-  const limitReports = new LimitReports(runtime);
-  const events: TransportEvents = {
-    drop: limitReports.drop.bind(limitReports),
-    limit: limitReports.add.bind(limitReports),
-    refused: limitReports.refuse.bind(limitReports),
-    broken: limitReports.broken.bind(limitReports),
-    unconnected: limitReports.unconnected.bind(limitReports),
-  };
   const isTarget = (address: string): boolean => targetHosts.has(address);
-  return new Transports(bound, events, tcpLimitsOf(limits), {
+  return new Transports(bound, new LimitReports(runtime), tcpLimitsOf(limits), {
     batchDelayMs: sip.batchDelayMs,
     isTarget,
     memory,

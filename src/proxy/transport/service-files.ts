@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { FileError, readTextFileSync } from '../../runtime/text-file.ts';
 import { certificatesIn } from './pem.ts';
 
@@ -21,20 +22,19 @@ export function readAuthorities(path: string): string {
 /** Files of one kind that hooks name. Changes need no restart. */
 export class HookFiles {
   readonly #read: (path: string) => string;
-  readonly #nowMs: () => number;
-  readonly #known = new Map<string, { content: string | FileError; untilMs: number }>();
+  readonly #known: BoundedMap<string, string | FileError>;
 
   constructor(read: (path: string) => string, nowMs: () => number) {
     this.#read = read;
-    this.#nowMs = nowMs;
+    this.#known = new BoundedMap({ age: { ms: CACHE_MS, nowMs } });
   }
 
   /** The content of a file, or what is wrong with it. */
   get(path: string): string | FileError {
     const known = this.#known.get(path);
-    if (known && known.untilMs > this.#nowMs()) return known.content;
+    if (known !== undefined) return known;
     const content = this.#open(path);
-    this.#known.set(path, { content, untilMs: this.#nowMs() + CACHE_MS });
+    this.#known.set(path, content);
     return content;
   }
 

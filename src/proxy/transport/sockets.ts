@@ -1,3 +1,5 @@
+import type { Socket } from 'node:net';
+import type { LimitReports } from '../base/limit-reports.ts';
 import type { Flow, Send } from './flow.ts';
 
 /** Receives a message as it came, and the flow over which it came. */
@@ -30,3 +32,9 @@ export interface Sockets extends SipConnections {
   /** Closes all sockets; sending fails from then on. */
   close(): Promise<void>;
 }
+
+/** Where the sockets report what they drop, refuse or give up. */
+export type TransportEvents = Pick<LimitReports, 'add' | 'broken' | 'drop' | 'refuse' | 'unconnected'>;
+
+/** Reports that one step of a handshake closes a socket, and why; `error` says more, if there is one. */
+export type RefuseSocket = (reason: string, socket: Socket, error?: Error) => void;

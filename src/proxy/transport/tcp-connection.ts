@@ -3,6 +3,7 @@ import type { StreamTransport } from '../../common/transport.ts';
 import { StreamFraming } from '../../sip/stream-framing.ts';
 import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
+import type { TcpLimits } from './tcp-limits.ts';
 
 /** The far end of a connection, and what the connection carries. */
 export interface FarEnd {
@@ -24,14 +25,6 @@ export interface ConnectionEvents {
   closed(): void;
 }
 
-/** Bounds of one connection. */
-export interface ConnectionLimits {
-  /** How long a message may take to arrive, in ms. */
-  messageMs: number;
-  /** What the peer may leave unread, in bytes. */
-  unsentBytes: number;
-}
-
 /** Called when a message has been sent, or with the error if that has failed. */
 export type SendResult = (error?: Error | null) => void;
 
@@ -50,13 +43,13 @@ export interface MessageConnection {
 export class TcpConnection implements MessageConnection {
   readonly #socket: Socket;
   readonly #events: ConnectionEvents;
-  readonly #limits: ConnectionLimits;
+  readonly #limits: TcpLimits;
   readonly #framing = new StreamFraming();
   readonly #deadline: MessageDeadline;
   readonly #pong = new KeepAliveAnswer();
   #isCorked = false;
 
-  constructor(socket: Socket, events: ConnectionEvents, limits: ConnectionLimits) {
+  constructor(socket: Socket, events: ConnectionEvents, limits: TcpLimits) {
     this.#socket = socket;
     this.#events = events;
     this.#limits = limits;

@@ -1,12 +1,30 @@
 import { DEFAULT_CONNECTIONS } from '../../common/transport.ts';
 import { MEMORY_SHARES } from '../../runtime/memory-shares.ts';
-import type { RoomLimits } from './connection-room.ts';
-import type { HandshakeLimits } from './handshakes.ts';
-import type { ConnectionLimits } from './tcp-connection.ts';
-import type { SilenceLimits } from './unanswered-requests.ts';
 
 /** Bounds of the connections of a pod. */
-export interface TcpLimits extends ConnectionLimits, HandshakeLimits, RoomLimits, SilenceLimits {
+export interface TcpLimits {
+  /** How long a message may take to arrive, in ms. */
+  messageMs: number;
+  /** What the peer may leave unread, in bytes. */
+  unsentBytes: number;
+  /** How long an accepted connection may take to show its transport, and then for its handshakes, in ms. */
+  handshakeMs: number;
+  /** TLS handshakes of one source per second, on average. */
+  handshakesPerSecond: number;
+  /** Connections of one group. */
+  connections: number;
+  /** Connections of one group with one source. */
+  connectionsPerSource: number;
+  /** Memory of all connections; their share of the budget if left out. */
+  connectionBytes?: number | undefined;
+  /** Memory of all unfinished handshakes. */
+  handshakeBytes: number;
+  /** Memory of all unfinished messages and unread data. */
+  bufferedBytes: number;
+  /** How long the far end may send nothing after an INVITE, in ms. */
+  readonly inviteMs: number;
+  /** The same for other requests, and for the first INVITE of a connection. */
+  requestMs: number;
   /** How long a connection may take to be made. */
   connectMs: number;
   /** How long a connection may carry nothing. */

@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws';
-import type { TLSSocket } from 'node:tls';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
 import type { PeerAddress } from '../../dialog/record.ts';
@@ -8,11 +8,11 @@ import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { ConnectionAliases } from './connection-aliases.ts';
 import { TLS_HANDSHAKE_BYTES } from './connection-bytes.ts';
 import { ConnectionGroup, type ConnectionRoom, type Slot } from './connection-room.ts';
-import type { Arrival, HandshakeEvents, ReadyStream } from './handshake-events.ts';
-import { Handshakes, type HandshakeBinding } from './handshakes.ts';
+import { handshakeErrorText } from './handshake-errors.ts';
+import { Handshakes, type Arrival, type BoundListener, type ReadyStream } from './handshakes.ts';
 import { LoadBalancers } from './load-balancers.ts';
-import { openTls } from './open-tls.ts';
-import type { TargetTls } from './target-tls.ts';
+import type { MessageBatches } from './message-batches.ts';
+import type { TransportEvents } from './sockets.ts';
 import {
   TcpConnection,
   type ConnectionEvents,
@@ -20,7 +20,6 @@ import {
   type MessageConnection,
   type SendResult,
 } from './tcp-connection.ts';
-import type { TcpLimits } from './tcp-limits.ts';
 import { UnansweredRequests, type OutgoingMessage } from './unanswered-requests.ts';
 import { openWebSocket, WebSocketConnection } from './web-socket-connection.ts';
 
@@ -31,37 +30,11 @@ const KEEP_ALIVE_MS = 30_000;
 const ACCEPTING = /^SIP\/2\.0 (?:18|2)/;
 const OPEN_TO_ALL: ReadonlySet<string> = new Set(['CANCEL', 'OPTIONS']);
 
-/** What transports report besides messages. */
-export interface TransportEvents extends Pick<HandshakeEvents, 'refused'> {
-  /** A message, an error or a connection was dropped, and why. */
-  drop(reason: string): void;
-  /** A connection was refused because a limit is reached. */
-  limit(reason: string, address: string): void;
-  /** An open connection was closed because of what its far end has sent, or left unread. */
-  broken(reason: string, address: string): void;
-  /** A TLS connection of the pod's own failed. */
-  unconnected(address: string, error: Error): void;
-}
-
-/** What a TCP listener reports. */
-export interface TcpEvents extends TransportEvents {
-  message(text: string, from: FarEnd): void;
-  /** A peer has closed its side of a connection. Over TCP and TLS, what is sent to it during this call still reaches it. */
-  halfClosed(): void;
-}
-
-/** Where a TCP listener is bound, and what its connections carry. */
-export interface TcpBinding extends HandshakeBinding {
-  readonly address: string;
-  readonly proxyProtocol?: { readonly from: readonly string[] } | undefined;
-  readonly targetTls?: TargetTls | undefined;
-}
-
 /** The connections from one address, and to its TCP port if that is bound; a connection is known by its far end. */
 export class TcpListener {
-  readonly #binding: TcpBinding;
-  readonly #events: TcpEvents;
-  readonly #limits: TcpLimits;
+  readonly #binding: BoundListener;
+  readonly #events: TransportEvents;
+  readonly #batches: MessageBatches;
   readonly #server: Server;
   readonly #handshakes: Handshakes;
   #balancers: LoadBalancers | undefined;
@@ -82,17 +55,17 @@ export class TcpListener {
   readonly #aliases = new ConnectionAliases();
   #isClosed = false;
 
-  constructor(binding: TcpBinding, events: TcpEvents, limits: TcpLimits, room: ConnectionRoom) {
+  constructor(
+    binding: BoundListener,
+    batches: MessageBatches,
+    events: TransportEvents,
+    room: ConnectionRoom,
+  ) {
     this.#binding = binding;
     this.#events = events;
-    this.#limits = limits;
+    this.#batches = batches;
     this.#room = room;
-    this.#handshakes = new Handshakes(binding, limits, room, {
-      ready: (stream, arrival) => {
-        this.#startReading(stream, arrival);
-      },
-      refused: events.refused,
-    });
+    this.#handshakes = new Handshakes(binding, room, events, this.#startReading.bind(this));
     this.adjust(binding);
     const keepAlive = { keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS };
     this.#server = createServer(keepAlive, (socket) => {
@@ -101,15 +74,15 @@ export class TcpListener {
   }
 
   /** Changes who may connect. Open connections stay. */
-  adjust({ origins, proxyProtocol }: Pick<TcpBinding, 'origins' | 'proxyProtocol'>): void {
+  adjust({ origins, proxyProtocol }: Pick<BoundListener, 'origins' | 'proxyProtocol'>): void {
     this.#handshakes.allowOrigins(origins);
     this.#balancers =
-      proxyProtocol && new LoadBalancers(proxyProtocol.from, this.#limits.handshakeMs, this.#events);
+      proxyProtocol && new LoadBalancers(proxyProtocol.from, this.#room.limits.handshakeMs, this.#events);
   }
 
   /** Rejects when the address is taken or not this machine's. */
-  async listen(port: number): Promise<void> {
-    const { address } = this.#binding;
+  async listen(): Promise<void> {
+    const { bind: address, port } = this.#binding;
     await this.#handshakes.start();
     await listenAt(this.#server, { address, port, ipv6Only: isIPv6(address) });
     this.#server.on('error', () => {
@@ -154,7 +127,7 @@ export class TcpListener {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#handshakes.stop();
+    this.#binding.tls?.stop();
     for (const connection of this.#all.keys()) connection.close();
     for (const socket of this.#sockets) socket.destroy();
     await new Promise((resolve) => this.#server.close(resolve));
@@ -269,7 +242,7 @@ export class TcpListener {
     socket.once('close', () => {
       this.#aliases.delete(connection);
     });
-    socket.setTimeout(this.#limits.idleMs);
+    socket.setTimeout(this.#room.limits.idleMs);
     socket.resume();
   }
 
@@ -281,8 +254,8 @@ export class TcpListener {
     if (isSecure(transport) && !this.#room.beginHandshake(slot, transport, TLS_HANDSHAKE_BYTES))
       return undefined;
     const socket = isSecure(transport)
-      ? openTls(to, this.#binding, this.#events.unconnected.bind(this.#events, address))
-      : connect({ host: address, port, localAddress: this.#binding.address });
+      ? this.#openTls(to)
+      : connect({ host: address, port, localAddress: this.#binding.bind });
     this.#occupy(slot, socket);
     const webSocket = isWebSocket(transport) ? this.#openWebSocket(socket, to) : undefined;
     const stream = { transport, socket, ...(webSocket && { webSocket }) };
@@ -291,20 +264,38 @@ export class TcpListener {
       const silent = (): void => {
         this.#replaceSilent(connection, to);
       };
-      this.#unanswered.set(connection, new UnansweredRequests(this.#limits, silent));
+      this.#unanswered.set(connection, new UnansweredRequests(this.#room.limits, silent));
     }
-    socket.setTimeout(this.#limits.connectMs);
+    socket.setTimeout(this.#room.limits.connectMs);
     socket.once(isSecure(transport) ? 'secureConnect' : 'connect', () => {
       this.#room.endHandshake(slot);
-      socket.setTimeout(this.#limits.idleMs);
+      socket.setTimeout(this.#room.limits.idleMs);
       socket.setKeepAlive(true, KEEP_ALIVE_MS);
     });
     return connection;
   }
 
+  /** What is written waits for the handshake. */
+  #openTls(to: FarEnd): TLSSocket {
+    const { bind, targetTls } = this.#binding;
+    const where = { host: to.address, port: to.port, localAddress: bind };
+    const socket = targetTls?.connect(to, bind) ?? connectTls(where);
+    const report = (error: Error): void => {
+      this.#events.unconnected(to.address, new Error(handshakeErrorText(error)));
+    };
+    socket.once('error', report);
+    // Node 20 reports a write as successful if it waited for a handshake whose certificate is then refused.
+    socket.cork();
+    socket.once('secureConnect', () => {
+      socket.off('error', report);
+      socket.uncork();
+    });
+    return socket;
+  }
+
   #openWebSocket(socket: Socket, to: FarEnd): WebSocket {
     const host = to.serverName ?? this.#binding.targetTls?.domainsOf(to)[0] ?? to.address;
-    return openWebSocket(socket, { ...to, host }, this.#limits.connectMs);
+    return openWebSocket(socket, { ...to, host }, this.#room.limits.connectMs);
   }
 
   #adopt({ socket, webSocket }: ReadyStream, to: FarEnd, slot: Slot): MessageConnection {
@@ -314,7 +305,7 @@ export class TcpListener {
         this.#unanswered.get(connection)?.heard();
         if (slot.group === this.#forRequests) this.#room.markInUse(slot);
         if (to.transport === 'TLS') this.#aliases.note(connection, text);
-        this.#events.message(text, to);
+        this.#batches.add(text, { listener: this.#binding.name, ...to });
       },
       read: () => {
         if (connection.isOpen) this.#room.buffers.watch(connection, slot);
@@ -334,11 +325,12 @@ export class TcpListener {
       },
     };
     const connection: MessageConnection = webSocket
-      ? new WebSocketConnection(webSocket, socket, events, this.#limits)
-      : new TcpConnection(socket, events, this.#limits);
+      ? new WebSocketConnection(webSocket, socket, events, this.#room.limits)
+      : new TcpConnection(socket, events, this.#room.limits);
     slot.close = connection.close.bind(connection);
     socket.on('end', () => {
-      this.#events.halfClosed();
+      // Over TCP and TLS, what is sent now still reaches a peer that has closed only its side.
+      this.#batches.flush();
     });
     socket.on('timeout', () => {
       connection.close();

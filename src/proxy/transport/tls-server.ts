@@ -19,7 +19,7 @@ import {
   type MissingCertificate,
 } from './certificate-files.ts';
 import { ClientPurposes } from './client-purposes.ts';
-import type { RefuseSocket } from './handshake-events.ts';
+import type { RefuseSocket } from './sockets.ts';
 import { isForDomain, TLS_SETTINGS } from './tls-identity.ts';
 
 type TlsConfig = NonNullable<ListenerConfig['tls']>;

@@ -8,26 +8,16 @@ import type { MissingCertificate } from './certificate-files.ts';
 import { CongestionDetector } from './congestion-detector.ts';
 import { ConnectionRoom, type RoomParts } from './connection-room.ts';
 import type { Flow } from './flow.ts';
-import type { ListenerTls } from './listener-tls.ts';
+import type { BoundListener } from './handshakes.ts';
 import { MessageBatches } from './message-batches.ts';
-import type { Sockets, Receive } from './sockets.ts';
-import type { TargetTls } from './target-tls.ts';
+import type { Receive, Sockets, TransportEvents } from './sockets.ts';
 import type { FarEnd } from './tcp-connection.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from './tcp-limits.ts';
-import { TcpListener, type TransportEvents } from './tcp-listener.ts';
+import { TcpListener } from './tcp-listener.ts';
 import { UdpSocket } from './udp-socket.ts';
 
 /** The address at which a socket that is bound to all addresses reaches itself. */
 const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
-
-/** Where one listener is bound. */
-export interface BoundListener extends Pick<
-  ListenerConfig,
-  'bind' | 'name' | 'origins' | 'port' | 'proxyProtocol' | 'transports'
-> {
-  tls?: ListenerTls | undefined;
-  targetTls?: TargetTls | undefined;
-}
 
 /** What only the sockets of a real pod need. */
 export interface TransportOptions extends RoomParts {
@@ -39,16 +29,15 @@ export interface TransportOptions extends RoomParts {
 export class Transports implements Sockets {
   #bindings: readonly BoundListener[];
   readonly #events: TransportEvents;
-  /** One object for all listeners, which read it at each use. */
-  readonly #limits: TcpLimits;
-  #batchDelayMs: number;
   readonly #room: ConnectionRoom;
   readonly #udp = new Map<string, UdpSocket>();
   readonly #tcp = new Map<string, TcpListener>();
   /** Names of the listeners without a TCP port. They still open TLS connections. */
   readonly #unbound = new Set<string>();
   readonly #detectors: CongestionDetector[] = [];
-  #batches: MessageBatches | undefined;
+  /** One queue for all: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1). */
+  readonly #batches: MessageBatches;
+  #receive: Receive = () => undefined;
 
   constructor(
     bindings: readonly BoundListener[],
@@ -58,9 +47,10 @@ export class Transports implements Sockets {
   ) {
     this.#bindings = bindings;
     this.#events = events;
-    this.#limits = { ...limits };
-    this.#batchDelayMs = batchDelayMs;
-    this.#room = new ConnectionRoom(this.#limits, events.limit.bind(events), parts);
+    this.#batches = new MessageBatches(systemClock, batchDelayMs, (text, flow) => {
+      this.#receive(text, flow);
+    });
+    this.#room = new ConnectionRoom({ ...limits }, events.add.bind(events), parts);
   }
 
   /** Names of the listeners to which nobody can connect over TLS, because they have no valid certificate yet. */
@@ -81,12 +71,11 @@ export class Transports implements Sockets {
 
   /** Open connections stay, even if there are more than the limits allow. */
   setLimits(limits: TcpLimits): void {
-    Object.assign(this.#limits, limits);
+    Object.assign(this.#room.limits, limits);
   }
 
   setBatchDelay(delayMs: number): void {
-    this.#batchDelayMs = delayMs;
-    if (this.#batches) this.#batches.delayMs = delayMs;
+    this.#batches.delayMs = delayMs;
   }
 
   /** Takes the settings of listeners that concern new connections. */
@@ -101,13 +90,11 @@ export class Transports implements Sockets {
   }
 
   async start(receive: Receive): Promise<void> {
-    // One queue for all: an endpoint may send an ACK over UDP and its next, larger request over TCP (RFC 3261 §18.1.1).
-    const batches = new MessageBatches(systemClock, this.#batchDelayMs, receive);
-    this.#batches = batches;
+    this.#receive = receive;
     try {
       for (const binding of this.#bindings) {
-        if (binding.transports.includes('UDP')) await this.#openUdp(binding, batches);
-        await this.#openTcp(binding, batches);
+        if (binding.transports.includes('UDP')) await this.#openUdp(binding);
+        await this.#openTcp(binding);
       }
     } catch (error) {
       await this.close();
@@ -116,7 +103,7 @@ export class Transports implements Sockets {
   }
 
   async close(): Promise<void> {
-    this.#batches?.flush();
+    this.#batches.flush();
     const sockets = [...this.#udp.values(), ...this.#tcp.values()];
     this.#udp.clear();
     this.#tcp.clear();
@@ -180,7 +167,7 @@ export class Transports implements Sockets {
     return true;
   }
 
-  async #openUdp({ bind, name, port }: BoundListener, batches: MessageBatches): Promise<void> {
+  async #openUdp({ bind, name, port }: BoundListener): Promise<void> {
     const detector = new CongestionDetector(systemClock, (marker) => {
       socket.send(marker, { address: LOOPBACK[bind] ?? bind, port }, undefined);
     });
@@ -191,7 +178,7 @@ export class Transports implements Sockets {
         if (detector.consumes(text)) return;
         if (flow?.port !== fromPort || flow.address !== from)
           flow = { listener: name, transport: 'UDP', address: from, port: fromPort };
-        batches.add(text, flow);
+        this.#batches.add(text, flow);
       },
       error: () => {
         this.#events.drop('udp_error');
@@ -202,24 +189,11 @@ export class Transports implements Sockets {
     this.#detectors.push(detector);
   }
 
-  async #openTcp({ bind, name, port, ...binding }: BoundListener, batches: MessageBatches): Promise<void> {
-    const listener = new TcpListener(
-      { ...binding, address: bind },
-      {
-        ...this.#events,
-        message: (text, from) => {
-          batches.add(text, { listener: name, ...from });
-        },
-        halfClosed: () => {
-          batches.flush();
-        },
-      },
-      this.#limits,
-      this.#room,
-    );
-    if (binding.transports.some((each) => each !== 'UDP')) await listener.listen(port);
-    else this.#unbound.add(name);
-    this.#tcp.set(name, listener);
+  async #openTcp(binding: BoundListener): Promise<void> {
+    const listener = new TcpListener(binding, this.#batches, this.#events, this.#room);
+    if (binding.transports.some((each) => each !== 'UDP')) await listener.listen();
+    else this.#unbound.add(binding.name);
+    this.#tcp.set(binding.name, listener);
   }
 }
 

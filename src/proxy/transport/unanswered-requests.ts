@@ -1,5 +1,6 @@
 import { MessageDeadline } from './message-deadline.ts';
 import type { FarEnd } from './tcp-connection.ts';
+import type { TcpLimits } from './tcp-limits.ts';
 
 /** A message to the far end of a connection. */
 export interface OutgoingMessage {
@@ -8,13 +9,6 @@ export interface OutgoingMessage {
   readonly failed: () => void;
   /** It has failed, or was sent again over another connection. */
   isSettled: boolean;
-}
-
-/** How long the far end of a connection may send nothing after a request, in ms. */
-export interface SilenceLimits {
-  inviteMs: number;
-  /** For other requests, and for the first INVITE of a connection. */
-  requestMs: number;
 }
 
 const NO_RESPONSE = /^(ACK |SIP\/)/;
@@ -27,7 +21,7 @@ export class UnansweredRequests {
   #hasHeard = false;
 
   /** `silent` is called when the far end has sent nothing for too long. */
-  constructor({ inviteMs, requestMs }: SilenceLimits, silent: () => void) {
+  constructor({ inviteMs, requestMs }: TcpLimits, silent: () => void) {
     this.#invites = new MessageDeadline(inviteMs, silent);
     this.#others = new MessageDeadline(requestMs, silent);
   }

@@ -5,13 +5,8 @@ import { formatHostPort } from '../../common/host-port.ts';
 import { defaultPort } from '../../common/transport.ts';
 import { KeepAliveAnswer, CRLF } from './keep-alive-answer.ts';
 import { MessageDeadline } from './message-deadline.ts';
-import type {
-  ConnectionEvents,
-  ConnectionLimits,
-  FarEnd,
-  MessageConnection,
-  SendResult,
-} from './tcp-connection.ts';
+import type { ConnectionEvents, FarEnd, MessageConnection, SendResult } from './tcp-connection.ts';
+import type { TcpLimits } from './tcp-limits.ts';
 import { FRAME_OPTIONS, SUBPROTOCOL } from './web-socket-upgrades.ts';
 
 const PING = '\r\n\r\n';
@@ -28,7 +23,7 @@ const PIECE_BYTES = 250;
 export class WebSocketConnection implements MessageConnection {
   readonly #socket: WebSocket;
   readonly #events: ConnectionEvents;
-  readonly #limits: ConnectionLimits;
+  readonly #limits: TcpLimits;
   /** Messages that wait until the connection is open. */
   #waiting: (() => void)[] = [];
   #waitingBytes = 0;
@@ -39,7 +34,7 @@ export class WebSocketConnection implements MessageConnection {
   readonly #deadline: MessageDeadline;
 
   /** `stream` is what carries the WebSocket. */
-  constructor(socket: WebSocket, stream: Socket, events: ConnectionEvents, limits: ConnectionLimits) {
+  constructor(socket: WebSocket, stream: Socket, events: ConnectionEvents, limits: TcpLimits) {
     this.#socket = socket;
     this.#events = events;
     this.#limits = limits;

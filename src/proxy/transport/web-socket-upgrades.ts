@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { IncomingMessage } from 'node:http';
 import { createHttpServer } from '../../runtime/http-server.ts';
 import { MAX_MESSAGE_LENGTH } from '../../sip/message.ts';
-import type { RefuseSocket } from './handshake-events.ts';
+import type { RefuseSocket } from './sockets.ts';
 
 /** Name of SIP as a subprotocol (RFC 7118 §4). */
 export const SUBPROTOCOL = 'sip';

@@ -1,4 +1,5 @@
 import { canonicalHost } from '../../../common/ip-address.ts';
+import { SetMap } from '../../../common/set-map.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { whyFailed } from './lookup.ts';
@@ -22,7 +23,7 @@ export class SourceHosts {
   readonly #resolve: ResolveAll;
   readonly #refreshes: RepeatedTask;
   #hosts = new Map<string, Host>();
-  readonly #namesAt = new Map<string, Set<string>>();
+  readonly #namesAt = new SetMap<string>();
   /** The names that wait for a query, in order, and those that have one. */
   #due = new Set<string>();
   readonly #asked = new Set<string>();
@@ -38,7 +39,7 @@ export class SourceHosts {
 
   /** Whether a name in the sources of this listener has this address. */
   has(listener: string, address: string): boolean {
-    for (const name of this.#namesAt.get(address) ?? [])
+    for (const name of this.#namesAt.get(address))
       if (this.#hosts.get(name)?.listeners.has(listener) === true) return true;
     return false;
   }
@@ -83,15 +84,10 @@ export class SourceHosts {
   }
 
   #store(name: string, host: Host, addresses: readonly string[]): void {
-    for (const address of host.addresses) {
-      const names = this.#namesAt.get(address);
-      names?.delete(name);
-      if (names?.size === 0) this.#namesAt.delete(address);
-    }
+    for (const address of host.addresses) this.#namesAt.delete(address, name);
     host.addresses = new Set(addresses.map(canonicalHost));
     host.isFailing = false;
-    for (const address of host.addresses)
-      this.#namesAt.set(address, (this.#namesAt.get(address) ?? new Set<string>()).add(name));
+    for (const address of host.addresses) this.#namesAt.add(address, name);
   }
 
   /** A failure that lasts is logged once. */

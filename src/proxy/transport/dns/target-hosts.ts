@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { canonicalHost } from '../../../common/ip-address.ts';
 import { orderForCall } from '../../../common/rendezvous.ts';
+import { SetMap } from '../../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import type { TargetAddress, TargetConfig } from '../../../schema/config/proxy-config.ts';
@@ -193,13 +194,13 @@ export class TargetHosts {
   /** Replaces the targets. Names that stay keep their addresses until the next answer. */
   replace(targets: readonly Pick<TargetConfig, 'addresses'>[]): void {
     const all = targets.flatMap(({ addresses }) => addresses).filter((each) => this.reaches(each));
-    const sites = new Map<string, Set<string>>();
+    const sites = new SetMap<string>();
     const names = new Map<string, (Transport | undefined)[]>();
     for (const each of all.filter(({ address }) => isIP(address) === 0)) {
       const transports = names.get(each.address) ?? [];
       if (each.byDns) transports.push(namedTransport(each));
       names.set(each.address, transports);
-      sites.set(each.address, (sites.get(each.address) ?? new Set<string>()).add(each.site ?? NO_SITE));
+      sites.add(each.address, each.site ?? NO_SITE);
     }
     this.#literals = new Set(
       all.filter(({ address }) => !names.has(address)).map(({ address }) => canonicalHost(address)),
@@ -207,15 +208,14 @@ export class TargetHosts {
     this.#names = new Map(
       [...names].map(([name, transports]) => [name, withDomains(this.#names.get(name), transports)]),
     );
-    for (const [name, known] of this.#names) known.sites = [...(sites.get(name) ?? [])];
+    for (const [name, known] of this.#names) known.sites = [...sites.get(name)];
     this.#byAddress = undefined;
     this.#refresh();
   }
 
   #refresh(): void {
     const { wheel } = this.#runtime;
-    if (this.#timer) wheel.clear(this.#timer);
-    this.#timer = undefined;
+    wheel.clear(this.#timer);
     if (this.#names.size === 0) return;
     this.#timer = wheel.set(REFRESH_MS, () => {
       this.#refresh();

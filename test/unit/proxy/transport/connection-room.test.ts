@@ -7,10 +7,9 @@ import {
 import {
   ConnectionGroup,
   ConnectionRoom,
-  type RoomLimits,
   type Slot,
 } from '../../../../src/proxy/transport/connection-room.ts';
-import { DEFAULT_TCP_LIMITS } from '../../../../src/proxy/transport/tcp-limits.ts';
+import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
 import { MemoryBudget } from '../../../../src/runtime/memory-budget.ts';
 import { sharesOf } from '../../../../src/runtime/memory-shares.ts';
 
@@ -26,7 +25,7 @@ class Room {
   readonly room: ConnectionRoom;
   readonly #group = new ConnectionGroup();
 
-  constructor(limits: Partial<RoomLimits> = {}) {
+  constructor(limits: Partial<TcpLimits> = {}) {
     this.room = new ConnectionRoom(
       { ...DEFAULT_TCP_LIMITS, handshakeBytes: SHARES.handshakes, ...limits },
       (reason, address) => this.reported.push(`${reason} ${address}`),

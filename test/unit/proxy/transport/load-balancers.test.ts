@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls';
 import { ListenerTls } from '../../../../src/proxy/transport/listener-tls.ts';
 import { LoadBalancers } from '../../../../src/proxy/transport/load-balancers.ts';
 import { DEFAULT_TCP_LIMITS, type TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
-import type { BoundListener } from '../../../../src/proxy/transport/transports.ts';
+import type { BoundListener } from '../../../../src/proxy/transport/handshakes.ts';
 import { pause } from '../../../../workbench/until.ts';
 import { TestAuthority } from '../../../test-authority.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
@@ -174,7 +174,7 @@ describe('a listener behind a load balancer', () => {
 
 it('the oldest connection gives way if 1,000 wait for their header', () => {
   const refusals: string[] = [];
-  const balancers = new LoadBalancers([BALANCER], 10_000, { refused: (reason) => refusals.push(reason) });
+  const balancers = new LoadBalancers([BALANCER], 10_000, { refuse: (reason) => refusals.push(reason) });
   const sockets = Array.from({ length: 1_001 }, () => new PassThrough());
   for (const socket of sockets) {
     closers.push(() => socket.destroy());

@@ -1,8 +1,9 @@
 import { createServer } from 'node:net';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
+import type { BoundListener } from '../../../../src/proxy/transport/handshakes.ts';
 import type { Receive } from '../../../../src/proxy/transport/sockets.ts';
 import type { TcpLimits } from '../../../../src/proxy/transport/tcp-limits.ts';
-import { Transports, type BoundListener } from '../../../../src/proxy/transport/transports.ts';
+import { Transports } from '../../../../src/proxy/transport/transports.ts';
 
 const DEADLINE_MS = 60_000;
 
@@ -51,10 +52,10 @@ export class Loopback {
         drop: (reason) => {
           this.drops.push(reason);
         },
-        limit: (reason, address) => {
+        add: (reason, address) => {
           this.drops.push(`${reason} ${address}`);
         },
-        refused: (reason, address) => {
+        refuse: (reason, address) => {
           this.drops.push(reason);
           this.refused.push(address);
         },
