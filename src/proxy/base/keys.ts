@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { RANDOM_DIGITS } from '../../common/dialog-id.ts';
+import { memoised } from '../../common/memoised.ts';
 import { mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
 import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
@@ -76,7 +78,7 @@ export class PodKeys {
         const parsed = parseKeyFile(text, section);
         if (!parsed.ok) {
           this.#reject(section, parsed.problems.map((each) => `${each.path}: ${each.message}`).join('; '));
-        } else if (!areEqual(known, parsed.value)) {
+        } else if (!isDeepStrictEqual(known, parsed.value)) {
           known = parsed.value;
           take(known);
           this.#metrics.keyReloads.inc({ ring: section, outcome: 'taken' });
@@ -106,7 +108,7 @@ interface TokenHolder {
 export class TokenKeys {
   #signs: ReadonlyMap<string, Sign> = new Map();
   /** The key of each call's token, since calls are counted often; '' if none of the current keys made it. */
-  #keyOfCall = new WeakMap<TokenHolder, string>();
+  #keyOfCall: (call: TokenHolder) => string = () => '';
 
   constructor(keys: readonly MeshKey[]) {
     this.replace(keys);
@@ -115,7 +117,7 @@ export class TokenKeys {
   /** Replaces the keys. Tokens of other keys are refused. */
   replace(keys: readonly MeshKey[]): void {
     this.#signs = new Map(keys.map(({ id, secret }) => [id, signWith(tokenKey(secret))]));
-    this.#keyOfCall = new WeakMap();
+    this.#keyOfCall = memoised(({ record }: TokenHolder) => this.keyOf(record.id) ?? '');
   }
 
   /** Ids of the keys; the first one signs. */
@@ -140,28 +142,12 @@ export class TokenKeys {
   inUse(calls: Iterable<TokenHolder>): string[] {
     const unused = new Set(this.ids);
     for (const call of calls) {
-      unused.delete(this.#keyOfHolder(call));
+      unused.delete(this.#keyOfCall(call));
       // Each new call costs a hash. Except during a rotation there is one key, so the first call is enough.
       if (unused.size === 0) break;
     }
     return this.ids.filter((id) => !unused.has(id));
   }
-
-  #keyOfHolder(call: TokenHolder): string {
-    const known = this.#keyOfCall.get(call);
-    if (known !== undefined) return known;
-    const key = this.keyOf(call.record.id) ?? '';
-    this.#keyOfCall.set(call, key);
-    return key;
-  }
-}
-
-/** The order counts: the first key is used. */
-function areEqual(some: readonly MeshKey[], others: readonly MeshKey[]): boolean {
-  return (
-    some.length === others.length &&
-    some.every(({ id, secret }, index) => others[index]?.id === id && others[index].secret === secret)
-  );
 }
 
 /** Mesh keys may sign tokens, too; the derived key differs, so that one use tells nothing about the other. */

@@ -28,44 +28,38 @@ export class LimitReports {
   /** A limit is reached. `reason`: as in `rehome_drops_total`. */
   add(reason: string, source: string): void {
     this.drop(reason);
-    this.logRarely(reason, (count) => {
-      this.#runtime.log.warn('limit reached', { code: 'LIMIT_REACHED', reason, source, count });
-    });
+    this.#warn(reason, 'limit reached', { code: 'LIMIT_REACHED', reason, source });
   }
 
   /** A target has no room for a call, which goes to `next`, if there is one. */
   targetFull(target: string, next: string | undefined): void {
     this.#runtime.metrics.targetFull.inc({ target });
-    this.logRarely(`full ${target}`, (count) => {
-      const then = next === undefined ? 'rejecting calls' : `using ${next}`;
-      this.#runtime.log.warn(`target full; ${then}`, { code: 'TARGET_FULL', target, count });
-    });
+    const then = next === undefined ? 'rejecting calls' : `using ${next}`;
+    this.#warn(`full ${target}`, `target full; ${then}`, { code: 'TARGET_FULL', target });
   }
 
   /** A target could not take a call, which goes to `next`. */
   targetFailed(target: string, next: string): void {
     this.#runtime.metrics.targetFailed.inc({ target });
-    this.logRarely(`failed ${target}`, (count) => {
-      this.#runtime.log.warn(`target failed; using ${next}`, { code: 'TARGET_FAILED', target, count });
-    });
+    this.#warn(`failed ${target}`, `target failed; using ${next}`, { code: 'TARGET_FAILED', target });
   }
 
   /** A media relay has not carried out a command. */
   relayFailed(relay: string, command: string, result: string): void {
-    this.logRarely(`relay ${relay}`, (count) => {
-      const fields = { relay, command, result, count };
-      this.#runtime.log.warn('media relay failed', { code: 'MEDIA_RELAY_FAILED', ...fields });
+    this.#warn(`relay ${relay}`, 'media relay failed', {
+      code: 'MEDIA_RELAY_FAILED',
+      relay,
+      command,
+      result,
     });
   }
 
   /** A working media relay has fallen silent when it got the session description of this endpoint. */
   suspectDescription(relay: string, { callId, peer }: Pick<Leg, 'callId' | 'peer'>): void {
     this.drop('suspect_sdp');
-    this.logRarely(`suspect_sdp ${relay}`, (count) => {
-      const event = 'media relay fell silent on a session description; no other relay gets it';
-      const fields = { relay, callId, source: peer.address, count };
-      this.#runtime.log.warn(event, { code: 'MEDIA_SDP_SUSPECT', ...fields });
-    });
+    const event = 'media relay fell silent on a session description; no other relay gets it';
+    const fields = { relay, callId, source: peer.address };
+    this.#warn(`suspect_sdp ${relay}`, event, { code: 'MEDIA_SDP_SUSPECT', ...fields });
   }
 
   /** Counts what is dropped without a log line of its own. */
@@ -76,53 +70,45 @@ export class LimitReports {
   /** A source is banned. */
   ban(cause: 'flood' | 'scanner', { address: source, listener }: Source): void {
     this.#runtime.metrics.bans.inc({ cause });
-    this.logRarely(cause, (count) => {
-      this.#runtime.log.warn('source banned', { code: 'SOURCE_BANNED', cause, source, listener, count });
-    });
+    this.#warn(cause, 'source banned', { code: 'SOURCE_BANNED', cause, source, listener });
   }
 
   /** The source of a request may not begin calls at this listener. */
   forbid({ address: source, listener }: Source): void {
     this.drop('forbidden_source');
-    this.logRarely('forbidden_source', (count) => {
-      const event = 'request from a source that is not in listeners[].sources';
-      this.#runtime.log.warn(event, { code: 'FORBIDDEN_SOURCE', source, listener, count });
-    });
+    const event = 'request from a source that is not in listeners[].sources';
+    this.#warn('forbidden_source', event, { code: 'FORBIDDEN_SOURCE', source, listener });
   }
 
   /** An endpoint has named a next hop to which it may not direct the pod. */
   refuseNextHop(source: string, nextHop: string): void {
     this.drop('private_next_hop');
-    this.logRarely('private_next_hop', (count) => {
-      const event = 'endpoint names a private next hop; not sending there';
-      this.#runtime.log.warn(event, { code: 'NEXT_HOP_REFUSED', source, nextHop, count });
-    });
+    const event = 'endpoint names a private next hop; not sending there';
+    this.#warn('private_next_hop', event, { code: 'NEXT_HOP_REFUSED', source, nextHop });
   }
 
   /** An accepted connection was closed before it could carry messages. */
   refuse(reason: string, source: string, error?: Error): void {
     this.drop(reason);
-    this.logRarely(reason, (count) => {
-      const fields = { reason, source, error: error?.message, count };
-      this.#runtime.log.warn('incoming connection refused', { code: 'HANDSHAKE_REFUSED', ...fields });
-    });
+    const fields = { reason, source, error: error?.message };
+    this.#warn(reason, 'incoming connection refused', { code: 'HANDSHAKE_REFUSED', ...fields });
   }
 
   /** An open connection was closed because of what its far end has sent, or left unread. */
   broken(reason: string, source: string): void {
     this.drop(reason);
-    this.logRarely(reason, (count) => {
-      this.#runtime.log.warn('connection given up', { code: 'CONNECTION_BROKEN', reason, source, count });
-    });
+    this.#warn(reason, 'connection given up', { code: 'CONNECTION_BROKEN', reason, source });
   }
 
   /** The pod could not open a TLS connection. */
   unconnected(address: string, error: Error): void {
     this.drop('tls_connect');
-    this.logRarely('tls_connect', (count) => {
-      const event = 'TLS connection failed';
-      this.#runtime.log.warn(event, { code: 'TLS_CONNECT', address, error: error.message, count });
-    });
+    const event = 'TLS connection failed';
+    this.#warn('tls_connect', event, { code: 'TLS_CONNECT', address, error: error.message });
+  }
+
+  #warn(reason: string, event: string, fields: object): void {
+    this.logRarely(reason, (count) => this.#runtime.log.warn(event, { ...fields, count }));
   }
 
   /** Calls `log` at most once in ten seconds for each reason, with the number since then. */
