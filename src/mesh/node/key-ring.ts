@@ -15,18 +15,17 @@ export interface RingKey extends MeshKeyBytes {
   readonly outer: Buffer;
 }
 
-interface Ring {
-  readonly first: RingKey;
-  readonly keys: ReadonlyMap<string, RingKey>;
-}
-
 /** The accepted keys. Connections and datagrams use the first one. */
 export class KeyRing {
-  #ring: Ring;
+  #first: RingKey;
+  #keys: ReadonlyMap<string, RingKey>;
 
   /** Throws RangeError if there is no key. */
   constructor(keys: readonly MeshKeyBytes[]) {
-    this.#ring = ringOf(keys);
+    this.#keys = new Map(keys.map((key) => [key.id, prepare(key)]));
+    const [first] = this.#keys.values();
+    if (first === undefined) throw new RangeError('a mesh needs at least one key');
+    this.#first = first;
   }
 
   /** Creates a ring from the keys of the config. */
@@ -36,30 +35,24 @@ export class KeyRing {
 
   /** Takes over the keys of another ring; open streams stay. */
   replaceBy(other: KeyRing): void {
-    this.#ring = other.#ring;
+    this.#first = other.#first;
+    this.#keys = other.#keys;
   }
 
   /** The key for new connections and datagrams. */
   get first(): RingKey {
-    return this.#ring.first;
+    return this.#first;
   }
 
   /** Ids in order, that of the first key at the start. */
   get ids(): string[] {
-    return [...this.#ring.keys.keys()];
+    return [...this.#keys.keys()];
   }
 
   /** The key with that id. */
   find(id: string): RingKey | undefined {
-    return this.#ring.keys.get(id);
+    return this.#keys.get(id);
   }
-}
-
-function ringOf(given: readonly MeshKeyBytes[]): Ring {
-  const keys = new Map(given.map((key) => [key.id, prepare(key)]));
-  const [first] = keys.values();
-  if (first === undefined) throw new RangeError('a mesh needs at least one key');
-  return { first, keys };
 }
 
 function prepare(key: MeshKeyBytes): RingKey {

@@ -40,15 +40,9 @@ export interface LinkEvents {
   ended(link: Link, how: LinkEnd, detail: string): void;
 }
 
-/** The socket of a link, and which end opened it. */
-export interface LinkOrigin {
-  readonly socket: TLSSocket;
-  /** The pod that this process dialled; undefined for an accepted connection. */
-  readonly dialled: string | undefined;
-}
-
 /** A TLS stream with another pod. */
 export class Link {
+  /** The pod that this process dialled; undefined for an accepted connection. */
   readonly dialled: string | undefined;
   /** The other end; undefined before its introduction. */
   peer: Introduction | undefined;
@@ -63,19 +57,19 @@ export class Link {
   #unflushedLength = 0;
   #state: 'handshake' | 'secure' | 'ended' = 'handshake';
 
-  constructor(self: MeshIdentity, origin: LinkOrigin, events: LinkEvents) {
+  constructor(self: MeshIdentity, socket: TLSSocket, dialled: string | undefined, events: LinkEvents) {
     this.#self = self;
-    this.#socket = origin.socket;
+    this.#socket = socket;
     this.#events = events;
-    this.dialled = origin.dialled;
+    this.dialled = dialled;
     this.#listen();
-    if (origin.dialled === undefined) {
+    if (dialled === undefined) {
       this.#giveUpAfter(HANDSHAKE_TIMEOUT_MS);
       this.#becomeSecure();
     } else {
       this.#giveUpAfter(CONNECT_TIMEOUT_MS);
-      origin.socket.once('connect', this.#giveUpAfter.bind(this, HANDSHAKE_TIMEOUT_MS));
-      origin.socket.once('secureConnect', this.#becomeSecure.bind(this));
+      socket.once('connect', this.#giveUpAfter.bind(this, HANDSHAKE_TIMEOUT_MS));
+      socket.once('secureConnect', this.#becomeSecure.bind(this));
     }
   }
 
@@ -105,8 +99,12 @@ export class Link {
   }
 
   /** Ends the stream. */
-  close(how: LinkEnd): void {
-    this.#end(how, '');
+  close(how: LinkEnd, detail = ''): void {
+    if (this.#state === 'ended') return;
+    this.#state = 'ended';
+    clearTimeout(this.#deadline);
+    this.#socket.destroy();
+    this.#events.ended(this, how, detail);
   }
 
   #giveUpAfter(delayMs: number): void {
@@ -128,14 +126,14 @@ export class Link {
     });
     socket.on('end', () => {
       records.flush();
-      this.#end('remote', 'end');
+      this.close('remote', 'end');
     });
     socket.on('error', (error: NodeJS.ErrnoException) => {
       records.flush();
-      this.#end(this.#classify(error.code ?? ''), error.code ?? error.message);
+      this.close(this.#classify(error.code ?? ''), error.code ?? error.message);
     });
     socket.on('close', () => {
-      this.#end('path', 'close');
+      this.close('path', 'close');
     });
   }
 
@@ -180,13 +178,5 @@ export class Link {
     if (code === 'ECONNREFUSED') return 'refused';
     if (CLOSED_BY_PEER.has(code)) return 'remote';
     return this.#state === 'secure' ? 'path' : 'handshake';
-  }
-
-  #end(how: LinkEnd, detail: string): void {
-    if (this.#state === 'ended') return;
-    this.#state = 'ended';
-    clearTimeout(this.#deadline);
-    this.#socket.destroy();
-    this.#events.ended(this, how, detail);
   }
 }

@@ -85,7 +85,7 @@ export class Links {
 
   /** Dials new peers, and closes the streams with removed ones. */
   peersChanged(): void {
-    const { peers } = this.#parts;
+    const { peers, random, self } = this.#parts;
     const total = SPARE_CONNECTIONS + peers.size * CONNECTIONS_PER_PEER;
     this.#accepted.bounds = { perSource: Infinity, total };
     for (const [pod, dialler] of this.#diallers)
@@ -96,7 +96,7 @@ export class Links {
       }
     for (const pod of peers.keys())
       if (!this.#diallers.has(pod)) {
-        const dialler = this.#newDialler(pod);
+        const dialler = new Dialler(() => this.#dial(pod), self.pod < pod, random);
         this.#diallers.set(pod, dialler);
         // A guest that becomes a peer introduces itself again.
         this.#open.get(pod)?.close('given-up');
@@ -111,7 +111,7 @@ export class Links {
     });
     this.#server.on('secureConnection', (socket) => {
       this.#accepted.markBusy(socket);
-      this.#all.add(new Link(this.#parts.self, { socket, dialled: undefined }, this.#linkEvents));
+      this.#all.add(new Link(this.#parts.self, socket, undefined, this.#linkEvents));
     });
     this.#server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
       this.#events.rejected(socket.remoteAddress ?? '', 'handshake', error.code ?? error.message);
@@ -182,10 +182,6 @@ export class Links {
     return bytes;
   }
 
-  #newDialler(pod: string): Dialler {
-    return new Dialler(() => this.#dial(pod), this.#parts.self.pod < pod, this.#parts.random);
-  }
-
   #dial(pod: string): Link {
     const { peers, bind, lookup } = this.#parts;
     const at = peers.get(pod) ?? bind;
@@ -197,7 +193,7 @@ export class Links {
       lookup: lookup.all,
       ...(local !== undefined && { localAddress: local }),
     });
-    const link = new Link(this.#parts.self, { socket, dialled: pod }, this.#linkEvents);
+    const link = new Link(this.#parts.self, socket, pod, this.#linkEvents);
     this.#all.add(link);
     return link;
   }

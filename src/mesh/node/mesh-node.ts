@@ -19,7 +19,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { AddressLookup } from '../../runtime/address-lookup.ts';
 import type { ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import { KeyRing } from './key-ring.ts';
-import { Links, type MeshAddress } from './links.ts';
+import { Links, type LinksParts, type MeshAddress } from './links.ts';
 import { optionsOf, tuningOf, type TunedConfig } from './mesh-config.ts';
 import { MeshLog } from './mesh-log.ts';
 import { MeshMetrics } from './mesh-metrics.ts';
@@ -88,12 +88,17 @@ export class MeshNode {
     const isFixedVoter = listsStore !== undefined && config.role === 'witness';
     const age = { ms: config.failover.suspectAfterMs, nowMs };
     const returnPaths = isFixedVoter ? new BoundedMap<string, MeshAddress>({ age }) : undefined;
-    this.#probes = this.#newProbes({ bind, peers, lookup, returnPaths, seal: this.#seal });
-    this.#timer = new MeshTimer(nowMs, () => {
-      this.#input(() => {
-        this.#mesh.tick(nowMs());
-      });
+    const received = this.#receiveProbe.bind(this);
+    this.#probes = new Probes({
+      bind,
+      peers,
+      lookup,
+      received,
+      returnPaths,
+      log: this.#log,
+      seal: this.#seal,
     });
+    this.#timer = new MeshTimer(nowMs, this.#tick.bind(this));
     metrics.onScrape(() => {
       this.#metrics.sample(this.report(), this.#links.waitingBytes);
     });
@@ -104,9 +109,7 @@ export class MeshNode {
     await this.#probes.start();
     await this.#links.start();
     this.#state = 'running';
-    this.#input(() => {
-      this.#mesh.tick(this.#nowMs);
-    });
+    this.#tick();
   }
 
   /** What the kernel has granted to the socket of the probes; only after `start`. */
@@ -257,7 +260,7 @@ export class MeshNode {
     });
   }
 
-  #newLinks(parts: ConstructorParameters<typeof Links>[0]): Links {
+  #newLinks(parts: LinksParts): Links {
     return new Links(parts, {
       opened: ({ pod, bootId }) => {
         this.#log.opened(pod, bootId);
@@ -287,17 +290,17 @@ export class MeshNode {
     });
   }
 
-  #newProbes(parts: ConstructorParameters<typeof Probes>[0]): Probes {
-    return new Probes(parts, {
-      received: (pod, payload) => {
-        if (this.#parts.mayAnswer?.() === false) return;
-        this.#metrics.received(pod, 0);
-        this.#input(() => {
-          this.#mesh.receiveProbe(pod, payload, this.#nowMs);
-        });
-      },
-      dropped: this.#log.dropped.bind(this.#log),
-      unsent: this.#log.unsent.bind(this.#log),
+  #receiveProbe(pod: string, payload: Uint8Array): void {
+    if (this.#parts.mayAnswer?.() === false) return;
+    this.#metrics.received(pod, 0);
+    this.#input(() => {
+      this.#mesh.receiveProbe(pod, payload, this.#nowMs);
+    });
+  }
+
+  #tick(): void {
+    this.#input(() => {
+      this.#mesh.tick(this.#nowMs);
     });
   }
 

@@ -4,19 +4,11 @@ import type { AddressLookup } from '../../runtime/address-lookup.ts';
 import { bindAt } from '../../runtime/listen.ts';
 import { receiveBufferOf, type ReceiveBuffer } from '../../runtime/receive-buffer.ts';
 import type { MeshAddress } from './links.ts';
-import type { ProbeSeal, SealFailure } from './probe-seal.ts';
+import type { MeshLog } from './mesh-log.ts';
+import type { ProbeSeal } from './probe-seal.ts';
 
 /** Holds the datagrams that arrive while this process is busy or paused. */
 const RECEIVE_BUFFER_BYTES = 1024 * 1024;
-
-/** Callbacks of the probe socket. */
-export interface ProbesEvents {
-  received(from: string, payload: Uint8Array): void;
-  /** A datagram was rejected. */
-  dropped(reason: SealFailure, address: string): void;
-  /** A datagram could not be sent. */
-  unsent(pod: string, code: string): void;
-}
 
 /** Dependencies of the probe socket. */
 export interface ProbesParts {
@@ -24,6 +16,8 @@ export interface ProbesParts {
   readonly peers: ReadonlyMap<string, MeshAddress>;
   readonly seal: ProbeSeal;
   readonly lookup: AddressLookup;
+  readonly log: MeshLog;
+  readonly received: (from: string, payload: Uint8Array) => void;
   /**
    * Where the last datagram of each peer came from. A fixed voter answers there, because pods may reach it through NAT or a load balancer
    * that has no other way back (protocol §11). Entries expire: a silent peer may have moved.
@@ -34,15 +28,13 @@ export interface ProbesParts {
 /** Exchanges authenticated datagrams with the peers, on the same address and port number as the streams. */
 export class Probes {
   readonly #parts: ProbesParts;
-  readonly #events: ProbesEvents;
   readonly #socket: Socket;
   /** The last sender that is not a peer, so that it can be answered. */
   #stranger: { pod: string; at: MeshAddress } | undefined;
   #closed = false;
 
-  constructor(parts: ProbesParts, events: ProbesEvents) {
+  constructor(parts: ProbesParts) {
     this.#parts = parts;
-    this.#events = events;
     this.#socket = createSocket({
       type: parts.lookup.family === 6 ? 'udp6' : 'udp4',
       recvBufferSize: RECEIVE_BUFFER_BYTES,
@@ -59,7 +51,7 @@ export class Probes {
   async start(): Promise<void> {
     await bindAt(this.#socket, this.#parts.bind);
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
-      this.#events.unsent('', error.code ?? error.message);
+      this.#parts.log.unsent('', error.code ?? error.message);
     });
     this.#socket.on('message', (datagram, { address, port }) => {
       this.#receive(datagram, { address, port });
@@ -84,7 +76,7 @@ export class Probes {
       to.port,
       to.address,
       (error: NodeJS.ErrnoException | null) => {
-        if (error) this.#events.unsent(pod, error.code ?? error.message);
+        if (error) this.#parts.log.unsent(pod, error.code ?? error.message);
       },
     );
   }
@@ -92,11 +84,11 @@ export class Probes {
   #receive(datagram: Buffer, at: MeshAddress): void {
     const opened = this.#parts.seal.open(datagram);
     if ('failure' in opened) {
-      this.#events.dropped(opened.failure, at.address);
+      this.#parts.log.dropped(opened.failure, at.address);
       return;
     }
     if (this.#parts.peers.has(opened.from)) this.#parts.returnPaths?.set(opened.from, at);
     else this.#stranger = { pod: opened.from, at };
-    this.#events.received(opened.from, opened.payload);
+    this.#parts.received(opened.from, opened.payload);
   }
 }

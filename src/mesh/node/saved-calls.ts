@@ -53,7 +53,6 @@ export class SavedCalls {
   #switching = Promise.resolve();
 
   constructor(mesh: Mesh, options: SavedCallsOptions, clock: Clock, log: Logger) {
-    const { maxBytes, metrics, store, wallMs } = options;
     const nowMs = (): number => clock.nowMs();
     const { journal } = mesh;
     this.#mesh = mesh;
@@ -61,9 +60,9 @@ export class SavedCalls {
     this.#options = options;
     this.#isEnabled = options.isEnabled;
     this.#clock = clock;
-    this.#status = new CallFileStatus(log, metrics, nowMs);
+    this.#status = new CallFileStatus(log, options.metrics, nowMs);
     const marker = markerOf(mesh.voterId);
-    this.#writer = new CallFileWriter({ journal, marker, maxBytes, nowMs, store, wallMs });
+    this.#writer = new CallFileWriter({ ...options, journal, marker, nowMs });
   }
 
   /** Gives the mesh what a former process has saved, and begins to save. Never rejects. */
