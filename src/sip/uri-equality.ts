@@ -1,5 +1,5 @@
 import { expandedIPv6 } from '../common/ip-address.ts';
-import { parametersIn, parseUri, uriParams, uriPort, uriTransport, type SipUri } from './uri.ts';
+import { headersIn, parseUri, uriParams, uriPort, uriTransport, type SipUri } from './uri.ts';
 
 /** Parameters that make two SIP URIs differ even if only one of them has it. */
 const DECISIVE: readonly string[] = ['maddr', 'method', 'transport', 'ttl', 'user'];
@@ -70,8 +70,7 @@ function parametersOf({ text }: SipUri): Map<string, string> {
 
 /** The header fields in one order, with their names in lower case. */
 function headersOf({ text }: SipUri): string {
-  const fields = text.slice(parametersIn(text)[1] + 1).split('&');
-  return fields
+  return headersIn(text)
     .map((field) => nameAndValue(withoutEscapes(field)).join('='))
     .sort()
     .join('&');

@@ -214,7 +214,8 @@ export function parametersIn(uri: string): [start: number, end: number] {
   return [Math.min(indexOrEnd(uri, ';', host), end), end];
 }
 
-function headersIn(uri: string): string[] {
+/** The header fields of a URI as written, each as `name=value`. */
+export function headersIn(uri: string): string[] {
   return uri.slice(parametersIn(uri)[1] + 1).split('&');
 }
 

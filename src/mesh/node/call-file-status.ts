@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import type { Logger } from '../../runtime/logger.ts';
 
 /** Why the call file was not written or read. */
@@ -26,8 +27,7 @@ const REPEAT_AFTER_MS = 60_000;
 export class CallFileStatus {
   readonly #log: Logger;
   readonly #metrics: CallFileInstruments;
-  readonly #nowMs: () => number;
-  readonly #loggedAtMs = new Map<CallFileProblem, number>();
+  readonly #logged: BoundedMap<CallFileProblem, true>;
   #isFailing = false;
   /** Whether a problem was logged since saving last worked. */
   #isLogged = false;
@@ -35,7 +35,7 @@ export class CallFileStatus {
   constructor(log: Logger, metrics: CallFileInstruments, nowMs: () => number) {
     this.#log = log;
     this.#metrics = metrics;
-    this.#nowMs = nowMs;
+    this.#logged = new BoundedMap({ age: { ms: REPEAT_AFTER_MS, nowMs } });
   }
 
   restored(records: number, ageMs: number): void {
@@ -45,8 +45,8 @@ export class CallFileStatus {
   /** A problem that does not keep changes from being saved. Returns whether it was logged. */
   problem(reason: CallFileProblem, details: object): boolean {
     this.#metrics.callFileErrors.inc({ reason });
-    if (this.#nowMs() - (this.#loggedAtMs.get(reason) ?? -Infinity) < REPEAT_AFTER_MS) return false;
-    this.#loggedAtMs.set(reason, this.#nowMs());
+    if (this.#logged.has(reason)) return false;
+    this.#logged.set(reason, true);
     this.#log.warn(EVENTS[reason], { code: 'CALL_FILE', reason, ...details });
     return true;
   }

@@ -34,8 +34,8 @@ export class MeshLog {
   readonly #log: Logger;
   readonly #metrics: MeshInstruments;
   readonly #nowMs: () => number;
-  /** When each warning was last logged. */
-  readonly #warnedAtMs = new BoundedMap<string, number>({ count: MAX_REMEMBERED });
+  /** The warnings that were logged a moment ago. */
+  readonly #warned: BoundedMap<string, true>;
   /** Peers whose death has been logged. */
   readonly #dead = new BoundedMap<string, true>({ count: MAX_REMEMBERED });
   #adoptedAtMs = -Infinity;
@@ -45,6 +45,7 @@ export class MeshLog {
     this.#log = log;
     this.#metrics = metrics;
     this.#nowMs = nowMs;
+    this.#warned = new BoundedMap({ count: MAX_REMEMBERED, age: { ms: REPEAT_AFTER_MS, nowMs } });
   }
 
   /** Logs an effect of the mesh. */
@@ -163,10 +164,8 @@ export class MeshLog {
   }
 
   #warn(subject: string, text: string, fields: object): void {
-    const nowMs = this.#nowMs();
-    const lastMs = this.#warnedAtMs.get(subject);
-    if (lastMs !== undefined && nowMs - lastMs < REPEAT_AFTER_MS) return;
-    this.#warnedAtMs.set(subject, nowMs);
+    if (this.#warned.has(subject)) return;
+    this.#warned.set(subject, true);
     this.#log.warn(text, fields);
   }
 }

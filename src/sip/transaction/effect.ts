@@ -28,10 +28,6 @@ export const TIMEOUT: Effect = { type: 'timeout' };
 
 export const TRANSPORT_FAILED: Effect = { type: 'transportFailed' };
 
-export function deliver(message: SipMessage): Effect {
-  return { type: 'deliver', message };
-}
-
 export function send(text: string): Effect {
   return { type: 'send', text };
 }

@@ -1,6 +1,5 @@
 import {
   clearTimer,
-  deliver,
   FINISHED,
   NOTHING,
   send,
@@ -106,7 +105,8 @@ export function finishIfZero(timer: TimerName): Action<Machine> {
 
 /** Passes the received message to the transaction user. */
 export function deliverMessage(_tx: unknown, effects: Effect[], input: Input): void {
-  if (input.type === 'request' || input.type === 'response') effects.push(deliver(input.message));
+  if (input.type === 'request' || input.type === 'response')
+    effects.push({ type: 'deliver', message: input.message });
 }
 
 export function reportTimeout(_tx: unknown, effects: Effect[]): void {

@@ -37,11 +37,6 @@ const resolveAll: ResolveAll = async (name) =>
 /** Resolves to the servers of a domain, or rejects. */
 export type FindServers = (domain: string, search: ServerSearch) => Promise<DomainServers>;
 
-function newFindServers(): FindServers {
-  const dns = newDns();
-  return (domain, search) => findServers(dns, domain, search);
-}
-
 /** Where requests to a target are sent. */
 export interface TargetServer extends Pick<TargetAddress, 'address' | 'port' | 'site' | 'transport'> {
   /** The name in the config, if DNS chose the server: its certificate must be for this name (RFC 5922 §4). */
@@ -97,13 +92,17 @@ export class TargetHosts {
   #literals: ReadonlySet<string> = new Set();
   #names: ReadonlyMap<string, KnownName> = new Map();
   /** The names of each address; undefined after a change, until they are needed. */
-  #byAddress: ReadonlyMap<string, readonly string[]> | undefined;
+  #byAddress: SetMap<string> | undefined;
   #timer: TimerEntry | undefined;
   #sites: ReachedSites = { own: NO_SITE, reaches: () => true };
   #changed: () => void = () => undefined;
   #serversOn: (address: string) => readonly KnownServer[] = () => [];
 
-  constructor(runtime: Runtime, resolve: ResolveAll = resolveAll, find: FindServers = newFindServers()) {
+  constructor(
+    runtime: Runtime,
+    resolve: ResolveAll = resolveAll,
+    find: FindServers = findServers.bind(undefined, newDns()),
+  ) {
     this.#runtime = runtime;
     this.resolve = resolve;
     this.#findServers = find;
@@ -136,7 +135,7 @@ export class TargetHosts {
   /** Whether a message comes from a target. A connection that was made to a name is known by it. */
   has(address: string): boolean {
     if (this.#literals.has(address) || this.#names.has(address)) return true;
-    return this.#namesAt(address).length > 0 || this.#serversOn(address).length > 0;
+    return this.#namesAt(address).size > 0 || this.#serversOn(address).length > 0;
   }
 
   /** The hosts by which a config may name the target at this address: the address itself, and the names that resolve to it. */
@@ -144,8 +143,8 @@ export class TargetHosts {
     return [address, ...this.#namesAt(address)];
   }
 
-  #namesAt(address: string): readonly string[] {
-    return (this.#byAddress ??= byAddress(this.#names, this.#sites)).get(address) ?? [];
+  #namesAt(address: string): ReadonlySet<string> {
+    return (this.#byAddress ??= byAddress(this.#names, this.#sites)).get(address);
   }
 
   /**
@@ -294,13 +293,11 @@ export class TargetHosts {
   }
 }
 
-function byAddress(names: ReadonlyMap<string, KnownName>, reached: ReachedSites): Map<string, string[]> {
-  const all = new Map<string, string[]>();
+function byAddress(names: ReadonlyMap<string, KnownName>, reached: ReachedSites): SetMap<string> {
+  const all = new SetMap<string>();
   for (const [name, { addresses, sites }] of names)
-    for (const address of addresses.keys()) {
-      if (!sites.some((site) => reached.reaches(site, address))) continue;
-      if (all.get(address)?.push(name) === undefined) all.set(address, [name]);
-    }
+    for (const address of addresses.keys())
+      if (sites.some((site) => reached.reaches(site, address))) all.add(address, name);
   return all;
 }
 
