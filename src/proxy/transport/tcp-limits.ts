@@ -22,7 +22,7 @@ export interface TcpLimits {
   /** Memory of all unfinished messages and unread data. */
   bufferedBytes: number;
   /** How long the far end may send nothing after an INVITE, in ms. */
-  readonly inviteMs: number;
+  inviteMs: number;
   /** The same for other requests, and for the first INVITE of a connection. */
   requestMs: number;
   /** How long a connection may take to be made. */
