@@ -1,20 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ignoring } from '../kube/api.ts';
-import { SIP_CLUSTERS } from '../kube/kinds.ts';
-import { ManifestError, objectsIn, parseDocuments, readManifest } from '../kube/manifest.ts';
+import type { ControlReport } from '../schema/reports/control.ts';
+import type { DialogShard } from '../schema/resources/dialog-shard.ts';
+import { memberId } from '../schema/base/member-id.ts';
+import type { KubeObject } from '../schema/resources/object-type.ts';
+import { parseKeyFile } from '../schema/config/proxy-config-keys.ts';
+import type { MeshKey } from '../schema/config/proxy-config.ts';
+import type { SipCluster } from '../schema/resources/sip-cluster.ts';
 import type { ConfigMap, Node, Pod, PodDisruptionBudget, Secret } from '../kube/objects.ts';
 import { observe } from '../operator/observe.ts';
 import { CONTROL_KEYS } from '../reconcile/config/config-map.ts';
 import { KEY_SECRET } from '../reconcile/config/key-secret.ts';
 import type { Observed } from '../reconcile/views/observed.ts';
-import { memberId } from '../schema/base/member-id.ts';
-import { parseKeyFile } from '../schema/config/proxy-config-keys.ts';
-import type { MeshKey } from '../schema/config/proxy-config.ts';
-import type { ControlReport } from '../schema/reports/control.ts';
-import type { DialogShard } from '../schema/resources/dialog-shard.ts';
-import type { KubeObject } from '../schema/resources/object-type.ts';
-import { parseSipClusterSpec, type SipCluster } from '../schema/resources/sip-cluster.ts';
-import type { Session } from './console-context.ts';
+import { objectsIn, parseDocuments } from '../kube/manifest.ts';
 
 /** Namespace of the operator in the installation instructions. */
 const OPERATOR_NAMESPACE = 'rehome-system';
@@ -43,7 +40,9 @@ export function observeFiles(desired: readonly KubeObject[], present: RecordedSt
     ...changed,
     ...present.objects.filter((object) => !changed.some((each) => isSame(each, object))),
   ];
-  return changed.filter(isCluster).map((cluster) => observeCluster(cluster, all, present.reports));
+  return changed
+    .filter((object): object is SipCluster => object.kind === 'SipCluster')
+    .map((cluster) => observeCluster(cluster, all, present.reports));
 }
 
 function observeCluster(
@@ -130,33 +129,4 @@ function isOnlyReports(value: unknown): boolean {
 function reportsIn(value: unknown): ControlReport[] {
   const { reports } = (value ?? {}) as { reports?: unknown };
   return Array.isArray(reports) ? (reports as ControlReport[]) : [];
-}
-
-/** The SipClusters of an earlier file, as if they were in force. Throws ManifestError. */
-export function clustersInFile(file: string): KubeObject[] {
-  const clusters = readManifest(file).filter(isCluster);
-  if (clusters.length === 0) throw new ManifestError(`${file}: there is no SipCluster`);
-  return clusters.map((cluster) => {
-    const parsed = parseSipClusterSpec(cluster.spec, cluster.spec);
-    const [problem] = parsed.ok ? [] : parsed.problems;
-    if (problem !== undefined) throw new ManifestError(`${file}: ${problem.path}: ${problem.message}`);
-    return { ...cluster, status: { specInForce: { generation: 1, json: JSON.stringify(cluster.spec) } } };
-  });
-}
-
-/** The SipClusters that these objects would replace in a running cluster. Rejects with KubeError. */
-export async function clustersInForce(
-  { api }: Session,
-  objects: readonly KubeObject[],
-): Promise<KubeObject[]> {
-  const found = objects
-    .filter(isCluster)
-    .map(({ metadata: { name, namespace = 'default' } }) =>
-      api.get(SIP_CLUSTERS, { namespace, name }).catch(ignoring('NotFound')),
-    );
-  return (await Promise.all(found)).filter((cluster) => cluster !== undefined);
-}
-
-function isCluster(object: KubeObject): object is SipCluster {
-  return object.kind === 'SipCluster';
 }

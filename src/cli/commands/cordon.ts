@@ -1,15 +1,16 @@
 import { namesNode } from '../../compat/commands.ts';
 import type { KubeApi, ObjectRef } from '../../kube/api.ts';
-import { NODES, PODS, SIP_CLUSTERS } from '../../kube/kinds.ts';
+import { NODES, PODS } from '../../kube/kinds.ts';
 import { annotationPatch } from '../../kube/patches.ts';
-import { cordonedServers, serverName } from '../../reconcile/config/cordoned-servers.ts';
+import { serverName } from '../../reconcile/config/cordoned-servers.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { OrderRequest, SiteCordon } from '../../schema/reports/orders.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
-import { askStatus, type DirectPod } from '../ask-pods.ts';
+import type { DirectPod } from '../ask-pods.ts';
 import { bareName, type CommandLine } from '../command-line.ts';
 import type { ConsoleContext, Session } from '../console-context.ts';
-import { directPods, proxiesIn } from '../find-pods.ts';
+import { cordonServer } from '../cordon-server.ts';
+import { directPods } from '../find-pods.ts';
 import { giveOrder } from '../give-order.ts';
 
 const NO_REASON = 'no reason given';
@@ -128,37 +129,4 @@ async function cordonNode(api: KubeApi, name: string, value: boolean): Promise<b
   if ((spec.unschedulable ?? false) === value) return false;
   await api.patch(NODES, ref, [{ op: 'add', path: '/spec/unschedulable', value }]);
   return true;
-}
-
-/** Cordons or uncordons a server in each SipCluster of the namespace that has it. Resolves to whether one has changed. Rejects with UsageError. */
-async function cordonServer(session: Session, server: string, isCordoned: boolean): Promise<boolean> {
-  const { api, namespace } = session;
-  const { items } = await api.list(SIP_CLUSTERS, { namespace });
-  const cordoning = items.filter(({ metadata }) => cordonedServers(metadata).includes(server));
-  // The server may have left its target since.
-  const names = !isCordoned && cordoning.length > 0 ? [] : await clustersWith(session, server);
-  const changing = isCordoned
-    ? items.filter((cluster) => names.includes(cluster.metadata.name) && !cordoning.includes(cluster))
-    : cordoning;
-  for (const cluster of changing) {
-    const { annotations, name } = cluster.metadata;
-    const others = cordonedServers(cluster.metadata).filter((each) => each !== server);
-    const value = (isCordoned ? [...others, server] : others).join(',') || undefined;
-    await api.patch(SIP_CLUSTERS, { namespace, name }, [
-      // Somebody else may be cordoning another server.
-      ...(annotations ? [{ op: 'test', path: '/metadata/annotations', value: annotations } as const] : []),
-      ...annotationPatch(cluster, ANNOTATIONS.cordonServers.key, value),
-    ]);
-  }
-  return changing.length > 0;
-}
-
-/** Only the pods know the servers behind names and Services. */
-async function clustersWith(session: Session, server: string): Promise<string[]> {
-  const pods = await proxiesIn(session, session.namespace, undefined);
-  const { failures, reports } = await askStatus(pods);
-  const having = reports.filter(({ targets = [] }) => targets.some(({ names }) => names.includes(server)));
-  if (having.length > 0) return having.map(({ cluster }) => cluster);
-  const problem = `no pod in namespace ${session.namespace} knows a server ${server}; "rehome status" lists them`;
-  throw new UsageError([problem, ...failures].join('\n'));
 }

@@ -14,18 +14,13 @@ import { plan } from '../../reconcile/plan.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { CommandLine } from '../command-line.ts';
 import { EXIT_USAGE, type ConsoleContext, type ConsoleOutput } from '../console-context.ts';
-import {
-  clustersInFile,
-  clustersInForce,
-  observeFiles,
-  parseState,
-  type RecordedState,
-} from '../observe-files.ts';
+import { observeFiles, parseState, type RecordedState } from '../observe-files.ts';
 import type { OfflineTables } from '../offline-tables.ts';
 import { changeText } from '../plan/change-report.ts';
 import { clusterChange, type ClusterChange } from '../plan/cluster-change.ts';
 import { tablesOfCluster, type TableSources } from '../plan/cluster-tables.ts';
 import { isConfigFile, planConfigChange } from '../plan/config-change.ts';
+import { clustersInFile, clustersInForce } from '../plan/earlier-clusters.ts';
 import { stepsText, type ClusterPlan } from '../plan/steps-text.ts';
 import { problemLine } from '../problem-line.ts';
 import { showMessage } from './plan-message.ts';

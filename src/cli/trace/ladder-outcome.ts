@@ -1,6 +1,5 @@
-import { podNameOf } from '../../schema/base/member-id.ts';
 import type { LadderOutcome } from '../../schema/reports/ladder.ts';
-import { H, type SipMessage } from '../../sip/index.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { shown } from './decoded.ts';
 import { hintsOn } from './hints.ts';
@@ -8,9 +7,7 @@ import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
 import { LastAttempt } from './last-attempt.ts';
 import { labelOf } from './message-rows.ts';
 import { ackProblem } from './missing-acks.ts';
-
-/** Headers in which servers say more about a refusal. */
-const DETAILS: readonly string[] = ['Reason', 'Warning', 'Retry-After'];
+import { refusalText } from './refusal-text.ts';
 
 /** A request without a response counts as failed after this time, in ms (RFC 3261 §17.1.2.2). */
 const TIMEOUT_MS = 32_000;
@@ -148,28 +145,4 @@ export class Outcome {
     const target = (this.#attempt.requestOf(message) ?? message).target;
     return `${target === '' ? 'the callee' : `target ${target}`} at ${hostPortOf(message.remote)} (${message.transport})`;
   }
-}
-
-/** What a server has done by a final response other than a 2xx, as a sentence without its subject. */
-function refusalText(response: SipMessage, request: SipMessage | undefined): string {
-  const { method, status } = response;
-  const label = labelWithDetails(response);
-  const hasCredentials = [H.Authorization, H.ProxyAuthorization].some((header) => request?.has(header));
-  if (status === 401 || status === 407)
-    return hasCredentials
-      ? `rejected the user name or password with ${label}`
-      : `asked for credentials with ${label}, and got none`;
-  const text = `${status < 400 ? 'redirected' : 'refused'} the ${method === 'INVITE' ? 'call' : method} with ${label}`;
-  return hasCredentials && status === 403
-    ? `${text} after it got credentials: the user name or password may be wrong`
-    : text;
-}
-
-function labelWithDetails(response: SipMessage): string {
-  const details = DETAILS.flatMap((header) => {
-    const value = response.named(header);
-    return value === undefined ? [] : `${header}: ${value}`;
-  });
-  const label = `${String(response.status)} ${response.reason}`;
-  return details.length === 0 ? label : `${label} (${details.join('; ')})`;
 }

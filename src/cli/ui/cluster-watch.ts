@@ -1,13 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { failureText } from '../../runtime/failure-text.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../ask-pods.ts';
 import { nameOfSource } from '../find-pods.ts';
 import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
-
-/** After this time without an answer, the last one is out of date. */
-const SILENT_AFTER_MS = 2000;
+import { Polled } from './polled.ts';
 
 /** How long a look waits for answers. Later ones are part of the next look. */
 const PATIENCE_MS = 400;
@@ -55,42 +52,4 @@ async function statusOf(pod: PodSource): Promise<PodDetails> {
   const [report] = reports;
   if (report?.shards !== undefined) return report;
   throw new Error(silent.get(pod) ?? 'the answer is not the status of a pod');
-}
-
-/** The latest answer to a question that is asked again and again, but never twice at a time. */
-class Polled<T> {
-  /** The last answer, even if later questions have failed. */
-  value: T | undefined;
-  readonly #nowMs: () => number;
-  #failure = '';
-  #open: { sinceMs: number; settled: Promise<void> } | undefined;
-
-  constructor(nowMs: () => number) {
-    this.#nowMs = nowMs;
-  }
-
-  /** Why `value` is out of date; empty if it is not. */
-  get problem(): string {
-    const waitedMs = this.#open === undefined ? 0 : this.#nowMs() - this.#open.sinceMs;
-    if (this.#failure !== '' || waitedMs < SILENT_AFTER_MS) return this.#failure;
-    return `no answer for ${Math.floor(waitedMs / 1000)} s`;
-  }
-
-  /** Asks, unless a question is still open. Resolves when that has an answer or has failed. */
-  refresh(ask: () => Promise<T>): Promise<void> {
-    this.#open ??= {
-      sinceMs: this.#nowMs(),
-      settled: this.#store(ask()).finally(() => (this.#open = undefined)),
-    };
-    return this.#open.settled;
-  }
-
-  async #store(answer: Promise<T>): Promise<void> {
-    try {
-      this.value = await answer;
-      this.#failure = '';
-    } catch (error) {
-      this.#failure = failureText(error);
-    }
-  }
 }

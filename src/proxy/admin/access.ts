@@ -1,7 +1,6 @@
-import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { isIP } from 'node:net';
-import { hostname } from 'node:os';
+import type { IncomingMessage } from 'node:http';
 import { areEqualSecrets } from '../../runtime/equal-secrets.ts';
+import { isFromBrowser, isFromPage, namesForeignHost } from './web-pages.ts';
 
 /** What a page needs to be protected from. */
 export interface Protection {
@@ -52,9 +51,6 @@ export function refusalOf(page: Protection, client: Client): string | undefined 
   return refusalOfBrowser(page, client);
 }
 
-/**
- * A browser may run on the machine of a pod or of a server, so the address of a request does not show that its user meant to send it.
- */
 function refusalOfBrowser({ changes, isPrivate }: Protection, client: Client): string | undefined {
   const { headers } = client.request;
   if (changes && isFromPage(headers)) return 'not for web pages';
@@ -68,33 +64,4 @@ function refusalOfBrowser({ changes, isPrivate }: Protection, client: Client): s
 
 function isLoopback(address: string): boolean {
   return address === '::1' || /^(?:::ffff:)?127\./.test(address);
-}
-
-/**
- * Whether a browser has sent a request. To a plain HTTP address it sends neither Origin nor Sec-Fetch-Site with a GET, and a page can
- * suppress Referer. But no page can remove Accept-Language.
- */
-function isFromBrowser(headers: IncomingHttpHeaders): boolean {
-  if (isFromNode(headers)) return false;
-  const signs = [headers.origin, headers.referer, headers['sec-fetch-site'], headers['accept-language']];
-  return signs.some((sign) => sign !== undefined) || /Gecko|WebKit/.test(headers['user-agent'] ?? '');
-}
-
-/** Whether a request names a host that a web site may have pointed at the pod, to read its answers (DNS rebinding). */
-function namesForeignHost(headers: IncomingHttpHeaders): boolean {
-  if (headers.host === undefined || isFromNode(headers)) return false;
-  const host = headers.host.toLowerCase().replace(/:\d*$/, '');
-  return (
-    isIP(host.replace(/^\[(.*)\]$/, '$1')) === 0 && host !== 'localhost' && host !== hostname().toLowerCase()
-  );
-}
-
-/** The `fetch` of Node.js, which the commands use, sends only one of these headers. Browsers send both or none, and pages cannot set them. */
-function isFromNode(headers: IncomingHttpHeaders): boolean {
-  return headers['sec-fetch-mode'] !== undefined && headers['sec-fetch-site'] === undefined;
-}
-
-/** Whether a request says itself that a web page has sent it. */
-function isFromPage(headers: IncomingHttpHeaders): boolean {
-  return (headers.origin ?? headers['sec-fetch-site']) !== undefined;
 }
