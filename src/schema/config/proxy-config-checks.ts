@@ -16,6 +16,7 @@ import { numberedShards } from '../base/shard-names.ts';
 import { checkRelays } from '../routing/relay-checks.ts';
 import { checkTargetSites } from '../routing/target-sites.ts';
 import { checkProxyProtocol, checkTls, checkTransports, protocolsOf } from '../routing/transport-checks.ts';
+import { checkStaticSites } from './site-checks.ts';
 
 type DraftDocument = Draft<ProxyDocument>;
 
@@ -41,34 +42,6 @@ export function checkProxyDocument(document: DraftDocument, root: DocumentPositi
   if (document.managed !== true) checkTransports(document, root);
   checkFamilies(document, root);
   checkSitesOfTargets(document, root.key('targets'));
-}
-
-/** Checks what a config without an operator says about sites, zones and nodes against its roster. */
-function checkStaticSites(document: DraftDocument, root: DocumentPosition): void {
-  const members = document.roster?.members;
-  const list = root.key('roster.members');
-  if (members === undefined || list.hasProblem()) return;
-  checkOwnLocation(document, root);
-  const located = members.find((member) => member?.site !== undefined);
-  if (located === undefined) {
-    for (const key of ['site', 'sites'] as const)
-      if (document[key] !== undefined) root.key(key).conflict('needs a site for each of roster.members');
-    return;
-  }
-  for (const [{ site }, at] of list.each(members))
-    if (site === undefined) at.key('site').missing(`${located.pod} has a site, so all members need one`);
-  if (list.hasProblem()) return;
-  const sites = new Set(members.map((member) => (member?.role === 'proxy' ? member.site : undefined)));
-  checkReference(document.sites?.drainTo, sites, 'proxy in the site', root.key('sites.drainTo'));
-}
-
-function checkOwnLocation(document: DraftDocument, root: DocumentPosition): void {
-  const self = document.roster?.members?.find((member) => member?.pod === document.pod);
-  for (const key of ['site', 'zone', 'node'] as const) {
-    const [given = '', listed] = [document[key], self?.[key]];
-    if (given !== '' && listed !== undefined && given !== listed)
-      root.key(key).conflict(`is ${given}, but ${document.pod} has the ${key} ${listed} in the roster`);
-  }
 }
 
 /** A managed pod knows only its own site; the operator checks its targets. */

@@ -1,6 +1,5 @@
-import { isOneTypoApart } from '../base/did-you-mean.ts';
 import type { ProxyConfig } from './proxy-config.ts';
-import type { MemberConfig } from './proxy-config-schema.ts';
+import { misspeltSites } from './misspelt-sites.ts';
 
 /** From this on, the last heartbeat of an owner may have expired when its death is noticed (protocol §6). */
 const LATE_SUSPICION_MS = 2500;
@@ -21,33 +20,4 @@ export function siteRisks({ failover, roster: { members }, site }: ProxyConfig):
       'failover.suspectAfter is 2.5s or more, so the copies of a silent pod may count as stale, which delays a failover; lower it, and let sites.takeoverAfter cover outages of the WAN',
     );
   return risks;
-}
-
-type Member = Pick<MemberConfig, 'pod' | 'site'>;
-
-/** One line for each member that is alone in its site, and seems to belong to another one. A member that is named after its site is right. */
-export function misspeltSites(members: readonly Member[]): string[] {
-  const sites = members.flatMap(({ site }) => site ?? []);
-  const reported = new Set<string>();
-  return members.flatMap(({ pod, site }) => {
-    if (site === undefined || isNamedAfter(pod, site)) return [];
-    if (sites.indexOf(site) !== sites.lastIndexOf(site)) return [];
-    const others = sites.filter((other) => other !== site && !reported.has(other));
-    const meant =
-      others.find((other) => isNamedAfter(pod, other)) ??
-      others.find((other) => isOneTypoApart(site, other) && !areOfOneSeries(site, other));
-    if (meant === undefined) return [];
-    reported.add(site);
-    return `${pod} is the only member of the site ${site}, and there is also a site ${meant}; if they are the same, correct the spelling in roster.members, or the calls of a dead pod will wait for sites.takeoverAfter`;
-  });
-}
-
-function isNamedAfter(pod: string, site: string): boolean {
-  return `-${pod}-`.includes(`-${site}-`);
-}
-
-/** Such as dc1 and dc2, nyc and nyc2, or site-a and site-b. */
-function areOfOneSeries(one: string, other: string): boolean {
-  const stem = (site: string): string => site.replaceAll(/\d(?:[a-z]\b)?|\b[a-z]\b/g, '');
-  return stem(one) === stem(other);
 }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { misspeltSites, siteRisks } from '../../../../src/schema/config/site-risks.ts';
+import { misspeltSites } from '../../../../src/schema/config/misspelt-sites.ts';
+import { siteRisks } from '../../../../src/schema/config/site-risks.ts';
 import { parseProxyConfig } from '../../../../src/schema/config/proxy-config.ts';
 import { sampleDocument } from '../sample-document.ts';
 
